@@ -1,11 +1,16 @@
 package dev.isochrone.client;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.isochrone.api.v1.ClusterGrpc;
 import dev.isochrone.api.v1.DescribeRequest;
 import dev.isochrone.client.routing.RoutingTable;
+import dev.isochrone.hlc.Ticker;
 import dev.isochrone.hlc.TimeLimit;
+import dev.isochrone.model.Endpoint;
 import dev.isochrone.model.Region;
+import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.placement.Directory;
+import dev.isochrone.placement.NodeEntry;
 import dev.isochrone.wire.cluster.ClusterDescription;
 import dev.isochrone.wire.cluster.ClusterWire;
 import dev.isochrone.wire.grpc.Address;
@@ -28,6 +33,9 @@ final class ClientDirectoryCache implements AutoCloseable {
   /** Long enough for several silent servers before one that answers. */
   private static final Duration FETCH_MAX = Duration.ofSeconds(10);
 
+  /** While a region does not answer, the client asks this often whether it was removed. */
+  private static final Duration CHECK_INTERVAL = Duration.ofMillis(250);
+
   private final Channels channels;
   private final List<Address> endpoints;
   private final AtomicReference<@Nullable CompletableFuture<RoutingTable>> fetching =
@@ -35,6 +43,10 @@ final class ClientDirectoryCache implements AutoCloseable {
   private final Region localRegion;
   private final Optional<PersistentDirectoryCache> directoryFile;
   private volatile RoutingTable routingTable;
+
+  @GuardedBy("this") private @Nullable TimeLimit nextCheck;
+
+  @GuardedBy("this") private int checks;
 
   /**
    * Starts with this first version of the directory.
@@ -112,6 +124,49 @@ final class ClientDirectoryCache implements AutoCloseable {
                   }
                 });
     return withDeadline(deadline, newFetch);
+  }
+
+  /**
+   * Asks another region for the directory, in the background, if the refusal may mean that the
+   * server's region departs. A lost region can't say so itself.
+   */
+  void onRefused(Endpoint server, Refusal refusal, Ticker ticker) {
+    boolean mayDepart =
+        switch (refusal.code()) {
+          case HOME_MOVING, HOME_UNREACHABLE, OUTCOME_UNKNOWN, NO_LEADER, NOT_LEADER ->
+              refusal.endpoint().isEmpty();
+          default -> false;
+        };
+    if (mayDepart) {
+      nodeToAsk(server, ticker)
+          .ifPresent(
+              node -> {
+                var unused =
+                    describe(
+                            channels,
+                            List.of(Address.of(node)),
+                            directory().version(),
+                            TimeLimit.in(FETCH_MAX, ticker))
+                        .thenAccept(
+                            description -> description.directory().ifPresent(this::updateIfNewer));
+              });
+    }
+  }
+
+  /** The next node outside the server's region; empty if one was just asked. */
+  private synchronized Optional<Endpoint> nodeToAsk(Endpoint server, Ticker ticker) {
+    if (nextCheck != null && !nextCheck.isExpired()) {
+      return Optional.empty();
+    }
+    nextCheck = TimeLimit.in(CHECK_INTERVAL, ticker);
+    List<NodeEntry> others =
+        directory().regions().values().stream()
+            .filter(region -> !region.nodes().containsKey(server.node()))
+            .flatMap(region -> region.nodes().values().stream())
+            .toList();
+    return others.isEmpty()
+        ? Optional.empty()
+        : Optional.of(others.get(Math.floorMod(checks++, others.size())).client());
   }
 
   private static CompletableFuture<RoutingTable> withDeadline(

@@ -183,6 +183,10 @@ final class RequestExecution<V> implements WriteSessionManager.Waiter {
       giveUp(lastRefusal);
       return;
     }
+    if (retryState != null && plan.isHomeRemoved(dispatcher.directories().directory())) {
+      restart(dispatcher.directories().routingTable(), lastRefusal);
+      return;
+    }
     Outcome<Operation.Builder> operation = request.operation(header(), plan.route());
     if (operation instanceof Outcome.Refused<Operation.Builder> refused) {
       giveUp(refused.refusal());
@@ -342,6 +346,7 @@ final class RequestExecution<V> implements WriteSessionManager.Waiter {
       lastRefusal = refusal;
     }
     updateLeader(refusal);
+    dispatcher.directories().onRefused(endpoint, refusal, deadline.ticker());
     RetryStep next = retryState().onRefused(refusal);
     perform(dispatcher.isClosed() ? new RetryStep.Fail(retryState().finalRefusal(refusal)) : next);
   }

@@ -5,6 +5,7 @@ import dev.isochrone.client.routing.Route;
 import dev.isochrone.client.routing.RoutingTable;
 import dev.isochrone.model.Endpoint;
 import dev.isochrone.model.refusal.Outcome;
+import dev.isochrone.placement.Directory;
 import java.util.List;
 import java.util.function.IntSupplier;
 
@@ -55,5 +56,10 @@ record RequestPlan(
   /** Whether both plans lead to the same partition. */
   boolean hasSamePartition(RequestPlan other) {
     return route.homeReplicas().id().equals(other.route.homeReplicas().id());
+  }
+
+  /** Whether the row needs another plan, because a newer directory lacks its home region. */
+  boolean isHomeRemoved(Directory newest) {
+    return !newest.regions().containsKey(route.homeReplicas().id().region());
   }
 }

@@ -7,6 +7,7 @@ import dev.isochrone.client.routing.PartitionReplicas;
 import dev.isochrone.client.routing.ScanRoute;
 import dev.isochrone.hlc.TimeLimit;
 import dev.isochrone.model.Endpoint;
+import dev.isochrone.model.Region;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.model.key.Slot;
@@ -28,6 +29,7 @@ import dev.isochrone.wire.grpc.Address;
 import dev.isochrone.wire.grpc.GrpcRefusals;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -239,7 +241,15 @@ public final class RowScan implements AutoCloseable {
     if (refusal.kind() == RefusalKind.NEVER) {
       throw refusal.asException();
     }
-    perform(retryState().onRefused(refusal), deadline);
+    if (server != null) {
+      dispatcher.directories().onRefused(server, refusal, deadline.ticker());
+    }
+    Set<Region> regions = dispatcher.directories().directory().regions().keySet();
+    if (leaderReplicas().filter(home -> !regions.contains(home.id().region())).isPresent()) {
+      retryState = null; // The next stream goes to the rows' new home.
+    } else {
+      perform(retryState().onRefused(refusal), deadline);
+    }
   }
 
   private void perform(RetryStep step, TimeLimit deadline)

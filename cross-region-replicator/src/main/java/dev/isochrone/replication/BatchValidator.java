@@ -58,7 +58,7 @@ public record BatchValidator(ClockSkewGuard clock, Region self, Residency reside
       Change.Subject subject = change.subject();
       Origin origin = subject.version().origin();
       boolean isOfSender = origin.equals(batch.source().origin().origin());
-      if (!isOfSender && change.kind() != Change.Kind.COPY) {
+      if (!isOfSender && !change.kind().isCopy()) {
         return Optional.of(
             Refusal.of(
                 RefusalCode.INVALID_REQUEST,

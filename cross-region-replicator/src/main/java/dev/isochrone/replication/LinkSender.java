@@ -3,6 +3,7 @@ package dev.isochrone.replication;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.refusal.Refusal;
+import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.refusal.RefusalKind;
 import dev.isochrone.model.row.Change;
 import dev.isochrone.model.row.ChangeBatch;
@@ -321,6 +322,9 @@ public final class LinkSender {
   private void onRefused(Refusal refusal) {
     boolean elsewhere = refusal.kind() == RefusalKind.ELSEWHERE && failures == 0;
     closeStream("refused: " + refusal.code());
+    if (refusal.code() == RefusalCode.REGION_REMOVED) {
+      actions.add(new SenderAction.ReportRemoved());
+    }
     error =
         Optional.of(
             new LinkError(

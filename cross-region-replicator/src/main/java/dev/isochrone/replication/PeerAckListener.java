@@ -22,4 +22,10 @@ public interface PeerAckListener {
    * block. Repeated with each new stream.
    */
   void onPeerBehind(Origin peer);
+
+  /**
+   * A peer says that the sender's region is no longer in the cluster. Must not block. Repeated with
+   * each new stream.
+   */
+  void onRegionRemoved(LinkSource sender);
 }

@@ -30,6 +30,9 @@ public sealed interface SenderAction {
    */
   record ReportBehind() implements SenderAction {}
 
+  /** Report that the cluster has given up this region, which must stop taking writes. */
+  record ReportRemoved() implements SenderAction {}
+
   /**
    * Close the stream if it is still open.
    *

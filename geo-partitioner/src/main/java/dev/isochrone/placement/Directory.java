@@ -36,6 +36,8 @@ import java.util.stream.Collectors;
  * @param overrides rows whose home was moved away from the one that their table's rule gives
  * @param lastTableId the greatest table id ever assigned. A table id up to this one that is not
  *     among the tables was dropped; a greater one is not known here yet.
+ * @param departures regions that leave or have left; those that were removed are not among the
+ *     regions
  */
 public record Directory(
     long version,
@@ -44,7 +46,8 @@ public record Directory(
     SortedMap<TableName, TableSpec> tables,
     SortedMap<DomainName, ResidencyDomain> domains,
     HomeOverrides overrides,
-    int lastTableId) {
+    int lastTableId,
+    List<Departure> departures) {
 
   /** The id of the cluster, and its name for people. */
   public record Cluster(ClusterId id, String name) {}
@@ -77,6 +80,7 @@ public record Directory(
     regions = Collections.unmodifiableSortedMap(new TreeMap<>(regions));
     tables = Collections.unmodifiableSortedMap(new TreeMap<>(tables));
     domains = Collections.unmodifiableSortedMap(new TreeMap<>(domains));
+    departures = List.copyOf(departures);
     if (version < 1) {
       throw new IllegalArgumentException("directory version " + version);
     }
@@ -104,6 +108,18 @@ public record Directory(
       checkRegionsExist(homes, regions.keySet(), "a moved home of " + table.name());
       checkResidency(table, homes, domains);
     }
+  }
+
+  /** A directory that no region has left. */
+  public Directory(
+      long version,
+      Cluster cluster,
+      SortedMap<Region, RegionEntry> regions,
+      SortedMap<TableName, TableSpec> tables,
+      SortedMap<DomainName, ResidencyDomain> domains,
+      HomeOverrides overrides,
+      int lastTableId) {
+    this(version, cluster, regions, tables, domains, overrides, lastTableId, List.of());
   }
 
   /** A directory in which no table with the greatest id was dropped. */
@@ -166,13 +182,18 @@ public record Directory(
     } else if (copies.isAll() || region.equals(home)) {
       return true;
     }
+    return nearestHolders(table, home).stream().limit(copies.elsewhere()).anyMatch(region::equals);
+  }
+
+  /** The other regions that may store the table's rows, the nearest to the home first. */
+  List<Region> nearestHolders(TableSpec table, Region home) {
     return regions.values().stream()
         .filter(entry -> !entry.region().equals(home) && mayHold(table, entry.region()))
         .sorted(
             Comparator.<RegionEntry>comparingDouble(entry -> distance(home, entry))
                 .thenComparing(RegionEntry::region))
-        .limit(copies.elsewhere())
-        .anyMatch(entry -> entry.region().equals(region));
+        .map(RegionEntry::region)
+        .toList();
   }
 
   /** Whether the region stores a copy of all rows of the table, whatever their home. */
@@ -265,6 +286,28 @@ public record Directory(
   /** Finds the region whose current incarnation has this origin. */
   public Optional<RegionEntry> origin(Origin origin) {
     return regions.values().stream().filter(entry -> entry.origin().equals(origin)).findAny();
+  }
+
+  /** Finds the departure of a region. Called for every request, so it creates no stream. */
+  public Optional<Departure> departure(Region region) {
+    for (Departure departure : departures) {
+      if (departure.region().equals(region)) {
+        return Optional.of(departure);
+      }
+    }
+    return Optional.empty();
+  }
+
+  /** Finds the departure of the region with this origin. */
+  public Optional<Departure> departure(Origin origin) {
+    return departures.stream().filter(departure -> departure.origin().equals(origin)).findAny();
+  }
+
+  /** The name of the region with this origin, also if it was removed. */
+  public Optional<Region> regionName(Origin origin) {
+    return origin(origin)
+        .map(RegionEntry::region)
+        .or(() -> departure(origin).map(Departure::region));
   }
 
   private static void checkListedUnderOwnName(Object name, Object own) {

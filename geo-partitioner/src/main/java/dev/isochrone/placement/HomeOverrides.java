@@ -5,6 +5,7 @@ import dev.isochrone.model.Region;
 import dev.isochrone.model.bytes.ByteWriter;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.key.Key;
+import dev.isochrone.model.key.KeyPart;
 import dev.isochrone.model.key.KeyTuple;
 import dev.isochrone.model.table.TableSpec;
 import java.util.Collections;
@@ -106,6 +107,11 @@ public record HomeOverrides(Bytes secret, SortedMap<Integer, SortedMap<Bytes, Mo
                             + " has no home rule with a single column, so no home value can be"
                             + " moved"));
     return with(table, token, to);
+  }
+
+  /** A copy in which the home of all rows with this home value is moved. */
+  HomeOverrides withValue(TableSpec table, KeyPart value, MovedHome to) {
+    return with(table, token(table, OF_HOME_VALUE, Key.of(value)), to);
   }
 
   /** Returns only the number of moved homes, neither tokens nor the secret. */

@@ -10,6 +10,7 @@ import dev.isochrone.model.row.OriginPartition;
 import dev.isochrone.replication.Inbox;
 import dev.isochrone.replication.driver.PartitionDelivery;
 import dev.isochrone.zone.gateway.Gateway;
+import dev.isochrone.zone.partition.DepartureRefusals;
 import dev.isochrone.zone.partition.PartitionReplica;
 import dev.isochrone.zone.store.record.Cursor;
 import java.util.Optional;
@@ -52,6 +53,9 @@ final class LocalPartitionDelivery implements PartitionDelivery {
     if (!replica.get().isReadyForWrites()) {
       return refused(
           Refusal.of(RefusalCode.NOT_READY, "the new leader is not ready to accept changes yet"));
+    }
+    if (replica.get().metadata().tables().departures().isSealed(origin.origin())) {
+      return refused(DepartureRefusals.SEALED);
     }
     return batch.isPresent()
         ? receive(replica.get(), batch.get())

@@ -17,6 +17,8 @@ import dev.isochrone.replication.driver.LinkStatus;
 import dev.isochrone.replication.driver.LinkTransport;
 import dev.isochrone.wire.cluster.ReplicaStatus;
 import dev.isochrone.zone.disk.OutboxLimits;
+import dev.isochrone.zone.partition.ApplyResult;
+import dev.isochrone.zone.partition.DepartureRelay;
 import dev.isochrone.zone.partition.LinkedOutbox;
 import dev.isochrone.zone.partition.PartitionReplica;
 import dev.isochrone.zone.partition.PeerCopier;
@@ -29,6 +31,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -54,6 +57,7 @@ final class PartitionLinks implements PartitionReplica.Listener, AutoCloseable {
   record Context(
       LinkTransport transport,
       Residency residency,
+      PeerCopier.Owners owners,
       HybridClock clock,
       Ticker ticker,
       LinkListener listener,
@@ -70,6 +74,8 @@ final class PartitionLinks implements PartitionReplica.Listener, AutoCloseable {
   /** Used by the thread that copies rows. */
   private final Map<Origin, PeerCopier> copiers = new HashMap<>();
 
+  private final DepartureRelay relay;
+
   /** Used by the thread that calls {@link #tick}. */
   private long limitsCheckedNanos;
 
@@ -82,13 +88,14 @@ final class PartitionLinks implements PartitionReplica.Listener, AutoCloseable {
   /**
    * Creates the links of a partition.
    *
-   * @param peers the other regions; more can join
+   * @param peers the other regions; they can join and leave
    */
   PartitionLinks(
       PartitionReplica replica, LinkSource source, Supplier<List<Peer>> peers, Context context) {
     this.replica = replica;
     this.outbox = new LinkedOutbox(replica, () -> context.outboxLimits().get().isPresent());
     this.limitsCheckedNanos = context.ticker().nanos();
+    this.relay = new DepartureRelay(replica);
     this.source = source;
     this.peers = peers;
     this.context = context;
@@ -130,12 +137,16 @@ final class PartitionLinks implements PartitionReplica.Listener, AutoCloseable {
 
   /**
    * The peers whose links are paused according to the partition's log: those that an operator
-   * paused, or all of them after a loss.
+   * paused and those that are sealed, or all of them after a loss.
    */
   private Set<Origin> pausedPeers() {
     PartitionMetadata metadata = replica.metadata();
     return metadata.tables().peers().entrySet().stream()
-        .filter(peer -> peer.getValue().paused() || metadata.lineage().loss().isPresent())
+        .filter(
+            peer ->
+                peer.getValue().paused()
+                    || metadata.tables().departures().isSealed(peer.getKey())
+                    || metadata.lineage().loss().isPresent())
         .map(Map.Entry<Origin, PeerProgress>::getKey)
         .collect(Collectors.toSet());
   }
@@ -184,7 +195,9 @@ final class PartitionLinks implements PartitionReplica.Listener, AutoCloseable {
     for (LinkStatus status : running.statuses()) {
       PeerProgress peerProgress = replica.metadata().tables().peers().get(status.peer().origin());
       long acknowledged = outbox.acknowledged(status.acknowledged());
-      if (peerProgress != null && acknowledged > peerProgress.acknowledged()) {
+      if (peerProgress != null
+          && peerProgress.state() != PeerProgress.State.REMOVED
+          && acknowledged > peerProgress.acknowledged()) {
         replica.recordAck(status.peer().origin(), acknowledged);
       }
     }
@@ -204,7 +217,7 @@ final class PartitionLinks implements PartitionReplica.Listener, AutoCloseable {
     }
   }
 
-  /** Whether a region has joined since the links were started. */
+  /** Whether a region has joined or left since the links were started. */
   private synchronized boolean hasMissingLinks() {
     return !closed && replica.isLeader() && !linked.equals(peers.get());
   }
@@ -236,28 +249,32 @@ final class PartitionLinks implements PartitionReplica.Listener, AutoCloseable {
   }
 
   /**
-   * Continues to copy rows to peers that lacked changes. Blocks; called by one thread. Never
-   * throws, so that other partitions continue.
+   * Continues to copy rows to peers that lacked changes, and to relay those of departed regions.
+   * Blocks; called by one thread. Never throws, so that other partitions continue.
    */
   void copyRows() {
+    takeTurn("relay rows of departed regions", relay::next);
     for (Peer peer : peers.get()) {
-      try {
-        copyRows(peer);
-      } catch (RuntimeException e) {
-        LOG.warn("could not copy rows to {}; trying again", peer, e);
-      }
+      PeerCopier copier =
+          copiers.computeIfAbsent(
+              peer.origin(),
+              origin -> new PeerCopier(replica, peer, context.residency(), context.owners()));
+      takeTurn("copy rows to another region", copier::next);
     }
   }
 
-  private void copyRows(Peer peer) {
-    PeerCopier copier =
-        copiers.computeIfAbsent(
-            peer.origin(), origin -> new PeerCopier(replica, peer, context.residency()));
+  private void takeTurn(
+      String task, Supplier<Optional<CompletableFuture<Outcome<ApplyResult.Acknowledged>>>> steps) {
     TimeLimit turn = TimeLimit.in(COPY_TURN, context.ticker());
-    boolean isAdvancing = true;
-    while (isAdvancing && !turn.isExpired()) {
-      isAdvancing =
-          copier.next().filter(step -> step.join() instanceof Outcome.Done<?>).isPresent();
+    try {
+      boolean isAdvancing = true;
+      while (isAdvancing && !turn.isExpired()) {
+        isAdvancing =
+            steps.get().filter(step -> step.join() instanceof Outcome.Done<?>).isPresent();
+      }
+    } catch (RuntimeException e) {
+      LOG.warn(
+          "partition {} could not {}; trying again", source.source().origin().partition(), task, e);
     }
   }
 

@@ -6,10 +6,8 @@ import dev.isochrone.consensus.LogPosition;
 import dev.isochrone.consensus.MemberStatus;
 import dev.isochrone.consensus.ratis.RatisNode;
 import dev.isochrone.model.NodeId;
-import dev.isochrone.model.Origin;
 import dev.isochrone.model.row.ChangeBatch;
 import dev.isochrone.model.row.OriginPartition;
-import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.PartitionEntry;
 import dev.isochrone.placement.RegionEntry;
@@ -22,15 +20,12 @@ import dev.isochrone.zone.disk.DataDirectory;
 import dev.isochrone.zone.disk.DiskUsageMonitor;
 import dev.isochrone.zone.gateway.Gateway;
 import dev.isochrone.zone.grpc.LogReporter;
-import dev.isochrone.zone.partition.LogPreamble;
 import dev.isochrone.zone.partition.PartitionReplica;
 import dev.isochrone.zone.partition.ProposalQueue;
 import dev.isochrone.zone.retention.RetentionThread;
 import dev.isochrone.zone.stats.ReplicaStats;
 import dev.isochrone.zone.store.CacheCounts;
 import dev.isochrone.zone.store.PartitionStore;
-import dev.isochrone.zone.store.record.ActiveRule;
-import dev.isochrone.zone.store.record.PartitionIdentity;
 import dev.isochrone.zone.store.transfer.StateArrival;
 import dev.isochrone.zone.watchdog.ProgressSample;
 import dev.isochrone.zone.watchdog.SafeguardMonitor;
@@ -93,6 +88,7 @@ final class ReplicaManager implements Gateway.Replicas {
   private final PartitionLinks.Context linkContext;
   private final PartitionLogs logs;
   private final ReplicaStores stores;
+  private final Preambles preambles;
   private final RowCopyThread copies;
   private final Optional<RetentionThread> retention;
   private final Map<Integer, OpenReplica> openReplicas = new ConcurrentHashMap<>();
@@ -110,6 +106,7 @@ final class ReplicaManager implements Gateway.Replicas {
     this.context = context;
     this.linkContext = linkContext;
     this.stores = new ReplicaStores(context);
+    this.preambles = new Preambles(context.region(), context.formatLevel().isPresent());
     this.directory = context.directory().get();
     this.logs =
         new PartitionLogs(
@@ -258,7 +255,7 @@ final class ReplicaManager implements Gateway.Replicas {
           PartitionReplica.open(
               store,
               context.replicaContext(),
-              preamble(partition, self, known),
+              preambles.of(partition.id(), known),
               logs.factory(partition, store, replicaDirectory, arrival),
               context.disk()::isFull,
               partitionReplica -> {
@@ -275,16 +272,12 @@ final class ReplicaManager implements Gateway.Replicas {
               watchdogTarget(partition.id(), replica)));
       Directory newest = directory;
       if (newest.version() != known.version()) { // The tick may have missed this replica.
-        follow(newest, replica);
+        replica.follow(preambles.of(partition.id(), newest));
       }
     } catch (IOException | RuntimeException e) {
       store.close();
       throw e;
     }
-  }
-
-  private void follow(Directory newest, PartitionReplica replica) {
-    replica.follow(peers().stream().map(Peer::origin).toList(), rules(newest), lastTableId(newest));
   }
 
   private void onLogStopped(List<PartitionEntry> partitions, Throwable cause) {
@@ -404,7 +397,8 @@ final class ReplicaManager implements Gateway.Replicas {
     Directory current = context.directory().get();
     if (current.version() != directory.version()) {
       directory = current;
-      openReplicas.values().forEach(partition -> follow(current, partition.replica()));
+      openReplicas.forEach(
+          (partition, open) -> open.replica().follow(preambles.of(partition, current)));
     }
     openReplicas
         .values()
@@ -459,39 +453,7 @@ final class ReplicaManager implements Gateway.Replicas {
     openReplicas.values().forEach(partition -> partition.replica().kill());
   }
 
-  private LogPreamble preamble(PartitionEntry partition, OriginPartition self, Directory known) {
-    return new LogPreamble(
-        new PartitionIdentity(self, context.region().layout().version(), partition.slots()),
-        peers().stream().map(Peer::origin).toList(),
-        rules(known),
-        lastTableId(known));
-  }
-
-  /** Without controllers, an operator can use the id of a removed table again. */
-  private int lastTableId(Directory current) {
-    return context.formatLevel().isPresent() ? current.lastTableId() : 0;
-  }
-
-  private static List<ActiveRule> rules(Directory directory) {
-    return directory.tables().values().stream().map(ReplicaManager::rule).toList();
-  }
-
   private List<Peer> peers() {
-    Origin origin = context.region().origin();
-    return directory.regions().values().stream()
-        .filter(region -> !region.origin().equals(origin))
-        .map(region -> new Peer(region.region(), region.origin()))
-        .toList();
-  }
-
-  private static ActiveRule rule(TableSpec table) {
-    return new ActiveRule(
-        table.id(),
-        table.versions().rule(),
-        /* homeEpoch= */ table.placement().locality().isHomed() ? 1 : 0,
-        table.placement().locality(),
-        table.placement().partitioning(),
-        table.versions().policy(),
-        table.placement().policy());
+    return preambles.peers(directory);
   }
 }

@@ -14,6 +14,7 @@ import dev.isochrone.placement.NodeEntry;
 import dev.isochrone.placement.PartitionEntry;
 import dev.isochrone.placement.RegionEntry;
 import dev.isochrone.placement.Residency;
+import dev.isochrone.placement.Succession;
 import dev.isochrone.replication.Peer;
 import dev.isochrone.replication.driver.LinkListener;
 import dev.isochrone.replication.grpc.GrpcLinkTransport;
@@ -248,6 +249,7 @@ public final class ZoneNode implements AutoCloseable {
         new PartitionLinks.Context(
             transport,
             Residency.of(nodeContext.directory(), config.region()),
+            (key, writer) -> Succession.owner(nodeContext.directory().get(), key, writer),
             replicaContext.clock(),
             replicaContext.ticker(),
             linkListener(onFailure),

@@ -13,6 +13,7 @@ import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.table.DomainName;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.placement.Departure;
 import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.HomeOverrides;
 import dev.isochrone.placement.Layout;
@@ -50,6 +51,9 @@ public final class DirectoryWire {
     directory.tables().values().forEach(table -> proto.addTable(TableWire.toProto(table)));
     directory.domains().values().forEach(domain -> proto.addDomain(toProto(domain)));
     overrides(directory.overrides(), proto);
+    directory
+        .departures()
+        .forEach(departure -> proto.addDeparture(DepartureWire.toProto(departure)));
     return proto.build();
   }
 
@@ -106,6 +110,8 @@ public final class DirectoryWire {
     }
     Directory.Cluster cluster = new Directory.Cluster(id, directory.getClusterName());
     HomeOverrides overrides = overrides(directory, path);
+    List<Departure> departures =
+        DepartureWire.read(directory.getDepartureList(), path.field("departure"));
     return path.construct(
         () ->
             new Directory(
@@ -115,7 +121,8 @@ public final class DirectoryWire {
                 tables,
                 domains,
                 overrides,
-                directory.getLastTableId()));
+                directory.getLastTableId(),
+                departures));
   }
 
   private static HomeOverrides overrides(dev.isochrone.api.v1.Directory directory, FieldPath path)

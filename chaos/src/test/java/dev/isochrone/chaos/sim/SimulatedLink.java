@@ -47,7 +47,12 @@ final class SimulatedLink {
     this.links = links;
     this.peer = peer;
     this.outbox = links.outbox().forPeer(peer.origin());
-    this.copier = new PeerCopier(links.replica(), peer.peer(), cluster.residency());
+    this.copier =
+        new PeerCopier(
+            links.replica(),
+            peer.peer(),
+            cluster.residency(),
+            (key, writer) -> Optional.of(writer));
     this.helloTemplate = new Hello(links.source(), peer.peer(), 0);
     this.sender =
         new LinkSender(

@@ -90,4 +90,14 @@ final class CommandNames implements Command.Cases<String> {
   public String remove(Command.Remove remove) {
     return "remove";
   }
+
+  @Override
+  public String depart(Command.Depart depart) {
+    return "depart";
+  }
+
+  @Override
+  public String relay(Command.Relay relay) {
+    return "relay";
+  }
 }

@@ -221,6 +221,8 @@ final class LinkDriver implements Runnable {
       dependencies.ackListener().onChangesLost(peer.origin(), loss.sequence());
     } else if (action instanceof SenderAction.ReportBehind) {
       dependencies.ackListener().onPeerBehind(peer.origin());
+    } else if (action instanceof SenderAction.ReportRemoved) {
+      dependencies.ackListener().onRegionRemoved(source);
     } else if (action instanceof SenderAction.Close close) {
       LOG.info("{}: stream {} to {} closed: {}", threadName(), close.session(), peer, close.why());
       dependencies.listener().onClosed(peer, close.why());

@@ -314,6 +314,11 @@ class LinksOverGrpcTest {
       }
 
       @Override
+      public void onRegionRemoved(LinkSource sender) {
+        throw new AssertionError("no region is removed");
+      }
+
+      @Override
       public void onPeerBehind(Origin peer) {
         throw new AssertionError(peer + " lacks changes that were trimmed");
       }

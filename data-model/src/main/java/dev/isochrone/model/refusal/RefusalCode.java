@@ -124,6 +124,12 @@ public enum RefusalCode {
       "Fewer regions than the read requires could answer.",
       "Try again, or read from fewer regions. The message names those that did not answer."),
 
+  HOME_MOVING(
+      214,
+      LATER,
+      "The row's home region leaves the cluster, and the row has no new home yet.",
+      "Refresh the directory and try again. If it lasts, `isochrone status` says what the removal waits for."),
+
   CONDITION_FAILED(
       300,
       READ_AGAIN,
@@ -205,6 +211,12 @@ public enum RefusalCode {
       NEVER,
       "The region is outside the residency domain of the table.",
       "Send the request to a region of the domain, or read with consistency strong."),
+
+  REGION_REMOVED(
+      414,
+      NEVER,
+      "The server belongs to a region that was removed from the cluster.",
+      "Stop the servers of that region."),
 
   OUTCOME_UNKNOWN(
       500,

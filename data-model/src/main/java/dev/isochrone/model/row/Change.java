@@ -25,10 +25,14 @@ public record Change(long sequence, Kind kind, StoredKey key, Bytes record) {
     /** A version recorded as lost was not lost after all; the record is the version's stamp. */
     CONFLICT_WITHDRAWN(9),
     /**
-     * All versions of a multi-master row that the sender has, also those of other regions ({@link
-     * SiblingCodec}).
+     * A row as the sender has it, with versions of other regions: a multi-master row ({@link
+     * SiblingCodec}), or one that a departed region wrote.
      */
-    COPY(10);
+    COPY(10),
+    /**
+     * The conflict record of a departed region's version, in either state: {@link ConflictCodec}.
+     */
+    CONFLICT_COPY(11);
 
     private final int number;
 
@@ -38,6 +42,11 @@ public record Change(long sequence, Kind kind, StoredKey key, Bytes record) {
 
     int number() {
       return number;
+    }
+
+    /** Whether the change can be about a version of another region than its sender. */
+    public boolean isCopy() {
+      return this == COPY || this == CONFLICT_COPY;
     }
 
     static Kind numbered(int number) throws FormatException {
@@ -69,7 +78,7 @@ public record Change(long sequence, Kind kind, StoredKey key, Bytes record) {
     this(sequence, Kind.ROW, key, record);
   }
 
-  /** A change that repeats a row of a multi-master table for a region that lacked changes. */
+  /** A change that repeats a row for regions that may lack it. */
   public static Change copy(long sequence, StoredKey key, Bytes record) {
     return new Change(sequence, Kind.COPY, key, record);
   }
@@ -77,6 +86,11 @@ public record Change(long sequence, Kind kind, StoredKey key, Bytes record) {
   /** A change that reports a lost version. */
   public static Change conflict(long sequence, ConflictRecord conflict) {
     return new Change(sequence, Kind.CONFLICT, conflict.key(), ConflictCodec.encode(conflict));
+  }
+
+  /** A change that reports a lost version of a departed region, or withdraws that report. */
+  public static Change conflictCopy(long sequence, ConflictRecord conflict) {
+    return new Change(sequence, Kind.CONFLICT_COPY, conflict.key(), ConflictCodec.encode(conflict));
   }
 
   /** A change that withdraws the report of a lost version. */
@@ -108,7 +122,7 @@ public record Change(long sequence, Kind kind, StoredKey key, Bytes record) {
         Stamp stamp = SiblingCodec.verify(key, record).version().stamp();
         yield new Subject(stamp, stamp.at());
       }
-      case CONFLICT -> {
+      case CONFLICT, CONFLICT_COPY -> {
         ConflictRecord conflict = ConflictCodec.decode(key, record);
         Stamp loser = conflict.loser().version().stamp();
         yield new Subject(loser, loser.at().max(conflict.winner().stamp().at()));

@@ -7,7 +7,8 @@ import dev.isochrone.model.table.ConflictPolicy;
 /**
  * Records that an acknowledged version was lost, because it was replaced by a writer that had not
  * seen it. The record is created once, in the log of the partition where the version was written,
- * and is identical in all regions.
+ * and is identical in all regions. If that region departs, several others may create it, and their
+ * records are {@link #merged}.
  *
  * @param winner the version that replaced the lost one; it may have been replaced since
  * @param policy the conflict policy that decided
@@ -56,5 +57,13 @@ public record ConflictRecord(
   /** A copy with this state. */
   public ConflictRecord in(State state) {
     return new ConflictRecord(key, loser, winner, policy, policyVersion, state);
+  }
+
+  /**
+   * Joins two records of one loser, in any order: the least winner counts, and a withdrawal stays.
+   */
+  public ConflictRecord merged(ConflictRecord other) {
+    ConflictRecord least = winner.compareTo(other.winner) <= 0 ? this : other;
+    return least.in(state == State.WITHDRAWN ? state : other.state);
   }
 }

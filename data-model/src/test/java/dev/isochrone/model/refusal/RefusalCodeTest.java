@@ -68,7 +68,8 @@ class RefusalCodeTest {
               STALE,
               CHANGES_LOST,
               DIRECTORY_REVERTED,
-              REGIONS_UNREACHABLE ->
+              REGIONS_UNREACHABLE,
+              HOME_MOVING ->
               true;
           // The request asks for something that does not exist, or that its sender ended or used
           // up.
@@ -85,7 +86,8 @@ class RefusalCodeTest {
               ANSWER_FORGOTTEN,
               SEQUENCE_REUSED,
               NO_SINGLE_HOME,
-              NOT_RESIDENT ->
+              NOT_RESIDENT,
+              REGION_REMOVED ->
               false;
           case CONDITION_FAILED, UNREAD, OUTCOME_UNKNOWN, TOO_FEW_REGIONS -> false;
         };

@@ -113,7 +113,8 @@ public final class EmulatedWan implements AutoCloseable {
         directory.tables(),
         directory.domains(),
         directory.overrides(),
-        directory.lastTableId());
+        directory.lastTableId(),
+        directory.departures());
   }
 
   private NodeEntry behindProxy(NodeId from, NodeEntry to) {

@@ -139,6 +139,7 @@ public final class FetchedDirectoryWire {
         directory.tables(),
         directory.domains(),
         directory.overrides(),
-        directory.lastTableId());
+        directory.lastTableId(),
+        directory.departures());
   }
 }

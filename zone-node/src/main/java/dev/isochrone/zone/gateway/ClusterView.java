@@ -268,7 +268,7 @@ public final class ClusterView {
                 directory.table(count.getKey().tableId()).stream()
                     .flatMap(
                         table ->
-                            regionOf(count.getKey().origin()).stream()
+                            directory.regionName(count.getKey().origin()).stream()
                                 .map(
                                     origin ->
                                         new ReplicaStatus.RowCount(

@@ -23,7 +23,6 @@ import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.Layout;
 import dev.isochrone.placement.NodeEntry;
 import dev.isochrone.placement.PartitionEntry;
-import dev.isochrone.placement.RegionEntry;
 import dev.isochrone.wire.conflict.Answered;
 import dev.isochrone.wire.conflict.Conflict;
 import dev.isochrone.wire.conflict.ConflictListQuery;
@@ -237,7 +236,6 @@ public final class ConflictView {
 
   private Conflict.Writing writing(Version version) {
     Origin origin = version.stamp().origin();
-    return new Conflict.Writing(
-        version, gateway.directory().origin(origin).map(RegionEntry::region));
+    return new Conflict.Writing(version, gateway.directory().regionName(origin));
   }
 }

@@ -11,7 +11,6 @@ import dev.isochrone.model.Region;
 import dev.isochrone.model.Version;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
-import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.request.AnswerHeader;
 import dev.isochrone.model.request.Consistency;
 import dev.isochrone.model.request.KeyForm;
@@ -27,6 +26,7 @@ import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.NodeEntry;
 import dev.isochrone.placement.RowPlace;
 import dev.isochrone.zone.partition.ClockRefusal;
+import dev.isochrone.zone.partition.DepartureRefusals;
 import dev.isochrone.zone.partition.PartitionReplica;
 import dev.isochrone.zone.partition.ResponseBatch;
 import java.time.Duration;
@@ -276,10 +276,13 @@ public final class Gateway {
   private CompletableFuture<Outcome<WriteAnswer>> writeOrForward(
       List<LocatedRow> rows, WriteRequest request, TimeLimit deadline) {
     LocatedRow first = rows.get(0);
-    List<RowPlace> places = places(rows);
+    List<RowPlace> places = LocatedRow.places(rows);
     Optional<Refusal> refusal = WriteCommandBuilder.validate(first.table(), places, request);
     if (refusal.isEmpty()) {
-      refusal = first.checkRouting(request.header());
+      refusal =
+          isDepartingPeer(first.home().region(), first)
+              ? Optional.of(DepartureRefusals.HOME_MOVING)
+              : first.checkRouting(request.header());
     }
     if (refusal.isPresent()) {
       return completed(Outcome.refused(refusal.get()));
@@ -305,14 +308,6 @@ public final class Gateway {
             refused -> completed(Outcome.refused(refused)));
   }
 
-  private static List<RowPlace> places(List<LocatedRow> rows) {
-    List<RowPlace> places = new ArrayList<>(rows.size());
-    for (LocatedRow row : rows) {
-      places.add(row.place());
-    }
-    return places;
-  }
-
   /**
    * Starts a read: answers it, forwards it, or returns it if it must wait for a leadership
    * confirmation.
@@ -333,7 +328,7 @@ public final class Gateway {
         if (row.isHomed()) {
           return startLeaderRead(row.home().region(), index, row, pendingRead, callback);
         }
-        callback.onResult(index, Outcome.refused(noSingleHome(row.table(), level)));
+        callback.onResult(index, Outcome.refused(TableLookup.noSingleHome(row.table(), level)));
         return Optional.empty();
       }
       case REGION_STRONG -> {
@@ -395,19 +390,6 @@ public final class Gateway {
     return Optional.empty();
   }
 
-  /**
-   * Refuses a read of a multi-master table that needs a single home region: no region knows the
-   * latest writes of all others.
-   */
-  public static Refusal noSingleHome(TableSpec table, Consistency consistency) {
-    return Refusal.of(
-        RefusalCode.NO_SINGLE_HOME,
-        consistency
-            + " requires a single home region, but every region writes the rows of "
-            + table.name()
-            + "; the strongest consistency for this table is region-strong");
-  }
-
   private Outcome<ReadAnswer> readLocal(LocatedRow row, ReadRequest request) {
     Optional<Refusal> refusal = checkResidency(row.table());
     if (refusal.isPresent()) {
@@ -454,6 +436,9 @@ public final class Gateway {
 
   /** Refuses a request that must not be forwarded to the given region; empty if it may. */
   private Optional<Refusal> redirect(LocatedRow row, Region region, RequestHeader request) {
+    if (isDepartingPeer(region, row)) {
+      return Optional.of(DepartureRefusals.HOME_MOVING);
+    }
     if (!request.noForward()) {
       return locator.checkTransit(row, region, request.id());
     }
@@ -461,6 +446,11 @@ public final class Gateway {
         region.equals(localRegion())
             ? Refusal.notLeader(region, leader(row.partition().id()).map(NodeEntry::client))
             : Refusal.notHome(region, row.home().epoch()));
+  }
+
+  private boolean isDepartingPeer(Region region, LocatedRow row) {
+    return !locator.isLocal(region)
+        && DepartingHomes.isDeparting(region, directory(), replicas.find(row.partition().id()));
   }
 
   private AnswerHeader header(

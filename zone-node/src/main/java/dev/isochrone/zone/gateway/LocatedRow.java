@@ -9,10 +9,20 @@ import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.Home;
 import dev.isochrone.placement.PartitionEntry;
 import dev.isochrone.placement.RowPlace;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 
 /** A row's table, place and partition in this region. */
 record LocatedRow(TableSpec table, RowPlace place, PartitionEntry partition) {
+  static List<RowPlace> places(List<LocatedRow> rows) {
+    List<RowPlace> places = new ArrayList<>(rows.size());
+    for (LocatedRow row : rows) {
+      places.add(row.place());
+    }
+    return places;
+  }
+
   Home home() {
     return place.home();
   }

@@ -12,6 +12,7 @@ import dev.isochrone.model.request.RequestHeader;
 import dev.isochrone.model.request.SessionToken;
 import dev.isochrone.model.row.CausalContext;
 import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.placement.Departure;
 import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.Home;
 import dev.isochrone.placement.RegionEntry;
@@ -71,6 +72,10 @@ public final class ReplicaStaleness {
     if (oldest == null) {
       return FRESH;
     }
+    for (Origin former : formerHomes(replica)) {
+      HlcTimestamp upTo = replica.frontier(former).frontier();
+      oldest = upTo.compareTo(oldest) < 0 ? upTo : oldest;
+    }
     return oldest.equals(HlcTimestamp.MIN)
         ? Optional.empty()
         : Optional.of(Duration.ofMillis(Math.max(0, clock.now().millis() - oldest.millis())));
@@ -114,7 +119,19 @@ public final class ReplicaStaleness {
       CausalContext causalContext,
       boolean confirmed) {
     Directory current = directory.get();
-    for (Region writer : writers) {
+    for (Origin former : formerHomes(replica)) {
+      if (causalContext
+          .upTo()
+          .getOrDefault(former, HlcTimestamp.MIN)
+          .isAfter(replica.frontier(former).frontier())) {
+        return false;
+      }
+    }
+    // Any region may already be the new home of a departing region's rows.
+    boolean isMoving =
+        writers.stream()
+            .anyMatch(writer -> DepartingHomes.isDeparting(writer, current, Optional.of(replica)));
+    for (Region writer : isMoving ? current.regions().keySet() : writers) {
       if (confirmed && writer.equals(localRegion)) {
         continue;
       }
@@ -127,6 +144,18 @@ public final class ReplicaStaleness {
       }
     }
     return true;
+  }
+
+  /** Removed regions whose last changes the replica may lack, because it lags behind its log. */
+  private List<Origin> formerHomes(PartitionReplica replica) {
+    List<Departure> departures = directory.get().departures();
+    return departures.isEmpty()
+        ? List.of()
+        : departures.stream()
+            .filter(departure -> !departure.isPending())
+            .map(Departure::origin)
+            .filter(origin -> !replica.metadata().tables().departures().isRemoved(origin))
+            .toList();
   }
 
   /** The timestamp up to which the replica has all writes of the region. */

@@ -39,7 +39,7 @@ final class RowLocator {
   Outcome<LocatedRow> locate(
       TableName name, KeyForm form, Optional<RequestHeader.RoutedBy> routedBy) {
     Directory current = directory.get();
-    return TableLookup.find(current, name, routedBy)
+    return TableLookup.find(current, localRegion.region(), name, routedBy)
         .fold(table -> locate(current, table, form), Outcome::<LocatedRow>refused);
   }
 

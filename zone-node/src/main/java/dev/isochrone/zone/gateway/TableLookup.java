@@ -1,8 +1,10 @@
 package dev.isochrone.zone.gateway;
 
+import dev.isochrone.model.Region;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.model.request.Consistency;
 import dev.isochrone.model.request.RequestHeader;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
@@ -10,7 +12,7 @@ import dev.isochrone.placement.Directory;
 import java.time.Duration;
 import java.util.Optional;
 
-/** Finds the table of a request. */
+/** Finds the table of a request, and refuses what the table can't serve. */
 public final class TableLookup {
   /** About the time in which a node learns of a new table. */
   private static final Duration RETRY_AFTER = Duration.ofMillis(200);
@@ -20,9 +22,17 @@ public final class TableLookup {
   /**
    * Finds the table by its name. If the caller also knows the table's id, this refuses another
    * table of that name, and says whether the caller's or this node's directory is the older one.
+   *
+   * @param self the region of this node, which serves no table after its removal
    */
   public static Outcome<TableSpec> find(
-      Directory directory, TableName name, Optional<RequestHeader.RoutedBy> routedBy) {
+      Directory directory, Region self, TableName name, Optional<RequestHeader.RoutedBy> routedBy) {
+    if (!directory.regions().containsKey(self)) {
+      return Outcome.refused(
+          Refusal.of(
+              RefusalCode.RULE_CHANGED,
+              "region " + self + " was removed; refresh the directory, and ask another region"));
+    }
     Optional<TableSpec> table = directory.table(name);
     int expectedId = routedBy.map(RequestHeader.RoutedBy::tableId).orElse(0);
     if (expectedId > directory.lastTableId()) {
@@ -41,5 +51,18 @@ public final class TableLookup {
             Refusal.of(
                 RefusalCode.RULE_CHANGED,
                 "table " + name + " was dropped and created again; refresh the directory"));
+  }
+
+  /**
+   * Refuses a read of a multi-master table that needs a single home region: no region knows the
+   * latest writes of all others.
+   */
+  public static Refusal noSingleHome(TableSpec table, Consistency consistency) {
+    return Refusal.of(
+        RefusalCode.NO_SINGLE_HOME,
+        consistency
+            + " requires a single home region, but every region writes the rows of "
+            + table.name()
+            + "; the strongest consistency for this table is region-strong");
   }
 }

@@ -2,12 +2,12 @@ package dev.isochrone.zone.partition;
 
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.Origin;
-import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.model.request.SessionSequence;
 import dev.isochrone.model.row.ChangeBatch;
 import dev.isochrone.model.row.ConflictId;
 import dev.isochrone.model.row.RowKey;
+import dev.isochrone.placement.Departure;
 import dev.isochrone.zone.store.record.ActiveRule;
 import dev.isochrone.zone.store.record.PartitionIdentity;
 import java.util.HashSet;
@@ -48,6 +48,10 @@ public sealed interface Command {
     R copy(Copy copy);
 
     R remove(Remove remove);
+
+    R depart(Depart depart);
+
+    R relay(Relay relay);
   }
 
   /**
@@ -218,24 +222,10 @@ public sealed interface Command {
   /**
    * Appends the present versions of rows to the outbox, for a peer that gets a copy of all rows.
    *
-   * @param begin the begin of the copy
-   * @param after the key up to which the copy had come. If the peer has another copy, or this one
-   *     has come elsewhere, this command has no effect
-   * @param upTo the key up to which it has come now
-   * @param isLast whether no rows follow
-   * @param keys at most {@link #KEYS_MAX}, ascending
+   * @param begin the begin of the copy. If the peer has another one, or this one is not where the
+   *     step begins, this command has no effect
    */
-  record Copy(
-      Origin peer, long begin, Bytes after, Bytes upTo, boolean isLast, List<StoredKey> keys)
-      implements Command {
-    public static final int KEYS_MAX = 1_000;
-
-    public Copy {
-      keys = List.copyOf(keys);
-      if (keys.size() > KEYS_MAX) {
-        throw new IllegalArgumentException(keys.size() + " keys in one step of a copy");
-      }
-    }
+  record Copy(Origin peer, long begin, RowStep step) implements Command {
 
     @Override
     public <R> R fold(Cases<R> cases) {
@@ -263,6 +253,29 @@ public sealed interface Command {
     @Override
     public <R> R fold(Cases<R> cases) {
       return cases.remove(this);
+    }
+  }
+
+  /**
+   * A region, possibly this one, leaves the cluster or has come to its next stage: docs/adr/0030.
+   */
+  record Depart(Departure departure) implements Command {
+    @Override
+    public <R> R fold(Cases<R> cases) {
+      return cases.depart(this);
+    }
+  }
+
+  /**
+   * Appends to the outbox what departed regions wrote to these rows, for all peers.
+   *
+   * @param seals the number of the relay. If the partition has another one, or this one is not
+   *     where the step begins, this command has no effect
+   */
+  record Relay(int seals, RowStep step) implements Command {
+    @Override
+    public <R> R fold(Cases<R> cases) {
+      return cases.relay(this);
     }
   }
 }

@@ -14,6 +14,7 @@ import dev.isochrone.model.row.ConflictId;
 import dev.isochrone.model.row.OriginPartition;
 import dev.isochrone.model.row.RowKey;
 import dev.isochrone.placement.SlotRange;
+import dev.isochrone.zone.store.record.DepartureCodec;
 import dev.isochrone.zone.store.record.PartitionIdentity;
 import dev.isochrone.zone.store.record.RuleCodec;
 import java.util.ArrayList;
@@ -34,6 +35,8 @@ final class CommandCodec {
   private static final int REMOVE = 18;
   private static final int BEGIN_COPY = 24;
   private static final int COPY = 25;
+  private static final int DEPART = 26;
+  private static final int RELAY = 27;
 
   private static final Encoder ENCODER = new Encoder();
 
@@ -66,7 +69,11 @@ final class CommandCodec {
             case PEER_BEHIND -> new Command.PeerBehind(body.origin());
             case BEGIN_COPY ->
                 new Command.BeginCopy(body.origin(), body.nonNegativeLong("former copy") - 1);
-            case COPY -> copy(body);
+            case COPY ->
+                new Command.Copy(
+                    body.origin(), body.nonNegativeLong("begin of a copy"), step(body));
+            case DEPART -> new Command.Depart(DepartureCodec.read(body));
+            case RELAY -> new Command.Relay(body.nonNegativeInt("seals"), step(body));
             default -> throw new FormatException(Problem.NEWER_FORMAT, "command of kind " + kind);
           };
       body.checkEnd("command");
@@ -117,9 +124,7 @@ final class CommandCodec {
     return new Command.Init(new PartitionIdentity(self, layoutVersion, slots), peers);
   }
 
-  private static Command.Copy copy(ByteReader in) throws FormatException {
-    Origin peer = in.origin();
-    long begin = in.nonNegativeLong("begin of a copy");
+  private static RowStep step(ByteReader in) throws FormatException {
     Bytes after = in.bytes();
     Bytes upTo = in.bytes();
     boolean isLast = flag("last", in.u8());
@@ -128,7 +133,7 @@ final class CommandCodec {
     for (int i = 0; i < count; i++) {
       keys.add(StoredKey.decode(in.bytes()));
     }
-    return new Command.Copy(peer, begin, after, upTo, isLast, keys);
+    return new RowStep(after, upTo, isLast, keys);
   }
 
   private static Command.Remove remove(ByteReader in) throws FormatException {
@@ -227,12 +232,8 @@ final class CommandCodec {
 
     @Override
     public Bytes copy(Command.Copy copy) {
-      ByteWriter out = new ByteWriter(256);
-      out.origin(copy.peer()).u64(copy.begin()).bytes(copy.after()).bytes(copy.upTo());
-      out.u8(copy.isLast() ? 1 : 0);
-      out.varint(copy.keys().size());
-      copy.keys().forEach(key -> out.bytes(key.bytes()));
-      return framed(COPY, out);
+      return framed(
+          COPY, withStep(new ByteWriter(256).origin(copy.peer()).u64(copy.begin()), copy.step()));
     }
 
     @Override
@@ -242,6 +243,23 @@ final class CommandCodec {
       out.varint(remove.conflicts().size());
       remove.conflicts().forEach(conflict -> out.bytes(conflict.encode()));
       return framed(REMOVE, out);
+    }
+
+    @Override
+    public Bytes depart(Command.Depart depart) {
+      return framed(DEPART, DepartureCodec.write(new ByteWriter(), depart.departure()));
+    }
+
+    @Override
+    public Bytes relay(Command.Relay relay) {
+      return framed(RELAY, withStep(new ByteWriter(256).u32(relay.seals()), relay.step()));
+    }
+
+    private static ByteWriter withStep(ByteWriter out, RowStep step) {
+      out.bytes(step.after()).bytes(step.upTo()).u8(step.isLast() ? 1 : 0);
+      out.varint(step.keys().size());
+      step.keys().forEach(key -> out.bytes(key.bytes()));
+      return out;
     }
 
     private static Bytes framed(int kind, ByteWriter body) {

@@ -3,6 +3,8 @@ package dev.isochrone.zone.partition;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.Origin;
 import dev.isochrone.model.row.Change;
+import dev.isochrone.placement.Departure;
+import dev.isochrone.replication.LinkSource;
 import dev.isochrone.replication.Outbox;
 import dev.isochrone.replication.OutboxSlice;
 import dev.isochrone.replication.OutboxWatermark;
@@ -69,6 +71,16 @@ public final class LinkedOutbox implements PeerAckListener {
     PeerProgress progress = replica.metadata().tables().peers().get(peer);
     if (progress != null && mayCopy.getAsBoolean()) {
       replica.note(new Command.BeginCopy(peer, progress.copyBegin()));
+    }
+  }
+
+  @Override
+  public void onRegionRemoved(LinkSource sender) {
+    Origin self = sender.source().origin().origin();
+    if (!replica.metadata().isFrozen()) {
+      replica.note(
+          new Command.Depart(
+              new Departure(sender.region(), self, Departure.Stage.LOST, HlcTimestamp.MIN)));
     }
   }
 

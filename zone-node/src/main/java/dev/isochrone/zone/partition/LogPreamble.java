@@ -1,30 +1,38 @@
 package dev.isochrone.zone.partition;
 
+import com.google.common.collect.Sets;
 import dev.isochrone.model.Origin;
+import dev.isochrone.placement.Departure;
 import dev.isochrone.zone.store.record.ActiveRule;
 import dev.isochrone.zone.store.record.PartitionIdentity;
 import dev.isochrone.zone.store.record.PartitionMetadata;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.TreeSet;
 
 /**
  * The commands that a partition's log must contain before its first write: identity, peers and
- * routing rules. A new leader proposes the missing ones, adds regions that joined later, and ends
- * the rules of dropped tables. Duplicates are ignored when they are applied.
+ * routing rules. A new leader proposes the missing ones, adds regions that joined or departed
+ * later, and ends the rules of dropped tables. Duplicates are ignored when they are applied.
  *
  * @param lastTableId tables up to this id that have no rule here were dropped; 0: unknown
  */
 public record LogPreamble(
-    PartitionIdentity identity, List<Origin> peers, List<ActiveRule> rules, int lastTableId) {
+    PartitionIdentity identity,
+    List<Origin> peers,
+    List<ActiveRule> rules,
+    int lastTableId,
+    List<Departure> departures) {
   public LogPreamble {
     peers = List.copyOf(peers);
     rules = List.copyOf(rules);
+    departures = List.copyOf(departures);
   }
 
-  /** A preamble that does not say which tables were dropped. */
+  /** A preamble that does not say which tables were dropped and which regions departed. */
   public LogPreamble(PartitionIdentity identity, List<Origin> peers, List<ActiveRule> rules) {
-    this(identity, peers, rules, 0);
+    this(identity, peers, rules, 0, List.of());
   }
 
   /**
@@ -66,11 +74,15 @@ public record LogPreamble(
     if (metadata.identity().isPresent()) {
       peers.stream()
           .filter(peer -> !metadata.tables().peers().containsKey(peer))
+          .filter(peer -> !metadata.tables().departures().isSealed(peer))
           .forEach(peer -> commands.add(new Command.PeerBehind(peer)));
     }
     metadata.tables().rules().values().stream()
         .filter(rule -> !rule.isDropped() && wasDropped(rule.tableId()))
         .forEach(rule -> commands.add(new Command.Rule(rule.dropped())));
+    departures.stream()
+        .filter(departure -> !metadata.tables().departures().hasReached(departure))
+        .forEach(departure -> commands.add(new Command.Depart(departure)));
     return commands;
   }
 
@@ -91,7 +103,8 @@ public record LogPreamble(
   /**
    * Checks that the log belongs to this partition and began with the same slots. Otherwise the node
    * has the wrong cluster directory or the wrong disk. The directory may lack peers that joined
-   * later, or have more than the log; but one of them has all peers of the other.
+   * later, or have more than the log; but one of them has all peers of the other that have not
+   * departed.
    *
    * @throws IllegalStateException if they differ
    */
@@ -102,11 +115,14 @@ public record LogPreamble(
     PartitionIdentity current = metadata.identity().get();
     requireSame(current.self().equals(identity.self()), current.self(), identity.self());
     requireSame(current.equals(identity), current, identity);
-    Set<Origin> currentPeers = metadata.tables().peers().keySet();
+    Set<Origin> departed = new TreeSet<>(metadata.tables().departures().byOrigin().keySet());
+    departures.forEach(departure -> departed.add(departure.origin()));
+    Set<Origin> ofLog = Sets.difference(metadata.tables().peers().keySet(), departed);
+    Set<Origin> ofDirectory = Sets.difference(new TreeSet<>(peers), departed);
     requireSame(
-        currentPeers.containsAll(peers) || peers.containsAll(currentPeers),
-        "peers " + currentPeers,
-        "peers " + peers);
+        ofLog.containsAll(ofDirectory) || ofDirectory.containsAll(ofLog),
+        "peers " + ofLog,
+        "peers " + ofDirectory);
   }
 
   private static void requireSame(boolean same, Object found, Object expected) {

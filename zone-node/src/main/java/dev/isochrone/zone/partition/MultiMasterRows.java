@@ -6,7 +6,6 @@ import dev.isochrone.conflict.NewVersion;
 import dev.isochrone.conflict.RemoteMergeResult;
 import dev.isochrone.conflict.SiblingLimits;
 import dev.isochrone.conflict.VersionMerger;
-import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.Origin;
 import dev.isochrone.model.Stamp;
 import dev.isochrone.model.bytes.FormatException;
@@ -22,6 +21,7 @@ import dev.isochrone.model.row.SiblingCodec;
 import dev.isochrone.model.row.SiblingSet;
 import dev.isochrone.model.table.ConflictPolicy;
 import dev.isochrone.zone.store.record.ActiveRule;
+import dev.isochrone.zone.store.record.Departures;
 import dev.isochrone.zone.store.record.StoredRow;
 import java.util.Collection;
 import java.util.List;
@@ -39,8 +39,9 @@ import java.util.Optional;
  *
  * @param self the origin of versions that this partition creates
  * @param limits limits for versions that this region adds to a row
+ * @param departures regions that can't decide any more which of their versions were lost
  */
-public record MultiMasterRows(Origin self, SiblingLimits limits) {
+public record MultiMasterRows(Origin self, SiblingLimits limits, Departures departures) {
   /**
    * Adds a local write to the change set.
    *
@@ -58,7 +59,12 @@ public record MultiMasterRows(Origin self, SiblingLimits limits) {
     if (result instanceof MergedRow merged) {
       changes.putLocalVersion(key, row(key, merged.row()), newest);
       updateConflicts(
-          changes, rule, key, merged, List.of(findVersion(merged.row(), newVersion.stamp())));
+          changes,
+          rule,
+          key,
+          newest,
+          merged,
+          List.of(findVersion(merged.row(), newVersion.stamp())));
       return Optional.empty();
     }
     return Optional.of(refusal(result, newVersion));
@@ -99,14 +105,15 @@ public record MultiMasterRows(Origin self, SiblingLimits limits) {
    */
   public Optional<Refusal> mergeRemote(
       RowChangeSet changes, ActiveRule rule, Origin from, Change change) throws FormatException {
-    if (change.kind() != Change.Kind.COPY && !change.subject().version().origin().equals(from)) {
+    if (!change.kind().isCopy() && !change.subject().version().origin().equals(from)) {
       return refused(from + " sent a change of another region's version");
     }
     return switch (change.kind()) {
       case ROW ->
           row(changes, rule, change.key(), SiblingCodec.decode(change.key(), change.record()));
       case COPY -> copy(changes, rule, change);
-      case CONFLICT -> applyConflict(changes, ConflictCodec.decode(change.key(), change.record()));
+      case CONFLICT, CONFLICT_COPY ->
+          applyConflict(changes, ConflictCodec.decode(change.key(), change.record()));
       case CONFLICT_WITHDRAWN -> {
         applyWithdrawal(changes, change.withdrawn());
         yield Optional.empty();
@@ -141,20 +148,16 @@ public record MultiMasterRows(Origin self, SiblingLimits limits) {
     if (!stored.equals(Optional.of(merged.row()))) {
       changes.replace(key, row(key, merged.row()), newest);
     }
-    updateConflicts(changes, rule, key, merged, remote.versions().values());
+    updateConflicts(changes, rule, key, newest, merged, remote.versions().values());
     return Optional.empty();
   }
 
   private static Optional<Refusal> applyConflict(
       RowChangeSet changes, ConflictRecord conflictRecord) {
     Optional<ConflictRecord> existing = changes.conflict(conflictRecord.id());
-    if (existing.isPresent()) {
-      return existing.get().in(conflictRecord.state()).equals(conflictRecord)
-          ? Optional.empty()
-          : refused(
-              "a conflict record of "
-                  + conflictRecord.id().origin()
-                  + " differs from the stored one");
+    if (existing.isPresent() && !existing.get().loser().equals(conflictRecord.loser())) {
+      return refused(
+          "a conflict record of " + conflictRecord.id().origin() + " differs from the stored one");
     }
     changes.putConflict(conflictRecord);
     return Optional.empty();
@@ -167,24 +170,27 @@ public record MultiMasterRows(Origin self, SiblingLimits limits) {
   }
 
   /**
-   * Records which of this region's versions the merge lost, and withdraws records that turned out
-   * wrong.
+   * Records which versions of this region and of departed ones the merge lost, and withdraws
+   * records that turned out wrong.
+   *
+   * @param before the row before the merge
    */
   private void updateConflicts(
       RowChangeSet changes,
       ActiveRule rule,
       StoredKey key,
+      Optional<StoredRow> before,
       MergedRow merged,
       Collection<RowVersion> newVersions) {
     for (RowVersion lost : merged.lostVersions(self)) {
-      changes.recordConflict(
-          new ConflictRecord(
-              key,
-              lost,
-              merged.row().newest().version(),
-              policy(rule),
-              rule.policyVersion(),
-              ConflictRecord.State.RECORDED));
+      changes.recordConflict(conflict(rule, key, lost, merged));
+    }
+    for (RowVersion displaced : merged.displaced()) {
+      // A version that loses as it arrives may have been replaced knowingly before.
+      boolean wasRow = before.isPresent() && before.get().version().equals(displaced.version());
+      if (wasRow && hasDeparted(displaced.version().stamp().origin())) {
+        changes.decideForDeparted(conflict(rule, key, displaced, merged));
+      }
     }
     if (policy(rule) == ConflictPolicy.LWW) { // VECTOR tables never lose versions.
       newVersions.forEach(version -> withdrawIfRead(changes, key, version));
@@ -196,13 +202,42 @@ public record MultiMasterRows(Origin self, SiblingLimits limits) {
    * that very version puts its exact timestamp into a context.
    */
   private void withdrawIfRead(RowChangeSet changes, StoredKey key, RowVersion version) {
-    HlcTimestamp read = version.context().upTo().get(self);
-    if (read != null) {
-      changes
-          .conflict(new ConflictId(key, new Stamp(read, self)))
-          .filter(conflict -> conflict.state() == ConflictRecord.State.RECORDED)
-          .ifPresent(changes::withdrawConflict);
-    }
+    version
+        .context()
+        .upTo()
+        .forEach(
+            (origin, read) -> {
+              if (origin.equals(self)) {
+                recorded(changes, key, new Stamp(read, origin))
+                    .ifPresent(changes::withdrawConflict);
+              } else if (hasDeparted(origin)) {
+                recorded(changes, key, new Stamp(read, origin))
+                    .map(conflict -> conflict.in(ConflictRecord.State.WITHDRAWN))
+                    .ifPresent(changes::decideForDeparted);
+              }
+            });
+  }
+
+  private static Optional<ConflictRecord> recorded(
+      RowChangeSet changes, StoredKey key, Stamp loser) {
+    return changes
+        .conflict(new ConflictId(key, loser))
+        .filter(conflict -> conflict.state() == ConflictRecord.State.RECORDED);
+  }
+
+  private static ConflictRecord conflict(
+      ActiveRule rule, StoredKey key, RowVersion lost, MergedRow merged) {
+    return new ConflictRecord(
+        key,
+        lost,
+        merged.row().newest().version(),
+        policy(rule),
+        rule.policyVersion(),
+        ConflictRecord.State.RECORDED);
+  }
+
+  private boolean hasDeparted(Origin origin) {
+    return !origin.equals(self) && departures.contains(origin);
   }
 
   private static ConflictPolicy policy(ActiveRule rule) {
@@ -216,10 +251,13 @@ public record MultiMasterRows(Origin self, SiblingLimits limits) {
   }
 
   private static Optional<SiblingSet> decodeVersions(StoredKey key, Optional<StoredRow> row) {
+    return row.map(stored -> decode(key, stored));
+  }
+
+  /** The versions of a stored row. */
+  static SiblingSet decode(StoredKey key, StoredRow row) {
     try {
-      return row.isEmpty()
-          ? Optional.empty()
-          : Optional.of(SiblingCodec.decode(key, row.get().record()));
+      return SiblingCodec.decode(key, row.record());
     } catch (FormatException e) {
       throw new IllegalStateException("this replica has a damaged row", e);
     }

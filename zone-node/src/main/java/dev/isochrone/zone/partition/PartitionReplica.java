@@ -29,9 +29,9 @@ import dev.isochrone.model.row.RowVersion;
 import dev.isochrone.model.row.SiblingSet;
 import dev.isochrone.zone.store.CacheCounts;
 import dev.isochrone.zone.store.PartitionStore;
-import dev.isochrone.zone.store.record.ActiveRule;
 import dev.isochrone.zone.store.record.Cursor;
 import dev.isochrone.zone.store.record.PartitionMetadata;
+import dev.isochrone.zone.store.record.PeerProgress;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -352,7 +352,9 @@ public final class PartitionReplica implements AutoCloseable {
         level == Consistency.LEASED ? group.confirmLease() : group.confirmLeadership();
     return confirmed.thenApply(
         confirmation ->
-            confirmation == Confirmation.CONFIRMED ? checkLoss() : Optional.of(NOT_CONFIRMED));
+            confirmation == Confirmation.CONFIRMED
+                ? checkLoss().or(this::checkFrozen)
+                : Optional.of(NOT_CONFIRMED));
   }
 
   /** The row's newest version in the applied state; may be a tombstone. */
@@ -398,13 +400,9 @@ public final class PartitionReplica implements AutoCloseable {
    * Follows a newer directory. The leader proposes what the log lacks at its next {@link #tick};
    * after that new tables accept writes, dropped ones refuse them, and new regions get copies. Not
    * thread-safe.
-   *
-   * @param lastTableId tables up to this id that have no rule were dropped
    */
-  public void follow(List<Origin> peers, List<ActiveRule> rules, int lastTableId) {
-    preambleProgress =
-        new LogPreamble.Progress(
-            new LogPreamble(preambleProgress.preamble().identity(), peers, rules, lastTableId));
+  public void follow(LogPreamble preamble) {
+    preambleProgress = new LogPreamble.Progress(preamble);
   }
 
   /**
@@ -417,8 +415,11 @@ public final class PartitionReplica implements AutoCloseable {
       return; // A clock that is ahead of wall time must not advance the clocks of the region.
     }
     preambleProgress.preamble().missingCommands(metadata()).forEach(commit::submitAndForget);
-    boolean hasPeers = !metadata().tables().peers().isEmpty();
-    boolean isCloseDue = hasPeers && stateMachine.nanosSinceAnnounced() >= CLOSE_INTERVAL.toNanos();
+    boolean hasPeers = PeerProgress.isAnyLeft(metadata().tables().peers().values());
+    boolean isCloseDue =
+        hasPeers
+            && !metadata().isFrozen()
+            && stateMachine.nanosSinceAnnounced() >= CLOSE_INTERVAL.toNanos();
     if (isCloseDue || stateMachine.isFarBehindLog()) {
       commit.proposeClose();
     }
@@ -460,6 +461,11 @@ public final class PartitionReplica implements AutoCloseable {
 
   private Optional<Refusal> checkLoss() {
     return metadata().lineage().loss().map(LossRefusal::of);
+  }
+
+  /** Only for reads. Apply refuses writes, and can still answer those that are repeated. */
+  private Optional<Refusal> checkFrozen() {
+    return metadata().isFrozen() ? Optional.of(DepartureRefusals.HOME_MOVING) : Optional.empty();
   }
 
   private Optional<Refusal> checkSpace() {

@@ -3,7 +3,6 @@ package dev.isochrone.zone.partition;
 import dev.isochrone.consensus.LogPosition;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.Origin;
-import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
@@ -17,6 +16,7 @@ import dev.isochrone.zone.session.SessionTable;
 import dev.isochrone.zone.store.PartitionStore;
 import dev.isochrone.zone.store.record.ActiveRule;
 import dev.isochrone.zone.store.record.Cursor;
+import dev.isochrone.zone.store.record.Departures;
 import dev.isochrone.zone.store.record.Lineage;
 import dev.isochrone.zone.store.record.PartitionIdentity;
 import dev.isochrone.zone.store.record.PartitionMetadata;
@@ -53,6 +53,7 @@ public final class PartitionState {
   private long outboxLastBefore;
 
   private Lineage lineage;
+  private Departures departures = Departures.NONE;
   private volatile PartitionMetadata metadata;
 
   /** Continues from the content of an open store. */
@@ -89,6 +90,7 @@ public final class PartitionState {
     peers.putAll(tables.peers());
     rules.clear();
     rules.putAll(tables.rules());
+    departures = tables.departures();
   }
 
   /** The metadata after the last applied entry. Thread-safe. */
@@ -116,7 +118,8 @@ public final class PartitionState {
   }
 
   private List<ApplyResult> applyEntry(LogEntry entry) {
-    HlcTimestamp closed = time.closed().max(entry.closed());
+    // A frozen partition closes no time, because its rows' next home may be writing them.
+    HlcTimestamp closed = metadata.isFrozen() ? time.closed() : time.closed().max(entry.closed());
     time = new PartitionMetadata.Time(entry.end(), closed, time.announced());
     outboxLastBefore = rows.outboxLast();
     if (!peers.isEmpty() && !keepsOutbox()) {
@@ -172,7 +175,7 @@ public final class PartitionState {
         lineage,
         rows.digest(),
         sessions.digest(),
-        new PartitionMetadata.Tables(cursors, peers, rules, rows.rowCounts()));
+        new PartitionMetadata.Tables(cursors, peers, rules, rows.rowCounts(), departures));
   }
 
   /** Applies the commands of one entry, in order. */
@@ -205,7 +208,7 @@ public final class PartitionState {
     }
 
     private RoutingRules routingRules() {
-      return new RoutingRules(rules, identity.orElseThrow(), peers.size());
+      return new RoutingRules(rules, identity.orElseThrow(), peers.values(), departures);
     }
 
     private ApplyResult writeInSession(
@@ -245,6 +248,9 @@ public final class PartitionState {
       ChangeBatch batch = remote.batch();
       OriginPartition origin = batch.source().origin();
       Cursor cursor = cursors.getOrDefault(origin, Cursor.NONE);
+      if (departures.isSealed(origin.origin())) {
+        return new ApplyResult.Refused(DepartureRefusals.SEALED);
+      }
       boolean isLocal =
           identity.isEmpty() || identity.get().self().origin().equals(origin.origin());
       if (isLocal || batch.interval().from() > cursor.sequence()) {
@@ -338,6 +344,9 @@ public final class PartitionState {
 
     @Override
     public ApplyResult peerBehind(Command.PeerBehind behind) {
+      if (departures.isSealed(behind.peer())) {
+        return ApplyResult.Acknowledged.NOTED;
+      }
       PeerProgress progress = peers.get(behind.peer());
       peers.put(
           behind.peer(), progress == null ? PeerProgress.ofNewRegion() : progress.needingCopy());
@@ -348,7 +357,9 @@ public final class PartitionState {
     @Override
     public ApplyResult beginCopy(Command.BeginCopy begin) {
       PeerProgress progress = peers.get(begin.peer());
-      if (progress != null && progress.copyBegin() == begin.former()) {
+      if (progress != null
+          && progress.copyBegin() == begin.former()
+          && !departures.isSealed(begin.peer())) {
         peers.put(begin.peer(), progress.copying(outboxLastBefore));
       }
       return ApplyResult.Acknowledged.NOTED;
@@ -359,14 +370,11 @@ public final class PartitionState {
       PeerProgress progress = peers.get(command.peer());
       if (progress != null && progress.isCopying()) {
         PeerProgress.Copy copy = progress.copy().orElseThrow();
-        if (copy.begin() == command.begin() && copy.copied().equals(command.after())) {
-          int count = rows.copy(command.keys(), routingRules());
-          boolean isAll = count == command.keys().size();
-          Bytes upTo = isAll ? command.upTo() : command.keys().get(count - 1).bytes();
-          PeerProgress.Copy next = copy.continued(upTo, count);
+        if (copy.begin() == command.begin() && copy.copied().equals(command.step().after())) {
+          RowStep taken = command.step().take(rows.copier(routingRules())::copy);
+          PeerProgress.Copy next = copy.continued(taken.upTo(), taken.keys().size());
           peers.put(
-              command.peer(),
-              progress.with(isAll && command.isLast() ? next.ended(rows.outboxLast()) : next));
+              command.peer(), progress.with(taken.isLast() ? next.ended(rows.outboxLast()) : next));
         }
       }
       return ApplyResult.Acknowledged.NOTED;
@@ -378,13 +386,40 @@ public final class PartitionState {
       return ApplyResult.Acknowledged.NOTED;
     }
 
+    @Override
+    public ApplyResult depart(Command.Depart command) {
+      if (identity.isEmpty()) {
+        return refused(RefusalCode.NOT_READY, "the partition is not initialized yet");
+      }
+      departures = departures.with(command.departure());
+      if (command.departure().isSealed()) {
+        peers.replace(command.departure().origin(), PeerProgress.ofRemovedRegion());
+        trimOutbox();
+      }
+      if (!routingRules().hasPeers() || departures.isSealed(identity.get().self().origin())) {
+        departures = departures.relayedUpTo(Optional.empty()); // No region would take it.
+      }
+      return ApplyResult.Acknowledged.NOTED;
+    }
+
+    @Override
+    public ApplyResult relay(Command.Relay command) {
+      if (command.seals() == departures.seals()
+          && departures.relayed().equals(Optional.of(command.step().after()))) {
+        RowStep taken = command.step().take(rows.copier(routingRules())::relay);
+        departures =
+            departures.relayedUpTo(taken.isLast() ? Optional.empty() : Optional.of(taken.upTo()));
+      }
+      return ApplyResult.Acknowledged.NOTED;
+    }
+
     private void trimOutbox() {
       long acknowledgedByAll =
           peers.values().stream()
               .filter(progress -> progress.state() == PeerProgress.State.ACTIVE)
               .mapToLong(PeerProgress::acknowledged)
               .min()
-              .orElse(0);
+              .orElse(PeerProgress.isAnyLeft(peers.values()) ? 0 : outboxLastBefore);
       outboxTrimmed = Math.max(outboxTrimmed, acknowledgedByAll);
       peers.replaceAll((peer, progress) -> progress.trimmed(outboxTrimmed));
     }

@@ -1,22 +1,15 @@
 package dev.isochrone.zone.partition;
 
-import dev.isochrone.model.bytes.Bytes;
-import dev.isochrone.model.bytes.FormatException;
+import dev.isochrone.model.Origin;
 import dev.isochrone.model.key.StoredKey;
-import dev.isochrone.model.key.StoredKeyRange;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.placement.Residency;
 import dev.isochrone.replication.Peer;
-import dev.isochrone.zone.store.memory.StoreSnapshot;
 import dev.isochrone.zone.store.record.ActiveRule;
+import dev.isochrone.zone.store.record.Departures;
 import dev.isochrone.zone.store.record.KeyedRow;
 import dev.isochrone.zone.store.record.PartitionMetadata;
 import dev.isochrone.zone.store.record.PeerProgress;
-import java.util.ArrayDeque;
-import java.util.ArrayList;
-import java.util.Deque;
-import java.util.Iterator;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
@@ -26,32 +19,25 @@ import java.util.concurrent.CompletableFuture;
  * far the copy has come, so that the next leader continues. Used by one thread.
  */
 public final class PeerCopier {
-  /** More rows wait until the peer has applied some of them. */
-  private static final long OUTSTANDING_BYTES_MAX = 8L << 20;
-
-  private static final int STEP_BYTES = 256 << 10;
-
-  /** Limits how long a step keeps a snapshot if most rows were written in other regions. */
-  private static final int STEP_ROWS_MAX = 20_000;
-
-  private static final StoredKeyRange ALL =
-      new StoredKeyRange(Bytes.EMPTY, Bytes.wrap(new byte[] {-1}));
-
-  /** Rows that were put into the outbox after this sequence. */
-  private record Sent(long after, long bytes) {}
-
-  /** The next rows of a copy, and their size. */
-  private record Step(Command.Copy command, long bytes) {}
+  /** Says which region sends the rows of a departed one. */
+  @FunctionalInterface
+  public interface Owners {
+    /** The region that answers for a version: {@link dev.isochrone.placement.Succession#owner}. */
+    Optional<Origin> of(StoredKey key, Origin writer);
+  }
 
   private final PartitionReplica replica;
   private final Peer peer;
   private final Residency residency;
-  private final Deque<Sent> outstanding = new ArrayDeque<>();
+  private final Owners owners;
+  private final RowPass pass;
 
-  public PeerCopier(PartitionReplica replica, Peer peer, Residency residency) {
+  public PeerCopier(PartitionReplica replica, Peer peer, Residency residency, Owners owners) {
     this.replica = replica;
     this.peer = peer;
     this.residency = residency;
+    this.owners = owners;
+    this.pass = new RowPass(replica, this::isSent);
   }
 
   /**
@@ -62,54 +48,12 @@ public final class PeerCopier {
    */
   public Optional<CompletableFuture<Outcome<ApplyResult.Acknowledged>>> next() {
     PeerProgress progress = replica.metadata().tables().peers().get(peer.origin());
-    if (!replica.isLeader() || progress == null || !progress.isCopying() || isPeerBusy(progress)) {
+    if (!replica.isLeader() || progress == null || !progress.isCopying()) {
       return Optional.empty();
     }
-    Step step = next(progress.copy().orElseThrow());
-    outstanding.add(new Sent(replica.metadata().outbox().last(), step.bytes()));
-    return Optional.of(replica.record(step.command()));
-  }
-
-  private boolean isPeerBusy(PeerProgress progress) {
-    if (progress.acknowledged() >= replica.metadata().outbox().last()) {
-      outstanding.clear(); // Also rows that were refused, or that were none of this region's.
-    }
-    outstanding.removeIf(sent -> sent.after() < progress.acknowledged());
-    return outstanding.stream().mapToLong(Sent::bytes).sum() >= OUTSTANDING_BYTES_MAX;
-  }
-
-  private Step next(PeerProgress.Copy copy) {
-    List<StoredKey> keys = new ArrayList<>();
-    Bytes upTo = copy.copied();
-    long bytes = 0;
-    boolean isLast;
-    try (StoreSnapshot snapshot = replica.store().snapshot()) {
-      Iterator<KeyedRow> rows = snapshot.rows(after(copy.copied()));
-      int scanned = 0;
-      while (rows.hasNext()
-          && bytes < STEP_BYTES
-          && keys.size() < Command.Copy.KEYS_MAX
-          && scanned < STEP_ROWS_MAX) {
-        KeyedRow row = rows.next();
-        scanned++;
-        upTo = row.key().bytes();
-        if (isSent(snapshot.metadata(), row)) {
-          keys.add(row.key());
-          bytes += upTo.length() + row.row().record().length();
-        }
-      }
-      isLast = !rows.hasNext();
-    }
-    return new Step(
-        new Command.Copy(peer.origin(), copy.begin(), copy.copied(), upTo, isLast, keys), bytes);
-  }
-
-  private static StoredKeyRange after(Bytes copied) {
-    try {
-      return copied.length() == 0 ? ALL : ALL.after(StoredKey.decode(copied));
-    } catch (FormatException e) {
-      throw new IllegalStateException("this replica has a damaged copy", e);
-    }
+    PeerProgress.Copy copy = progress.copy().orElseThrow();
+    return pass.next(copy.copied(), progress.acknowledged())
+        .map(step -> replica.record(new Command.Copy(peer.origin(), copy.begin(), step)));
   }
 
   /** Apply decides again which versions are sent; this spares the log most other keys. */
@@ -118,12 +62,17 @@ public final class PeerCopier {
     ActiveRule rule = metadata.tables().rules().get(table);
     return rule != null
         && !rule.isDropped()
-        && (rule.policy().isPresent()
-            || row.row()
-                .version()
-                .stamp()
-                .origin()
-                .equals(metadata.identity().orElseThrow().self().origin()))
+        && (rule.policy().isPresent() || isOwn(metadata, row))
         && residency.of(table, peer.region()).permission() != Residency.Permission.MUST_NOT_HOLD;
+  }
+
+  /** Whether this region sends a row with a home. While its home is lost, all regions do. */
+  private boolean isOwn(PartitionMetadata metadata, KeyedRow row) {
+    Origin self = metadata.identity().orElseThrow().self().origin();
+    Origin writer = row.row().version().stamp().origin();
+    Departures departures = metadata.tables().departures();
+    Origin owner =
+        departures.contains(writer) ? owners.of(row.key(), writer).orElse(writer) : writer;
+    return owner.equals(self) || departures.isSealed(owner);
   }
 }

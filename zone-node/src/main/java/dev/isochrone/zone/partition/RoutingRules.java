@@ -8,18 +8,24 @@ import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.zone.store.record.ActiveRule;
+import dev.isochrone.zone.store.record.Departures;
 import dev.isochrone.zone.store.record.PartitionIdentity;
+import dev.isochrone.zone.store.record.PeerProgress;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.Optional;
 import java.util.SortedMap;
 
 /**
  * The routing rules and partition identity that apply checks writes against.
  *
- * @param peerCount the number of other regions
+ * @param peers the other regions, also removed ones, whose siblings stay in rows
  */
 record RoutingRules(
-    SortedMap<Integer, ActiveRule> rules, PartitionIdentity identity, int peerCount) {
+    SortedMap<Integer, ActiveRule> rules,
+    PartitionIdentity identity,
+    Collection<PeerProgress> peers,
+    Departures departures) {
   /** The leader writes the rule to the log as soon as its directory has the table. */
   private static final Refusal NEW_TABLE =
       Refusal.later(
@@ -34,12 +40,13 @@ record RoutingRules(
 
   /** Whether other regions receive this partition's changes. */
   boolean hasPeers() {
-    return peerCount > 0;
+    return PeerProgress.isAnyLeft(peers);
   }
 
   /** Merges writes to multi-master tables. */
   MultiMasterRows multiMaster() {
-    return new MultiMasterRows(identity.self().origin(), SiblingLimits.forRegions(peerCount + 1));
+    return new MultiMasterRows(
+        identity.self().origin(), SiblingLimits.forRegions(peers.size() + 1), departures);
   }
 
   /** Refuses a mutation that was routed by an outdated rule or belongs to another partition. */
@@ -51,15 +58,26 @@ record RoutingRules(
     if (rule.isDropped()) {
       return Optional.of(DroppedTable.REFUSAL);
     }
+    if (departures.contains(identity.self().origin())) {
+      return Optional.of(DepartureRefusals.HOME_MOVING);
+    }
     boolean isCurrent =
         rule.ruleVersion() == mutation.routedBy().ruleVersion()
-            && rule.homeEpoch() == mutation.routedBy().homeEpoch();
+            && isValidEpoch(rule, mutation.routedBy().homeEpoch());
     return isCurrent && identity.contains(mutation.key())
         ? Optional.empty()
         : Optional.of(
             Refusal.of(
                 RefusalCode.RULE_CHANGED,
                 "the request was routed by an outdated rule; refresh the directory"));
+  }
+
+  /** Rows that a departed region has left to this one can have a later epoch. */
+  private boolean isValidEpoch(ActiveRule rule, int epoch) {
+    return epoch == rule.homeEpoch()
+        || (epoch > rule.homeEpoch()
+            && rule.locality().isHomed()
+            && !departures.byOrigin().isEmpty());
   }
 
   /** The version that a mutation creates at this timestamp. */

@@ -32,8 +32,6 @@ import java.util.SortedMap;
  * Only the apply thread may use it.
  */
 final class RowApplier {
-  /** Part of the log's format: replicas with another value would diverge. */
-  private static final long COPY_BYTES_MAX = 4L << 20;
 
   private final PartitionRows rows;
   private final OutboxAppender outbox;
@@ -149,22 +147,9 @@ final class RowApplier {
     return Optional.empty();
   }
 
-  /**
-   * Appends the present versions of these rows to the outbox, for peers that get a copy of all
-   * rows.
-   *
-   * @return the number of rows that were taken; fewer if they are too much for one entry
-   */
-  int copy(List<StoredKey> keys, RoutingRules rules) {
-    RowCopier copier = new RowCopier(rows, outbox, rules);
-    long bytes = 0;
-    for (int i = 0; i < keys.size(); i++) {
-      bytes += copier.copy(keys.get(i));
-      if (bytes > COPY_BYTES_MAX) {
-        return i + 1;
-      }
-    }
-    return keys.size();
+  /** Appends stored rows to the outbox. */
+  RowCopier copier(RoutingRules rules) {
+    return new RowCopier(rows, outbox, rules);
   }
 
   private static Optional<Refusal> addRemoteChange(
@@ -189,7 +174,7 @@ final class RowApplier {
 
   private static Optional<Refusal> addHomedChange(RowChangeSet changes, Change change)
       throws FormatException {
-    if (change.kind() != Change.Kind.ROW) {
+    if (change.kind() != Change.Kind.ROW && change.kind() != Change.Kind.COPY) {
       return invalid("a conflict record for a row with a home region");
     }
     StoredKey key = change.key();

@@ -82,9 +82,15 @@ public final class RowChangeSet {
     appendToOutbox(sequence -> Change.withdrawn(sequence, id));
   }
 
-  /** Adds a conflict record without sending it to peers. */
+  /** Records or withdraws the loss of a departed region's version. Peers receive the record. */
+  void decideForDeparted(ConflictRecord conflict) {
+    putConflict(conflict);
+    appendToOutbox(sequence -> Change.conflictCopy(sequence, conflict));
+  }
+
+  /** Merges a conflict record with the stored one, without sending it to peers. */
   void putConflict(ConflictRecord conflict) {
-    conflicts.put(conflict.id(), conflict);
+    conflicts.put(conflict.id(), conflict(conflict.id()).map(conflict::merged).orElse(conflict));
   }
 
   private void appendToOutbox(LongFunction<Change> change) {

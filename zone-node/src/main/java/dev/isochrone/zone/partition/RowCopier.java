@@ -1,60 +1,107 @@
 package dev.isochrone.zone.partition;
 
 import dev.isochrone.model.Origin;
+import dev.isochrone.model.Stamp;
 import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.model.row.Change;
 import dev.isochrone.model.row.ConflictRecord;
 import dev.isochrone.zone.store.record.ActiveRule;
 import dev.isochrone.zone.store.record.StoredRow;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /**
- * Appends rows and their conflict records to the outbox once more, for peers that get a copy of all
- * rows. Rows with a home are sent by that region only. Multi-master rows are sent with all their
- * versions: one of this region may have been replaced by one that the peer still lacks. Used by the
- * apply thread.
+ * Appends rows and their conflict records to the outbox once more. Multi-master rows are sent with
+ * all their versions: one of this region may have been replaced by one that the peer still lacks.
+ * Used by the apply thread.
  */
 record RowCopier(PartitionRows rows, OutboxAppender outbox, RoutingRules rules) {
-  /** Returns the number of bytes that were appended. */
+
+  /**
+   * Appends a row for peers that get a copy of all rows. A row with a home is left to the region
+   * that wrote it, unless that has departed.
+   *
+   * @return the number of bytes that were appended
+   */
   long copy(StoredKey key) {
-    Optional<ActiveRule> rule = rules.forRow(key).filter(each -> !each.isDropped());
-    Optional<StoredRow> newest = rows.newest(key);
-    if (rule.isEmpty() || newest.isEmpty()) {
-      return 0;
+    List<Change> changes = newest(key).map(row -> copied(key, row)).orElse(List.of());
+    changes.forEach(change -> outbox.appendCopy(change::withSequence));
+    return bytes(changes);
+  }
+
+  /**
+   * Appends for all peers what departed regions wrote to a row, as far as peers may lack it.
+   *
+   * @return the number of bytes that were appended
+   */
+  long relay(StoredKey key) {
+    List<Change> changes = newest(key).map(row -> relayed(key, row)).orElse(List.of());
+    changes.forEach(change -> outbox.append(change::withSequence));
+    return bytes(changes);
+  }
+
+  private List<Change> copied(StoredKey key, StoredRow row) {
+    List<Change> changes = new ArrayList<>();
+    Origin writer = row.version().stamp().origin();
+    if (isMultiMaster(key) || hasDeparted(writer)) {
+      changes.add(Change.copy(1, key, row.record()));
+    } else if (isOwn(writer)) {
+      changes.add(new Change(1, key, row.record()));
     }
-    if (rule.get().policy().isPresent()) {
-      long bytes = append(Change.copy(1, key, newest.get().record()));
-      for (ConflictRecord conflict : rows.conflicts(key)) {
-        bytes += appendConflict(conflict);
+    for (ConflictRecord conflict : conflicts(key)) {
+      if (hasDeparted(conflict.id().origin())) {
+        changes.add(Change.conflictCopy(1, conflict));
+      } else if (isOwn(conflict.id().origin())) {
+        // A peer may know the conflict, but not yet that it was withdrawn.
+        changes.add(Change.conflict(1, conflict.in(ConflictRecord.State.RECORDED)));
+        if (conflict.state() == ConflictRecord.State.WITHDRAWN) {
+          changes.add(Change.withdrawn(1, conflict.id()));
+        }
       }
-      return bytes;
     }
-    return isOwn(newest.get().version().stamp().origin())
-        ? append(new Change(1, key, newest.get().record()))
-        : 0;
+    return changes;
   }
 
-  private long append(Change change) {
-    outbox.appendCopy(change::withSequence);
-    return change.bytesMax();
+  private List<Change> relayed(StoredKey key, StoredRow row) {
+    List<Change> changes = new ArrayList<>();
+    Set<Stamp> versions =
+        isMultiMaster(key)
+            ? MultiMasterRows.decode(key, row).versions().keySet()
+            : Set.of(row.version().stamp());
+    if (versions.stream().anyMatch(rules.departures()::needsRelay)) {
+      changes.add(Change.copy(1, key, row.record()));
+    }
+    for (ConflictRecord conflict : conflicts(key)) {
+      if (hasDeparted(conflict.id().origin())) {
+        changes.add(Change.conflictCopy(1, conflict));
+      }
+    }
+    return changes;
   }
 
-  /** A peer may know the conflict, but not yet that it was withdrawn. */
-  private long appendConflict(ConflictRecord conflict) {
-    if (!isOwn(conflict.id().origin())) {
-      return 0;
-    }
-    long bytes = append(Change.conflict(1, conflict.in(ConflictRecord.State.RECORDED)));
-    return conflict.state() == ConflictRecord.State.WITHDRAWN
-        ? bytes + append(Change.withdrawn(1, conflict.id()))
-        : bytes;
+  private Optional<StoredRow> newest(StoredKey key) {
+    return rules.forRow(key).filter(rule -> !rule.isDropped()).flatMap(rule -> rows.newest(key));
+  }
+
+  private List<ConflictRecord> conflicts(StoredKey key) {
+    return isMultiMaster(key) ? rows.conflicts(key) : List.of();
+  }
+
+  private boolean isMultiMaster(StoredKey key) {
+    return rules.forRow(key).flatMap(ActiveRule::policy).isPresent();
+  }
+
+  private boolean hasDeparted(Origin origin) {
+    return rules.departures().contains(origin);
   }
 
   private boolean isOwn(Origin origin) {
-    return origin.equals(self());
+    return origin.equals(rules.identity().self().origin());
   }
 
-  private Origin self() {
-    return rules.identity().self().origin();
+  private static long bytes(List<Change> changes) {
+    return changes.stream().mapToLong(Change::bytesMax).sum();
   }
 }

@@ -41,9 +41,9 @@ record ReplicationPoint(long written, SortedMap<OriginPartition, Long> received)
       }
     }
     for (Map.Entry<OriginPartition, Long> from : received.entrySet()) {
-      PeerProgress origin = peers.get(from.getKey().origin());
+
       Cursor cursor = metadata.tables().cursors().getOrDefault(from.getKey(), Cursor.NONE);
-      boolean isRemoved = origin != null && origin.state() == State.REMOVED;
+      boolean isRemoved = metadata.tables().departures().isRemoved(from.getKey().origin());
       if (!isRemoved && cursor.settled() < from.getValue()) {
         return false;
       }

@@ -16,8 +16,9 @@ import dev.isochrone.placement.Home;
 import dev.isochrone.placement.Layout;
 import dev.isochrone.placement.NodeEntry;
 import dev.isochrone.placement.RangePlacement;
-import dev.isochrone.zone.gateway.Gateway;
+import dev.isochrone.zone.gateway.DepartingHomes;
 import dev.isochrone.zone.gateway.TableLookup;
+import dev.isochrone.zone.partition.DepartureRefusals;
 import dev.isochrone.zone.partition.DroppedTable;
 import dev.isochrone.zone.partition.PartitionReplica;
 import dev.isochrone.zone.store.kv.StoreException;
@@ -42,7 +43,7 @@ final class ScanRouter {
    */
   Outcome<LocatedScan> locate(ScanRequest request) {
     Directory directory = context.gateway().directory();
-    return TableLookup.find(directory, request.table(), request.header().routedBy())
+    return TableLookup.find(directory, localRegion(), request.table(), request.header().routedBy())
         .fold(table -> locate(directory, table, request), Outcome::<LocatedScan>refused);
   }
 
@@ -83,7 +84,8 @@ final class ScanRouter {
    */
   Outcome<ServingReplica> chooseReplica(LocatedScan scan) {
     Optional<Refusal> refusal =
-        checkRouting(scan)
+        checkMoving(scan)
+            .or(() -> checkRouting(scan))
             .or(() -> checkConsistency(scan))
             .or(
                 () ->
@@ -213,7 +215,7 @@ final class ScanRouter {
       case EVENTUAL, BOUNDED_STALENESS, SESSION -> Optional.empty();
       case STRONG, LEASED, REGION_STRONG -> {
         if (isHomeRequired(level) && !scan.table().placement().locality().isHomed()) {
-          yield Optional.of(Gateway.noSingleHome(scan.table(), level));
+          yield Optional.of(TableLookup.noSingleHome(scan.table(), level));
         }
         yield scan.place().partitionKey().isPresent()
             ? Optional.empty()
@@ -253,6 +255,20 @@ final class ScanRouter {
                         + " (version "
                         + rule
                         + "); refresh the directory"));
+  }
+
+  /** Lets a scan wait if it needs a home that departs, or was routed to that region's heir. */
+  private Optional<Refusal> checkMoving(LocatedScan scan) {
+    return scan.home()
+        .filter(
+            home -> isHomeRequired(scan.level().consistency()) || checkRouting(scan).isPresent())
+        .filter(
+            home ->
+                DepartingHomes.isDeparting(
+                    home.region(),
+                    context.gateway().directory(),
+                    context.replicas().find(scan.partition())))
+        .map(home -> DepartureRefusals.HOME_MOVING);
   }
 
   private boolean isHome(LocatedScan scan) {

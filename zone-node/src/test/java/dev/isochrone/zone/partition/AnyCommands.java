@@ -63,7 +63,9 @@ final class AnyCommands {
   private Command.Copy copy() {
     StoredKey key = Entries.key(random.nextInt(1_000));
     return new Command.Copy(
-        origin(), sequence(), Bytes.EMPTY, key.bytes(), random.nextBoolean(), List.of(key));
+        origin(),
+        sequence(),
+        new RowStep(Bytes.EMPTY, key.bytes(), random.nextBoolean(), List.of(key)));
   }
 
   private Command.Write write() {

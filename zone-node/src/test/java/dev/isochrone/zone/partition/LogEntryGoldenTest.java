@@ -156,7 +156,9 @@ class LogEntryGoldenTest {
                 new Command.PeerBehind(peer),
                 new Command.BeginCopy(peer, Command.BeginCopy.NONE),
                 new Command.Copy(
-                    peer, 77, Bytes.EMPTY, key.bytes(), /* isLast= */ true, List.of(key))));
+                    peer,
+                    77,
+                    new RowStep(Bytes.EMPTY, key.bytes(), /* isLast= */ true, List.of(key)))));
       }
     };
 

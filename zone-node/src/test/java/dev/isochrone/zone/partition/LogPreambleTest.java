@@ -60,7 +60,7 @@ class LogPreambleTest {
   void missingCommands_tableDropped_refuseWritesToIt() {
     state.apply(new LogPosition(1, 0), entry(1, INIT, RULE, RULE_2));
     LogPreamble dropped =
-        new LogPreamble(IDENTITY, List.of(REMOTE, REMOTE_2), List.of(RULE_2.rule()), 8);
+        new LogPreamble(IDENTITY, List.of(REMOTE, REMOTE_2), List.of(RULE_2.rule()), 8, List.of());
 
     List<Command> missing = dropped.missingCommands(state.metadata());
     state.apply(new LogPosition(1, 1), entry(2, missing.toArray(Command[]::new)));
@@ -78,7 +78,7 @@ class LogPreambleTest {
   void missingCommands_tableNewerThanDirectory_areNone() {
     state.apply(new LogPosition(1, 0), entry(1, INIT, RULE, RULE_2));
     LogPreamble older =
-        new LogPreamble(IDENTITY, List.of(REMOTE, REMOTE_2), List.of(RULE.rule()), 7);
+        new LogPreamble(IDENTITY, List.of(REMOTE, REMOTE_2), List.of(RULE.rule()), 7, List.of());
 
     assertThat(older.missingCommands(state.metadata())).isEmpty();
   }

@@ -215,7 +215,9 @@ class PartitionSweeperTest {
   }
 
   private void drop() {
-    replica.follow(List.of(PEER), List.of(), LWW);
+    replica.follow(
+        new LogPreamble(
+            replica.metadata().identity().orElseThrow(), List.of(PEER), List.of(), LWW, List.of()));
     replica.tick();
     assertThat(replica.metadata().tables().rules().values()).allMatch(ActiveRule::isDropped);
   }

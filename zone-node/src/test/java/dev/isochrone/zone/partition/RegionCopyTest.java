@@ -111,10 +111,7 @@ class RegionCopyTest {
         new Command.Copy(
             PEER,
             progress.copyBegin() - 1,
-            Bytes.EMPTY,
-            Bytes.EMPTY,
-            /* isLast= */ true,
-            List.of()));
+            new RowStep(Bytes.EMPTY, Bytes.EMPTY, /* isLast= */ true, List.of())));
 
     assertThat(progress()).isEqualTo(progress);
   }
@@ -149,7 +146,11 @@ class RegionCopyTest {
 
   private void copy() {
     PeerCopier copier =
-        new PeerCopier(regions.home, new Peer(new Region("peer"), PEER), Residency.ANYWHERE);
+        new PeerCopier(
+            regions.home,
+            new Peer(new Region("peer"), PEER),
+            Residency.ANYWHERE,
+            (key, writer) -> Optional.of(writer));
     Optional<CompletableFuture<Outcome<ApplyResult.Acknowledged>>> step = copier.next();
     while (step.isPresent()) {
       assertThat(step.get()).isCompleted();

@@ -22,7 +22,7 @@ public final class ConflictCounters {
     switch (change.kind()) {
       case CONFLICT -> entryRecorded++;
       case CONFLICT_WITHDRAWN -> entryWithdrawn++;
-      case ROW, COPY -> {} // Row changes don't report conflicts.
+      case ROW, COPY, CONFLICT_COPY -> {} // They report no conflicts of this region's writes.
     }
   }
 

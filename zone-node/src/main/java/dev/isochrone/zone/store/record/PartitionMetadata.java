@@ -42,6 +42,11 @@ public record PartitionMetadata(
     this(applied, identity, time, outbox, Lineage.INTACT, digest, 0, tables);
   }
 
+  /** Whether the partition's own region departs, so that it serves no writes and strong reads. */
+  public boolean isFrozen() {
+    return identity.isPresent() && tables.departures().contains(identity.get().self().origin());
+  }
+
   /** Returns a copy with another {@code sessionDigest}. */
   public PartitionMetadata withSessionDigest(long other) {
     return new PartitionMetadata(applied, identity, time, outbox, lineage, digest, other, tables);
@@ -83,12 +88,14 @@ public record PartitionMetadata(
    * @param peers progress of each region that receives the outbox
    * @param rules routing rules by table id
    * @param rowCounts number of live rows
+   * @param departures regions that leave or have left
    */
   public record Tables(
       SortedMap<OriginPartition, Cursor> cursors,
       SortedMap<Origin, PeerProgress> peers,
       SortedMap<Integer, ActiveRule> rules,
-      SortedMap<RowCountKey, Long> rowCounts) {
+      SortedMap<RowCountKey, Long> rowCounts,
+      Departures departures) {
     public static final Tables EMPTY =
         new Tables(new TreeMap<>(), new TreeMap<>(), new TreeMap<>(), new TreeMap<>());
 
@@ -97,6 +104,15 @@ public record PartitionMetadata(
       peers = Collections.unmodifiableSortedMap(new TreeMap<>(peers));
       rules = Collections.unmodifiableSortedMap(new TreeMap<>(rules));
       rowCounts = Collections.unmodifiableSortedMap(new TreeMap<>(rowCounts));
+    }
+
+    /** The tables of a cluster that no region has left. */
+    public Tables(
+        SortedMap<OriginPartition, Cursor> cursors,
+        SortedMap<Origin, PeerProgress> peers,
+        SortedMap<Integer, ActiveRule> rules,
+        SortedMap<RowCountKey, Long> rowCounts) {
+      this(cursors, peers, rules, rowCounts, Departures.NONE);
     }
   }
 

@@ -27,6 +27,7 @@ public final class PartitionMetadataCodec {
   private static final Bytes CHECKPOINT = Bytes.wrap(new byte[] {0});
   private static final Bytes INSTALLING = Bytes.wrap(new byte[] {1});
   private static final Bytes LINEAGE = Bytes.wrap(new byte[] {2});
+  private static final Bytes DEPARTURES = Bytes.wrap(new byte[] {3});
 
   private PartitionMetadataCodec() {}
 
@@ -40,6 +41,11 @@ public final class PartitionMetadataCodec {
     changes.add(metaPut(CHECKPOINT, checkpoint(to)));
     if (!to.lineage().equals(from.lineage())) { // Absent as long as the partition is intact.
       changes.add(metaPut(LINEAGE, lineage(to.lineage())));
+    }
+    if (!to.tables()
+        .departures()
+        .equals(from.tables().departures())) { // Absent until the first one.
+      changes.add(metaPut(DEPARTURES, DepartureCodec.encodeAll(to.tables().departures())));
     }
     return changes;
   }
@@ -58,13 +64,14 @@ public final class PartitionMetadataCodec {
       return PartitionMetadata.EMPTY;
     }
     requireKnownKeys(snapshot);
-    PartitionMetadata.Tables tables =
-        new PartitionMetadata.Tables(
-            MapStore.CURSORS.read(snapshot),
-            MapStore.PEERS.read(snapshot),
-            MapStore.RULES.read(snapshot),
-            MapStore.COUNTS.read(snapshot));
     try {
+      PartitionMetadata.Tables tables =
+          new PartitionMetadata.Tables(
+              MapStore.CURSORS.read(snapshot),
+              MapStore.PEERS.read(snapshot),
+              MapStore.RULES.read(snapshot),
+              MapStore.COUNTS.read(snapshot),
+              departures(snapshot));
       Optional<Bytes> lineage = snapshot.get(ColumnFamily.META, LINEAGE);
       return checkpoint(
           new KvEntry(CHECKPOINT, checkpoint.get()),
@@ -106,7 +113,7 @@ public final class PartitionMetadataCodec {
     Iterator<KvEntry> entries = snapshot.from(ColumnFamily.META, Bytes.EMPTY);
     while (entries.hasNext()) {
       Bytes key = entries.next().key();
-      if (!key.equals(CHECKPOINT) && !key.equals(LINEAGE)) {
+      if (!key.equals(CHECKPOINT) && !key.equals(LINEAGE) && !key.equals(DEPARTURES)) {
         throw new StoreException(
             StoreException.Problem.NEWER_FORMAT, "store meta has an unknown key");
       }
@@ -122,6 +129,14 @@ public final class PartitionMetadataCodec {
     out.u64(announced.sequence()).hlc(announced.closed());
     out.u64(metadata.outbox().last()).u64(metadata.outbox().trimmed());
     return out.u64(metadata.digest().high()).u64(metadata.digest().low()).toBytes();
+  }
+
+  private static Departures departures(KvSnapshot snapshot) throws FormatException {
+    Optional<Bytes> stored = snapshot.get(ColumnFamily.META, DEPARTURES);
+    return stored.isEmpty()
+        ? Departures.NONE
+        : DepartureCodec.readAll(
+            Envelope.open(ColumnFamily.META, new KvEntry(DEPARTURES, stored.get())));
   }
 
   private static Bytes lineage(Lineage lineage) {

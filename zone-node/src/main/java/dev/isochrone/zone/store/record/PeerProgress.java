@@ -1,6 +1,7 @@
 package dev.isochrone.zone.store.record;
 
 import dev.isochrone.model.bytes.Bytes;
+import java.util.Collection;
 import java.util.Optional;
 
 /**
@@ -36,6 +37,21 @@ public record PeerProgress(State state, long acknowledged, boolean paused, Optio
   public static PeerProgress ofNewRegion() {
     return new PeerProgress(
         State.NEEDS_BOOTSTRAP, 0, /* paused= */ false, Optional.of(Copy.beginningAt(0)));
+  }
+
+  /** A region that was sealed. */
+  public static PeerProgress ofRemovedRegion() {
+    return new PeerProgress(State.REMOVED, 0);
+  }
+
+  /** Whether one of these peers is still in the cluster. */
+  public static boolean isAnyLeft(Collection<PeerProgress> peers) {
+    for (PeerProgress peer : peers) {
+      if (peer.state != State.REMOVED) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /** The outbox keeps nothing for the peer from now on. */

@@ -1,0 +1,135 @@
+package dev.isochrone.placement;
+
+import dev.isochrone.model.Origin;
+import dev.isochrone.model.Region;
+import dev.isochrone.model.bytes.FormatException;
+import dev.isochrone.model.key.KeyPart;
+import dev.isochrone.model.key.KeyTuple;
+import dev.isochrone.model.key.StoredKey;
+import dev.isochrone.model.table.HomeRule;
+import dev.isochrone.model.table.TableSpec;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.UnaryOperator;
+
+/**
+ * Gives the rows of a removed region new homes. No other row changes its home. All methods are pure
+ * functions.
+ */
+public final class Succession {
+
+  private static final int INHERITED_EPOCH = HomeResolver.FIRST_EPOCH + 1;
+
+  private Succession() {}
+
+  /**
+   * The region that takes over a table's rows: the preferred one if it may store them, else the
+   * nearest one that may. Regions that depart themselves don't count.
+   *
+   * @param directory still contains the region
+   * @return empty if no other region may store the rows
+   */
+  public static Optional<Region> heir(
+      Directory directory, TableSpec table, Region region, Optional<Region> preferred) {
+    List<Region> candidates =
+        directory.nearestHolders(table, region).stream()
+            .filter(other -> directory.departure(other).isEmpty())
+            .toList();
+    return preferred.filter(candidates::contains).or(() -> candidates.stream().findFirst());
+  }
+
+  /**
+   * The table with a home rule that does not name the region. Rules by hash and by location spread
+   * its rows over their other regions, if they have any. A rule by region column stays, and needs
+   * {@link #withHeir}.
+   */
+  public static TableSpec without(TableSpec table, Region region, Region heir) {
+    TableSpec.Placement old = table.placement();
+    return new TableSpec(
+        table.id(),
+        table.name(),
+        table.key(),
+        table.partitionKeyColumns(),
+        table.columns(),
+        new TableSpec.Placement(
+            old.locality(),
+            without(old.rule(), region, heir),
+            old.partitioning(),
+            old.policy(),
+            old.residency(),
+            old.copies(),
+            old.reads()),
+        table.versions());
+  }
+
+  /** Moves the rows whose region column names a removed region to its heir. */
+  public static HomeOverrides withHeir(
+      HomeOverrides overrides, TableSpec table, Region region, Region heir) {
+    return overrides.withValue(
+        table, new KeyPart.Text(region.name()), new HomeOverrides.MovedHome(heir, INHERITED_EPOCH));
+  }
+
+  /**
+   * The region that answers for a version of a row with a home: the one that wrote it or, after its
+   * removal, the row's new home. Empty if the directory does not know the origin or the table.
+   */
+  public static Optional<Origin> owner(Directory directory, StoredKey key, Origin writer) {
+    if (directory.origin(writer).isPresent()) {
+      return Optional.of(writer);
+    }
+    return directory
+        .departure(writer)
+        .flatMap(removed -> directory.table(key.tableId()))
+        .flatMap(table -> home(directory, table, key))
+        .flatMap(directory::region)
+        .map(RegionEntry::origin);
+  }
+
+  private static Optional<Region> home(Directory directory, TableSpec table, StoredKey key) {
+    try {
+      return HomeResolver.resolve(directory, table, KeyTuple.decode(key.tuple()), Optional.empty())
+          .fold(home -> Optional.of(home.region()), refusal -> Optional.empty());
+    } catch (FormatException e) {
+      throw new IllegalArgumentException("a stored key of " + table.name() + " is damaged", e);
+    }
+  }
+
+  private static HomeRule without(HomeRule rule, Region region, Region heir) {
+    UnaryOperator<Region> next = home -> home.equals(region) ? heir : home;
+    if (rule instanceof HomeRule.Pinned pinned) {
+      return new HomeRule.Pinned(next.apply(pinned.region()));
+    } else if (rule instanceof HomeRule.ByValue byValue) {
+      SortedMap<String, Region> homes = new TreeMap<>(byValue.regions());
+      homes.replaceAll((value, home) -> next.apply(home));
+      return new HomeRule.ByValue(byValue.column(), homes);
+    } else if (rule instanceof HomeRule.ByRange byRange) {
+      return new HomeRule.ByRange(
+          byRange.column(),
+          byRange.spans().stream()
+              .map(
+                  span ->
+                      new HomeRule.ByRange.Span(span.from(), span.to(), next.apply(span.region())))
+              .toList());
+    } else if (rule instanceof HomeRule.ByHash byHash) {
+      return new HomeRule.ByHash(without(byHash.weights(), region, heir));
+    } else if (rule instanceof HomeRule.ByLocation byLocation) {
+      return new HomeRule.ByLocation(
+          byLocation.latitude(),
+          byLocation.longitude(),
+          without(byLocation.regions(), region, heir));
+    }
+    return rule; // The other rules name no regions.
+  }
+
+  private static <V> SortedMap<Region, V> without(
+      SortedMap<Region, V> homes, Region region, Region heir) {
+    SortedMap<Region, V> others = new TreeMap<>(homes);
+    V removed = others.remove(region);
+    if (removed != null && others.isEmpty()) {
+      others.put(heir, removed);
+    }
+    return others;
+  }
+}

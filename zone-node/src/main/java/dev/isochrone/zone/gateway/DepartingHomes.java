@@ -1,0 +1,28 @@
+package dev.isochrone.zone.gateway;
+
+import dev.isochrone.model.Origin;
+import dev.isochrone.model.Region;
+import dev.isochrone.placement.Directory;
+import dev.isochrone.placement.RegionEntry;
+import dev.isochrone.zone.partition.PartitionReplica;
+import java.util.Optional;
+
+/** Recognises rows that are between two homes. */
+public final class DepartingHomes {
+
+  private DepartingHomes() {}
+
+  /**
+   * Whether a region of the directory departs. The log of a local partition can know that first.
+   * The caller may even know that this region is the new home, so it must not be sent to the old
+   * one.
+   */
+  public static boolean isDeparting(
+      Region home, Directory directory, Optional<PartitionReplica> replica) {
+    Optional<Origin> origin = directory.region(home).map(RegionEntry::origin);
+    return directory.departure(home).isPresent()
+        || (origin.isPresent()
+            && replica.isPresent()
+            && replica.get().metadata().tables().departures().contains(origin.get()));
+  }
+}

@@ -1,0 +1,24 @@
+package dev.isochrone.zone.partition;
+
+import dev.isochrone.model.refusal.Refusal;
+import dev.isochrone.model.refusal.RefusalCode;
+import java.time.Duration;
+
+/** The answers to requests that concern a departing region. */
+public final class DepartureRefusals {
+
+  /** For writes and strong reads of its rows. */
+  public static final Refusal HOME_MOVING =
+      Refusal.later(
+          RefusalCode.HOME_MOVING,
+          "the row's home region leaves the cluster, and the row gets a new home",
+          Duration.ofMillis(100));
+
+  /** For its links, once it is sealed. */
+  public static final Refusal SEALED =
+      Refusal.of(
+          RefusalCode.REGION_REMOVED,
+          "the sender's region was removed from the cluster; stop its servers");
+
+  private DepartureRefusals() {}
+}

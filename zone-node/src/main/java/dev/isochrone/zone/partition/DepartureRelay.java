@@ -1,0 +1,45 @@
+package dev.isochrone.zone.partition;
+
+import dev.isochrone.model.refusal.Outcome;
+import dev.isochrone.zone.store.record.ActiveRule;
+import dev.isochrone.zone.store.record.Departures;
+import dev.isochrone.zone.store.record.KeyedRow;
+import dev.isochrone.zone.store.record.PartitionMetadata;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Sends the other regions what this partition has of departed regions and they may lack, as long as
+ * this replica leads (docs/adr/0030). The log knows how far the relay has come, so that the next
+ * leader continues. Used by one thread.
+ */
+public final class DepartureRelay {
+
+  private final PartitionReplica replica;
+  private final RowPass pass;
+
+  public DepartureRelay(PartitionReplica replica) {
+    this.replica = replica;
+    this.pass = new RowPass(replica, DepartureRelay::mayNeedRelay);
+  }
+
+  /** Proposes the next rows for the outbox, like {@link PeerCopier#next}. */
+  public Optional<CompletableFuture<Outcome<ApplyResult.Acknowledged>>> next() {
+    PartitionMetadata metadata = replica.metadata();
+    Departures departures = metadata.tables().departures();
+    return departures
+        .relayed()
+        .filter(key -> replica.isLeader())
+        .flatMap(key -> pass.next(key, metadata.outbox().trimmed()))
+        .map(step -> replica.record(new Command.Relay(departures.seals(), step)));
+  }
+
+  /** Apply looks at the siblings and conflict records of multi-master rows. */
+  private static boolean mayNeedRelay(PartitionMetadata metadata, KeyedRow row) {
+    ActiveRule rule = metadata.tables().rules().get(row.key().tableId());
+    return rule != null
+        && !rule.isDropped()
+        && (rule.policy().isPresent()
+            || metadata.tables().departures().needsRelay(row.row().version().stamp()));
+  }
+}

@@ -1,0 +1,88 @@
+package dev.isochrone.zone.store.record;
+
+import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.Origin;
+import dev.isochrone.model.Stamp;
+import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.placement.Departure;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * The regions that leave or have left, as a partition's log knows them, and how far the partition
+ * has relayed their versions: docs/adr/0030.
+ *
+ * @param relayed the stored key up to which the relay has come, which has no bytes at first; empty
+ *     if no relay is under way
+ */
+public record Departures(SortedMap<Origin, Departure> byOrigin, Optional<Bytes> relayed) {
+
+  public static final Departures NONE = new Departures(new TreeMap<>(), Optional.empty());
+
+  public Departures {
+    byOrigin = Collections.unmodifiableSortedMap(new TreeMap<>(byOrigin));
+  }
+
+  /** Whether the region has begun to depart. */
+  public boolean contains(Origin origin) {
+    return byOrigin.containsKey(origin);
+  }
+
+  /** Whether the departure has reached this stage or a later one. */
+  public boolean hasReached(Departure departure) {
+    return hasReached(departure.origin(), departure.stage());
+  }
+
+  /** Whether the partition takes nothing more from the region. */
+  public boolean isSealed(Origin origin) {
+    return hasReached(origin, Departure.Stage.LOST);
+  }
+
+  /** Whether all regions have the same versions of the region. */
+  public boolean isRemoved(Origin origin) {
+    return hasReached(origin, Departure.Stage.REMOVED);
+  }
+
+  private boolean hasReached(Origin origin, Departure.Stage stage) {
+    Departure known = byOrigin.get(origin);
+    return known != null && known.stage().compareTo(stage) >= 0;
+  }
+
+  /** Numbers the relays, since each seal begins a new one. */
+  public int seals() {
+    return (int) byOrigin.values().stream().filter(Departure::isSealed).count();
+  }
+
+  /** Whether another region may lack this version, and will not get it from its writer. */
+  public boolean needsRelay(Stamp version) {
+    return contains(version.origin()) && version.at().isAfter(sharedUpTo());
+  }
+
+  /** All regions have the versions of departed regions up to this time. */
+  public HlcTimestamp sharedUpTo() {
+    return byOrigin.values().stream()
+        .filter(Departure::isPending)
+        .map(Departure::sharedUpTo)
+        .min(Comparator.naturalOrder())
+        .orElse(HlcTimestamp.MAX);
+  }
+
+  /** Adds a departure or its next stage. A new seal begins the relay again. */
+  public Departures with(Departure departure) {
+    if (hasReached(departure)) {
+      return this;
+    }
+    SortedMap<Origin, Departure> next = new TreeMap<>(byOrigin);
+    next.put(departure.origin(), departure);
+    boolean isNewSeal = departure.isSealed() && !isSealed(departure.origin());
+    return new Departures(next, isNewSeal ? Optional.of(Bytes.EMPTY) : relayed);
+  }
+
+  /** Returns a copy whose relay has come to this key; empty if it is complete. */
+  public Departures relayedUpTo(Optional<Bytes> key) {
+    return new Departures(byOrigin, key);
+  }
+}
