@@ -1,5 +1,7 @@
 package dev.isochrone.client;
 
+import dev.isochrone.wire.tls.Credentials;
+import dev.isochrone.wire.tls.TlsFileException;
 import dev.isochrone.client.routing.RoutingTable;
 import dev.isochrone.hlc.Ticker;
 import dev.isochrone.hlc.TimeLimit;
@@ -121,4 +123,15 @@ final class Bootstrap {
             RefusalCode.INVALID_REQUEST, "the server's description of the cluster has no directory")
         .asException();
   }
+
+/** Opens the files for TLS; empty without it. */
+static Optional<Credentials> credentials(ClientConfig config) throws RefusedException {
+    try {
+      return Credentials.openIfAny(config.tls());
+    } catch (TlsFileException e) {
+      throw Refusal.of(RefusalCode.NOT_TRUSTED, String.valueOf(e.getMessage())).asException();
+    }
+  }
+
+  
 }

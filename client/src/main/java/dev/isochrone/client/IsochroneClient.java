@@ -93,7 +93,7 @@ public final class IsochroneClient implements AutoCloseable {
    */
   public static IsochroneClient connect(ClientConfig config) throws RefusedException {
     Ticker ticker = Ticker.system();
-    Channels channels = Channels.open(ChannelConfig.DEFAULT, ticker, credentials(config));
+    Channels channels = Channels.open(ChannelConfig.DEFAULT, ticker, Bootstrap.credentials(config));
     try {
       ClientDirectoryCache directories = new Bootstrap(config, channels, ticker).findCluster();
       return new IsochroneClient(
@@ -101,14 +101,6 @@ public final class IsochroneClient implements AutoCloseable {
     } catch (RefusedException | RuntimeException e) {
       channels.close();
       throw e;
-    }
-  }
-
-  private static Optional<Credentials> credentials(ClientConfig config) throws RefusedException {
-    try {
-      return Credentials.openIfAny(config.tls());
-    } catch (TlsFileException e) {
-      throw Refusal.of(RefusalCode.NOT_TRUSTED, String.valueOf(e.getMessage())).asException();
     }
   }
 
@@ -258,7 +250,12 @@ public final class IsochroneClient implements AutoCloseable {
     return new ReplicaMoves(this);
   }
 
-  /** Ends upgrades. */
+  /** Removes regions. */
+public RegionRemovals removals() {
+return new RegionRemovals(this);
+}
+
+/** Ends upgrades. */
   public Upgrades upgrades() {
     return new Upgrades(this);
   }

@@ -1,5 +1,7 @@
 package dev.isochrone.region;
 
+import dev.isochrone.region.RegionControllerConfig.ControllerEntry;
+import java.util.function.Function;
 import dev.isochrone.model.ClusterId;
 import dev.isochrone.model.NodeId;
 import dev.isochrone.model.Region;
@@ -52,17 +54,21 @@ final class ControllerReconciler {
   private final ControllerDataDirectory disk;
   private final GlobalDirectory globalDirectory;
   private final ReplicatedDirectory<RegionDirectoryCommand, RegionDirectoryState> regionDirectory;
-  private final ControllerPeerClient voters;
+  private final Function<List<ControllerEntry>, ControllerPeerClient> peers;
   private final RevertGuard revertGuard;
   private final RegionNodes nodes;
   private final DirectoryMembers regionMembers;
   private final DirectoryMembers voterMembers;
   private final NodeCopies copies;
   private final GlobalRestore globalRestore;
-  private final LaterDisk laterDisk;
   private final boolean isFirstDisk;
 
   private int rounds;
+
+// These three leave out the regions that were removed.
+private RegionControllerConfig config;
+private ControllerPeerClient voters;
+private LaterDisk laterDisk;
 
   /** The last question whether a later disk has replaced this one. */
   private CompletableFuture<Optional<Refusal>> replaced =
@@ -92,10 +98,10 @@ final class ControllerReconciler {
       ControllerDataDirectory disk,
       GlobalDirectory globalDirectory,
       ReplicatedDirectory<RegionDirectoryCommand, RegionDirectoryState> regionDirectory,
-      ControllerPeerClient voters,
+      Function<List<ControllerEntry>, ControllerPeerClient> peers,
       RevertGuard revertGuard,
       RegionNodes nodes,
-      LaterDisk laterDisk,
+      
       NodeCopies copies,
       GlobalRestore globalRestore) {
     this.region = config.self().region();
@@ -103,14 +109,16 @@ final class ControllerReconciler {
     this.disk = disk;
     this.globalDirectory = globalDirectory;
     this.regionDirectory = regionDirectory;
-    this.voters = voters;
+    this.config = config;
+this.peers = peers;
+this.voters = peers.apply(config.voters());
     this.revertGuard = revertGuard;
     this.nodes = nodes;
     this.regionMembers =
         new DirectoryMembers("region", config.regionMembers(), config.ids(), config.lostAfter());
     this.voterMembers =
         new DirectoryMembers("global", config.voters(), config.ids(), config.lostAfter());
-    this.laterDisk = laterDisk;
+    this.laterDisk = LaterDisk.of(config, disk.member(), peers);
     this.isFirstDisk = disk.member().equals(config.controller());
     this.copies = copies;
     this.globalRestore = globalRestore;
@@ -125,6 +133,7 @@ final class ControllerReconciler {
    *     must stop
    */
   void reconcile() throws RefusedException {
+followRemovals();
     if (globalDirectory instanceof MirroredGlobalDirectory mirror && mirroring.isDone()) {
       mirroring =
           voters.mirror(mirror.state().version()).thenAccept(copy -> updateMirror(mirror, copy));
@@ -146,12 +155,37 @@ final class ControllerReconciler {
     }
     if (!regionDirectory.isLeader()) {
       nodes.forgetPresence();
-    } else if (step.isDone()) {
+    } else if (step.isDone() && !globalDirectory.state().departures().isRemoved(region)) {
       reconcileRegion();
     }
   }
 
-  private void reconcileRegion() {
+  /**
+ * Stops calling removed regions. A voter that may have been removed itself asks the others, because the Raft group no longer tells it anything.
+ */
+private void followRemovals() {
+GlobalDirectoryState global = globalDirectory.state();
+RegionControllerConfig remaining = config.withoutRemoved(global.departures());
+if (!remaining.equals(config)) {
+config = remaining;
+voters = peers.apply(config.voters());
+laterDisk = LaterDisk.of(config, disk.member(), peers);
+}
+if (global.departures().isRemoved(region)) {
+log("Removed", "was removed from the cluster; stop its servers");
+}
+Optional<ControllerPeerClient> others = laterDisk.others();
+if (globalDirectory instanceof VotingGlobalDirectory voted && mirroring.isDone() && others.isPresent() && global.cluster().isPresent()
+ && (global.departures().contains(region) || !voted.group().isLeaderKnown())) {
+mirroring = others.get().mirror(global.version()).thenAccept(answer -> {
+if (answer instanceof Outcome.Done<Optional<GlobalDirectoryState>> done) {
+done.value().ifPresent(copy -> voted.updateIfRemoved(region, copy));
+}
+});
+}
+}
+
+private void reconcileRegion() {
     GlobalDirectoryState global = globalDirectory.state();
     Optional<PublishedRegion> lost =
         Optional.ofNullable(global.regions().get(region))
@@ -174,9 +208,9 @@ final class ControllerReconciler {
 
   private void replaceLostDisks() {
     Set<NodeId> disks = globalDirectory.state().controllers().keySet();
-    regionMembers.advance(regionDirectory.group(), disks);
+    regionMembers.advance(regionDirectory.group(), disks, any -> false);
     if (globalDirectory instanceof VotingGlobalDirectory voted) {
-      voterMembers.advance(voted.group().group(), disks);
+      voterMembers.advance(voted.group().group(), disks, voted.state().departures()::isRemoved);
     }
     if (regionDirectory.group().members().isEmpty()) {
       log(

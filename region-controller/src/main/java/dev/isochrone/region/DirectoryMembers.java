@@ -1,5 +1,7 @@
 package dev.isochrone.region;
 
+import java.util.function.Predicate;
+import dev.isochrone.model.Region;
 import dev.isochrone.consensus.Group;
 import dev.isochrone.consensus.Member;
 import dev.isochrone.consensus.MemberId;
@@ -61,15 +63,16 @@ final class DirectoryMembers {
    * Starts the next change of members, if one is due.
    *
    * @param disks the ids of all controllers' disks that the cluster knows
+   * @param isRemoved whether the controllers of a region shall leave the group
    */
-  void advance(Group<?> group, Collection<NodeId> disks) {
+  void advance(Group<?> group, Collection<NodeId> disks, Predicate<Region> isRemoved) {
     Optional<Set<MemberId>> members = group.settledMembers();
     if (members.isPresent() && group.status().role() instanceof MemberStatus.Leader leader) {
       List<Member> target =
-          controllers.stream()
+          controllers.stream().filter(controller -> !isRemoved.test(controller.region()))
               .map(controller -> member(controller, members.get(), leader, disks))
               .toList();
-      if (!members.get().equals(Set.copyOf(target.stream().map(Member::id).toList()))) {
+      if (!target.isEmpty() && !members.get().equals(Set.copyOf(target.stream().map(Member::id).toList()))) {
         boolean unused = mover.advance(group, target);
       }
     }

@@ -1,5 +1,7 @@
 package dev.isochrone.region;
 
+import dev.isochrone.region.grpc.GrpcDepartureCalls;
+import dev.isochrone.region.control.RegionRemover;
 import dev.isochrone.consensus.Member;
 import dev.isochrone.consensus.MemberId;
 import dev.isochrone.consensus.ratis.RatisConfig;
@@ -83,9 +85,6 @@ public final class RegionController implements AutoCloseable {
       Optional<Credentials> tls,
       Consumer<Throwable> failureListener) {}
 
-  /** Metrics and diagnostics of the controller. */
-  private record Monitoring(ControllerMetrics metrics, ServersService servers) {}
-
   private final Resources resources;
   private final ControlPlane controlPlane;
   private final ReplicatedDirectory<RegionDirectoryCommand, RegionDirectoryState> regionDirectory;
@@ -157,16 +156,12 @@ public final class RegionController implements AutoCloseable {
               regionDirectory,
               new RegionNodes.Watch(new NodePresence(ticker), config.replaceAfter()));
       Monitoring monitoring =
-          createMonitoring(
-              self,
-              process,
-              controlPlane,
-              () -> status(controlPlane, globalDirectory, regionDirectory));
-      resources.tls().ifPresent(tls -> CertificateMeter.bind(monitoring.metrics().registry(), tls));
+          Monitoring.of(self, process, controlPlane, globalDirectory, regionDirectory);
+resources.tls().ifPresent(tls -> CertificateMeter.bind(monitoring.metrics().registry(), tls));
       cleanup.add(monitoring.servers());
       DirectoryWaits waits = createWaits(resources, globalDirectory, regionDirectory, ticker);
       cleanup.add(waits);
-      ControllerPeerClient voters = createPeerClient(resources.channels(), config.voters());
+      RegionRemover remover = createRemover(resources, controlPlane);
       RpcServer server =
           RpcServer.listen(
               listenConfig(config, resources.tls()),
@@ -174,36 +169,31 @@ public final class RegionController implements AutoCloseable {
                   new DirectoriesService(
                       controlPlane,
                       waits,
-                      peerService(resources, globalDirectory, regionDirectory),
+                      peerService(resources, globalDirectory, regionDirectory), remover,
                       resources.channels(),
                       () -> resources.tls().map(Credentials::expires)),
                   monitoring.servers()));
       cleanup.add(server);
       RegionController controller =
           new RegionController(resources, controlPlane, regionDirectory, monitoring, waits, server);
-      NodeCopies copies = new NodeCopies(new NodeCopyReader(resources.channels())::read, ticker);
-      controller.startReconciling(
-          new ControllerReconciler(
-              config,
-              disk,
-              globalDirectory,
-              regionDirectory,
-              voters,
-              controlPlane.revertGuard(),
-              controlPlane.nodes(),
-              LaterDisk.of(
-                  config,
-                  disk.member(),
-                  controllers -> createPeerClient(resources.channels(), controllers)),
-              copies,
-              createRestore(resources, controlPlane, copies, ticker)));
-      server.announceServing();
+      controller.startReconciling(controller.createReconciler(globalDirectory, ticker), remover);
+server.announceServing();
       cleanup.release();
       return controller;
     }
   }
 
-  private static GlobalRestore createRestore(
+  private ControllerReconciler createReconciler(GlobalDirectory globalDirectory, Ticker ticker) {
+NodeCopies copies = new NodeCopies(new NodeCopyReader(resources.channels())::read, ticker);
+return new ControllerReconciler(resources.config(), resources.disk(), globalDirectory, regionDirectory,
+controllers -> createPeerClient(resources.channels(), controllers), controlPlane.revertGuard(), controlPlane.nodes(), copies, createRestore(resources, controlPlane, copies, ticker));
+}
+
+private static RegionRemover createRemover(Resources resources, ControlPlane controlPlane) {
+return new RegionRemover(controlPlane, resources.config().voters().stream().map(ControllerEntry::region).toList(), new GrpcDepartureCalls(resources.channels()), resources.reconcileScheduler());
+}
+
+private static GlobalRestore createRestore(
       Resources resources, ControlPlane controlPlane, NodeCopies copies, Ticker ticker) {
     RegionControllerConfig config = resources.config();
     List<ControllerEntry> others =
@@ -253,64 +243,6 @@ public final class RegionController implements AutoCloseable {
     return waits;
   }
 
-  private static Monitoring createMonitoring(
-      ControllerEntry self,
-      ProcessDiagnostics process,
-      ControlPlane controlPlane,
-      Supplier<ControllerStatus> status) {
-    ControllerMetrics metrics = new ControllerMetrics(status);
-    ServerDiagnostics diagnostics =
-        new ServerDiagnostics(
-            self.id().name(),
-            self.internal().address(),
-            process,
-            List.of(
-                new ServerDiagnostics.DiagnosticSource(
-                    "directory.txt",
-                    () ->
-                        controlPlane
-                            .view(Optional.empty())
-                            .fold(
-                                view -> DiagnosticText.of(view.directory()),
-                                refusal -> refusal.code() + ": " + refusal.message())),
-                new ServerDiagnostics.DiagnosticSource("status.txt", () -> status.get().toString()),
-                new ServerDiagnostics.DiagnosticSource(
-                    "metrics.txt", () -> metrics.metrics().text())));
-    return new Monitoring(metrics, new ServersService(diagnostics, Optional.empty()));
-  }
-
-  private static ControllerStatus status(
-      ControlPlane controlPlane,
-      GlobalDirectory globalDirectory,
-      ReplicatedDirectory<RegionDirectoryCommand, RegionDirectoryState> regionDirectory) {
-    List<ControllerStatus.Vote> votes = new ArrayList<>(List.of(vote("region", regionDirectory)));
-    if (globalDirectory instanceof VotingGlobalDirectory voted) {
-      votes.add(vote("global", voted.group()));
-    }
-    GlobalDirectoryState global = globalDirectory.state();
-    RegionDirectoryState region = regionDirectory.state();
-    return new ControllerStatus(
-        controlPlane.region(),
-        votes,
-        new ControllerStatus.Known(
-            global.version(),
-            region.version(),
-            region.nodes().size(),
-            global.regions().size(),
-            global.tables().size(),
-            controlPlane.revertGuard().refusal().isPresent()));
-  }
-
-  private static ControllerStatus.Vote vote(String directory, ReplicatedDirectory<?, ?> group) {
-    return new ControllerStatus.Vote(
-        directory,
-        group.isLeader(),
-        group.isLeaderKnown(),
-        group.term(),
-        group.appliedIndex(),
-        group.logBytes());
-  }
-
   /** Whether this controller believes that it leads its region's directory. */
   public boolean isRegionLeader() {
     return regionDirectory.isLeader();
@@ -355,7 +287,7 @@ public final class RegionController implements AutoCloseable {
     reconcileScheduler.shutdownNow();
   }
 
-  private void startReconciling(ControllerReconciler reconciler) {
+  private void startReconciling(ControllerReconciler reconciler, RegionRemover remover) {
     long intervalMillis = resources.config().reconcileInterval().toMillis();
     var unused =
         resources
@@ -364,6 +296,7 @@ public final class RegionController implements AutoCloseable {
                 () -> {
                   try {
                     reconciler.reconcile();
+remover.advance();
                   } catch (RefusedException | RuntimeException | Error e) {
                     resources.failureListener().accept(e);
                   }

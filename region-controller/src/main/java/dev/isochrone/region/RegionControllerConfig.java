@@ -1,5 +1,6 @@
 package dev.isochrone.region;
 
+import dev.isochrone.region.directory.DepartureRecords;
 import dev.isochrone.consensus.GroupConfig;
 import dev.isochrone.model.Endpoint;
 import dev.isochrone.model.NodeId;
@@ -160,7 +161,17 @@ public record RegionControllerConfig(
         tls);
   }
 
-  private static ListenAddresses reachableAddresses(ControllerEntry controllerEntry) {
+  /**
+ * The same configuration without the controllers of other regions that were removed. It stays as it is if no voter would remain.
+ */
+RegionControllerConfig withoutRemoved(DepartureRecords departures) {
+Region own = self().region();
+List<ControllerEntry> rest = controllers.stream().filter(each -> each.region().equals(own) || !departures.isRemoved(each.region())).toList();
+return rest.size() == controllers.size() || rest.stream().noneMatch(ControllerEntry::votes) ? this
+ : new RegionControllerConfig(controller, dataDir, clusterName, rest, group, reconcileInterval, replaceAfter, listenAddresses, tls);
+}
+
+private static ListenAddresses reachableAddresses(ControllerEntry controllerEntry) {
     return new ListenAddresses(
         Address.of(controllerEntry.internal()), Address.of(controllerEntry.raft()));
   }

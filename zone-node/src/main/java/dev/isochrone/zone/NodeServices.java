@@ -1,5 +1,7 @@
 package dev.isochrone.zone;
 
+import dev.isochrone.zone.grpc.DeparturesService;
+import dev.isochrone.zone.grpc.RegionsService;
 import dev.isochrone.consensus.ratis.RatisNode;
 import dev.isochrone.hlc.ClockBound;
 import dev.isochrone.hlc.HybridClock;
@@ -168,7 +170,7 @@ record NodeServices(
     cleanup.add(diagnostics);
     RpcServer internal =
         internalServer(
-            params, clocks, resources, replicas, gateway, streams, replication, comparisons);
+            params, clocks, resources, replicas, gateway, streams, replication, comparisons, view);
     cleanup.add(internal);
     RpcServer client =
         clientServer(
@@ -239,8 +241,7 @@ record NodeServices(
       ReplicaManager replicas,
       Gateway gateway,
       OperationStreams streams,
-      ReplicationService replication,
-      ComparisonServices comparisons)
+      ReplicationService replication, ComparisonServices comparisons, ClusterView view)
       throws IOException {
     ClusterId cluster = params.nodeContext().directory().get().cluster().id();
     NodeId self = params.nodeContext().self().id();
@@ -252,7 +253,8 @@ record NodeServices(
                 new TermsService(members),
                 new StatesService(members),
                 new ClocksService(cluster, self, params.physicalClock(), clocks.ticker()),
-                comparisons.forNodes(),
+                new DeparturesService(params.region(), gateway, replicas, view),
+comparisons.forNodes(),
                 replication));
     services.add(
         params
@@ -302,7 +304,8 @@ record NodeServices(
                 gateway.directory().cluster().id(),
                 localNode::region,
                 params.nodeContext().controllers().map(NodeContext.ControllerAccess::client)),
-            new UpgradesService(
+            new RegionsService(gateway.directory().cluster().id(), params.nodeContext().controllers().map(NodeContext.ControllerAccess::client)),
+new UpgradesService(
                 gateway.directory().cluster().id(),
                 params.nodeContext().controllers().map(NodeContext.ControllerAccess::client)),
             diagnostics,

@@ -9,10 +9,10 @@ import picocli.CommandLine.Spec;
 /** {@code isochrone region}. */
 @Command(
     name = "region",
-    description = "Shows the regions of the cluster, and adds new ones.",
+    description = "Shows, adds and removes the regions of the cluster.",
     mixinStandardHelpOptions = true,
     synopsisSubcommandLabel = "COMMAND",
-    subcommands = {RegionListCommand.class, AddRegionCommand.class, CommandLine.HelpCommand.class},
+    subcommands = {RegionListCommand.class, AddRegionCommand.class, RemoveRegionCommand.class, ForgetRegionCommand.class, CommandLine.HelpCommand.class},
     footerHeading = "%nExample:%n",
     footer = "  isochrone region list")
 public final class RegionCommand implements Runnable {

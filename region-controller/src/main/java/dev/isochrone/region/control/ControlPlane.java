@@ -253,7 +253,12 @@ public final class ControlPlane {
     return identity.region();
   }
 
-  private Optional<Refusal> checkCluster(ClusterId clusterId) {
+  /** Whether this controller believes that it leads the global directory. */
+boolean isGlobalLeader() {
+return votedDirectory().filter(ReplicatedDirectory::isLeader).isPresent();
+}
+
+Optional<Refusal> checkCluster(ClusterId clusterId) {
     Optional<ClusterId> localCluster = globalDirectory.state().cluster().map(Directory.Cluster::id);
     if (localCluster.isEmpty()) {
       return Optional.of(

@@ -1,5 +1,6 @@
 package dev.isochrone.region.control;
 
+import dev.isochrone.model.Region;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.region.directory.GlobalDirectoryCommand;
 import dev.isochrone.region.directory.GlobalDirectoryState;
@@ -7,15 +8,37 @@ import dev.isochrone.region.store.ReplicatedDirectory;
 import java.util.concurrent.CompletableFuture;
 
 /** The global directory of a controller that is a voting member of its Raft group. */
-public record VotingGlobalDirectory(
-    ReplicatedDirectory<GlobalDirectoryCommand, GlobalDirectoryState> group)
-    implements GlobalDirectory {
-  @Override
-  public GlobalDirectoryState state() {
-    return group.state();
-  }
+public final class VotingGlobalDirectory implements GlobalDirectory {
+private final ReplicatedDirectory<GlobalDirectoryCommand, GlobalDirectoryState> group;
 
-  @Override
+/** The copy that a controller follows after its region's removal has ended its membership. */
+private volatile GlobalDirectoryState afterRemoval = GlobalDirectoryState.EMPTY;
+
+public VotingGlobalDirectory(ReplicatedDirectory<GlobalDirectoryCommand, GlobalDirectoryState> group) {
+this.group = group;
+}
+
+/** This controller's member of the Raft group. */
+public ReplicatedDirectory<GlobalDirectoryCommand, GlobalDirectoryState> group() {
+return group;
+}
+
+@Override
+public GlobalDirectoryState state() {
+GlobalDirectoryState replicated = group.state();
+GlobalDirectoryState copy = afterRemoval;
+return copy.version() > replicated.version() ? copy : replicated;
+}
+
+/** Takes another controller's newer state if it says that this controller's region was removed. */
+public synchronized void updateIfRemoved(Region self, GlobalDirectoryState copy) {
+GlobalDirectoryState known = state();
+if (copy.cluster().equals(known.cluster()) && copy.version() > known.version() && copy.departures().isRemoved(self)) {
+afterRemoval = copy;
+}
+}
+
+@Override
   public CompletableFuture<Outcome<GlobalDirectoryState>> propose(GlobalDirectoryCommand command) {
     return group.propose(command);
   }

@@ -55,7 +55,10 @@ public record DirectoryView(
     RegionBinding binding = regionDirectory.binding().get();
     Region region = binding.region();
     RegionRecord regionRecord = global.regions().get(region);
-    if (regionRecord == null
+    if (global.departures().isRemoved(region)) {
+      // Its nodes tell their clients about the new homes.
+      return Outcome.done(new DirectoryView(global.directory(), global, regionDirectory));
+    } else if (regionRecord == null
         || !regionRecord.origin().equals(binding.origin())
         || regionDirectory.version() < regionRecord.publishedVersion()) {
       return notReady("this controller is catching up");

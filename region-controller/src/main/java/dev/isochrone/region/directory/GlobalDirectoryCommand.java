@@ -1,5 +1,7 @@
 package dev.isochrone.region.directory;
 
+import dev.isochrone.placement.Departure;
+import java.util.Optional;
 import dev.isochrone.model.Endpoint;
 import dev.isochrone.model.FormatLevel;
 import dev.isochrone.model.NodeId;
@@ -118,6 +120,32 @@ public sealed interface GlobalDirectoryCommand {
       if (to <= FormatLevel.FIRST) {
         throw new IllegalArgumentException("a cluster begins with level " + FormatLevel.FIRST);
       }
+    }
+  }
+
+  /**
+   * Begins to remove a region, or declares a leaving one lost. A region without partitions is removed at once. Controllers of the first release can't read this command.
+   *
+   * @param heir the new home of its rows, in tables that allow it
+   * @param voters the regions that are configured with a vote; one of them must remain
+   */
+  record BeginDeparture(Departure departure, Optional<Region> heir, List<Region> voters) implements GlobalDirectoryCommand {
+    public BeginDeparture {
+      voters = List.copyOf(voters);
+      if (!departure.isPending()) {
+        throw new IllegalArgumentException("a departure can't begin at its end");
+      }
+    }
+  }
+
+  /**
+   * Removes the departing regions, and gives their rows new homes. Never refused.
+   *
+   * @param departures those for which all partitions were flushed; nothing changes unless exactly these are pending
+   */
+  record EndDepartures(List<Departure> departures) implements GlobalDirectoryCommand {
+    public EndDepartures {
+      departures = List.copyOf(departures);
     }
   }
 }

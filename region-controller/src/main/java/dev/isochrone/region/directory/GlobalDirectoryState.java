@@ -1,5 +1,6 @@
 package dev.isochrone.region.directory;
 
+import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.FormatLevel;
 import dev.isochrone.model.NodeId;
 import dev.isochrone.model.Origin;
@@ -41,7 +42,7 @@ public record GlobalDirectoryState(
     SortedMap<DomainName, ResidencyDomain> domains,
     IdCounters numbers,
     SortedMap<NodeId, InstanceId> controllers,
-    int formatLevel) {
+    int formatLevel, DepartureRecords departures) {
 
   /** More than there are changes within seconds. */
   static final int SKIPPED_VERSIONS = 1_000;
@@ -61,7 +62,7 @@ public record GlobalDirectoryState(
           new TreeMap<>(),
           IdCounters.FIRST,
           new TreeMap<>(),
-          FormatLevel.FIRST);
+          FormatLevel.FIRST, DepartureRecords.NONE);
 
   public GlobalDirectoryState {
     regions = Collections.unmodifiableSortedMap(new TreeMap<>(regions));
@@ -85,6 +86,15 @@ public record GlobalDirectoryState(
     } else if (cluster.isEmpty()) {
       return refused(
           RefusalCode.NOT_READY, "there is no cluster yet; create it with isochrone init");
+    }
+    DepartureChanges departing = new DepartureChanges(this);
+    Optional<Refusal> refusal = departing.checkAllowed(command);
+    if (refusal.isPresent()) {
+      return new CommandResult<>(this, refusal);
+    } else if (command instanceof GlobalDirectoryCommand.BeginDeparture begin) {
+      return departing.begin(begin);
+    } else if (command instanceof GlobalDirectoryCommand.EndDepartures end) {
+      return departing.end(end.departures());
     } else if (command instanceof GlobalDirectoryCommand.AddRegion add) {
       return addRegion(add.spec());
     } else if (command instanceof GlobalDirectoryCommand.MoveControllers move) {
@@ -96,9 +106,9 @@ public record GlobalDirectoryState(
     } else if (command instanceof GlobalDirectoryCommand.Publish publish) {
       return publish(publish);
     } else if (command instanceof GlobalDirectoryCommand.CreateDomain create) {
-      return createDomain(create.domain());
+      return new DomainChanges(this).create(create.domain());
     } else if (command instanceof GlobalDirectoryCommand.DropDomain drop) {
-      return dropDomain(drop.domain());
+      return new DomainChanges(this).drop(drop.domain());
     }
     return new TableChanges(this).apply(command);
   }
@@ -121,8 +131,7 @@ public record GlobalDirectoryState(
         entries,
         tables,
         domains,
-        HomeOverrides.NONE,
-        numbers.table() - 1);
+        departures.overrides(cluster.orElseThrow().id(), tables.values()), numbers.table() - 1, departures.all());
   }
 
   /** The state for a controller that lost its disk, and registers its new one. */
@@ -130,7 +139,7 @@ public record GlobalDirectoryState(
     SortedMap<NodeId, InstanceId> others = new TreeMap<>(controllers);
     others.remove(controller);
     return new GlobalDirectoryState(
-        version, cluster, regions, tables, domains, numbers, others, formatLevel);
+        version, cluster, regions, tables, domains, numbers, others, formatLevel, departures);
   }
 
   /** A copy with numbers that no server has seen yet, although the last changes may be missing. */
@@ -142,8 +151,7 @@ public record GlobalDirectoryState(
         tables,
         domains,
         numbers.skippingTables(SKIPPED_VERSIONS),
-        controllers,
-        formatLevel);
+        controllers, formatLevel, departures);
   }
 
   /** A new cluster gets its level before it exists, so that it never had a lower one. */
@@ -157,8 +165,7 @@ public record GlobalDirectoryState(
             tables,
             domains,
             numbers,
-            controllers,
-            to);
+            controllers, to, departures);
   }
 
   private CommandResult<GlobalDirectoryState> init(GlobalDirectoryCommand.Init init) {
@@ -188,8 +195,7 @@ public record GlobalDirectoryState(
             tables,
             domains,
             numbers,
-            controllers,
-            formatLevel);
+            controllers, formatLevel, departures);
     for (RegionSpec spec : init.regions()) {
       CommandResult<GlobalDirectoryState> added = globalDirectoryState.addRegion(spec);
       if (added.refusal().isPresent()) {
@@ -290,7 +296,7 @@ public record GlobalDirectoryState(
     next.put(bind.controller(), bind.instance());
     return CommandResult.done(
         new GlobalDirectoryState(
-            version + 1, cluster, regions, tables, domains, numbers, next, formatLevel));
+            version + 1, cluster, regions, tables, domains, numbers, next, formatLevel, departures));
   }
 
   private CommandResult<GlobalDirectoryState> beginIncarnation(
@@ -345,46 +351,13 @@ public record GlobalDirectoryState(
             numbers);
   }
 
-  private CommandResult<GlobalDirectoryState> createDomain(ResidencyDomain domain) {
-    ResidencyDomain residencyDomain = domains.get(domain.name());
-    if (residencyDomain != null) {
-      return residencyDomain.equals(domain)
-          ? CommandResult.done(this)
-          : refused(
-              RefusalCode.INVALID_REQUEST,
-              "domain "
-                  + domain.name()
-                  + " already exists with the regions "
-                  + residencyDomain.regions());
-    } else if (domains.size() == DOMAINS_MAX) {
-      return refused(
-          RefusalCode.TOO_LARGE, "a cluster has at most " + DOMAINS_MAX + " residency domains");
-    }
-    return withDomains(next -> next.put(domain.name(), domain));
-  }
-
-  private CommandResult<GlobalDirectoryState> dropDomain(DomainName name) {
-    Optional<TableSpec> bound =
-        tables.values().stream()
-            .filter(table -> table.placement().residency().equals(Optional.of(name)))
-            .findFirst();
-    if (bound.isPresent()) {
-      return refused(
-          RefusalCode.INVALID_REQUEST,
-          "table " + bound.get().name() + " is bound to domain " + name + "; drop the table first");
-    }
-    return domains.containsKey(name)
-        ? withDomains(next -> next.remove(name))
-        : CommandResult.done(this);
-  }
-
-  private CommandResult<GlobalDirectoryState> withDomains(
+  CommandResult<GlobalDirectoryState> withDomains(
       Consumer<SortedMap<DomainName, ResidencyDomain>> change) {
     SortedMap<DomainName, ResidencyDomain> next = new TreeMap<>(domains);
     change.accept(next);
     return validated(
         new GlobalDirectoryState(
-            version + 1, cluster, regions, tables, next, numbers, controllers, formatLevel));
+            version + 1, cluster, regions, tables, next, numbers, controllers, formatLevel, departures));
   }
 
   private CommandResult<GlobalDirectoryState> withRegion(
@@ -399,8 +372,7 @@ public record GlobalDirectoryState(
             tables,
             domains,
             idCounters,
-            controllers,
-            formatLevel));
+            controllers, formatLevel, departures));
   }
 
   CommandResult<GlobalDirectoryState> withTables(
@@ -409,7 +381,7 @@ public record GlobalDirectoryState(
     change.accept(next);
     return validated(
         new GlobalDirectoryState(
-            version + 1, cluster, regions, next, domains, idCounters, controllers, formatLevel));
+            version + 1, cluster, regions, next, domains, idCounters, controllers, formatLevel, departures.retaining(next.values())));
   }
 
   /** Refuses states that the constructor of {@link Directory} rejects. */

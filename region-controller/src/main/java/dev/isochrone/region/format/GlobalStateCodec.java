@@ -1,5 +1,6 @@
 package dev.isochrone.region.format;
 
+import dev.isochrone.region.directory.DepartureRecords;
 import dev.isochrone.model.FormatLevel;
 import dev.isochrone.model.NodeId;
 import dev.isochrone.model.Origin;
@@ -35,6 +36,9 @@ public final class GlobalStateCodec implements Codec<GlobalDirectoryState> {
   /** The same with the regions that joined later; at least one. */
   private static final int WITH_LATER_REGIONS = 4;
 
+/** Format with departures, at least one, and any number of regions that joined later. */
+private static final int WITH_DEPARTURES = 5;
+
   @Override
   public Bytes encode(GlobalDirectoryState state) {
     int format = format(state);
@@ -58,7 +62,10 @@ public final class GlobalStateCodec implements Codec<GlobalDirectoryState> {
     if (format >= WITH_LEVEL) {
       out.u32(state.formatLevel());
     }
-    if (format == WITH_LATER_REGIONS) {
+    if (format == WITH_DEPARTURES) {
+DepartureCodecs.records(out, state.departures());
+}
+if (format >= WITH_LATER_REGIONS) {
       CodecSupport.<RegionRecord>list(
           out, laterRegions(state), (to, region) -> to.origin(region.origin()));
     }
@@ -70,7 +77,10 @@ public final class GlobalStateCodec implements Codec<GlobalDirectoryState> {
   }
 
   private static int format(GlobalDirectoryState state) {
-    if (!laterRegions(state).isEmpty()) {
+    if (!state.departures().byRegion().isEmpty()) {
+return WITH_DEPARTURES;
+}
+if (!laterRegions(state).isEmpty()) {
       return WITH_LATER_REGIONS;
     }
     if (state.formatLevel() > FormatLevel.FIRST) {
@@ -82,7 +92,7 @@ public final class GlobalStateCodec implements Codec<GlobalDirectoryState> {
   @Override
   public GlobalDirectoryState decode(Bytes bytes) throws FormatException {
     int first = bytes.isEmpty() ? PLAIN : bytes.at(0);
-    int format = first > PLAIN && first <= WITH_LATER_REGIONS ? first : PLAIN;
+    int format = first > PLAIN && first <= WITH_DEPARTURES ? first : PLAIN;
     return CodecSupport.decode(bytes, FORM, format, in -> state(in, format));
   }
 
@@ -104,11 +114,11 @@ public final class GlobalStateCodec implements Codec<GlobalDirectoryState> {
                         new IdCounters.CreatedTable(
                             from.string(), from.nonNegativeInt("table id")))),
             format == PLAIN ? new TreeMap<>() : controllers(in, format),
-            format >= WITH_LEVEL ? GlobalDirectoryCommandCodec.level(in) : FormatLevel.FIRST);
-    return format == WITH_LATER_REGIONS ? withLaterRegions(state, in) : state;
+            format >= WITH_LEVEL ? GlobalDirectoryCommandCodec.level(in) : FormatLevel.FIRST, format == WITH_DEPARTURES ? DepartureCodecs.records(in) : DepartureRecords.NONE);
+return format >= WITH_LATER_REGIONS ? withLaterRegions(state, in, format) : state;
   }
 
-  private static GlobalDirectoryState withLaterRegions(GlobalDirectoryState state, ByteReader in)
+  private static GlobalDirectoryState withLaterRegions(GlobalDirectoryState state, ByteReader in, int format)
       throws FormatException {
     List<Origin> later = CodecSupport.list(in, ByteReader::origin);
     SortedMap<Region, RegionRecord> regions = new TreeMap<>();
@@ -132,8 +142,8 @@ public final class GlobalStateCodec implements Codec<GlobalDirectoryState> {
             state.domains(),
             state.numbers(),
             state.controllers(),
-            state.formatLevel());
-    if (later.isEmpty() || laterRegions(read).size() != later.size()) {
+            state.formatLevel(), state.departures());
+if (format(read) != format || laterRegions(read).size() != later.size()) {
       throw FormatException.malformed(FORM + " names other regions than it has: " + later);
     }
     return read;

@@ -1,5 +1,11 @@
 package dev.isochrone.region.grpc;
 
+import dev.isochrone.region.control.RegionRemover;
+import dev.isochrone.wire.cluster.RemovalWire;
+import dev.isochrone.api.internal.v1.BeginRemovalRequest;
+import dev.isochrone.api.internal.v1.PendingRemovalsRequest;
+import dev.isochrone.api.v1.RemoveRegionAnswer;
+import dev.isochrone.api.v1.ListRemovalsAnswer;
 import com.google.protobuf.ByteString;
 import dev.isochrone.api.internal.v1.AddColumnRequest;
 import dev.isochrone.api.internal.v1.ChangeAnswer;
@@ -86,6 +92,7 @@ public final class DirectoriesService extends DirectoriesGrpc.DirectoriesImplBas
   private final ControllerPeerService peers;
   private final NodeRequests nodes;
   private final UpgradeRequests upgrades;
+private final RegionRemover remover;
 
   /**
    * Creates the service.
@@ -96,12 +103,13 @@ public final class DirectoriesService extends DirectoriesGrpc.DirectoriesImplBas
   public DirectoriesService(
       ControlPlane controlPlane,
       DirectoryWaits waits,
-      ControllerPeerService peers,
+      ControllerPeerService peers, RegionRemover remover,
       Channels channels,
       Supplier<Optional<Instant>> certificateExpires) {
     this.controlPlane = controlPlane;
     this.waits = waits;
     this.peers = peers;
+this.remover = remover;
     this.nodes = new NodeRequests(controlPlane, certificateExpires);
     this.upgrades = new UpgradeRequests(controlPlane, channels);
   }
@@ -129,6 +137,16 @@ public final class DirectoriesService extends DirectoriesGrpc.DirectoriesImplBas
   }
 
   @Override
+public void beginRemoval(BeginRemovalRequest request, StreamObserver<RemoveRegionAnswer> observer) {
+respond(observer, execute(() -> remover.remove(DirectoriesWire.cluster(request.getClusterId()), RemovalWire.fromProto(request.getRemoval()).orThrow(), request.getRemoval().getDryRun())), RemovalWire::toProto);
+}
+
+@Override
+public void pendingRemovals(PendingRemovalsRequest request, StreamObserver<ListRemovalsAnswer> observer) {
+respond(observer, execute(() -> remover.pending(DirectoriesWire.cluster(request.getClusterId()))), RemovalWire::toProto);
+}
+
+@Override
   public void registerNode(
       RegisterNodeRequest request, StreamObserver<RegisterNodeAnswer> observer) {
     nodes.register(request, observer);

@@ -1,5 +1,6 @@
 package dev.isochrone.region.store;
 
+import dev.isochrone.region.directory.DepartureRecords;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.isochrone.consensus.LogPosition;
@@ -291,7 +292,7 @@ class DirectoryGoldenTest {
         new TreeMap<>(Map.of(new DomainName("eu"), domain(EU))),
         new IdCounters(3, 9, List.of(new IdCounters.CreatedTable("wish-1", 7))),
         new TreeMap<>(controllers),
-        formatLevel);
+        formatLevel, DepartureRecords.NONE);
   }
 
   private static void requireGlobal(String name, GlobalDirectoryCommand command) throws Exception {

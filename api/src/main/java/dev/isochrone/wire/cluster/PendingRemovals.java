@@ -1,0 +1,16 @@
+package dev.isochrone.wire.cluster;
+
+import java.util.List;
+import dev.isochrone.model.Region;
+
+
+/**
+ * The removals of regions that have begun. They end together.
+ *
+ * @param waitsFor for people; empty without regions
+ */
+public record PendingRemovals(List<Region> regions, String waitsFor) {
+  public PendingRemovals {
+    regions = List.copyOf(regions);
+  }
+}

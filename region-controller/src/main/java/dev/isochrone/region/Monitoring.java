@@ -1,0 +1,84 @@
+package dev.isochrone.region;
+
+import java.util.ArrayList;
+import dev.isochrone.region.control.ControlPlane;
+import dev.isochrone.region.RegionControllerConfig.ControllerEntry;
+import dev.isochrone.region.metrics.ControllerMetrics;
+import dev.isochrone.region.metrics.ControllerStatus;
+import dev.isochrone.server.diagnostics.DiagnosticText;
+import dev.isochrone.region.control.GlobalDirectory;
+import dev.isochrone.region.directory.GlobalDirectoryState;
+import java.util.List;
+import java.util.Optional;
+import dev.isochrone.server.diagnostics.ProcessDiagnostics;
+import dev.isochrone.region.directory.RegionDirectoryCommand;
+import dev.isochrone.region.directory.RegionDirectoryState;
+import dev.isochrone.region.store.ReplicatedDirectory;
+import dev.isochrone.server.diagnostics.ServerDiagnostics;
+import dev.isochrone.server.diagnostics.ServersService;
+import java.util.function.Supplier;
+import dev.isochrone.region.control.VotingGlobalDirectory;
+
+
+/** Metrics and diagnostics of a controller. */
+record Monitoring(ControllerMetrics metrics, ServersService servers) {
+static Monitoring of(
+      ControllerEntry self,
+      ProcessDiagnostics process,
+      ControlPlane controlPlane,
+      GlobalDirectory globalDirectory, ReplicatedDirectory<RegionDirectoryCommand, RegionDirectoryState> regionDirectory) {
+Supplier<ControllerStatus> status = () -> status(controlPlane, globalDirectory, regionDirectory);
+    ControllerMetrics metrics = new ControllerMetrics(status);
+    ServerDiagnostics diagnostics =
+        new ServerDiagnostics(
+            self.id().name(),
+            self.internal().address(),
+            process,
+            List.of(
+                new ServerDiagnostics.DiagnosticSource(
+                    "directory.txt",
+                    () ->
+                        controlPlane
+                            .view(Optional.empty())
+                            .fold(
+                                view -> DiagnosticText.of(view.directory()),
+                                refusal -> refusal.code() + ": " + refusal.message())),
+                new ServerDiagnostics.DiagnosticSource("status.txt", () -> status.get().toString()),
+                new ServerDiagnostics.DiagnosticSource(
+                    "metrics.txt", () -> metrics.metrics().text())));
+    return new Monitoring(metrics, new ServersService(diagnostics, Optional.empty()));
+  }
+
+  private static ControllerStatus status(
+      ControlPlane controlPlane,
+      GlobalDirectory globalDirectory,
+      ReplicatedDirectory<RegionDirectoryCommand, RegionDirectoryState> regionDirectory) {
+    List<ControllerStatus.Vote> votes = new ArrayList<>(List.of(vote("region", regionDirectory)));
+    if (globalDirectory instanceof VotingGlobalDirectory voted) {
+      votes.add(vote("global", voted.group()));
+    }
+    GlobalDirectoryState global = globalDirectory.state();
+    RegionDirectoryState region = regionDirectory.state();
+    return new ControllerStatus(
+        controlPlane.region(),
+        votes,
+        new ControllerStatus.Known(
+            global.version(),
+            region.version(),
+            region.nodes().size(),
+            global.regions().size(),
+            global.tables().size(),
+            controlPlane.revertGuard().refusal().isPresent()));
+  }
+
+  private static ControllerStatus.Vote vote(String directory, ReplicatedDirectory<?, ?> group) {
+    return new ControllerStatus.Vote(
+        directory,
+        group.isLeader(),
+        group.isLeaderKnown(),
+        group.term(),
+        group.appliedIndex(),
+        group.logBytes());
+  }
+
+  }

@@ -1,0 +1,166 @@
+package dev.isochrone.region.control;
+
+import dev.isochrone.placement.Departure;
+import dev.isochrone.placement.Directory;
+import dev.isochrone.region.directory.FlushRounds;
+import dev.isochrone.region.directory.GlobalDirectoryCommand;
+import dev.isochrone.region.directory.GlobalDirectoryState;
+import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import java.util.NavigableMap;
+import org.jspecify.annotations.Nullable;
+import java.util.Optional;
+import dev.isochrone.model.row.OriginPartition;
+import dev.isochrone.model.refusal.Outcome;
+import dev.isochrone.placement.RegionEntry;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.SortedSet;
+import java.util.concurrent.TimeUnit;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+
+/**
+ * Completes the pending departures while this controller leads the global directory: runs their {@link FlushRounds}, then ends them. Writes pause meanwhile, so each step starts the next one at once. Thread-safe; never blocks.
+ */
+final class DepartureDriver {
+  private static final Logger LOG = LoggerFactory.getLogger(DepartureDriver.class);
+
+  /** Each attempt writes to a log, so the delay grows by this much up to its maximum. */
+  private static final long RETRY_STEP_MILLIS = 25;
+
+  private static final long RETRY_MILLIS_MAX = 1_000;
+
+  private final ControlPlane controlPlane;
+  private final DepartureCalls calls;
+  private final ScheduledExecutorService thread;
+
+  private volatile String waitsFor = "";
+
+  /** Accessed by {@link #thread} only. Answers to an earlier run are ignored. */
+  private @Nullable Run current;
+
+  /** Creates a driver that does its work on this single thread. */
+  DepartureDriver(ControlPlane controlPlane, DepartureCalls calls, ScheduledExecutorService thread) {
+    this.controlPlane = controlPlane;
+    this.calls = calls;
+    this.thread = thread;
+  }
+
+  /** Starts, restarts or stops the rounds if the departures or the leader have changed. */
+  void advance() {
+    schedule(0, this::follow);
+  }
+
+  /** What the pending departures wait for, if this controller leads. */
+  String waitsFor() {
+    String known = waitsFor;
+    return known.isEmpty() ? "the first answers of the partitions" : known;
+  }
+
+  private void follow() {
+    GlobalDirectoryState state = controlPlane.global();
+    List<Departure> pending = state.departures().pending();
+    if (pending.isEmpty() || !controlPlane.isGlobalLeader()) {
+      current = null;
+      waitsFor = "";
+    } else if (current == null || !current.rounds.departures().equals(pending)) {
+      LOG.info("regions {} depart; flushing all partitions", pending.stream().map(Departure::region).toList());
+      Run run = new Run(pending, state.directory());
+      current = run;
+      run.beginRound();
+    } else {
+      current.directory = state.directory(); // Replicas may have moved.
+    }
+  }
+
+  private void schedule(long millis, Runnable step) {
+    try {
+      var unused = thread.schedule(() -> perform(step), millis, TimeUnit.MILLISECONDS);
+    } catch (RejectedExecutionException e) {
+      // The controller stops; the next leader begins again.
+    }
+  }
+
+  private void perform(Runnable step) {
+    try {
+      step.run();
+    } catch (RuntimeException e) {
+      LOG.error("the removal of a region failed unexpectedly; its rounds begin again", e);
+      current = null;
+    }
+  }
+
+  /** The rounds for one list of departures. */
+  private final class Run {
+    private final NavigableMap<OriginPartition, String> problems = new TreeMap<>();
+    private Directory directory;
+    private FlushRounds rounds;
+
+    Run(List<Departure> pending, Directory directory) {
+      SortedSet<OriginPartition> partitions = new TreeSet<>();
+      for (RegionEntry region : DepartureCalls.survivors(directory)) {
+        region.layout().partitions().forEach(partition -> partitions.add(new OriginPartition(region.origin(), partition.id())));
+      }
+      this.directory = directory;
+      this.rounds = FlushRounds.begin(pending, partitions);
+    }
+
+    void beginRound() {
+      if (rounds.isComplete()) {
+        end();
+      } else {
+        describe();
+        rounds.waiting().forEach(partition -> flush(partition, 1));
+      }
+    }
+
+    private void flush(OriginPartition partition, long attempt) {
+      var unused = calls.flush(directory, partition).thenAccept(problem -> resume(0, () -> onAnswer(partition, attempt, problem)));
+    }
+
+    /** A partition has one call at a time, so its answer belongs to the present round. */
+    private void onAnswer(OriginPartition partition, long attempt, Optional<String> problem) {
+      int roundsLeft = rounds.roundsLeft();
+      if (problem.isPresent()) {
+        problems.put(partition, problem.get());
+        resume(Math.min(attempt * RETRY_STEP_MILLIS, RETRY_MILLIS_MAX), () -> flush(partition, attempt + 1));
+      } else {
+        problems.remove(partition);
+        rounds = rounds.flushed(partition, rounds);
+      }
+      if (rounds.roundsLeft() < roundsLeft) {
+        beginRound();
+      } else {
+        describe();
+      }
+    }
+
+    private void end() {
+      waitsFor = "the change of the global directory";
+      var unused = controlPlane.submit(new GlobalDirectoryCommand.EndDepartures(rounds.departures()))
+          .thenAccept(outcome -> {
+            if (outcome instanceof Outcome.Refused<GlobalDirectoryState>) {
+              resume(RETRY_MILLIS_MAX, this::end);
+            }
+          });
+    }
+
+    private void describe() {
+      OriginPartition first = problems.isEmpty() ? rounds.waiting().first() : problems.firstKey();
+      int others = rounds.waiting().size() - 1;
+      waitsFor = "partition %d of %s (%s)%s".formatted(first.partition(), directory.regionName(first.origin()).orElseThrow(),
+          problems.getOrDefault(first, "it sends its last changes"), others == 0 ? "" : " and " + others + " more");
+    }
+
+    private void resume(long millis, Runnable step) {
+      schedule(millis, () -> {
+        if (equals(current)) {
+          step.run();
+        }
+      });
+    }
+  }
+}

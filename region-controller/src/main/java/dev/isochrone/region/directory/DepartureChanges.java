@@ -1,0 +1,170 @@
+package dev.isochrone.region.directory;
+
+import dev.isochrone.placement.Departure;
+import dev.isochrone.placement.Directory;
+import dev.isochrone.model.table.DomainName;
+import dev.isochrone.model.FormatLevel;
+import java.util.List;
+import java.util.Optional;
+import dev.isochrone.model.refusal.Refusal;
+import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.model.Region;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import dev.isochrone.placement.Succession;
+import dev.isochrone.model.table.TableName;
+import dev.isochrone.model.table.TableSpec;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import dev.isochrone.region.directory.GlobalDirectoryCommand.BeginDeparture;
+import dev.isochrone.model.table.HomeRule;
+import dev.isochrone.placement.ResidencyDomain;
+
+/**
+ * Applies the commands that remove regions (docs/adr/0030). Pure functions.
+ *
+ * <p>A departure begins only if all pending ones can end, and {@link #checkAllowed} refuses what could change that.
+ */
+record DepartureChanges(GlobalDirectoryState state) {
+  /** Refuses commands of removed regions, and additions while a departure is pending. */
+  Optional<Refusal> checkAllowed(GlobalDirectoryCommand command) {
+    Optional<Region> removed = subject(command).filter(state.departures()::isRemoved);
+    if (removed.isPresent()) {
+      return refuse(RefusalCode.REGION_REMOVED, "region " + removed.get() + " was removed, and its name can't be used again; stop its servers, and delete it from the cluster's file");
+    }
+    List<Departure> pending = state.departures().pending();
+    return pending.isEmpty() || !isAddition(command) ? Optional.empty()
+        : refuse(RefusalCode.NOT_READY, "region " + pending.get(0).region() + " is being removed; try again afterwards. 'isochrone status' says what the removal waits for");
+  }
+
+  private static Optional<Region> subject(GlobalDirectoryCommand command) {
+    if (command instanceof GlobalDirectoryCommand.AddRegion add) {
+      return Optional.of(add.spec().region());
+    } else if (command instanceof GlobalDirectoryCommand.Publish publish) {
+      return Optional.of(publish.region());
+    } else if (command instanceof GlobalDirectoryCommand.MoveControllers move) {
+      return Optional.of(move.region());
+    } else if (command instanceof GlobalDirectoryCommand.BeginIncarnation begin) {
+      return Optional.of(begin.region());
+    }
+    return Optional.empty();
+  }
+
+  /** Repetitions of earlier commands add nothing. */
+  private boolean isAddition(GlobalDirectoryCommand command) {
+    if (command instanceof GlobalDirectoryCommand.AddRegion add) {
+      return !state.regions().containsKey(add.spec().region());
+    } else if (command instanceof GlobalDirectoryCommand.CreateTable create) {
+      return !state.tables().containsKey(create.definition().name()) && state.numbers().tableCreatedBy(create.requestId()).isEmpty();
+    }
+    return command instanceof GlobalDirectoryCommand.CreateDomain create && !state.domains().containsKey(create.domain().name());
+  }
+
+  CommandResult<GlobalDirectoryState> begin(BeginDeparture begin) {
+    Departure departure = begin.departure();
+    Region region = departure.region();
+    Optional<Region> earlierHeir = state.departures().preferredHeir(region);
+    if (state.departures().hasReached(region, departure.stage())) {
+      return state.departures().isRemoved(region) || begin.heir().isEmpty() || begin.heir().equals(earlierHeir)
+          ? CommandResult.done(state)
+          : state.refused(RefusalCode.INVALID_REQUEST, "the removal of " + region + " has begun, so its heir can't change; repeat the request without one");
+    }
+    RegionRecord known = state.regions().get(region);
+    if (known == null || !known.origin().equals(departure.origin())) {
+      return state.refused(RefusalCode.INVALID_REQUEST, "there is no region " + region + " with " + departure.origin());
+    }
+    DepartureChanges begun = new DepartureChanges(new GlobalDirectoryState(state.version() + 1, state.cluster(), state.regions(), state.tables(), state.domains(), state.numbers(), state.controllers(), state.formatLevel(),
+        state.departures().with(departure, begin.heir().or(() -> earlierHeir))));
+    boolean hasRows = known.published().isPresent();
+    Optional<Refusal> refusal = begun.checkCluster(begin).or(() -> hasRows ? begun.checkRows(region) : Optional.empty());
+    return refusal.isPresent() ? new CommandResult<>(state, refusal)
+        : CommandResult.done(hasRows ? begun.state : begun.remove(List.of(departure)));
+  }
+
+  CommandResult<GlobalDirectoryState> end(List<Departure> departures) {
+    boolean isCurrent = !departures.isEmpty() && departures.equals(state.departures().pending());
+    return CommandResult.done(isCurrent ? remove(departures) : state);
+  }
+
+  private Optional<Refusal> checkCluster(BeginDeparture begin) {
+    Region region = begin.departure().region();
+    List<Region> remaining = state.directory().regions().keySet().stream().filter(each -> !state.departures().contains(each)).toList();
+    if (state.formatLevel() == FormatLevel.FIRST) {
+      return refuse(RefusalCode.NOT_SUPPORTED, "no region can be removed while servers may go back to the first release; upgrade all of them, then run 'isochrone upgrade finalize'");
+    } else if (!state.unplacedRegions().isEmpty()) {
+      return refuse(RefusalCode.NOT_READY, "the partitions of " + state.unplacedRegions() + " are not placed yet; start their nodes");
+    } else if (remaining.isEmpty()) {
+      return refuse(RefusalCode.INVALID_REQUEST, region + " is the last region with data; add another one first");
+    } else if (begin.voters().stream().allMatch(state.departures()::contains)) {
+      return refuse(RefusalCode.INVALID_REQUEST, region + " has the last vote in the global directory, and regions that joined later can't get one; keep it, or export the tables to a new cluster");
+    } else if (begin.heir().isPresent() && !remaining.contains(begin.heir().get())) {
+      return refuse(RefusalCode.INVALID_REQUEST, begin.heir().get() + " can't take over rows; choose one of " + remaining);
+    }
+    return Optional.empty();
+  }
+
+  private Optional<Refusal> checkRows(Region region) {
+    for (RegionRecord other : state.regions().values()) {
+      if (other.joinedLater() && other.published().isEmpty()) {
+        return refuse(RefusalCode.NOT_READY, "region " + other.spec().region() + " is joining; start its nodes, or remove it first");
+      }
+    }
+    Directory directory = state.directory();
+    for (TableSpec table : state.tables().values()) {
+      if (Succession.heir(directory, table, region, Optional.empty()).isEmpty()) {
+        return refuse(RefusalCode.INVALID_REQUEST, "the residency domain of table " + table.name() + " has no region left without " + region + "; export the table if you can, and drop it");
+      } else if (hasPartialCopy(directory, table, region)) {
+        return refuse(RefusalCode.NOT_SUPPORTED, "table " + table.name() + " has copies in some regions only, and those in " + region + " can't move yet; export the table, and drop it");
+      }
+    }
+    return Optional.empty();
+  }
+
+  /** Whether another region would have to store rows that it has never received. */
+  private static boolean hasPartialCopy(Directory directory, TableSpec table, Region region) {
+    return directory.homes(table).stream().anyMatch(home -> directory.holds(table, home, region))
+        && directory.regions().keySet().stream().anyMatch(other -> directory.mayHold(table, other) && !directory.holdsAll(table, other));
+  }
+
+  private GlobalDirectoryState remove(List<Departure> ending) {
+    Directory directory = state.directory();
+    SortedMap<Region, RegionRecord> regions = new TreeMap<>(state.regions());
+    SortedMap<TableName, TableSpec> tables = new TreeMap<>(state.tables());
+    DepartureRecords records = state.departures();
+    for (Departure departure : ending) {
+      Region region = departure.region();
+      Optional<Region> preferred = records.preferredHeir(region);
+      regions.remove(region);
+      records = records.with(departure.ended(), Optional.empty());
+      for (TableSpec table : List.copyOf(tables.values())) {
+        if (directory.homes(table).contains(region)) {
+          Region heir = Succession.heir(directory, table, region, preferred).orElseThrow();
+          tables.put(table.name(), Succession.without(table, region, heir));
+          if (table.placement().rule() instanceof HomeRule.ByRegionColumn) {
+            records = records.withHeir(table.id(), region, heir);
+          }
+        }
+      }
+    }
+    // A client may have a view from the region whose version counts unpublished changes.
+    long version = state.version() + GlobalDirectoryState.SKIPPED_VERSIONS;
+    return new GlobalDirectoryState(version, state.cluster(), regions, tables, domainsWithin(regions.keySet()), state.numbers(), state.controllers(), state.formatLevel(), records);
+  }
+
+  private SortedMap<DomainName, ResidencyDomain> domainsWithin(Set<Region> regions) {
+    SortedMap<DomainName, ResidencyDomain> domains = new TreeMap<>();
+    for (ResidencyDomain domain : state.domains().values()) {
+      SortedSet<Region> rest = new TreeSet<>(domain.regions());
+      rest.retainAll(regions);
+      if (!rest.isEmpty()) {
+        domains.put(domain.name(), new ResidencyDomain(domain.name(), rest));
+      }
+    }
+    return domains;
+  }
+
+  private static Optional<Refusal> refuse(RefusalCode code, String why) {
+    return Optional.of(Refusal.of(code, why));
+  }
+}

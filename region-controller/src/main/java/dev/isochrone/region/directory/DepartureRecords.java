@@ -1,0 +1,104 @@
+package dev.isochrone.region.directory;
+
+import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.model.ClusterId;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.stream.Collectors;
+import dev.isochrone.placement.Departure;
+import java.util.HexFormat;
+import dev.isochrone.placement.HomeOverrides;
+import java.util.List;
+import java.util.Optional;
+import dev.isochrone.model.Region;
+import java.util.Set;
+import java.util.SortedMap;
+import dev.isochrone.placement.Succession;
+import dev.isochrone.model.table.TableSpec;
+import java.util.TreeMap;
+import java.util.function.UnaryOperator;
+
+
+/** All regions that leave or have left. Their names are never used again. */
+public record DepartureRecords(SortedMap<Region, DepartureRecord> byRegion) {
+  public static final DepartureRecords NONE = new DepartureRecords(new TreeMap<>());
+
+  public DepartureRecords {
+    byRegion = Collections.unmodifiableSortedMap(new TreeMap<>(byRegion));
+  }
+
+  /** All departures, ascending by region. */
+  public List<Departure> all() {
+    return byRegion.values().stream().map(DepartureRecord::departure).toList();
+  }
+
+  /** The departures that have not ended, ascending by region. */
+  public List<Departure> pending() {
+    return all().stream().filter(Departure::isPending).toList();
+  }
+
+  /** Whether the region has begun to depart. */
+  public boolean contains(Region region) {
+    return byRegion.containsKey(region);
+  }
+
+  /** Whether the region's departure has reached this stage or a later one. */
+  public boolean hasReached(Region region, Departure.Stage stage) {
+    DepartureRecord known = byRegion.get(region);
+    return known != null && known.departure().stage().compareTo(stage) >= 0;
+  }
+
+  /** Whether the region's departure has ended. */
+  public boolean isRemoved(Region region) {
+    return hasReached(region, Departure.Stage.REMOVED);
+  }
+
+  /** The heir that the operator chose for a pending departure. */
+  public Optional<Region> preferredHeir(Region region) {
+    return Optional.ofNullable(byRegion.get(region)).flatMap(DepartureRecord::preferredHeir);
+  }
+
+  DepartureRecords with(Departure departure, Optional<Region> preferredHeir) {
+    SortedMap<Region, DepartureRecord> next = new TreeMap<>(byRegion);
+    next.put(departure.region(), new DepartureRecord(departure, preferredHeir, new TreeMap<>()));
+    return new DepartureRecords(next);
+  }
+
+  /** Gives the heir a region's rows of a table, and those that the region had inherited. */
+  DepartureRecords withHeir(int table, Region region, Region heir) {
+    return map(each -> each.departure().region().equals(region) || region.equals(each.heirs().get(table))
+        ? each.withHeirs(heirs -> heirs.put(table, heir)) : each);
+  }
+
+  /** Forgets the heirs in all other tables. */
+  DepartureRecords retaining(Collection<TableSpec> tables) {
+    Set<Integer> ids = tables.stream().map(TableSpec::id).collect(Collectors.toSet());
+    return map(each -> each.withHeirs(heirs -> heirs.keySet().retainAll(ids)));
+  }
+
+  /** The heirs as moved homes. Region names are no secret, so the cluster's id serves as the key. */
+  HomeOverrides overrides(ClusterId cluster, Collection<TableSpec> tables) {
+    if (byRegion.values().stream().allMatch(each -> each.heirs().isEmpty())) {
+      return HomeOverrides.NONE;
+    }
+    Bytes secret = Bytes.wrap(HexFormat.of().parseHex(cluster.hex()));
+    SortedMap<Integer, SortedMap<Bytes, HomeOverrides.MovedHome>> byTable = new TreeMap<>();
+    for (TableSpec table : tables) {
+      HomeOverrides ofTable = new HomeOverrides(secret, new TreeMap<>());
+      for (DepartureRecord each : byRegion.values()) {
+        Region heir = each.heirs().get(table.id());
+        if (heir != null) {
+          ofTable = Succession.withHeir(ofTable, table, each.departure().region(), heir);
+        }
+      }
+      byTable.putAll(ofTable.byTable());
+    }
+    return new HomeOverrides(secret, byTable);
+  }
+
+  private DepartureRecords map(UnaryOperator<DepartureRecord> change) {
+    SortedMap<Region, DepartureRecord> next = new TreeMap<>(byRegion);
+    next.replaceAll((region, each) -> change.apply(each));
+    return new DepartureRecords(next);
+  }
+}
