@@ -7,8 +7,8 @@
 #                                       settings changed; before the cluster exists, also writes the founding file ($FOUNDING).
 #                                       If $JOINED_LATER is true, adds the region to the running cluster
 #   servers.sh found DIRECTORY          creates the cluster, once, and waits until every server is ready
-#   servers.sh end DIRECTORY            marks the cluster as removed, so that its regions can be removed
-#   servers.sh remove DIRECTORY REGION  stops a region's servers and deletes their data
+#   servers.sh end DIRECTORY            marks the cluster as removed, so that no rows move when its regions are removed
+#   servers.sh remove DIRECTORY REGION  gives a region's rows to the others, if the cluster stays; stops its servers and deletes their data
 set -euo pipefail
 
 directory=$2
@@ -77,6 +77,7 @@ run() {
     die "$region was created with $(cat "$home/shape"), which can't be changed yet: restore these values, or remove the cluster with terraform destroy and create a new one."
   fi
   printf '%s' "$SHAPE" >"$home/shape"
+  printf '%s' "$ISOCHRONE" >"$home/program" # Terraform passes no variables to a region that it destroys.
   local joins=
   [ ! -f "$directory/founded" ] || [ "$JOINED_LATER" != true ] || joins=yes
   [ -f "$directory/founded" ] && [ -z "$joins" ] || printf '%s' "$FOUNDING" >"$directory/world.yaml"
@@ -130,10 +131,22 @@ end() {
   rm -f "$directory/founded"
 }
 
+# Removes the region from the running cluster, by way of the other regions' nodes.
+leave() {
+  local program endpoints
+  program=$(cat "$home/program" 2>/dev/null || echo "$(dirname "$0")/../../isochrone")
+  endpoints=$(
+    for file in "$directory"/regions/*/*/server.yaml; do
+      [[ $file = "$home"/* ]] || sed -n '/^"advertise":/{n;s/.*"client": "\(.*\)"/\1/p}' "$file"
+    done | paste -s -d ,
+  )
+  env -u ISOCHRONE_REGION "$program" region remove "$region" --yes --endpoints "$endpoints" ||
+    die "$region keeps its servers and data. Correct the cause above and apply again, or add it to 'regions' again."
+}
+
 remove() {
   [ -d "$home" ] || return 0 # It was refused, and never joined.
-  [ ! -f "$directory/founded" ] ||
-    die "$region can't be removed from a running cluster yet, because it is the home of rows: add it to 'regions' again, or remove the whole cluster with terraform destroy."
+  [ ! -f "$directory/founded" ] || leave
   local server
   for server in "$home"/*/; do
     stop "${server%/}" &

@@ -57,3 +57,10 @@ variable "node_settings" {
   type        = any
   default     = { store = { memtable = "16MiB", memory = "48MiB", row-cache = "16MiB" } }
 }
+
+variable "allow_even_votes" {
+  description = "Whether an even number of regions may vote, as after the removal of one of the first regions."
+  type        = bool
+  default     = false
+  nullable    = false
+}

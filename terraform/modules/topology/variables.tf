@@ -47,8 +47,8 @@ variable "regions" {
   }
 
   validation {
-    condition     = length([for region in var.regions : region if !region.joined_later]) % 2 == 1
-    error_message = "The first regions have one vote each, and an even number tolerates no more failures than one vote less: add a region with 'witness = true', which stores no data. Set 'joined_later = true' for a region that you add to a running cluster."
+    condition     = length([for region in var.regions : region if !region.joined_later]) % 2 == 1 || var.allow_even_votes
+    error_message = "The first regions have one vote each, and an even number tolerates no more failures than one vote less: add a region with 'witness = true', which stores no data. Set 'joined_later = true' for a region that you add to a running cluster, and 'allow_even_votes = true' if you remove one of the first."
   }
 
   validation {
@@ -191,4 +191,11 @@ variable "node_settings" {
     )) == 0
     error_message = "node_settings can't contain node, region, data-dir, cluster, join, listen, advertise, http, log or tls, because this module sets them."
   }
+}
+
+variable "allow_even_votes" {
+  description = "Whether an even number of regions may vote, as after the removal of one of the first regions."
+  type        = bool
+  default     = false
+  nullable    = false
 }
