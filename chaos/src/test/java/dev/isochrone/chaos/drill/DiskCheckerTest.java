@@ -175,7 +175,7 @@ class DiskCheckerTest {
                 part.controllers(),
                 part.nodes(),
                 part.lost(),
-                part.joinedLater()));
+                part.joined()));
     return new LocalDeploymentFile(
         equalRegions.cluster(),
         regions,

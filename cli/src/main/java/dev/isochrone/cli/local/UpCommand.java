@@ -126,7 +126,7 @@ final class UpCommand implements Callable<Integer> {
     return (all ? ExitCode.DONE : ExitCode.LATER).number();
   }
 
-  private LocalDeployment openExisting() throws IOException, InputException {
+  private LocalDeployment openExisting() throws IOException, InputException, InterruptedException {
     if (zones != 0 || partitions != 0 || tls || proxies || !wan.isEmpty()) {
       throw new InputException(
           localClusterOption.dir()
@@ -134,7 +134,8 @@ final class UpCommand implements Callable<Integer> {
               + " changed; omit these options to start it, or choose another --dir");
     }
     LocalDeployment deployment = localClusterOption.open();
-    if (!regions.isEmpty()) {
+    deployment.dropRemovedRegions();
+if (!regions.isEmpty()) {
       addRegions(deployment);
     }
     return deployment;
@@ -150,7 +151,7 @@ final class UpCommand implements Callable<Integer> {
             .toList();
     if (!missing.isEmpty()) {
       throw new InputException(
-          "--regions lacks " + missing + ", which the cluster has; regions can't be removed");
+          "--regions lacks " + missing + ", which the cluster has; see 'isochrone region remove'");
     }
     List<Zone> sameZones =
         existing.values().stream()
@@ -162,9 +163,12 @@ final class UpCommand implements Callable<Integer> {
             .map(Zone::new)
             .toList();
     for (String region : regions) {
-      if (!existing.containsKey(region)) {
-        deployment.addRegion(region(region), sameZones);
-      }
+      LocalDeploymentFile.RegionPart part = existing.get(region);
+if (part == null) {
+deployment.addRegion(region(region), sameZones);
+} else if (part.hasLeft()) {
+throw new InputException("--regions: " + region + " was removed; a new region needs a new name");
+}
     }
   }
 

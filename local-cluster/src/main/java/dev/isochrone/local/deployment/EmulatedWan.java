@@ -73,7 +73,7 @@ public final class EmulatedWan implements AutoCloseable {
                       Collections.emptySortedMap(),
                       nodes,
                       /* lost= */ null,
-                      /* joinedLater= */ null));
+                      /* joined= */ null));
             });
     return new LocalDeploymentFile(
         directory.cluster().name(), regions, DOMAIN, /* proxies= */ null, /* tls= */ null);

@@ -1,5 +1,7 @@
 package dev.isochrone.local.deployment;
 
+import java.util.Set;
+import java.util.TreeSet;
 import dev.isochrone.client.ClientConfig;
 import dev.isochrone.hlc.PhysicalClock;
 import dev.isochrone.hlc.Ticker;
@@ -56,12 +58,6 @@ public final class LocalDeployment {
   private static final Duration ATTEMPT_MAX = Duration.ofSeconds(2);
   private static final long LOOK_AGAIN_MILLIS = 100;
   private static final long END_MILLIS = 20_000;
-
-  private static final String ALLOW_RAM_DISK = "ISOCHRONE_ENGINE_ALLOW_RAM_DISK";
-
-  private static final Pattern SHARED_VARIABLES =
-      Pattern.compile(
-          "ISOCHRONE_(OFFSET_MAX|SLOW_REQUEST|(ENGINE|STORE|GROUP|DISK|RETENTION|LOG)_.*)");
 
   private final Path dir;
   private final NodeCommandLine baseCommandLine;
@@ -151,7 +147,10 @@ public final class LocalDeployment {
     file.regions()
         .forEach(
             (name, part) -> {
-              Region region = new Region(name);
+              if (part.hasLeft()) {
+return;
+}
+Region region = new Region(name);
               part.controllers()
                   .forEach(
                       (id, at) ->
@@ -233,7 +232,8 @@ public final class LocalDeployment {
       throws IOException, InterruptedException {
     TimeLimit deadline = TimeLimit.in(timeout, ticker);
     restoreServers();
-    if (network.isPresent()) {
+dropRemovedRegions();
+if (network.isPresent()) {
       network.get().start();
     }
     boolean isCreated = false;
@@ -251,8 +251,9 @@ public final class LocalDeployment {
    * a log moves to it.
    */
   public String addNode(Region region, Zone zone) throws IOException {
-    String name = file.newNodeName(region, zone);
-    change(file.withNode(region, zone, name));
+    DeploymentChanges changes = new DeploymentChanges(file);
+String name = changes.newNodeName(region, zone);
+    change(changes.withNode(region, zone, name));
     start(List.of(name));
     return name;
   }
@@ -261,7 +262,7 @@ public final class LocalDeployment {
   public void loseNode(Server node) throws IOException, InterruptedException {
     kill(List.of(node.name()));
     disk(node.name()).destroy();
-    change(file.withoutNode(node.region(), node.name()));
+    change(new DeploymentChanges(file).withoutNode(node.region(), node.name()));
   }
 
   private void change(LocalDeploymentFile changed) throws IOException {
@@ -280,10 +281,24 @@ public final class LocalDeployment {
 
   /** Adds a region with a node in each zone; {@link #up} starts it. */
   public void addRegion(Region region, List<Zone> zones) throws IOException {
-    change(file.withRegion(region, zones));
+    change(new DeploymentChanges(file).withRegion(region, zones));
   }
 
-  /** Undoes what a killed drill has left: replaced disks and wrong clocks. */
+  /** Ends the servers of regions that were removed from the cluster, for good. Their files stay. */
+public void dropRemovedRegions() throws IOException, InterruptedException {
+Set<Region> removed = new TreeSet<>();
+for (String node : nodes().values()) {
+removed.addAll(disk(node).removedRegions());
+}
+for (Server server : servers()) {
+if (removed.contains(server.region())) {
+kill(List.of(server.name()));
+change(new DeploymentChanges(file).withoutRegion(server.region()));
+}
+}
+}
+
+/** Undoes what a killed drill has left: replaced disks and wrong clocks. */
   private void restoreServers() throws IOException, InterruptedException {
     for (Server server : servers()) {
       if (clock(server.name()).isAdjustable()) {
@@ -316,25 +331,10 @@ public final class LocalDeployment {
           process.launch(
               commandLine(server.name())
                   .command(server.name(), List.of(command, "--config", config.toString())),
-              variables(server));
+              ServerVariables.of(server.kind(), clock(server.name()), baseCommandLine));
         }
       }
     }
-  }
-
-  /** Returns the variables that configure all servers of its kind alike, and those of its clock. */
-  private Map<String, String> variables(Server server) throws IOException {
-    Map<String, String> variables = new HashMap<>(clock(server.name()).variables());
-    if (server.kind() == Kind.CONTROLLER
-        && Boolean.TRUE.equals(baseCommandLine.engine().allowRamDisk())) {
-      variables.put(ALLOW_RAM_DISK, "true"); // The files of nodes contain it.
-    }
-    EnvironmentOverrides.of(System.getenv())
-        .namesFor(server.kind() == Kind.NODE ? NodeFile.class : ControllerFile.class)
-        .stream()
-        .filter(name -> SHARED_VARIABLES.matcher(name).matches())
-        .forEach(name -> variables.put(name, System.getenv(name)));
-    return variables;
   }
 
   /** Returns the proxies between the servers; empty if the cluster was created without them. */

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The {@code cluster.yaml} of a local deployment: all servers and their addresses. It is written
- * when the cluster is created, and changes when a node joins or is lost.
+ * when the cluster is created, and changes when nodes or regions come and go.
  *
  * @param cluster the cluster's name
  * @param regions by name
@@ -42,7 +42,7 @@ public record LocalDeploymentFile(
   private static final int INTERNAL = 7401;
   private static final int RAFT = 7402;
   private static final int HTTP = 7403;
-  private static final int CONTROLLER = 200;
+  static final int CONTROLLER = 200;
 
   /** The top-level domain {@code internal} is reserved for private use. */
   private static final String DOMAIN = "isochrone.internal";
@@ -59,7 +59,7 @@ public record LocalDeploymentFile(
    * @param nodes nodes by id; empty for a witness
    * @param lost nodes that ended for good. Their names and addresses are not used again, because
    *     the other servers remember them; absent: none
-   * @param joinedLater whether it was added to the running cluster; absent: no
+   * @param joined as for a node, if the region was added to the running cluster
    */
   public record RegionPart(
       @Nullable Boolean witness,
@@ -67,7 +67,7 @@ public record LocalDeploymentFile(
       SortedMap<String, ControllerPart> controllers,
       SortedMap<String, NodePart> nodes,
       @Nullable SortedMap<String, NodePart> lost,
-      @Nullable Boolean joinedLater) {
+      @Nullable Integer joined) {
     public RegionPart {
       controllers =
           Collections.unmodifiableSortedMap(new TreeMap<>(required(controllers, "controllers")));
@@ -84,7 +84,22 @@ public record LocalDeploymentFile(
       return every;
     }
 
-    private FoundingFile.RegionPart founding(Naming naming) {
+    /** Returns whether the region has left the cluster, so that none of its servers runs. */
+public boolean hasLeft() {
+return nodes.isEmpty() && lost != null;
+}
+
+/** Returns 0 for a region that was there from the beginning. */
+int order() {
+return joined == null ? 0 : joined;
+}
+
+/** Returns when one of its nodes joined the cluster, alone or with the region. */
+int order(NodePart node) {
+return node.joined() == null ? order() : node.joined();
+}
+
+private FoundingFile.RegionPart founding(Naming naming) {
       SortedMap<String, FoundingFile.ControllerPart> controllerParts = new TreeMap<>();
       controllers.forEach(
           (id, at) ->
@@ -105,8 +120,7 @@ public record LocalDeploymentFile(
           data ? Integer.valueOf(Math.min(zones, 3)) : null,
           data ? Integer.valueOf(first.size()) : null,
           /* coordinates= */ null,
-          controllerParts,
-          joinedLater);
+          controllerParts, joined == null ? null : Boolean.TRUE);
     }
   }
 
@@ -148,10 +162,7 @@ public record LocalDeploymentFile(
       required(http, "http");
     }
 
-    /** Returns 0 for a node that was there from the beginning. */
-    int order() {
-      return joined == null ? 0 : joined;
-    }
+    
   }
 
   /**
@@ -222,7 +233,7 @@ public record LocalDeploymentFile(
               controller(region.getKey().name(), prefix),
               nodes(region.getKey(), region.getValue(), prefix),
               /* lost= */ null,
-              /* joinedLater= */ null));
+              /* joined= */ null));
     }
     if (regions.size() == 2) {
       parts.put(
@@ -233,12 +244,12 @@ public record LocalDeploymentFile(
               controller(WITNESS, "127." + network + "." + number + "."),
               Collections.emptySortedMap(),
               /* lost= */ null,
-              /* joinedLater= */ null));
+              /* joined= */ null));
     }
     return new LocalDeploymentFile(cluster, parts, DOMAIN, /* proxies= */ null, /* tls= */ null);
   }
 
-  private static SortedMap<String, NodePart> nodes(Region region, List<Zone> zones, String prefix) {
+  static SortedMap<String, NodePart> nodes(Region region, List<Zone> zones, String prefix) {
     SortedMap<String, NodePart> nodes = new TreeMap<>();
     for (Zone zone : zones) {
       nodes.put(region + "-" + zone, node(zone, prefix + (nodes.size() + 1), /* joined= */ null));
@@ -246,31 +257,7 @@ public record LocalDeploymentFile(
     return nodes;
   }
 
-  /** Returns the cluster with one more region, whose servers have addresses of their own. */
-  LocalDeploymentFile withRegion(Region region, List<Zone> zones) {
-    if (regions.containsKey(region.name())) {
-      throw new IllegalArgumentException("there is a region " + region + " already");
-    }
-    String[] last =
-        controllerAddresses().stream()
-            .map(address -> address.host().split("\\.", 4))
-            .max(Comparator.comparingInt(bytes -> Integer.parseInt(bytes[2])))
-            .orElseThrow();
-    String prefix = last[0] + "." + last[1] + "." + (Integer.parseInt(last[2]) + 1) + ".";
-    SortedMap<String, RegionPart> parts = new TreeMap<>(regions);
-    parts.put(
-        region.name(),
-        new RegionPart(
-            /* witness= */ null,
-            /* partitions= */ null,
-            controller(region.name(), prefix),
-            nodes(region, zones, prefix),
-            /* lost= */ null,
-            /* joinedLater= */ true));
-    return new LocalDeploymentFile(cluster, parts, domain, proxies, tls);
-  }
-
-  private static SortedMap<String, ControllerPart> controller(String region, String prefix) {
+  static SortedMap<String, ControllerPart> controller(String region, String prefix) {
     String host = prefix + CONTROLLER;
     SortedMap<String, ControllerPart> one = new TreeMap<>();
     one.put(
@@ -280,7 +267,7 @@ public record LocalDeploymentFile(
     return one;
   }
 
-  private static NodePart node(Zone zone, String host, @Nullable Integer joined) {
+  static NodePart node(Zone zone, String host, @Nullable Integer joined) {
     return new NodePart(
         zone.name(),
         new Address(host, CLIENT),
@@ -288,67 +275,6 @@ public record LocalDeploymentFile(
         new Address(host, RAFT),
         new Address(host, HTTP),
         joined);
-  }
-
-  /** Returns the name for one more node in this zone, which no other node has or had. */
-  String newNodeName(Region region, Zone zone) {
-    SortedMap<String, NodePart> nodes = part(region).everyNode();
-    int number = 2;
-    while (nodes.containsKey(region + "-" + zone + "-" + number)) {
-      number++;
-    }
-    return region + "-" + zone + "-" + number;
-  }
-
-  /** Returns the cluster with one more node, which has an address of its own. */
-  LocalDeploymentFile withNode(Region region, Zone zone, String name) {
-    RegionPart old = part(region);
-    String host = old.everyNode().values().iterator().next().client().host();
-    String prefix = host.substring(0, host.lastIndexOf('.') + 1);
-    int number = old.everyNode().size() + 1;
-    if (number >= CONTROLLER) {
-      throw new IllegalArgumentException(region + " has no address for another node");
-    }
-    int joined =
-        regions.values().stream()
-            .flatMap(part -> part.everyNode().values().stream())
-            .mapToInt(NodePart::order)
-            .max()
-            .orElse(0);
-    SortedMap<String, NodePart> nodes = new TreeMap<>(old.nodes());
-    nodes.put(name, node(zone, prefix + number, joined + 1));
-    return withNodes(region, nodes, old.lost());
-  }
-
-  /** Returns the cluster after a node ended for good. */
-  LocalDeploymentFile withoutNode(Region region, String name) {
-    RegionPart old = part(region);
-    SortedMap<String, NodePart> nodes = new TreeMap<>(old.nodes());
-    SortedMap<String, NodePart> lost = old.everyNode();
-    nodes.remove(name);
-    lost.keySet().removeAll(nodes.keySet());
-    return withNodes(region, nodes, lost);
-  }
-
-  private LocalDeploymentFile withNodes(
-      Region region,
-      SortedMap<String, NodePart> nodes,
-      @Nullable SortedMap<String, NodePart> lost) {
-    SortedMap<String, RegionPart> parts = new TreeMap<>(regions);
-    RegionPart old = part(region);
-    parts.put(
-        region.name(),
-        new RegionPart(
-            old.witness(), old.partitions(), old.controllers(), nodes, lost, old.joinedLater()));
-    return new LocalDeploymentFile(cluster, parts, domain, proxies, tls);
-  }
-
-  private RegionPart part(Region region) {
-    RegionPart part = regions.get(region.name());
-    if (part == null) {
-      throw new IllegalArgumentException("there is no region " + region);
-    }
-    return part;
   }
 
   /** Returns the cluster with TLS. */
@@ -443,7 +369,11 @@ public record LocalDeploymentFile(
   /** Returns the cluster description for the controllers. */
   public FoundingFile toFoundingFile() {
     SortedMap<String, FoundingFile.RegionPart> parts = new TreeMap<>();
-    regions.forEach((name, part) -> parts.put(name, part.founding(this::addressOf)));
+    regions.forEach((name, part) -> {
+if (part.joined() == null || !part.hasLeft()) { // Else it would be added again.
+parts.put(name, part.founding(this::addressOf));
+}
+});
     return new FoundingFile(cluster, parts);
   }
 

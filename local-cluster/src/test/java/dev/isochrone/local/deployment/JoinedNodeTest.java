@@ -31,13 +31,18 @@ class JoinedNodeTest {
   }
 
   private static LocalDeploymentFile withNode(LocalDeploymentFile file, Region region) {
-    return file.withNode(region, ZONE, file.newNodeName(region, ZONE));
-  }
+    DeploymentChanges changes = new DeploymentChanges(file);
+return changes.withNode(region, ZONE, changes.newNodeName(region, ZONE));
+}
+
+private static LocalDeploymentFile without(LocalDeploymentFile file, String node) {
+return new DeploymentChanges(file).withoutNode(EU, node);
+}
 
   @Test
   void withNode_afterALoss_reusesNoNameAndNoAddress() {
     LocalDeploymentFile after =
-        withNode(withNode(before, EU).withoutNode(EU, "eu-a").withoutNode(EU, "eu-a-2"), EU);
+        withNode(without(without(withNode(before, EU), "eu-a"), "eu-a-2"), EU);
 
     LocalDeploymentFile.RegionPart eu = Objects.requireNonNull(after.regions().get("eu"));
     assertThat(eu.nodes()).containsOnlyKeys("eu-a-3", "eu-b", "eu-c");
@@ -50,7 +55,7 @@ class JoinedNodeTest {
 
   @Test
   void withNode_descriptionOfTheNewCluster_staysTheSame() {
-    assertThat(withNode(before, EU).withoutNode(EU, "eu-b").toFoundingFile())
+    assertThat(without(withNode(before, EU), "eu-b").toFoundingFile())
         .isEqualTo(before.toFoundingFile());
   }
 
@@ -66,9 +71,28 @@ class JoinedNodeTest {
 
   @Test
   void withoutNode_writtenAndReadAgain_equalsOriginal(@TempDir Path dir) throws IOException {
-    LocalDeploymentFile after = withNode(before, EU).withoutNode(EU, "eu-a");
+    LocalDeploymentFile after = without(withNode(before, EU), "eu-a");
     YamlFile.write(dir.resolve("cluster.yaml"), after);
 
     assertThat(LocalDeploymentFile.read(dir.resolve("cluster.yaml"))).isEqualTo(after);
   }
+
+@Test
+void withRegion_nameBeforeTheOthers_keepsTheirProxies() {
+LocalDeploymentFile grown = withNode(before, US);
+LocalDeploymentFile after = new DeploymentChanges(grown).withRegion(new Region("ap"), List.of(ZONE));
+
+assertThat(ProxyPlan.of(after, 12).connections()).containsAllEntriesOf(ProxyPlan.of(grown, 12).connections());
+}
+
+@Test
+void withoutRegion_joinedLater_isNotAddedAgain() {
+Region joined = new Region("ap");
+LocalDeploymentFile with = new DeploymentChanges(before).withRegion(joined, List.of(ZONE));
+
+LocalDeploymentFile after = new DeploymentChanges(with).withoutRegion(joined);
+
+assertThat(after.toFoundingFile()).isEqualTo(before.toFoundingFile());
+assertThat(after.clientAddresses()).isEqualTo(before.clientAddresses());
+}
 }

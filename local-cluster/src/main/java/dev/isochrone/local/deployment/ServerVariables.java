@@ -1,0 +1,35 @@
+package dev.isochrone.local.deployment;
+
+import dev.isochrone.region.config.ControllerFile;
+import dev.isochrone.server.config.EnvironmentOverrides;
+import java.util.HashMap;
+import java.io.IOException;
+import java.util.Map;
+import dev.isochrone.local.NodeCommandLine;
+import dev.isochrone.zone.config.NodeFile;
+import java.util.regex.Pattern;
+
+/** The environment variables of a local deployment's servers. */
+final class ServerVariables {
+
+  private static final String ALLOW_RAM_DISK = "ISOCHRONE_ENGINE_ALLOW_RAM_DISK";
+
+  private static final Pattern SHARED_VARIABLES =
+      Pattern.compile(
+          "ISOCHRONE_(OFFSET_MAX|SLOW_REQUEST|(ENGINE|STORE|GROUP|DISK|RETENTION|LOG)_.*)");
+
+
+private ServerVariables() {}
+
+/** Returns the variables that configure all servers of a kind alike, and those of a clock. */
+static Map<String, String> of(LocalDeployment.Kind kind, ServerClock clock, NodeCommandLine program) throws IOException {
+Map<String, String> variables = new HashMap<>(clock.variables());
+boolean isNode = kind == LocalDeployment.Kind.NODE;
+if (!isNode && Boolean.TRUE.equals(program.engine().allowRamDisk())) {
+variables.put(ALLOW_RAM_DISK, "true"); // The files of nodes contain it.
+}
+EnvironmentOverrides.of(System.getenv()).namesFor(isNode ? NodeFile.class : ControllerFile.class).stream()
+.filter(name -> SHARED_VARIABLES.matcher(name).matches()).forEach(name -> variables.put(name, System.getenv(name)));
+return variables;
+}
+}
