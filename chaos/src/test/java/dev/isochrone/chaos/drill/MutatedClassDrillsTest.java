@@ -1,5 +1,7 @@
 package dev.isochrone.chaos.drill;
 
+import dev.isochrone.chaos.scenario.Drill;
+import java.util.stream.Stream;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -37,7 +39,9 @@ class MutatedClassDrillsTest {
     "replace-controller, COPIES_IGNORED, cluster: adapted",
     "region-add, ROWS_NOT_COPIED, cluster: has all rows",
     "region-returns-late, ROWS_NOT_COPIED, inserts: regions are identical",
-    "region-isolation, FIRST_ONE_WINS, documents: regions are identical",
+    "region-lost, NOTHING_RELAYED, inserts: regions are identical",
+"region-remove, NEVER_FROZEN, registers: linearizable",
+"region-isolation, FIRST_ONE_WINS, documents: regions are identical",
     "region-isolation, LOSSES_UNRECORDED, documents: no write is lost silently",
     "bad-wan, STALENESS_DENIED, registers: reads are as fresh as reported",
     "region-loss, ACKNOWLEDGED_ON_RECEIPT, cluster: settled",
@@ -59,10 +63,12 @@ class MutatedClassDrillsTest {
             Optional.empty(),
             original.jvmOptions(),
             original.engine());
-    try (DrillTestCluster cluster =
-        DrillTestCluster.start(dir.resolve("world"), mutated, "eu-west", "us-east")) {
+    Drill chosen = DrillCatalogue.find(drill).orElseThrow();
+String[] regions = Stream.of("eu-west", "us-east", "ap-south").limit(Math.max(2, chosen.requiredRegions())).toArray(String[]::new);
+try (DrillTestCluster cluster =
+        DrillTestCluster.start(dir.resolve("world"), mutated, regions)) {
       DrillRun.DrillResult result =
-          cluster.run(DrillCatalogue.find(drill).orElseThrow(), drill + "-" + mutant);
+          cluster.run(chosen, drill + "-" + mutant);
 
       assertThat(DrillTestCluster.failed(result.record().checkResults())).contains(checkName);
     }

@@ -1,5 +1,6 @@
 package dev.isochrone.cli.chaos;
 
+import java.util.Optional;
 import dev.isochrone.chaos.scenario.Drill;
 import dev.isochrone.cli.InputException;
 import dev.isochrone.cli.local.LocalClusterOption;
@@ -126,10 +127,11 @@ record DrillCluster(LocalDeployment deployment, boolean isOwn) implements AutoCl
                   + " requires proxies between the servers, but this cluster was created without them;"
                   + " create one with 'isochrone local up --proxies'");
     }
-    if (drill.needsClocks() && !canSetClocks()) {
-      throw new InputException(clocksMissing(drill));
-    }
-    if (drill.requiredRegions() > regionCount()) {
+    Optional<String> obstacle = obstacle(drill);
+if (obstacle.isPresent()) {
+throw new InputException(obstacle.get());
+}
+if (drill.requiredRegions() > regionCount()) {
       throw new InputException(
           drill.name()
               + " requires "
@@ -139,13 +141,21 @@ record DrillCluster(LocalDeployment deployment, boolean isOwn) implements AutoCl
     }
   }
 
-  /** Returns whether drills can set the clocks of the nodes. */
+  /** Returns why a drill that sets clocks or removes a region can't run here; empty if it can. */
+Optional<String> obstacle(Drill drill) {
+if (!isOwn && drill.faults().stream().anyMatch(timed -> timed.fault().removesRegion())) {
+return Optional.of(drill.name() + " removes a region for good, so it needs a cluster of its own; omit --cluster");
+}
+return drill.needsClocks() && !canSetClocks() ? Optional.of(clocksMissing(drill)) : Optional.empty();
+}
+
+/** Returns whether drills can set the clocks of the nodes. */
   boolean canSetClocks() {
     return isOwn && ServerClock.library(System.getenv()).isPresent();
   }
 
   /** Returns why a drill that sets clocks can't run here, and what to do. */
-  String clocksMissing(Drill drill) {
+  private String clocksMissing(Drill drill) {
     return isOwn
         ? drill.name()
             + " requires libfaketime, which is not installed: "

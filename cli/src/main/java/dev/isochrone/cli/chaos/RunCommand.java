@@ -59,7 +59,7 @@ final class RunCommand implements Callable<Integer> {
     DrillProgressView view = new DrillProgressView(spec.commandLine().getErr(), Ticker.system());
     return runner.run(
         (drillCluster, stopSignal) -> {
-          List<Drill> drills = all ? withoutClocks(requested, drillCluster, view) : requested;
+          List<Drill> drills = all ? runnable(requested, drillCluster, view) : requested;
           for (Drill drill : drills) {
             drillCluster.checkCanRun(drill);
           }
@@ -67,7 +67,8 @@ final class RunCommand implements Callable<Integer> {
           int worst = 0;
           for (Drill drill : drills) {
             if (!stopSignal.isRequested()) {
-              drillCluster.prepareFor(drill, view);
+              drillCluster.checkCanRun(drill); // An earlier drill may have removed a region.
+drillCluster.prepareFor(drill, view);
               RunRecord run =
                   runner.run(
                       drill, seed, drillCluster, stopSignal, view, spec.commandLine().getOut());
@@ -80,16 +81,11 @@ final class RunCommand implements Callable<Integer> {
         });
   }
 
-  /** Leaves out the drills that set clocks, and says so, if this cluster can't run them. */
-  private static List<Drill> withoutClocks(
+  /** Leaves out the drills that set clocks or remove regions, and says so, if this cluster can't run them. */
+  private static List<Drill> runnable(
       List<Drill> drills, DrillCluster drillCluster, DrillProgressView view) {
-    if (drillCluster.canSetClocks()) {
-      return drills;
-    }
-    drills.stream()
-        .filter(Drill::needsClocks)
-        .forEach(drill -> view.print("left out: " + drillCluster.clocksMissing(drill)));
-    return drills.stream().filter(drill -> !drill.needsClocks()).toList();
+    drills.forEach(drill -> drillCluster.obstacle(drill).ifPresent(why -> view.print("left out: " + why)));
+return drills.stream().filter(drill -> drillCluster.obstacle(drill).isEmpty()).toList();
   }
 
   /** A failed drill outweighs an inconclusive one. */

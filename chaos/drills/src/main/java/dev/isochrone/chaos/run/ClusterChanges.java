@@ -1,5 +1,6 @@
 package dev.isochrone.chaos.run;
 
+import dev.isochrone.wire.cluster.RemovalOrder;
 import dev.isochrone.chaos.check.Figures;
 import dev.isochrone.chaos.check.Finding;
 import dev.isochrone.chaos.check.Verdict;
@@ -46,14 +47,14 @@ final class ClusterChanges {
   private final StopSignal stopSignal;
   private final Consumer<CheckResult> checkResults;
   private final RegionChanges regions;
+private final RegionDepartures departures;
 
   /** A cluster that did not adapt to a change is not changed again: it may not serve. */
   private boolean hasFailed;
 
   ClusterChanges(
       LocalDeployment deployment,
-      ClusterObserver observer,
-      Ticker ticker,
+      ClusterObserver observer, WorkloadGroup workloads, Ticker ticker,
       StopSignal stopSignal,
       Consumer<CheckResult> checkResults) {
     this.deployment = deployment;
@@ -62,6 +63,7 @@ final class ClusterChanges {
     this.stopSignal = stopSignal;
     this.checkResults = checkResults;
     this.regions = new RegionChanges(deployment, ticker, stopSignal, checkResults);
+this.departures = new RegionDepartures(deployment, observer, workloads, checkResults);
   }
 
   /** A question that may be refused at first. */
@@ -90,6 +92,11 @@ final class ClusterChanges {
       return regions.join(region(names));
     } else if (change == Fault.ChangeCluster.Change.OUTLAST) {
       return regions.outlast(region(names), names);
+} else if (change == Fault.ChangeCluster.Change.REMOVE_REGION) {
+return departures.begin(RemovalOrder.remove(region(names)));
+} else if (change == Fault.ChangeCluster.Change.LOSE_REGION) {
+deployment.kill(names);
+return departures.begin(RemovalOrder.forget(region(names)));
     }
     List<Affected> affected = new ArrayList<>();
     for (String name : names) {
@@ -152,7 +159,7 @@ final class ClusterChanges {
         deployment.start(List.of(server.name()));
       }
       case ADD, DRAIN -> {}
-      case JOIN, OUTLAST -> throw new AssertionError(change);
+      case JOIN, OUTLAST, REMOVE_REGION, LOSE_REGION -> throw new AssertionError(change);
     }
   }
 
@@ -198,7 +205,8 @@ final class ClusterChanges {
                             ? Optional.of(affected.id() + " still stores partitions")
                             : Optional.empty();
                     case ADD -> missingShare(controllers, affected.added().orElseThrow());
-                    case LOSE_DISK, JOIN, OUTLAST -> {
+                    case JOIN, OUTLAST, REMOVE_REGION, LOSE_REGION -> throw new AssertionError(change);
+case LOSE_DISK -> {
                       RegionEntry unused = controllers.region();
                       yield Optional.empty();
                     }

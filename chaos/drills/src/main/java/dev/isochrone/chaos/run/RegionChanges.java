@@ -1,5 +1,6 @@
 package dev.isochrone.chaos.run;
 
+import java.util.ArrayList;
 import dev.isochrone.chaos.check.Figures;
 import dev.isochrone.chaos.check.Finding;
 import dev.isochrone.chaos.check.Verdict;
@@ -42,8 +43,8 @@ record RegionChanges(
   private static final String CLUSTER = "cluster";
   private static final double ROWS_MIN = 0.9;
 
-  /** So little that the clients of a drill soon exceed it. */
-  private static final String SMALL_OUTBOX = "disk: {outbox: 1MiB}\n";
+  /** Longer than a killed leader needs to be replaced. */
+private static final String SMALL_OUTBOX = "disk: {outbox-age: 20s}\n";
 
   /**
    * Adds a region.
@@ -71,8 +72,8 @@ record RegionChanges(
    */
   Nemesis.FaultRemoval outlast(Region region, SortedSet<String> servers)
       throws IOException, InterruptedException {
-    limitOutboxes();
     deployment.kill(servers);
+limitOutboxes(region);
     check("is given up", region, ticker.nanos(), link -> link.why().contains("too many changes"));
     return () -> {
       long beginNanos = ticker.nanos();
@@ -81,18 +82,19 @@ record RegionChanges(
     };
   }
 
-  private void limitOutboxes() throws IOException, InterruptedException {
-    for (LocalDeployment.Server server : deployment.servers()) {
-      Path config = deployment.data(server.name()).resolveSibling("server.yaml");
-      if (server.kind() == LocalDeployment.Kind.NODE
-          && !Files.readString(config).contains(SMALL_OUTBOX)) {
-        Files.writeString(config, SMALL_OUTBOX, StandardOpenOption.APPEND);
-        deployment.stop(List.of(server.name()));
-        deployment.start(List.of(server.name()));
-        deployment.awaitHealthy(START_MAX);
-      }
-    }
-  }
+  /** Restarts the nodes of the other regions with the limit, unless they have it. */
+private void limitOutboxes(Region away) throws IOException, InterruptedException {
+List<String> changed = new ArrayList<>();
+for (LocalDeployment.Server server : deployment.servers()) {
+Path config = deployment.data(server.name()).resolveSibling("server.yaml");
+if (server.kind() == LocalDeployment.Kind.NODE && !server.region().equals(away) && !Files.readString(config).contains(SMALL_OUTBOX)) {
+Files.writeString(config, SMALL_OUTBOX, StandardOpenOption.APPEND);
+changed.add(server.name());
+}
+}
+deployment.stop(changed);
+deployment.start(changed);
+}
 
   private static boolean hasAllRows(ReplicaStatus.Link link) {
     return link.state() == ReplicaStatus.LinkState.STREAMING

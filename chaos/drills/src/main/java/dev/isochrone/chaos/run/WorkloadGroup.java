@@ -1,5 +1,9 @@
 package dev.isochrone.chaos.run;
 
+import dev.isochrone.hlc.HlcTimestamp;
+import java.util.Map;
+import dev.isochrone.placement.RegionEntry;
+import dev.isochrone.model.table.TableName;
 import dev.isochrone.chaos.result.CheckResult;
 import dev.isochrone.chaos.workload.DrillWorkload;
 import dev.isochrone.chaos.workload.DrillWorkloads;
@@ -51,7 +55,11 @@ final class WorkloadGroup implements AutoCloseable {
     workloads.forEach(workload -> workload.setIntensity(factor));
   }
 
-  void stop() throws InterruptedException {
+  void onRemoved(RegionEntry region, Map<TableName, HlcTimestamp> lostAfter) {
+workloads.forEach(workload -> workload.onRemoved(region, lostAfter));
+}
+
+void stop() throws InterruptedException {
     for (DrillWorkload workload : workloads) {
       workload.stop();
     }

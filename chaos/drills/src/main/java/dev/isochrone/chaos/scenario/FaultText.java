@@ -38,7 +38,7 @@ final class FaultText {
               "revert disk of (.+)",
               matcher -> replaceDisk(matcher.group(1), Fault.ReplaceDisk.Disk.OLD)),
           new Syntax(
-              "(replace|drain|double|lose disk of|join region like|outlast) (.+)",
+              "(replace|drain|double|lose disk of|join region like|outlast|remove region|lose region) (.+)",
               matcher ->
                   new Fault.ChangeCluster(
                       ServerSelector.parse(matcher.group(2)), change(matcher.group(1)))),
@@ -90,7 +90,7 @@ final class FaultText {
             + "' is not a fault; use 'kill leader of A', 'unplug leader of A', 'pause leader of A', 'empty"
             + " disk of follower of A', 'lose logs of follower of A', 'revert disk of follower of A', 'replace"
             + " follower of A', 'drain follower of A', 'double follower of A', 'lose disk of"
-            + " controllers of A', 'join region like A', 'outlast A', 'restart nodes of A in turn', 'move clock of leader of A 1h ahead', 'press 3 times', 'refuse A from others', 'cut A from others', 'slow A from B by 150ms~20ms', 'narrow A from"
+            + " controllers of A', 'join region like A', 'outlast A', 'remove region A', 'lose region A', 'restart nodes of A in turn', 'move clock of leader of A 1h ahead', 'press 3 times', 'refuse A from others', 'cut A from others', 'slow A from B by 150ms~20ms', 'narrow A from"
             + " B to 250KB/s', 'slice A from B into 64B every 100us' or 'reset A from B after 2s';"
             + " those from 'cut' on may end with 'one way'");
   }

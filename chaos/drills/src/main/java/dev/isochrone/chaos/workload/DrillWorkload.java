@@ -1,5 +1,9 @@
 package dev.isochrone.chaos.workload;
 
+import dev.isochrone.hlc.HlcTimestamp;
+import java.util.Map;
+import dev.isochrone.placement.RegionEntry;
+import dev.isochrone.model.table.TableName;
 import dev.isochrone.chaos.result.CheckResult;
 import dev.isochrone.model.refusal.RefusedException;
 import java.util.List;
@@ -32,7 +36,14 @@ public interface DrillWorkload extends AutoCloseable {
    */
   void setIntensity(int factor);
 
-  /** Stops the workers, and returns when all operations have ended. */
+  /**
+ * Notes that a region has left the cluster.
+ *
+ * @param lostAfter by table, the time after which its writes may be lost
+ */
+void onRemoved(RegionEntry region, Map<TableName, HlcTimestamp> lostAfter);
+
+/** Stops the workers, and returns when all operations have ended. */
   void stop() throws InterruptedException;
 
   /**

@@ -1,5 +1,7 @@
 package dev.isochrone.chaos.workload;
 
+import dev.isochrone.chaos.check.RemovedRegion;
+import java.util.Set;
 import dev.isochrone.chaos.check.ConvergenceChecker;
 import dev.isochrone.chaos.check.ReplicaDump;
 import dev.isochrone.chaos.check.SetChecker;
@@ -71,7 +73,7 @@ final class InsertWorkload implements WorkloadDefinition {
   public List<CheckResult> check(History history) throws RefusedException {
     List<CheckResult> checkResults = new ArrayList<>();
     List<ReplicaDump> dumps = new ArrayList<>();
-    for (Region region : context.regions()) {
+    for (Region region : context.remainingRegions()) {
       ReplicaDump dump = FinalState.in(region, context).scanAll();
       dumps.add(dump);
       checkResults.add(
@@ -79,7 +81,12 @@ final class InsertWorkload implements WorkloadDefinition {
               "no insert is lost in " + region, SetChecker.check(history, sets(dump))));
     }
     checkResults.add(context.checkResult("regions are identical", ConvergenceChecker.check(dumps)));
-    return checkResults;
+    for (RemovedRegion removed : context.removedRegions()) {
+String key = context.historyKey(removed.name());
+Set<String> present = Set.copyOf(sets(dumps.get(0)).getOrDefault(key, List.of()));
+checkResults.add(context.checkResult("rows have one new home", removed.check(key, context.history(), present)));
+}
+return checkResults;
   }
 
   /** Converts rows to the sets of the history. */

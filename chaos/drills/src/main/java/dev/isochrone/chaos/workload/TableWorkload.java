@@ -1,5 +1,12 @@
 package dev.isochrone.chaos.workload;
 
+import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.chaos.history.HybridTime;
+import java.util.Map;
+import java.util.Optional;
+import dev.isochrone.placement.RegionEntry;
+import dev.isochrone.chaos.check.RemovedRegion;
+import dev.isochrone.model.table.TableName;
 import dev.isochrone.chaos.check.Figures;
 import dev.isochrone.chaos.check.Verdict;
 import dev.isochrone.chaos.result.CheckResult;
@@ -51,6 +58,12 @@ final class TableWorkload implements DrillWorkload {
   }
 
   @Override
+public void onRemoved(RegionEntry region, Map<TableName, HlcTimestamp> lostAfter) {
+context.onRemoved(new RemovedRegion(region.region().name(), region.origin().number(),
+Optional.ofNullable(lostAfter.get(context.table())).map(time -> HybridTime.parse(time.toString()))));
+}
+
+@Override
   public void stop() throws InterruptedException {
     pool.stop();
   }
@@ -61,7 +74,7 @@ final class TableWorkload implements DrillWorkload {
     results.add(
         context.checkResult("every operation has an outcome", context.executor().verdict()));
     try {
-      results.addAll(definition.check(context.history()));
+      results.addAll(definition.check(context.excusedHistory()));
     } catch (RefusedException e) {
       String reason = e.refusal().code() + ", " + e.refusal().message();
       results.add(
@@ -90,7 +103,7 @@ final class TableWorkload implements DrillWorkload {
   }
 
   private Schema schema() throws RefusedException {
-    return context.client(context.regions().get(0)).schema();
+    return context.client(context.remainingRegions().get(0)).schema();
   }
 
   private void drop(Schema schema) throws RefusedException {

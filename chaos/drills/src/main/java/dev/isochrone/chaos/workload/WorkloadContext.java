@@ -1,5 +1,8 @@
 package dev.isochrone.chaos.workload;
 
+import java.util.concurrent.CopyOnWriteArrayList;
+import dev.isochrone.placement.Directory;
+import dev.isochrone.chaos.check.RemovedRegion;
 import dev.isochrone.chaos.check.Verdict;
 import dev.isochrone.chaos.grpc.NodeCalls;
 import dev.isochrone.chaos.history.History;
@@ -32,6 +35,7 @@ final class WorkloadContext implements AutoCloseable {
   private final RecordingExecutor executor;
   private final SortedMap<Region, ReconnectingClient> clients = new TreeMap<>();
   private final NodeCalls nodeCalls;
+private final List<RemovedRegion> removed = new CopyOnWriteArrayList<>();
 
   /**
    * @param firstProcess number of the first worker; must leave room so that all workers of a
@@ -59,7 +63,20 @@ final class WorkloadContext implements AutoCloseable {
     return params.regions();
   }
 
-  RecordingExecutor executor() {
+  /** Returns the regions that have not left the cluster. Clients in the others go on working. */
+List<Region> remainingRegions() {
+return regions().stream().filter(region -> removed.stream().noneMatch(gone -> gone.name().equals(region.name()))).toList();
+}
+
+List<RemovedRegion> removedRegions() {
+return List.copyOf(removed);
+}
+
+void onRemoved(RemovedRegion region) {
+removed.add(region);
+}
+
+RecordingExecutor executor() {
     return executor;
   }
 
@@ -108,11 +125,11 @@ final class WorkloadContext implements AutoCloseable {
 
   /**
    * Returns the client endpoint of a node in the region. Numbers beyond the last node start again
-   * with the first one.
-   */
+   * with the first one. Once the region was removed, nodes of the others stand in.
+ */
   Endpoint node(Region region, int number) throws RefusedException {
-    List<NodeEntry> nodes =
-        client(region).directory().region(region).stream()
+    Directory directory = client(region).directory();
+List<NodeEntry> nodes = directory.regions().values().stream().filter(entry -> entry.region().equals(region) || directory.region(region).isEmpty())
             .flatMap(entry -> entry.nodes().values().stream())
             .toList();
     return nodes.get(number % nodes.size()).client();
@@ -142,7 +159,16 @@ final class WorkloadContext implements AutoCloseable {
         .filter(operation -> operation.key().startsWith(prefix));
   }
 
-  CheckResult checkResult(String checkName, Verdict verdict) {
+  /** The same without the promise of writes that may be lost with a region. */
+History excusedHistory() {
+History history = history();
+for (RemovedRegion region : removed) {
+history = region.excuse(history);
+}
+return history;
+}
+
+CheckResult checkResult(String checkName, Verdict verdict) {
     return new CheckResult(name, checkName, verdict);
   }
 
