@@ -1,5 +1,6 @@
 package dev.isochrone.model.scan;
 
+import dev.isochrone.model.Version;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.Endpoint;
 import dev.isochrone.model.request.AnswerHeader;
@@ -27,4 +28,10 @@ public record ScanHeader(
     Optional<Duration> staleness,
     Optional<Endpoint> leader,
     String requestId,
-    Optional<SessionToken> seen) {}
+    Optional<SessionToken> seen) {
+
+/** A copy whose session, if there is one, has also seen this version. */
+public ScanHeader withSeen(Version version) {
+return seen.isEmpty() ? this : new ScanHeader(at, served, home, staleness, leader, requestId, Optional.of(seen.get().with(version)));
+}
+}

@@ -66,13 +66,13 @@ public final class PeerCopier {
         && residency.of(table, peer.region()).permission() != Residency.Permission.MUST_NOT_HOLD;
   }
 
-  /** Whether this region sends a row with a home. While its home is lost, all regions do. */
+  /** Whether this region sends a row with a home. While its home departs, all regions do. */
   private boolean isOwn(PartitionMetadata metadata, KeyedRow row) {
     Origin self = metadata.identity().orElseThrow().self().origin();
     Origin writer = row.row().version().stamp().origin();
     Departures departures = metadata.tables().departures();
     Origin owner =
         departures.contains(writer) ? owners.of(row.key(), writer).orElse(writer) : writer;
-    return owner.equals(self) || departures.isSealed(owner);
+    return owner.equals(self) || departures.contains(owner);
   }
 }

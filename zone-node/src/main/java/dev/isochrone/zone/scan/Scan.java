@@ -167,6 +167,7 @@ public final class Scan implements AutoCloseable {
     long bytes = 0;
     int examinedRows = 0;
     StoredKey last = null;
+ScanHeader header = segment.header();
     KeyedRow row = peek();
     while (row != null
         && page.size() < params.pageLimits().pageRowsMax()
@@ -180,7 +181,10 @@ public final class Scan implements AutoCloseable {
         }
         page.add(encoded.get());
         remainingRows--;
-      }
+      } else if (header.seen().isPresent() && params.place().contains(row.key())) {
+// A deletion that came by a copy or a relay can be beyond the frontier of its origin.
+header = header.withSeen(row.row().version());
+}
       examinedRows++;
       last = row.key();
       nextRow = null;
@@ -190,7 +194,7 @@ public final class Scan implements AutoCloseable {
     Optional<ResumeToken> token = row == null ? nextSegmentToken() : tokenAfter(last);
     isFinished = token.isEmpty() || remainingRows == 0;
     return new ScanPage<>(
-        segment.header(), page, token.map(ResumeToken::encode).orElse(Bytes.EMPTY));
+        header, page, token.map(ResumeToken::encode).orElse(Bytes.EMPTY));
   }
 
   private Optional<ResumeToken> nextSegmentToken() {

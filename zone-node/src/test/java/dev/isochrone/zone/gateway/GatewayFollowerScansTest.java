@@ -1,5 +1,12 @@
 package dev.isochrone.zone.gateway;
 
+import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.model.row.CausalContext;
+import dev.isochrone.model.row.Change;
+import dev.isochrone.model.row.ChangeBatch;
+import dev.isochrone.model.row.RecordCodec;
+import dev.isochrone.model.row.RowVersion;
+import dev.isochrone.model.key.StoredKey;
 import static dev.isochrone.zone.TwoRegions.ASIA;
 import static dev.isochrone.zone.TwoRegions.CITIES;
 import static dev.isochrone.zone.gateway.GatewayFixture.LYON;
@@ -202,6 +209,19 @@ class GatewayFollowerScansTest {
   }
 
   @Test
+void sessionScan_deletionBeyondFrontier_isInToken() throws Exception {
+Version deletion = asianVersion(node.wallMillis - 10);
+StoredKey key = node.gateway.findPlace(CITIES, new KeyForm.Text(GatewayFixture.DELHI)).orThrow().key();
+RowVersion tombstone = new RowVersion(deletion, /* tombstone= */ true, new RowVersion.WrittenBy(1, 1), RowVersion.CauseOf.WRITE, CausalContext.EMPTY, Bytes.EMPTY);
+ChangeBatch earlier = closedIn(ASIA_ORIGIN, node.wallMillis - 50);
+done(node.replica.receive(new ChangeBatch(earlier.source(), ChangeBatch.Interval.complete(0, 1), /* endsInsideEntry= */ false, earlier.closed(), 0, List.of(new Change(1, key, RecordCodec.encode(key, tombstone))))));
+
+ScanPage<EncodedRow> page = firstPage(scanInSession(token(), ScanRange.ALL));
+
+assertThat(page.header().seen().orElseThrow().seen().covers(deletion.stamp())).isTrue();
+}
+
+@Test
   void sessionScan_withoutToken_isRefused() {
     Refusal none = refusal(scan(CITIES, FRANCE, ReadLevel.of(Consistency.SESSION)));
 

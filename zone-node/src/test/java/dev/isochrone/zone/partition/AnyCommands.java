@@ -1,5 +1,7 @@
 package dev.isochrone.zone.partition;
 
+import dev.isochrone.placement.Departure;
+import dev.isochrone.model.Region;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.Origin;
 import dev.isochrone.model.Stamp;
@@ -44,7 +46,7 @@ final class AnyCommands {
   }
 
   Command command() {
-    return switch (random.nextInt(12)) {
+    return switch (random.nextInt(14)) {
       case 0 -> write();
       case 1 -> remote();
       case 2 -> new Command.PeerAcked(origin(), sequence());
@@ -56,6 +58,8 @@ final class AnyCommands {
       case 8 -> new Command.PeerBehind(origin());
       case 9 -> new Command.BeginCopy(origin(), random.nextInt(9) - 1);
       case 10 -> copy();
+case 11 -> new Command.Depart(new Departure(new Region("gone"), origin(), oneOf(List.of(Departure.Stage.values())), time()));
+case 12 -> new Command.Relay(number(), copy().step());
       default -> init();
     };
   }

@@ -1,5 +1,8 @@
 package dev.isochrone.zone.store;
 
+import dev.isochrone.placement.Departure;
+import dev.isochrone.zone.store.record.Departures;
+import dev.isochrone.model.Region;
 import dev.isochrone.consensus.LogPosition;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.Origin;
@@ -148,8 +151,16 @@ public final class Samples {
                   : Optional.of(oneOf(ConflictPolicy.values(), random))));
       counts.put(new RowCountKey(table, origin(random)), random.nextLong(1L << 62));
     }
-    return new PartitionMetadata.Tables(cursors, peers, rules, counts);
-  }
+    return new PartitionMetadata.Tables(cursors, peers, rules, counts, departures(random));
+}
+
+private static Departures departures(RandomGenerator random) {
+Departures departures = Departures.NONE;
+for (int i = random.nextInt(3); i > 0; i--) {
+departures = departures.with(new Departure(new Region("gone-" + i), origin(random), oneOf(Departure.Stage.values(), random), HlcTimestamp.of(random.nextLong(99), 0)));
+}
+return departures;
+}
 
   private static <T> T oneOf(T[] values, RandomGenerator random) {
     return values[random.nextInt(values.length)];
