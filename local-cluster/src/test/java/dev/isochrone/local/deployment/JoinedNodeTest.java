@@ -80,14 +80,14 @@ return new DeploymentChanges(file).withoutNode(EU, node);
 @Test
 void withRegion_nameBeforeTheOthers_keepsTheirProxies() {
 LocalDeploymentFile grown = withNode(before, US);
-LocalDeploymentFile after = new DeploymentChanges(grown).withRegion(new Region("ap"), List.of(ZONE));
+LocalDeploymentFile after = new DeploymentChanges(grown).withRegion(new Region("af"), List.of(ZONE));
 
 assertThat(ProxyPlan.of(after, 12).connections()).containsAllEntriesOf(ProxyPlan.of(grown, 12).connections());
 }
 
 @Test
 void withoutRegion_joinedLater_isNotAddedAgain() {
-Region joined = new Region("ap");
+Region joined = new Region("af");
 LocalDeploymentFile with = new DeploymentChanges(before).withRegion(joined, List.of(ZONE));
 
 LocalDeploymentFile after = new DeploymentChanges(with).withoutRegion(joined);
