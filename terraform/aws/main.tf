@@ -39,6 +39,11 @@ locals {
 
   servers = { for region in keys(var.regions) : region => { for name, it in module.topology.servers : name => it if it.region == region } }
 
+  short_of_partitions = [
+    for name, region in local.founding.regions : name
+    if try(region.nodes / length(var.regions[name].zones) > max(1, region.partitions / 2), false) # a witness has neither
+  ]
+
   pairs = {
     for pair in setproduct(keys(var.regions), keys(var.regions)) : join("/", pair) => pair
     if index(keys(var.regions), pair[0]) < index(keys(var.regions), pair[1])
@@ -67,8 +72,16 @@ resource "terraform_data" "founding" {
 
     postcondition {
       condition     = length(setsubtract(self.output.servers, keys(module.topology.servers))) == 0
-      error_message = "These servers can't be removed, because their data can't be moved to other servers yet: ${join(", ", setsubtract(self.output.servers, keys(module.topology.servers)))}."
+      error_message = "These servers can't be removed, because Terraform does not move their data to other servers: ${join(", ", setsubtract(self.output.servers, keys(module.topology.servers)))}."
     }
+  }
+}
+
+# A warning, not an error: nodes without partitions still take over from lost ones.
+check "partitions" {
+  assert {
+    condition     = length(local.short_of_partitions) == 0
+    error_message = "Some nodes of ${join(", ", local.short_of_partitions)} may get no rows: a region needs two partitions for each node of a zone, and their number is fixed when the cluster is created. See docs/operating/sizing.md."
   }
 }
 

@@ -56,7 +56,7 @@ resource "aws_ebs_volume" "data" {
   tags              = { Name = "${var.cluster}-${each.key}" }
 
   lifecycle {
-    prevent_destroy = true # a server without its volume can't be replaced; see README, 'Remove'
+    prevent_destroy = true # it may have the last copy of rows; see README, 'Remove'
   }
 }
 
@@ -165,6 +165,13 @@ resource "aws_launch_template" "server" {
   }
 }
 
+# Changes when a server gets another volume. The volume itself can't trigger the replacement of the instance: after a loss it is
+# created, not replaced.
+resource "terraform_data" "volume" {
+  for_each         = var.servers
+  triggers_replace = aws_ebs_volume.data[each.key].id
+}
+
 resource "aws_instance" "server" {
   #checkov:skip=CKV_AWS_8:the launch template encrypts the root volume, but checkov does not check it
   #checkov:skip=CKV_AWS_79:the launch template requires tokens for the metadata service
@@ -187,6 +194,9 @@ resource "aws_instance" "server" {
   lifecycle {
     # Apply alone never stops a server. Operators replace instances with -replace, one zone at a time (README, 'Upgrade or change servers').
     ignore_changes = [launch_template, user_data]
+
+    # Only a boot formats and mounts a new volume, and detaching the old one leaves the instance stopped.
+    replace_triggered_by = [terraform_data.volume[each.key]]
   }
 
   depends_on = [aws_iam_role_policy.server]

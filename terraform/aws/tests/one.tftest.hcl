@@ -1,4 +1,4 @@
-# Creates a cluster of one region, and then plans changes that a running cluster can't make.
+# Creates a cluster of one region, and then plans changes, most of which a running cluster can't make.
 
 mock_provider "aws" {
   source = "./tests/mocks"
@@ -19,6 +19,23 @@ run "one" {
   assert {
     condition     = strcontains(output.certificates, "eu-west-1 eu-west-1-ctl-0 /isochrone/isochrone/eu-west-1-ctl-0 alias/isochrone/isochrone 10.1.0.5\n")
     error_message = "Each server should have its own path for certificates: ${output.certificates}"
+  }
+}
+
+run "more_nodes_than_partitions_can_use" {
+  command = plan
+  variables {
+    regions = {
+      eu-west-1 = { cidr = "10.1.0.0/16", zones = ["a", "b", "c"], nodes_per_zone = 2 }
+    }
+  }
+  expect_failures = [check.partitions]
+}
+
+run "new_volume" {
+  command = plan
+  plan_options {
+    replace = [module.region["eu-west-1"].aws_ebs_volume.data["eu-west-1-b-0"]]
   }
 }
 

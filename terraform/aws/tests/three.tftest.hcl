@@ -8,7 +8,7 @@ variables {
   release = { bucket = "releases-{region}", key = "isochrone.tar.gz", sha256 = "e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855" }
   regions = {
     eu-west-1  = { cidr = "10.1.0.0/16", zones = ["a", "b", "c"], clients = ["10.40.0.0/16"], monitors = ["10.50.0.0/24"] }
-    us-east-1  = { cidr = "10.2.0.0/16", zones = ["a", "b", "c"] }
+    us-east-1  = { cidr = "10.2.0.0/16", zones = ["a", "b", "c"], partitions = 4 }
     ap-south-1 = { cidr = "10.3.0.0/16", zones = ["a"], witness = true }
   }
 }
@@ -28,6 +28,7 @@ run "change_of_us-east-1" {
       us-east-1 = {
         cidr           = "10.2.0.0/16", zones = ["a", "b", "c", "d"]
         nodes_per_zone = 2
+        partitions     = 4
         instance_type  = "m7i.xlarge"
         volume         = { gib = 200 }
         clients        = ["10.41.0.0/16"]

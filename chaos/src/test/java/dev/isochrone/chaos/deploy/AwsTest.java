@@ -93,6 +93,22 @@ class AwsTest {
   }
 
   @Test
+  void plan_moreNodesAndLargerVolumes_stopsNoServer() {
+    assertThat(mockedPlan.changes("change_of_us-east-1"))
+        .filteredOn(change -> change.contains(".aws_instance."))
+        .hasSize(5)
+        .allMatch(change -> change.startsWith("create "));
+  }
+
+  @Test
+  void plan_newVolume_replacesItsInstance() {
+    assertThat(mockedPlan.changes("new_volume"))
+        .filteredOn(change -> change.contains(".aws_instance."))
+        .containsExactly(
+            "delete+create module.region[\"eu-west-1\"].aws_instance.server[\"eu-west-1-b-0\"]");
+  }
+
+  @Test
   void violations_modifiedModule_areReported(@TempDir Path scratch) throws Exception {
     Path root = copy(scratch);
     replace(root, "region/servers.tf", "encrypted         = true", "encrypted = false");

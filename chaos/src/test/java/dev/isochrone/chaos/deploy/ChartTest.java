@@ -161,6 +161,49 @@ class ChartTest {
     assertThat(chart.tryRender("eu-west").status()).isNotZero();
   }
 
+  /** Kubernetes refuses an upgrade that changes the founding file. */
+  @Test
+  void upgrade_moreNodes_keepsFoundingFile() throws Exception {
+    Chart chart = chart(TWO_REGIONS_AND_WITNESS);
+    JsonNode founding = Chart.objects(chart.render("eu-west"), "ConfigMap").get(0);
+    Path installed = copyThatFinds(founding);
+
+    String grown = upgrade(chart, installed, "regions.eu-west.nodes_per_zone=2");
+    String divided = upgrade(chart, installed, "regions.eu-west.partitions=2");
+
+    assertThat(founding.path("immutable").asBoolean()).isTrue();
+    assertThat(Chart.objects(grown, "ConfigMap")).contains(founding);
+    assertThat(Chart.objects(grown, "StatefulSet").stream().flatMap(set -> pods(set).stream()))
+        .contains("eu-west-a-1", "eu-west-b-1", "eu-west-c-1");
+    assertThat(Chart.objects(divided, "ConfigMap")).doesNotContain(founding);
+  }
+
+  /** Copies the chart, with a file instead of its question to the Kubernetes API. */
+  private Path copyThatFinds(JsonNode object) throws IOException {
+    Path copy = Sources.copy("terraform/kubernetes", scratch.resolve("chart"));
+    Files.writeString(copy.resolve("found.json"), object.toString());
+    Path template = copy.resolve("templates/configuration.yaml");
+    Files.writeString(
+        template,
+        Files.readString(template)
+            .replaceFirst("\\(lookup .*\\)", "(.Files.Get \"found.json\" | fromJson)"));
+    return copy;
+  }
+
+  private static String upgrade(Chart chart, Path copy, String change) throws Exception {
+    return chart
+        .helm()
+        .run(
+            copy,
+            TIMEOUT,
+            "template",
+            "eu-west",
+            ".",
+            "--namespace=" + Chart.NAMESPACE,
+            "--values=" + chart.valuesFile(),
+            "--set=region=eu-west," + change);
+  }
+
   @Test
   void chartVersion_equalsBuildVersion() throws Exception {
     JsonNode chart =
