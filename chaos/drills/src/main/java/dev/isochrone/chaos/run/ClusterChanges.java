@@ -30,7 +30,7 @@ import java.util.function.Consumer;
  * adapts. Not thread-safe.
  */
 final class ClusterChanges {
-  /** Includes the minute that nodes need to report their logs. */
+  /** Includes the minute that nodes need to report their logs, or that an empty disk waits. */
   private static final Duration START_MAX = Duration.ofMinutes(3);
 
   /**
@@ -120,7 +120,8 @@ return departures.begin(RemovalOrder.forget(region(names)));
       throw new IOException("the changed directory is unknown", e);
     }
     return () -> {
-      TimeLimit deadline = TimeLimit.in(ADAPT_MAX, ticker);
+      boolean isMove = change != Fault.ChangeCluster.Change.LOSE_DISK;
+      TimeLimit deadline = TimeLimit.in(isMove ? ADAPT_MAX : START_MAX, ticker);
       for (Affected each : affected) {
         awaitEnd(change, each, beginNanos, deadline);
       }
@@ -158,8 +159,30 @@ return departures.begin(RemovalOrder.forget(region(names)));
         deployment.disk(server.name()).destroy();
         deployment.start(List.of(server.name()));
       }
-      case ADD, DRAIN -> {}
+      case ADD, DRAIN -> awaitMove(change, affected);
       case JOIN, OUTLAST, REMOVE_REGION, LOSE_REGION -> throw new AssertionError(change);
+    }
+  }
+
+  /**
+   * Waits until partitions move, so that the next fault hits the move. If none does, the check at
+   * the end says why.
+   */
+  private void awaitMove(Fault.ChangeCluster.Change change, Affected affected)
+      throws IOException, InterruptedException {
+    try (ControllerCalls controllers = controllers(affected.server().region())) {
+      Optional<String> unusedProblem =
+          await(
+              TimeLimit.in(START_MAX, ticker),
+              () -> {
+                if (change == Fault.ChangeCluster.Change.DRAIN) {
+                  boolean unused = controllers.drain(affected.id());
+                  return Optional.empty();
+                }
+                return controllers.region().moves().isEmpty()
+                    ? missingShare(controllers, affected.added().orElseThrow())
+                    : Optional.empty();
+              });
     }
   }
 

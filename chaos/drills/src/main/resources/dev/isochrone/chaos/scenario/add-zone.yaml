@@ -4,5 +4,5 @@ about: >-
 loads: [registers, inserts]
 faults:
   - for 12s, double nodes of A
-  - after 2s, for 4s, kill leader of A
+  - after 1s, for 4s, kill leader of A
   - after 15s, for 1s, restart nodes of A in turn

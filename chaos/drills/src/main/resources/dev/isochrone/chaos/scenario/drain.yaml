@@ -4,4 +4,4 @@ about: >-
 loads: [registers, inserts]
 faults:
   - for 12s, drain follower of A
-  - after 1s, for 4s, kill leader of A
+  - after 500ms, for 4s, kill leader of A
