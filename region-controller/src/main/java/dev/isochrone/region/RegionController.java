@@ -69,7 +69,7 @@ public final class RegionController implements AutoCloseable {
   private static final int CLUSTER_ID_BYTES = 16;
 
   /** How often the controller looks for a newer directory that nodes wait for. */
-  private static final long CHECK_MILLIS = 250;
+  private static final long CHECK_MILLIS = 100;
 
   /** A step only writes small files, but the disk may hang. */
   private static final Duration STEP_TIMEOUT = Duration.ofSeconds(5);

@@ -254,6 +254,7 @@ final class SerializedStateMachine<P extends Proposal> {
         return Optional.empty();
       }
     }
+    LOG.info("{}: fetching the state from {}", group, leader);
     StateSource source;
     try {
       source = context.transfer().fetch(leader);

@@ -23,7 +23,7 @@ public final class ControllerDirectorySource implements DirectorySource {
    * Once a minute, the caller gets the states also if its copy is current. That of the region has
    * grown: if the controllers lose it, they must still recognise older copies of disks.
    */
-  private static final int CALLS_PER_STATE = 24;
+  private static final int CALLS_PER_STATE = 30;
 
   private final ControllerClient controllers;
   private final Optional<ClusterId> cluster;

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.Delayed;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
@@ -61,7 +62,8 @@ public final class DirectoryCache implements AutoCloseable {
    * Opens the cache with the saved directory and immediately asks for a newer one.
    *
    * @param file saved directory; its parent directory must exist
-   * @param interval time between an answer and the next request
+   * @param interval least time between two requests. After a request that the controllers held for
+   *     longer, the next one follows at once, so that no change has to wait for it
    * @param listener notified of each newer directory on the cache's thread, but not of the saved
    *     one
    * @throws IOException if the file can't be read
@@ -95,14 +97,16 @@ public final class DirectoryCache implements AutoCloseable {
   }
 
   private void fetch() {
-    var unused = source.fetch(newest).thenAccept(this::onAnswer);
+    Delayed next = thread.schedule(() -> {}, interval.toNanos(), TimeUnit.NANOSECONDS);
+    var unused = source.fetch(newest).thenAccept(answer -> onAnswer(answer, next));
   }
 
   /** Runs on any thread; continues on the cache's thread. */
-  private void onAnswer(Outcome<Optional<FetchedDirectory>> answer) {
+  private void onAnswer(Outcome<Optional<FetchedDirectory>> answer, Delayed next) {
     try {
       thread.execute(() -> handle(answer));
-      var unused = thread.schedule(this::fetch, interval.toNanos(), TimeUnit.NANOSECONDS);
+      var unused =
+          thread.schedule(this::fetch, next.getDelay(TimeUnit.NANOSECONDS), TimeUnit.NANOSECONDS);
     } catch (RejectedExecutionException e) {
       // The cache is closed.
     }
