@@ -97,7 +97,7 @@ final class MoveRunner {
                     .collect(Collectors.joining(", "))
                 + " away from "
                 + leaving
-                + "; the nodes' logs show each step");
+                + "; 'isochrone node list' shows the progress");
         progress.flush();
         shown = left.size();
       }
