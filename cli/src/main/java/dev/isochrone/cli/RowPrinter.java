@@ -1,5 +1,6 @@
 package dev.isochrone.cli;
 
+import dev.isochrone.model.Region;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.isochrone.client.Session;
 import dev.isochrone.model.key.KeyText;
@@ -109,8 +110,7 @@ public final class RowPrinter {
 
   private static String region(Sibling sibling, Directory directory) {
     return directory
-        .origin(sibling.version().stamp().origin())
-        .map(entry -> entry.region().name())
+        .regionName(sibling.version().stamp().origin()).map(Region::name)
         .orElse("unknown");
   }
 

@@ -126,13 +126,17 @@ public final class RegionRemovals {
         return IsochroneClient.join(client.failoverCall(RegionsGrpc.getRemoveRegionMethod(), RemovalWire.toProto(order, isDryRun), RemovalWire::fromProto, client.newDeadline()).send(node));
       } catch (RefusedException e) {
         Refusal refusal = e.refusal();
-        mayHaveBegun |= !isDryRun && (refusal.kind() == RefusalKind.UNKNOWN || refusal.code() == RefusalCode.HOME_UNREACHABLE);
-        if (refusal.kind() == RefusalKind.NEVER || deadline.isExpired()) {
-          throw mayHaveBegun && refusal.kind() != RefusalKind.NEVER
-              ? Refusal.of(RefusalCode.OUTCOME_UNKNOWN, "the removal may have begun; repeat the request. " + refusal.message()).asException() : e;
-        }
-      }
-      pause();
+        // With retries, a running region would count as lost once it misses one answer.
+boolean isBusy = refusal.code() == RefusalCode.REGION_BUSY;
+if (refusal.kind() == RefusalKind.NEVER || (isBusy && order.isLost())) {
+throw e;
+}
+mayHaveBegun |= refusal.kind() == RefusalKind.UNKNOWN || refusal.code() == RefusalCode.HOME_UNREACHABLE;
+if (deadline.isExpired()) {
+throw mayHaveBegun && !isDryRun && !isBusy ? Refusal.of(RefusalCode.OUTCOME_UNKNOWN, "the removal may have begun; repeat the request. " + refusal.message()).asException() : e;
+}
+}
+pause();
     }
   }
 

@@ -127,19 +127,18 @@ public final class RegionController implements AutoCloseable {
    *     was lost, or the disk fails
    */
   public static RegionController start(
-      RegionControllerConfig config,
-      ProcessDiagnostics process,
+      RegionControllerConfig configured, ProcessDiagnostics process,
       Ticker ticker,
       CompletableFuture<?> stop,
       Consumer<Throwable> onFailure)
       throws IOException {
-    ControllerEntry self = config.self();
+    ControllerEntry self = configured.self();
     ControllerDataDirectory disk =
         ControllerDataDirectory.open(
-            config.dataDir(),
-            new ControllerDataDirectory.Owner(config.clusterName(), self.id(), self.region()));
+            configured.dataDir(), new ControllerDataDirectory.Owner(configured.clusterName(), self.id(), self.region()));
     try (CloseOnFailure cleanup = new CloseOnFailure()) {
-      Resources resources = openResources(config, disk, ticker, stop, onFailure, cleanup);
+      Resources resources = openResources(configured, disk, ticker, stop, onFailure, cleanup);
+RegionControllerConfig config = resources.config();
       DirectoryGroups groups =
           new DirectoryGroups(
               config, disk, resources.channels(), resources.ratis(), stop, onFailure);
@@ -321,8 +320,8 @@ remover.advance();
     Optional<Credentials> tls = Credentials.openIfAny(config.tls());
     Channels channels = Channels.open(ChannelConfig.DEFAULT, ticker, tls);
     cleanup.add(channels);
-    new FirstStart(
-            config,
+    RegionControllerConfig current = disk.isAccepted() ? config : FirstStart.withoutRemovedRegions(config, others -> createPeerClient(channels, others));
+new FirstStart(current,
             disk,
             registry ->
                 RpcServer.listen(
@@ -337,8 +336,7 @@ remover.advance();
                 .withTls(tls.map(RegionController::raftTls)),
             scheduler);
     cleanup.add(ratis);
-    return new Resources(
-        config, disk, scheduler, reconcileScheduler, channels, ratis, tls, onFailure);
+    return new Resources(current, disk, scheduler, reconcileScheduler, channels, ratis, tls, onFailure);
   }
 
   private static ListenConfig listenConfig(

@@ -85,6 +85,10 @@ final class ReplicaManager implements Gateway.Replicas {
       Watchdog.Target watchdogTarget) {}
 
   private final Context context;
+
+/** Outlasts the region's removal: by an older layout, the node would delete or open replicas. */
+private volatile RegionEntry lastRegion;
+
   private final PartitionLinks.Context linkContext;
   private final PartitionLogs logs;
   private final ReplicaStores stores;
@@ -104,6 +108,7 @@ final class ReplicaManager implements Gateway.Replicas {
 
   ReplicaManager(Context context, PartitionLinks.Context linkContext) {
     this.context = context;
+this.lastRegion = context.region();
     this.linkContext = linkContext;
     this.stores = new ReplicaStores(context);
     this.preambles = new Preambles(context.region(), context.formatLevel().isPresent());
@@ -139,7 +144,9 @@ final class ReplicaManager implements Gateway.Replicas {
 
   /** This node's region as the newest directory has it. Its origin and slots never change. */
   RegionEntry region() {
-    return context.directory().get().region(context.config().region()).orElse(context.region());
+    RegionEntry newest = context.directory().get().region(context.config().region()).orElse(lastRegion);
+lastRegion = newest;
+return newest;
   }
 
   /**

@@ -1,5 +1,7 @@
 package dev.isochrone.cli.region;
 
+import dev.isochrone.cli.status.PendingDepartures;
+import dev.isochrone.cli.status.Problem;
 import dev.isochrone.cli.CommandOutput;
 import dev.isochrone.cli.ConnectionOptions;
 import dev.isochrone.cli.ExitCode;
@@ -58,7 +60,12 @@ final class RegionListCommand implements Callable<Integer> {
                   "round trips measured by this machine; those below are measured by the servers")
               .line("");
       addMatrix(result, regions.keySet(), regionTrips);
-      output.print(result);
+      SortedMap<String, String> departing = new TreeMap<>();
+for (Problem departure : PendingDepartures.request(client)) {
+departing.put(departure.where(), departure.says());
+result.text("departing", departure.says());
+}
+output.print(result.json("departing", departing));
       boolean allAnswered =
           regions.values().stream()
               .flatMap(region -> region.nodes().keySet().stream())

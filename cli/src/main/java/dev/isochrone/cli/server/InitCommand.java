@@ -1,5 +1,6 @@
 package dev.isochrone.cli.server;
 
+import java.util.Optional;
 import dev.isochrone.cli.CommandOutput;
 import dev.isochrone.cli.ExitCode;
 import dev.isochrone.cli.InputException;
@@ -94,12 +95,26 @@ public final class InitCommand implements Callable<Integer> {
       print(
           foundingFile,
           specs,
-          repeat(() -> initializer.createCluster(foundingFile.cluster(), specs), deadline));
+          create(initializer, foundingFile, deadline));
       return ExitCode.DONE.number();
     }
   }
 
-  private List<RegionSpec> specs(FoundingFile foundingFile) throws InputException {
+  /** A request without regions finds an existing cluster, and creates none. */
+private ClusterId create(ClusterInitializer initializer, FoundingFile foundingFile, TimeLimit deadline) throws InputException, RefusedException, InterruptedException {
+Optional<String> unfit = foundingFile.checkNewCluster();
+List<RegionSpec> specs = unfit.isEmpty() ? foundingFile.specs() : List.of();
+try {
+return repeat(() -> initializer.createCluster(foundingFile.cluster(), specs), deadline);
+} catch (RefusedException e) {
+if (unfit.isPresent() && e.refusal().code() == RefusalCode.INVALID_REQUEST) {
+throw new InputException(file + ": " + unfit.get() + ". Then start all controllers with empty data directories");
+}
+throw e;
+}
+}
+
+private List<RegionSpec> specs(FoundingFile foundingFile) throws InputException {
     try {
       return foundingFile.specs();
     } catch (IllegalArgumentException e) {

@@ -1,5 +1,6 @@
 package dev.isochrone.cli.status;
 
+import dev.isochrone.placement.Departure;
 import dev.isochrone.cli.status.Problem.Kind;
 import dev.isochrone.cli.status.StatusResponses.ReplicaReport;
 import dev.isochrone.model.FormatLevel;
@@ -49,7 +50,10 @@ public final class Diagnosis {
   public static List<Problem> of(StatusResponses responses) {
     Diagnosis diagnosis = new Diagnosis(responses);
     for (RegionEntry region : responses.directory().regions().values()) {
-      if (diagnosis.responses.isSilent(region.region())) {
+      if (diagnosis.directory.departure(region.region()).filter(Departure::isSealed).isPresent()) {
+continue; // It was given up; see PendingDepartures.
+}
+if (diagnosis.responses.isSilent(region.region())) {
         diagnosis.reportSilentRegion(region);
       } else {
         diagnosis.reportSilentNodes(region);
@@ -220,6 +224,7 @@ public final class Diagnosis {
           .leadership()
           .writesRefused()
           .filter(refusal -> refusal.code() != RefusalCode.DISK_FULL) // Reported once per node.
+.filter(refusal -> refusal.code() != RefusalCode.HOME_MOVING)
           .ifPresent(refusal -> reportRefusedWrites(where, leader.get(), refusal));
     }
     reportStuckReplicas(region, partition);

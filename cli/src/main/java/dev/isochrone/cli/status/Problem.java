@@ -20,7 +20,8 @@ public record Problem(Kind kind, String where, String says, Optional<Instant> si
    * {@link #label}.
    */
   public enum Kind {
-    REGION_SILENT,
+    REGION_DEPARTING,
+REGION_SILENT,
     NODE_SILENT,
     CONTROLLER_SILENT,
     DIRECTORY_REVERTED,

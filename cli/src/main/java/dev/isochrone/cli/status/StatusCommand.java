@@ -100,7 +100,8 @@ public final class StatusCommand implements Callable<Integer> {
   public Integer call() throws Exception {
     try (IsochroneClient client = connection.connect()) {
       StatusResponses responses = StatusResponses.request(client);
-      List<Problem> problems = Diagnosis.of(responses);
+      List<Problem> problems = new ArrayList<>(PendingDepartures.request(client));
+problems.addAll(Diagnosis.of(responses));
       CommandOutput result =
           new CommandOutput()
               .table(REPLICAS.headers(), rows(responses))

@@ -1,5 +1,8 @@
 package dev.isochrone.cli.table;
 
+import java.util.Collections;
+import dev.isochrone.placement.Departure;
+import java.util.List;
 import dev.isochrone.cli.status.StatusResponses;
 import dev.isochrone.cli.status.StatusResponses.ReplicaReport;
 import dev.isochrone.model.Region;
@@ -21,8 +24,9 @@ import java.util.stream.Collectors;
  *
  * @param byRegion row counts by region; a region is missing if a partition has no replica that
  *     responded
+ * @param ofRemoved by table, the rows whose newest version is of a removed region; nodes don't count them by their new homes
  */
-record RowCounts(SortedMap<Region, SortedMap<TableName, Long>> byRegion) {
+record RowCounts(SortedMap<Region, SortedMap<TableName, Long>> byRegion, SortedMap<TableName, SortedMap<Region, Long>> ofRemoved) {
   private static final Comparator<ReplicaStatus> MOST_CURRENT =
       Comparator.comparing((ReplicaStatus replica) -> replica.leadership().leads())
           .thenComparing(replica -> replica.progress().appliedIndex());
@@ -30,29 +34,33 @@ record RowCounts(SortedMap<Region, SortedMap<TableName, Long>> byRegion) {
   /** Collects the counts from the nodes' status responses. */
   static RowCounts of(StatusResponses responses) {
     SortedMap<Region, SortedMap<TableName, Long>> byRegion = new TreeMap<>();
-    for (RegionEntry region : responses.directory().regions().values()) {
-      SortedMap<TableName, Long> rows = new TreeMap<>();
-      boolean complete = true;
-      for (PartitionEntry partition : region.layout().partitions()) {
-        Optional<ReplicaStatus> replica =
-            responses.replicas(region.region(), partition.id()).stream()
-                .map(ReplicaReport::replica)
-                .max(MOST_CURRENT);
-        complete &= replica.isPresent();
-        replica.ifPresent(
-            replicaStatus ->
-                replicaStatus.rows().stream()
-                    .filter(count -> count.origin().equals(region.region()))
-                    .forEach(count -> rows.merge(count.table(), count.live(), Long::sum)));
-      }
-      if (complete) {
-        byRegion.put(region.region(), rows);
-      }
-    }
-    return new RowCounts(byRegion);
-  }
+    SortedMap<TableName, SortedMap<Region, Long>> ofRemoved = new TreeMap<>();
+for (RegionEntry region : responses.directory().regions().values()) {
+List<ReplicaStatus> replicas = region.layout().partitions().stream().flatMap(partition -> responses.replicas(region.region(), partition.id()).stream().map(ReplicaReport::replica).max(MOST_CURRENT).stream()).toList();
+if (replicas.size() < region.layout().partitions().size()) {
+continue;
+}
+byRegion.put(region.region(), writtenBy(region.region(), replicas));
+for (Departure departure : responses.directory().departures()) {
+if (!departure.isPending()) {
+writtenBy(departure.region(), replicas).forEach((table, rows) -> ofRemoved.computeIfAbsent(table, any -> new TreeMap<>()).merge(departure.region(), rows, Math::max));
+}
+}
+}
+return new RowCounts(byRegion, ofRemoved);
+}
 
-  /** Returns the number of rows with this home region; empty if the region did not respond. */
+private static SortedMap<TableName, Long> writtenBy(Region writer, List<ReplicaStatus> replicas) {
+SortedMap<TableName, Long> rows = new TreeMap<>();
+replicas.stream().flatMap(replica -> replica.rows().stream()).filter(count -> count.origin().equals(writer) && count.live() > 0).forEach(count -> rows.merge(count.table(), count.live(), Long::sum));
+return rows;
+}
+
+private SortedMap<Region, Long> inherited(TableName table) {
+return ofRemoved.getOrDefault(table, Collections.emptySortedMap());
+}
+
+/** Returns the number of rows with this home region; empty if the region did not respond. */
   OptionalLong count(TableName table, Region home) {
     SortedMap<TableName, Long> rows = byRegion.get(home);
     return rows == null ? OptionalLong.empty() : OptionalLong.of(rows.getOrDefault(table, 0L));
@@ -60,7 +68,7 @@ record RowCounts(SortedMap<Region, SortedMap<TableName, Long>> byRegion) {
 
   /** Returns the sum over all home regions; {@code ?} if one did not respond. */
   String total(TableName table, Collection<Region> homes) {
-    long sum = 0;
+    long sum = inherited(table).values().stream().mapToLong(Long::longValue).sum();
     for (Region home : homes) {
       OptionalLong count = count(table, home);
       if (count.isEmpty()) {
@@ -79,12 +87,12 @@ record RowCounts(SortedMap<Region, SortedMap<TableName, Long>> byRegion) {
               OptionalLong count = count(table, home);
               return home + " " + (count.isEmpty() ? "?" : text(count.getAsLong()));
             })
-        .collect(Collectors.joining(", "));
+        .collect(Collectors.joining(", ")) + inherited(table).entrySet().stream().map(rows -> ", inherited from " + rows.getKey() + " " + text(rows.getValue())).collect(Collectors.joining());
   }
 
-  /** Returns the counts of all regions that responded. */
+  /** Returns the counts of all regions that responded, and of removed ones. */
   SortedMap<Region, Long> counts(TableName table, Collection<Region> homes) {
-    SortedMap<Region, Long> counts = new TreeMap<>();
+    SortedMap<Region, Long> counts = new TreeMap<>(inherited(table));
     homes.forEach(home -> count(table, home).ifPresent(count -> counts.put(home, count)));
     return counts;
   }

@@ -152,18 +152,22 @@ public record FoundingFile(String cluster, SortedMap<String, RegionPart> regions
   public FoundingFile {
     required(cluster, "cluster");
     regions = Collections.unmodifiableSortedMap(new TreeMap<>(required(regions, "regions")));
-    List<RegionPart> first =
-        regions.values().stream().filter(region -> !region.isJoinedLater()).toList();
-    if (first.stream().allMatch(RegionPart::isWitness)) {
-      throw new IllegalArgumentException("at least one region must hold data from the beginning");
-    } else if (first.size() == 2) {
-      // The majority of two votes is two: losing either region would block all changes.
-      throw new IllegalArgumentException(
-          "two regions need a third vote: add a region with 'witness: true', which holds no data");
-    }
-  }
+    if (regions.values().stream().allMatch(RegionPart::isJoinedLater)) {
+throw new IllegalArgumentException("at least one region must be there from the beginning");
+}
+}
 
-  /** Reads the file. */
+/** Why no cluster may be created with these regions; empty if it may. Removals can leave any regions. */
+public Optional<String> checkNewCluster() {
+List<RegionPart> first = regions.values().stream().filter(region -> !region.isJoinedLater()).toList();
+if (first.stream().allMatch(RegionPart::isWitness)) {
+return Optional.of("at least one region must hold data from the beginning");
+}
+// The majority of two votes is two: losing either region would block all changes.
+return first.size() == 2 ? Optional.of("two regions need a third vote: add a region with 'witness: true', which holds no data") : Optional.empty();
+}
+
+/** Reads the file. */
   public static FoundingFile read(Path file) throws ConfigException {
     return YamlFile.read(file, FoundingFile.class);
   }

@@ -100,7 +100,7 @@ public final class RegionRemover {
   private CompletableFuture<Outcome<Plan>> checkSameRegions(Directory surveyed, Outcome<Plan> plan) {
     return surveyed.regions().keySet().containsAll(controlPlane.global().directory().regions().keySet())
         ? CompletableFuture.completedFuture(plan)
-        : refused(Refusal.of(RefusalCode.NOT_READY, "a region has just joined; try again"));
+        : refused(Refusal.of(RefusalCode.REGION_BUSY, "a region has just joined; try again"));
   }
 
   private BeginDeparture command(RemovalOrder order, Origin origin, HlcTimestamp sharedUpTo) {

@@ -35,7 +35,7 @@ record RemovalSurvey(Directory directory, RegionEntry departing, List<NodeStatus
 
   /** Refuses to give up the writes of a region that may still send them. */
   Optional<Refusal> checkLost() {
-    return nodesOf(departing).findFirst().map(node -> Refusal.of(RefusalCode.NOT_READY,
+    return nodesOf(departing).findFirst().map(node -> Refusal.of(RefusalCode.REGION_BUSY,
         "node %s of %s answers. Use 'isochrone region remove', which loses no writes, or stop all its nodes first".formatted(node.node(), node.region())));
   }
 
@@ -43,13 +43,13 @@ record RemovalSurvey(Directory directory, RegionEntry departing, List<NodeStatus
   Optional<Refusal> checkHealthy() {
     for (RegionEntry region : DepartureCalls.survivors(directory)) {
       if (nodesOf(region).findAny().isEmpty()) {
-        return Optional.of(Refusal.of(RefusalCode.NOT_READY,
+        return Optional.of(Refusal.of(RefusalCode.REGION_BUSY,
             "no node of %s answers. Start them; if the region is lost for good, use 'isochrone region forget %s --lost'".formatted(region.region(), region.region())));
       }
       for (PartitionEntry partition : region.layout().partitions()) {
         Optional<String> problem = findProblem(region, partition);
         if (problem.isPresent()) {
-          return Optional.of(Refusal.of(RefusalCode.NOT_READY,
+          return Optional.of(Refusal.of(RefusalCode.REGION_BUSY,
               "partition %d of %s %s, so the removal would stall. See 'isochrone status', and try again".formatted(partition.id(), region.region(), problem.get())));
         }
       }

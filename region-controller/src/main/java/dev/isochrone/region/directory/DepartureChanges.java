@@ -35,7 +35,7 @@ record DepartureChanges(GlobalDirectoryState state) {
     }
     List<Departure> pending = state.departures().pending();
     return pending.isEmpty() || !isAddition(command) ? Optional.empty()
-        : refuse(RefusalCode.NOT_READY, "region " + pending.get(0).region() + " is being removed; try again afterwards. 'isochrone status' says what the removal waits for");
+        : refuse(RefusalCode.REGION_BUSY, "region " + pending.get(0).region() + " is being removed; try again afterwards. 'isochrone status' says what the removal waits for");
   }
 
   private static Optional<Region> subject(GlobalDirectoryCommand command) {
@@ -93,7 +93,7 @@ record DepartureChanges(GlobalDirectoryState state) {
     if (state.formatLevel() == FormatLevel.FIRST) {
       return refuse(RefusalCode.NOT_SUPPORTED, "no region can be removed while servers may go back to the first release; upgrade all of them, then run 'isochrone upgrade finalize'");
     } else if (!state.unplacedRegions().isEmpty()) {
-      return refuse(RefusalCode.NOT_READY, "the partitions of " + state.unplacedRegions() + " are not placed yet; start their nodes");
+      return refuse(RefusalCode.REGION_BUSY, "the partitions of " + state.unplacedRegions() + " are not placed yet; start their nodes");
     } else if (remaining.isEmpty()) {
       return refuse(RefusalCode.INVALID_REQUEST, region + " is the last region with data; add another one first");
     } else if (begin.voters().stream().allMatch(state.departures()::contains)) {
@@ -107,7 +107,7 @@ record DepartureChanges(GlobalDirectoryState state) {
   private Optional<Refusal> checkRows(Region region) {
     for (RegionRecord other : state.regions().values()) {
       if (other.joinedLater() && other.published().isEmpty()) {
-        return refuse(RefusalCode.NOT_READY, "region " + other.spec().region() + " is joining; start its nodes, or remove it first");
+        return refuse(RefusalCode.REGION_BUSY, "region " + other.spec().region() + " is joining; start its nodes, or remove it first");
       }
     }
     Directory directory = state.directory();

@@ -90,14 +90,13 @@ class FoundingFileTest {
   }
 
   @Test
-  void read_twoRegions_requireWitness() {
+  void checkNewCluster_twoRegions_requireWitness() throws IOException {
     String two =
         THREE.substring(0, THREE.indexOf("  sa:")) + THREE.substring(THREE.indexOf("  us:"));
 
-    assertThatThrownBy(() -> read(two))
-        .isInstanceOf(ConfigException.class)
-        .hasMessageContaining("witness: true");
-  }
+    assertThat(read(two).checkNewCluster().orElseThrow()).contains("witness: true");
+assertThat(read(THREE).checkNewCluster()).isEmpty();
+}
 
   @Test
   void read_documentedControllerExample() throws IOException {

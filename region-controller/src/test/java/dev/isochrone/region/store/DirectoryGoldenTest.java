@@ -1,5 +1,8 @@
 package dev.isochrone.region.store;
 
+import dev.isochrone.placement.Departure;
+import dev.isochrone.region.directory.DepartureRecord;
+import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.region.directory.DepartureRecords;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -111,6 +114,16 @@ class DirectoryGoldenTest {
   }
 
   @Test
+void departures() throws Exception {
+Region us = new Region("us-east");
+Departure lost = new Departure(us, new Origin(3), Departure.Stage.LOST, new HlcTimestamp(0x1234));
+requireGlobal("begin-departure", new GlobalDirectoryCommand.BeginDeparture(lost, Optional.of(EU), List.of(EU, SA)));
+requireGlobal("end-departures", new GlobalDirectoryCommand.EndDepartures(List.of(lost)));
+DepartureRecord removed = new DepartureRecord(lost.ended(), Optional.empty(), new TreeMap<>(Map.of(7, EU)));
+require("global-state-departures", new GlobalStateCodec(), new GlobalDirectoryState(12, Optional.of(new Directory.Cluster(CLUSTER, "test")), new TreeMap<>(), new TreeMap<>(), new TreeMap<>(), new IdCounters(4, 9, List.of()), new TreeMap<>(), /* formatLevel= */ 2, new DepartureRecords(new TreeMap<>(Map.of(us, removed)))));
+}
+
+@Test
   void commandsOfTables() throws Exception {
     requireGlobal("create-table", new GlobalDirectoryCommand.CreateTable("wish-1", orders()));
     requireGlobal(
