@@ -1,8 +1,8 @@
 package dev.isochrone.cli;
 
-import dev.isochrone.model.Region;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.isochrone.client.Session;
+import dev.isochrone.model.Region;
 import dev.isochrone.model.key.KeyText;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.request.AnswerHeader;
@@ -110,7 +110,8 @@ public final class RowPrinter {
 
   private static String region(Sibling sibling, Directory directory) {
     return directory
-        .regionName(sibling.version().stamp().origin()).map(Region::name)
+        .regionName(sibling.version().stamp().origin())
+        .map(Region::name)
         .orElse("unknown");
   }
 

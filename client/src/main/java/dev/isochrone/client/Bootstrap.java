@@ -1,7 +1,5 @@
 package dev.isochrone.client;
 
-import dev.isochrone.wire.tls.Credentials;
-import dev.isochrone.wire.tls.TlsFileException;
 import dev.isochrone.client.routing.RoutingTable;
 import dev.isochrone.hlc.Ticker;
 import dev.isochrone.hlc.TimeLimit;
@@ -14,6 +12,8 @@ import dev.isochrone.placement.Directory;
 import dev.isochrone.wire.cluster.ClusterDescription;
 import dev.isochrone.wire.grpc.Address;
 import dev.isochrone.wire.grpc.Channels;
+import dev.isochrone.wire.tls.Credentials;
+import dev.isochrone.wire.tls.TlsFileException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -124,14 +124,12 @@ final class Bootstrap {
         .asException();
   }
 
-/** Opens the files for TLS; empty without it. */
-static Optional<Credentials> credentials(ClientConfig config) throws RefusedException {
+  /** Opens the files for TLS; empty without it. */
+  static Optional<Credentials> credentials(ClientConfig config) throws RefusedException {
     try {
       return Credentials.openIfAny(config.tls());
     } catch (TlsFileException e) {
       throw Refusal.of(RefusalCode.NOT_TRUSTED, String.valueOf(e.getMessage())).asException();
     }
   }
-
-  
 }

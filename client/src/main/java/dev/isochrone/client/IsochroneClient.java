@@ -41,8 +41,6 @@ import dev.isochrone.wire.conflict.ConflictsWire;
 import dev.isochrone.wire.grpc.Address;
 import dev.isochrone.wire.grpc.ChannelConfig;
 import dev.isochrone.wire.grpc.Channels;
-import dev.isochrone.wire.tls.Credentials;
-import dev.isochrone.wire.tls.TlsFileException;
 import io.grpc.MethodDescriptor;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -251,11 +249,11 @@ public final class IsochroneClient implements AutoCloseable {
   }
 
   /** Removes regions. */
-public RegionRemovals removals() {
-return new RegionRemovals(this);
-}
+  public RegionRemovals removals() {
+    return new RegionRemovals(this);
+  }
 
-/** Ends upgrades. */
+  /** Ends upgrades. */
   public Upgrades upgrades() {
     return new Upgrades(this);
   }

@@ -1,34 +1,35 @@
 package dev.isochrone.client;
 
-import dev.isochrone.wire.grpc.Address;
-import java.util.stream.Collectors;
-import java.util.function.Consumer;
-import java.util.concurrent.CountDownLatch;
-import dev.isochrone.placement.Directory;
-import java.time.Duration;
-import java.util.List;
-import java.util.Map;
-import dev.isochrone.placement.NodeEntry;
+import dev.isochrone.api.v1.ListRemovalsRequest;
+import dev.isochrone.api.v1.RegionsGrpc;
+import dev.isochrone.hlc.TimeLimit;
 import dev.isochrone.model.NodeId;
-import dev.isochrone.wire.cluster.PendingRemovals;
+import dev.isochrone.model.Region;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.refusal.RefusalKind;
 import dev.isochrone.model.refusal.RefusedException;
-import dev.isochrone.model.Region;
+import dev.isochrone.placement.Directory;
+import dev.isochrone.placement.NodeEntry;
+import dev.isochrone.wire.cluster.PendingRemovals;
 import dev.isochrone.wire.cluster.RemovalOrder;
 import dev.isochrone.wire.cluster.RemovalPreview;
 import dev.isochrone.wire.cluster.RemovalWire;
+import dev.isochrone.wire.grpc.Address;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SortedSet;
-import dev.isochrone.hlc.TimeLimit;
-import java.util.concurrent.TimeUnit;
 import java.util.TreeSet;
-import dev.isochrone.api.v1.RegionsGrpc;
-import dev.isochrone.api.v1.ListRemovalsRequest;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
 /**
- * Removes regions from the cluster, for operators. The controllers complete a removal that has begun, also without this client. Thread-safe.
+ * Removes regions from the cluster, for operators. The controllers complete a removal that has
+ * begun, also without this client. Thread-safe.
  *
  * <pre>{@code
  * RemovalPreview preview = client.removals().begin(RemovalOrder.remove(region));
@@ -56,7 +57,8 @@ public final class RegionRemovals {
   /**
    * Begins a removal, which can't be taken back. Idempotent.
    *
-   * @throws RefusedException the region can't be removed, or not now; the message says why. After {@code OUTCOME_UNKNOWN} the removal may have begun
+   * @throws RefusedException the region can't be removed, or not now; the message says why. After
+   *     {@code OUTCOME_UNKNOWN} the removal may have begun
    */
   public RemovalPreview begin(RemovalOrder order) throws RefusedException, InterruptedException {
     return send(order, /* isDryRun= */ false);
@@ -68,29 +70,44 @@ public final class RegionRemovals {
    * @throws RefusedException the controllers have no leader, or can't be reached
    */
   public PendingRemovals pending() throws RefusedException {
-    return client.askAnyNode(RegionsGrpc.getListRemovalsMethod(), ListRemovalsRequest.getDefaultInstance(), RemovalWire::fromProto);
+    return client.askAnyNode(
+        RegionsGrpc.getListRemovalsMethod(),
+        ListRemovalsRequest.getDefaultInstance(),
+        RemovalWire::fromProto);
   }
 
   /**
-   * Waits until the region is removed, and this client and all other regions' nodes that answer know that.
+   * Waits until the region is removed, and this client and all other regions' nodes that answer
+   * know that.
    *
    * @param onProgress takes what the removal waits for, whenever that changes
    * @return the remaining nodes that do not answer
    * @throws RefusedException {@code NOT_READY} after the timeout; the removal goes on
    */
-  public SortedSet<NodeId> await(Region region, Duration timeout, Consumer<String> onProgress) throws RefusedException, InterruptedException {
+  public SortedSet<NodeId> await(Region region, Duration timeout, Consumer<String> onProgress)
+      throws RefusedException, InterruptedException {
     TimeLimit deadline = TimeLimit.in(timeout, client.newDeadline().ticker());
     String reported = "";
     while (true) {
       List<NodeEntry> nodes = nodesOutside(region);
       Map<NodeId, Directory> directories = client.fetchDirectories(nodes, client.newDeadline());
-      List<NodeId> unaware = directories.entrySet().stream().filter(each -> !isRemoved(each.getValue(), region)).map(Map.Entry::getKey).toList();
+      List<NodeId> unaware =
+          directories.entrySet().stream()
+              .filter(each -> !isRemoved(each.getValue(), region))
+              .map(Map.Entry::getKey)
+              .toList();
       if (!directories.isEmpty() && unaware.isEmpty()) {
-        return nodes.stream().map(NodeEntry::id).filter(node -> !directories.containsKey(node)).collect(Collectors.toCollection(TreeSet::new));
+        return nodes.stream()
+            .map(NodeEntry::id)
+            .filter(node -> !directories.containsKey(node))
+            .collect(Collectors.toCollection(TreeSet::new));
       }
       String waitsFor = findObstacle(region, unaware);
       if (deadline.isExpired()) {
-        throw Refusal.of(RefusalCode.NOT_READY, "the removal of " + region + " goes on, and waits for " + waitsFor).asException();
+        throw Refusal.of(
+                RefusalCode.NOT_READY,
+                "the removal of " + region + " goes on, and waits for " + waitsFor)
+            .asException();
       } else if (!waitsFor.equals(reported)) {
         reported = waitsFor;
         onProgress.accept(waitsFor);
@@ -114,29 +131,44 @@ public final class RegionRemovals {
   }
 
   /**
-   * Asks nodes that have just answered, because each needs more time than a call with failover allows: the controller waits for silent nodes.
+   * Asks nodes that have just answered, because each needs more time than a call with failover
+   * allows: the controller waits for silent nodes.
    */
-  private RemovalPreview send(RemovalOrder order, boolean isDryRun) throws RefusedException, InterruptedException {
+  private RemovalPreview send(RemovalOrder order, boolean isDryRun)
+      throws RefusedException, InterruptedException {
     List<NodeEntry> nodes = answeringNodes(order.region());
     TimeLimit deadline = client.newDeadline();
     boolean mayHaveBegun = false;
     for (int attempt = 0; ; attempt++) {
       List<Address> node = List.of(Address.of(nodes.get(attempt % nodes.size()).client()));
       try {
-        return IsochroneClient.join(client.failoverCall(RegionsGrpc.getRemoveRegionMethod(), RemovalWire.toProto(order, isDryRun), RemovalWire::fromProto, client.newDeadline()).send(node));
+        return IsochroneClient.join(
+            client
+                .failoverCall(
+                    RegionsGrpc.getRemoveRegionMethod(),
+                    RemovalWire.toProto(order, isDryRun),
+                    RemovalWire::fromProto,
+                    client.newDeadline())
+                .send(node));
       } catch (RefusedException e) {
         Refusal refusal = e.refusal();
         // With retries, a running region would count as lost once it misses one answer.
-boolean isBusy = refusal.code() == RefusalCode.REGION_BUSY;
-if (refusal.kind() == RefusalKind.NEVER || (isBusy && order.isLost())) {
-throw e;
-}
-mayHaveBegun |= refusal.kind() == RefusalKind.UNKNOWN || refusal.code() == RefusalCode.HOME_UNREACHABLE;
-if (deadline.isExpired()) {
-throw mayHaveBegun && !isDryRun && !isBusy ? Refusal.of(RefusalCode.OUTCOME_UNKNOWN, "the removal may have begun; repeat the request. " + refusal.message()).asException() : e;
-}
-}
-pause();
+        boolean isBusy = refusal.code() == RefusalCode.REGION_BUSY;
+        if (refusal.kind() == RefusalKind.NEVER || (isBusy && order.isLost())) {
+          throw e;
+        }
+        mayHaveBegun |=
+            refusal.kind() == RefusalKind.UNKNOWN || refusal.code() == RefusalCode.HOME_UNREACHABLE;
+        if (deadline.isExpired()) {
+          throw mayHaveBegun && !isDryRun && !isBusy
+              ? Refusal.of(
+                      RefusalCode.OUTCOME_UNKNOWN,
+                      "the removal may have begun; repeat the request. " + refusal.message())
+                  .asException()
+              : e;
+        }
+      }
+      pause();
     }
   }
 
@@ -145,12 +177,17 @@ pause();
     List<NodeEntry> others = nodesOutside(region);
     Set<NodeId> answering = client.fetchDirectories(others, client.newDeadline()).keySet();
     return answering.isEmpty()
-        ? client.directory().regions().values().stream().flatMap(each -> each.nodes().values().stream()).toList()
+        ? client.directory().regions().values().stream()
+            .flatMap(each -> each.nodes().values().stream())
+            .toList()
         : others.stream().filter(node -> answering.contains(node.id())).toList();
   }
 
   private List<NodeEntry> nodesOutside(Region region) {
-    return client.directory().regions().values().stream().filter(other -> !other.region().equals(region)).flatMap(other -> other.nodes().values().stream()).toList();
+    return client.directory().regions().values().stream()
+        .filter(other -> !other.region().equals(region))
+        .flatMap(other -> other.nodes().values().stream())
+        .toList();
   }
 
   private static boolean isRemoved(Directory directory, Region region) {

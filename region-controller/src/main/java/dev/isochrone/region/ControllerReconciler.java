@@ -1,13 +1,12 @@
 package dev.isochrone.region;
 
-import dev.isochrone.region.RegionControllerConfig.ControllerEntry;
-import java.util.function.Function;
 import dev.isochrone.model.ClusterId;
 import dev.isochrone.model.NodeId;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.region.RegionControllerConfig.ControllerEntry;
 import dev.isochrone.region.control.ControllerRegistry;
 import dev.isochrone.region.control.GlobalDirectory;
 import dev.isochrone.region.control.MirroredGlobalDirectory;
@@ -33,6 +32,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -64,11 +64,12 @@ final class ControllerReconciler {
   private final boolean isFirstDisk;
 
   private int rounds;
+  private int questions;
 
-// These three leave out the regions that were removed.
-private RegionControllerConfig config;
-private ControllerPeerClient voters;
-private LaterDisk laterDisk;
+  // These three leave out the regions that were removed.
+  private RegionControllerConfig config;
+  private ControllerPeerClient voters;
+  private LaterDisk laterDisk;
 
   /** The last question whether a later disk has replaced this one. */
   private CompletableFuture<Optional<Refusal>> replaced =
@@ -101,7 +102,6 @@ private LaterDisk laterDisk;
       Function<List<ControllerEntry>, ControllerPeerClient> peers,
       RevertGuard revertGuard,
       RegionNodes nodes,
-      
       NodeCopies copies,
       GlobalRestore globalRestore) {
     this.region = config.self().region();
@@ -110,8 +110,8 @@ private LaterDisk laterDisk;
     this.globalDirectory = globalDirectory;
     this.regionDirectory = regionDirectory;
     this.config = config;
-this.peers = peers;
-this.voters = peers.apply(config.voters());
+    this.peers = peers;
+    this.voters = peers.apply(config.voters());
     this.revertGuard = revertGuard;
     this.nodes = nodes;
     this.regionMembers =
@@ -133,7 +133,7 @@ this.voters = peers.apply(config.voters());
    *     must stop
    */
   void reconcile() throws RefusedException {
-followRemovals();
+    followRemovals();
     if (globalDirectory instanceof MirroredGlobalDirectory mirror && mirroring.isDone()) {
       mirroring =
           voters.mirror(mirror.state().version()).thenAccept(copy -> updateMirror(mirror, copy));
@@ -161,31 +161,45 @@ followRemovals();
   }
 
   /**
- * Stops calling removed regions. A voter that may have been removed itself asks the others, because the Raft group no longer tells it anything.
- */
-private void followRemovals() {
-GlobalDirectoryState global = globalDirectory.state();
-RegionControllerConfig remaining = config.withoutRemoved(global.departures());
-if (!remaining.equals(config)) {
-config = remaining;
-voters = peers.apply(config.voters());
-laterDisk = LaterDisk.of(config, disk.member(), peers);
-}
-if (global.departures().isRemoved(region)) {
-log("Removed", "was removed from the cluster; stop its servers");
-}
-Optional<ControllerPeerClient> others = laterDisk.others();
-if (globalDirectory instanceof VotingGlobalDirectory voted && mirroring.isDone() && others.isPresent() && global.cluster().isPresent()
- && (global.departures().contains(region) || !voted.group().isLeaderKnown())) {
-mirroring = others.get().mirror(global.version()).thenAccept(answer -> {
-if (answer instanceof Outcome.Done<Optional<GlobalDirectoryState>> done) {
-done.value().ifPresent(copy -> voted.updateIfRemoved(region, copy));
-}
-});
-}
-}
+   * Stops calling removed regions. A voter that may have been removed itself asks the others,
+   * because the Raft group no longer tells it anything.
+   */
+  private void followRemovals() {
+    GlobalDirectoryState global = globalDirectory.state();
+    RegionControllerConfig remaining = config.withoutRemoved(global.departures());
+    if (!remaining.equals(config)) {
+      config = remaining;
+      voters = peers.apply(config.voters());
+      laterDisk = LaterDisk.of(config, disk.member(), peers);
+    }
+    if (global.departures().isRemoved(region)) {
+      log("Removed", "was removed from the cluster; stop its servers");
+    }
+    if (globalDirectory instanceof VotingGlobalDirectory voted
+        && mirroring.isDone()
+        && (global.departures().contains(region) || !voted.group().isLeaderKnown())) {
+      disk.cluster().ifPresent(cluster -> askNextVoter(voted, cluster));
+    }
+  }
 
-private void reconcileRegion() {
+  /** Takes turns, because a voter that answers may have been removed, too. */
+  private void askNextVoter(VotingGlobalDirectory voted, ClusterId cluster) {
+    ControllerEntry voter = config.voters().get(Math.floorMod(questions++, config.voters().size()));
+    if (!voter.equals(config.self())) {
+      mirroring =
+          peers
+              .apply(List.of(voter))
+              .mirror(voted.state().version())
+              .thenAccept(
+                  answer -> {
+                    if (answer instanceof Outcome.Done<Optional<GlobalDirectoryState>> done) {
+                      done.value().ifPresent(copy -> voted.updateIfRemoved(cluster, region, copy));
+                    }
+                  });
+    }
+  }
+
+  private void reconcileRegion() {
     GlobalDirectoryState global = globalDirectory.state();
     Optional<PublishedRegion> lost =
         Optional.ofNullable(global.regions().get(region))

@@ -8,6 +8,7 @@ import dev.isochrone.consensus.MemberId;
 import dev.isochrone.consensus.ratis.LogLostException;
 import dev.isochrone.consensus.ratis.RatisNode;
 import dev.isochrone.model.NodeId;
+import dev.isochrone.model.Region;
 import dev.isochrone.region.RegionControllerConfig.ControllerEntry;
 import dev.isochrone.region.directory.DiskName;
 import dev.isochrone.region.grpc.CheckpointFetcher;
@@ -104,9 +105,7 @@ record DirectoryGroups(
                             controllerEntry.region(), controllerEntry.internal())));
     // Leadership is never confirmed with the other members, because controllers serve no strong
     // reads: commands go through the log, and a served directory may be old but has its version.
-    GroupContext context =
-        new GroupContext(
-            (member, answer) -> {}, fetcher, (stopped, cause) -> onFailure.accept(cause));
+    GroupContext context = new GroupContext((member, answer) -> {}, fetcher, this::onStopped);
     return ReplicatedDirectory.open(
         stateMachine,
         members,
@@ -117,6 +116,20 @@ record DirectoryGroups(
             return ratis.join(fetcher.group(), founders, state, context);
           }
         });
+  }
+
+  /**
+   * Ratis stops a member that has left its group, but a removed region's nodes still need their
+   * controller.
+   */
+  private void onStopped(GroupId group, Throwable cause) {
+    Region region = config.self().region();
+    if (group.equals(groupId("global"))
+        && new KnownDepartures(config, channels).fetch().isRemoved(region)) {
+      LOG.warn("region {} was removed, so its vote has ended as planned; stop its servers", region);
+    } else {
+      onFailure.accept(cause);
+    }
   }
 
   /** Waits for a member whose state reaches the beginning of this member's log. */

@@ -1,13 +1,12 @@
 package dev.isochrone.region;
 
-import java.util.function.Predicate;
-import dev.isochrone.model.Region;
 import dev.isochrone.consensus.Group;
 import dev.isochrone.consensus.Member;
 import dev.isochrone.consensus.MemberId;
 import dev.isochrone.consensus.MemberStatus;
 import dev.isochrone.consensus.leadership.MemberMover;
 import dev.isochrone.model.NodeId;
+import dev.isochrone.model.Region;
 import dev.isochrone.region.RegionControllerConfig.ControllerEntry;
 import dev.isochrone.region.directory.DiskName;
 import java.time.Duration;
@@ -17,6 +16,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -69,10 +69,12 @@ final class DirectoryMembers {
     Optional<Set<MemberId>> members = group.settledMembers();
     if (members.isPresent() && group.status().role() instanceof MemberStatus.Leader leader) {
       List<Member> target =
-          controllers.stream().filter(controller -> !isRemoved.test(controller.region()))
+          controllers.stream()
+              .filter(controller -> !isRemoved.test(controller.region()))
               .map(controller -> member(controller, members.get(), leader, disks))
               .toList();
-      if (!target.isEmpty() && !members.get().equals(Set.copyOf(target.stream().map(Member::id).toList()))) {
+      if (!target.isEmpty()
+          && !members.get().equals(Set.copyOf(target.stream().map(Member::id).toList()))) {
         boolean unused = mover.advance(group, target);
       }
     }

@@ -1,7 +1,5 @@
 package dev.isochrone.region;
 
-import java.util.Comparator;
-import java.util.stream.Stream;
 import dev.isochrone.model.NodeId;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
@@ -113,18 +111,7 @@ record FirstStart(
     }
   }
 
-  /**
- * Asks the other controllers which regions were removed, because a new disk would wait for their controllers in vain. Blocks for a few seconds at most.
- */
-static RegionControllerConfig withoutRemovedRegions(RegionControllerConfig config, Function<List<ControllerEntry>, ControllerPeerClient> peers) {
-List<CompletableFuture<Outcome<Optional<GlobalDirectoryState>>>> answers = config.controllers().stream().filter(other -> !other.equals(config.self())).map(other -> peers.apply(List.of(other)).mirror(/* knownVersion= */ 0)).toList();
-return answers.stream().<GlobalDirectoryState>flatMap(answer -> answer.join().fold(Optional::stream, refusal -> Stream.empty()))
-.filter(state -> state.cluster().filter(cluster -> cluster.name().equals(config.clusterName())).isPresent())
-.max(Comparator.comparingLong(GlobalDirectoryState::version))
-.map(state -> config.withoutRemoved(state.departures())).orElse(config);
-}
-
-/** Otherwise a region with one controller would get two directories. */
+  /** Otherwise a region with one controller would get two directories. */
   private void checkNotReplaced() throws IOException {
     Optional<Refusal> refusal =
         LaterDisk.of(config, disk.member(), peers)

@@ -1,33 +1,34 @@
 package dev.isochrone.region;
 
-import java.util.ArrayList;
-import dev.isochrone.region.control.ControlPlane;
 import dev.isochrone.region.RegionControllerConfig.ControllerEntry;
-import dev.isochrone.region.metrics.ControllerMetrics;
-import dev.isochrone.region.metrics.ControllerStatus;
-import dev.isochrone.server.diagnostics.DiagnosticText;
+import dev.isochrone.region.control.ControlPlane;
 import dev.isochrone.region.control.GlobalDirectory;
+import dev.isochrone.region.control.VotingGlobalDirectory;
 import dev.isochrone.region.directory.GlobalDirectoryState;
-import java.util.List;
-import java.util.Optional;
-import dev.isochrone.server.diagnostics.ProcessDiagnostics;
 import dev.isochrone.region.directory.RegionDirectoryCommand;
 import dev.isochrone.region.directory.RegionDirectoryState;
+import dev.isochrone.region.metrics.ControllerMetrics;
+import dev.isochrone.region.metrics.ControllerStatus;
 import dev.isochrone.region.store.ReplicatedDirectory;
+import dev.isochrone.server.diagnostics.DiagnosticText;
+import dev.isochrone.server.diagnostics.ProcessDiagnostics;
 import dev.isochrone.server.diagnostics.ServerDiagnostics;
 import dev.isochrone.server.diagnostics.ServersService;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
 import java.util.function.Supplier;
-import dev.isochrone.region.control.VotingGlobalDirectory;
-
 
 /** Metrics and diagnostics of a controller. */
 record Monitoring(ControllerMetrics metrics, ServersService servers) {
-static Monitoring of(
+  static Monitoring of(
       ControllerEntry self,
       ProcessDiagnostics process,
       ControlPlane controlPlane,
-      GlobalDirectory globalDirectory, ReplicatedDirectory<RegionDirectoryCommand, RegionDirectoryState> regionDirectory) {
-Supplier<ControllerStatus> status = () -> status(controlPlane, globalDirectory, regionDirectory);
+      GlobalDirectory globalDirectory,
+      ReplicatedDirectory<RegionDirectoryCommand, RegionDirectoryState> regionDirectory) {
+    Supplier<ControllerStatus> status =
+        () -> status(controlPlane, globalDirectory, regionDirectory);
     ControllerMetrics metrics = new ControllerMetrics(status);
     ServerDiagnostics diagnostics =
         new ServerDiagnostics(
@@ -80,5 +81,4 @@ Supplier<ControllerStatus> status = () -> status(controlPlane, globalDirectory, 
         group.appliedIndex(),
         group.logBytes());
   }
-
-  }
+}

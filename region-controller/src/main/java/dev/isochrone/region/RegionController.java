@@ -1,7 +1,5 @@
 package dev.isochrone.region;
 
-import dev.isochrone.region.grpc.GrpcDepartureCalls;
-import dev.isochrone.region.control.RegionRemover;
 import dev.isochrone.consensus.Member;
 import dev.isochrone.consensus.MemberId;
 import dev.isochrone.consensus.ratis.RatisConfig;
@@ -19,17 +17,17 @@ import dev.isochrone.region.control.GlobalDirectory;
 import dev.isochrone.region.control.MirroredGlobalDirectory;
 import dev.isochrone.region.control.NodePresence;
 import dev.isochrone.region.control.RegionNodes;
+import dev.isochrone.region.control.RegionRemover;
 import dev.isochrone.region.control.VotingGlobalDirectory;
 import dev.isochrone.region.directory.DirectoryView;
-import dev.isochrone.region.directory.GlobalDirectoryState;
 import dev.isochrone.region.directory.RegionDirectoryCommand;
 import dev.isochrone.region.directory.RegionDirectoryState;
 import dev.isochrone.region.grpc.ControllerPeerClient;
 import dev.isochrone.region.grpc.ControllerPeerService;
 import dev.isochrone.region.grpc.DirectoriesService;
+import dev.isochrone.region.grpc.GrpcDepartureCalls;
 import dev.isochrone.region.grpc.NodeCopyReader;
 import dev.isochrone.region.metrics.ControllerMetrics;
-import dev.isochrone.region.metrics.ControllerStatus;
 import dev.isochrone.region.store.ControllerDataDirectory;
 import dev.isochrone.region.store.DirectoryType;
 import dev.isochrone.region.store.ReplicatedDirectory;
@@ -37,10 +35,7 @@ import dev.isochrone.server.CallerCertificatePolicy;
 import dev.isochrone.server.CloseOnFailure;
 import dev.isochrone.server.ListenConfig;
 import dev.isochrone.server.RpcServer;
-import dev.isochrone.server.diagnostics.DiagnosticText;
 import dev.isochrone.server.diagnostics.ProcessDiagnostics;
-import dev.isochrone.server.diagnostics.ServerDiagnostics;
-import dev.isochrone.server.diagnostics.ServersService;
 import dev.isochrone.server.directory.ControllerClient;
 import dev.isochrone.server.metrics.CertificateMeter;
 import dev.isochrone.wire.grpc.Address;
@@ -59,7 +54,6 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 
 /**
  * A region controller with all its components. They are closed in reverse order of their creation.
@@ -127,7 +121,8 @@ public final class RegionController implements AutoCloseable {
    *     was lost, or the disk fails
    */
   public static RegionController start(
-      RegionControllerConfig configured, ProcessDiagnostics process,
+      RegionControllerConfig configured,
+      ProcessDiagnostics process,
       Ticker ticker,
       CompletableFuture<?> stop,
       Consumer<Throwable> onFailure)
@@ -135,10 +130,11 @@ public final class RegionController implements AutoCloseable {
     ControllerEntry self = configured.self();
     ControllerDataDirectory disk =
         ControllerDataDirectory.open(
-            configured.dataDir(), new ControllerDataDirectory.Owner(configured.clusterName(), self.id(), self.region()));
+            configured.dataDir(),
+            new ControllerDataDirectory.Owner(configured.clusterName(), self.id(), self.region()));
     try (CloseOnFailure cleanup = new CloseOnFailure()) {
       Resources resources = openResources(configured, disk, ticker, stop, onFailure, cleanup);
-RegionControllerConfig config = resources.config();
+      RegionControllerConfig config = resources.config();
       DirectoryGroups groups =
           new DirectoryGroups(
               config, disk, resources.channels(), resources.ratis(), stop, onFailure);
@@ -156,7 +152,7 @@ RegionControllerConfig config = resources.config();
               new RegionNodes.Watch(new NodePresence(ticker), config.replaceAfter()));
       Monitoring monitoring =
           Monitoring.of(self, process, controlPlane, globalDirectory, regionDirectory);
-resources.tls().ifPresent(tls -> CertificateMeter.bind(monitoring.metrics().registry(), tls));
+      resources.tls().ifPresent(tls -> CertificateMeter.bind(monitoring.metrics().registry(), tls));
       cleanup.add(monitoring.servers());
       DirectoryWaits waits = createWaits(resources, globalDirectory, regionDirectory, ticker);
       cleanup.add(waits);
@@ -168,7 +164,8 @@ resources.tls().ifPresent(tls -> CertificateMeter.bind(monitoring.metrics().regi
                   new DirectoriesService(
                       controlPlane,
                       waits,
-                      peerService(resources, globalDirectory, regionDirectory), remover,
+                      peerService(resources, globalDirectory, regionDirectory),
+                      remover,
                       resources.channels(),
                       () -> resources.tls().map(Credentials::expires)),
                   monitoring.servers()));
@@ -176,23 +173,35 @@ resources.tls().ifPresent(tls -> CertificateMeter.bind(monitoring.metrics().regi
       RegionController controller =
           new RegionController(resources, controlPlane, regionDirectory, monitoring, waits, server);
       controller.startReconciling(controller.createReconciler(globalDirectory, ticker), remover);
-server.announceServing();
+      server.announceServing();
       cleanup.release();
       return controller;
     }
   }
 
   private ControllerReconciler createReconciler(GlobalDirectory globalDirectory, Ticker ticker) {
-NodeCopies copies = new NodeCopies(new NodeCopyReader(resources.channels())::read, ticker);
-return new ControllerReconciler(resources.config(), resources.disk(), globalDirectory, regionDirectory,
-controllers -> createPeerClient(resources.channels(), controllers), controlPlane.revertGuard(), controlPlane.nodes(), copies, createRestore(resources, controlPlane, copies, ticker));
-}
+    NodeCopies copies = new NodeCopies(new NodeCopyReader(resources.channels())::read, ticker);
+    return new ControllerReconciler(
+        resources.config(),
+        resources.disk(),
+        globalDirectory,
+        regionDirectory,
+        controllers -> createPeerClient(resources.channels(), controllers),
+        controlPlane.revertGuard(),
+        controlPlane.nodes(),
+        copies,
+        createRestore(resources, controlPlane, copies, ticker));
+  }
 
-private static RegionRemover createRemover(Resources resources, ControlPlane controlPlane) {
-return new RegionRemover(controlPlane, resources.config().voters().stream().map(ControllerEntry::region).toList(), new GrpcDepartureCalls(resources.channels()), resources.reconcileScheduler());
-}
+  private static RegionRemover createRemover(Resources resources, ControlPlane controlPlane) {
+    return new RegionRemover(
+        controlPlane,
+        resources.config().voters().stream().map(ControllerEntry::region).toList(),
+        new GrpcDepartureCalls(resources.channels()),
+        resources.reconcileScheduler());
+  }
 
-private static GlobalRestore createRestore(
+  private static GlobalRestore createRestore(
       Resources resources, ControlPlane controlPlane, NodeCopies copies, Ticker ticker) {
     RegionControllerConfig config = resources.config();
     List<ControllerEntry> others =
@@ -295,7 +304,7 @@ private static GlobalRestore createRestore(
                 () -> {
                   try {
                     reconciler.reconcile();
-remover.advance();
+                    remover.advance();
                   } catch (RefusedException | RuntimeException | Error e) {
                     resources.failureListener().accept(e);
                   }
@@ -320,8 +329,13 @@ remover.advance();
     Optional<Credentials> tls = Credentials.openIfAny(config.tls());
     Channels channels = Channels.open(ChannelConfig.DEFAULT, ticker, tls);
     cleanup.add(channels);
-    RegionControllerConfig current = disk.isAccepted() ? config : FirstStart.withoutRemovedRegions(config, others -> createPeerClient(channels, others));
-new FirstStart(current,
+    // A new disk would wait in vain for the controllers of removed regions.
+    RegionControllerConfig current =
+        disk.isAccepted()
+            ? config
+            : config.withoutRemoved(new KnownDepartures(config, channels).fetch());
+    new FirstStart(
+            current,
             disk,
             registry ->
                 RpcServer.listen(
@@ -336,7 +350,8 @@ new FirstStart(current,
                 .withTls(tls.map(RegionController::raftTls)),
             scheduler);
     cleanup.add(ratis);
-    return new Resources(current, disk, scheduler, reconcileScheduler, channels, ratis, tls, onFailure);
+    return new Resources(
+        current, disk, scheduler, reconcileScheduler, channels, ratis, tls, onFailure);
   }
 
   private static ListenConfig listenConfig(

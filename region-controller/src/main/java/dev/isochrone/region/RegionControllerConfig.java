@@ -1,10 +1,10 @@
 package dev.isochrone.region;
 
-import dev.isochrone.region.directory.DepartureRecords;
 import dev.isochrone.consensus.GroupConfig;
 import dev.isochrone.model.Endpoint;
 import dev.isochrone.model.NodeId;
 import dev.isochrone.model.Region;
+import dev.isochrone.region.directory.DepartureRecords;
 import dev.isochrone.wire.grpc.Address;
 import dev.isochrone.wire.tls.TlsConfig;
 import java.nio.file.Path;
@@ -162,16 +162,30 @@ public record RegionControllerConfig(
   }
 
   /**
- * The same configuration without the controllers of other regions that were removed. It stays as it is if no voter would remain.
- */
-RegionControllerConfig withoutRemoved(DepartureRecords departures) {
-Region own = self().region();
-List<ControllerEntry> rest = controllers.stream().filter(each -> each.region().equals(own) || !departures.isRemoved(each.region())).toList();
-return rest.size() == controllers.size() || rest.stream().noneMatch(ControllerEntry::votes) ? this
- : new RegionControllerConfig(controller, dataDir, clusterName, rest, group, reconcileInterval, replaceAfter, listenAddresses, tls);
-}
+   * The same configuration without the controllers of other regions that were removed. It stays as
+   * it is if no voter would remain.
+   */
+  RegionControllerConfig withoutRemoved(DepartureRecords departures) {
+    Region own = self().region();
+    List<ControllerEntry> rest =
+        controllers.stream()
+            .filter(each -> each.region().equals(own) || !departures.isRemoved(each.region()))
+            .toList();
+    return rest.size() == controllers.size() || rest.stream().noneMatch(ControllerEntry::votes)
+        ? this
+        : new RegionControllerConfig(
+            controller,
+            dataDir,
+            clusterName,
+            rest,
+            group,
+            reconcileInterval,
+            replaceAfter,
+            listenAddresses,
+            tls);
+  }
 
-private static ListenAddresses reachableAddresses(ControllerEntry controllerEntry) {
+  private static ListenAddresses reachableAddresses(ControllerEntry controllerEntry) {
     return new ListenAddresses(
         Address.of(controllerEntry.internal()), Address.of(controllerEntry.raft()));
   }

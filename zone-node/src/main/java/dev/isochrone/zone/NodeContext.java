@@ -132,15 +132,20 @@ public record NodeContext(
   /**
    * The node's region as of the node's start. Its origin, slots and replicas do not change while
    * the node runs.
- *
- * @throws IOException the region was removed
- */
-RegionEntry region(ZoneNodeConfig config) throws IOException {
-Directory current = directory.get();
-if (current.departure(config.region()).filter(departure -> !departure.isPending()).isPresent()) {
-throw new IOException("region %s was removed from the cluster, so node %s does not start. Stop the region's other servers, too".formatted(config.region(), config.node()));
-}
-return current.region(config.region()).stream()
+   *
+   * @throws IOException the region was removed
+   */
+  RegionEntry region(ZoneNodeConfig config) throws IOException {
+    Directory current = directory.get();
+    if (current
+        .departure(config.region())
+        .filter(departure -> !departure.isPending())
+        .isPresent()) {
+      throw new IOException(
+          "region %s was removed from the cluster, so node %s does not start. Stop the region's other servers, too"
+              .formatted(config.region(), config.node()));
+    }
+    return current.region(config.region()).stream()
         .filter(
             region -> region.nodes().values().stream().allMatch(node -> node.raft().isPresent()))
         .findAny()

@@ -1,7 +1,5 @@
 package dev.isochrone.zone;
 
-import dev.isochrone.zone.grpc.DeparturesService;
-import dev.isochrone.zone.grpc.RegionsService;
 import dev.isochrone.consensus.ratis.RatisNode;
 import dev.isochrone.hlc.ClockBound;
 import dev.isochrone.hlc.HybridClock;
@@ -37,6 +35,7 @@ import dev.isochrone.zone.grpc.ClocksService;
 import dev.isochrone.zone.grpc.ClusterService;
 import dev.isochrone.zone.grpc.ConflictsService;
 import dev.isochrone.zone.grpc.DataService;
+import dev.isochrone.zone.grpc.DeparturesService;
 import dev.isochrone.zone.grpc.DirectoryCopyService;
 import dev.isochrone.zone.grpc.ForwardingService;
 import dev.isochrone.zone.grpc.GroupMembers;
@@ -46,6 +45,7 @@ import dev.isochrone.zone.grpc.LinksService;
 import dev.isochrone.zone.grpc.MemberRegistryService;
 import dev.isochrone.zone.grpc.NodesService;
 import dev.isochrone.zone.grpc.OperationStreams;
+import dev.isochrone.zone.grpc.RegionsService;
 import dev.isochrone.zone.grpc.ScanService;
 import dev.isochrone.zone.grpc.StatesService;
 import dev.isochrone.zone.grpc.TablesService;
@@ -241,7 +241,9 @@ record NodeServices(
       ReplicaManager replicas,
       Gateway gateway,
       OperationStreams streams,
-      ReplicationService replication, ComparisonServices comparisons, ClusterView view)
+      ReplicationService replication,
+      ComparisonServices comparisons,
+      ClusterView view)
       throws IOException {
     ClusterId cluster = params.nodeContext().directory().get().cluster().id();
     NodeId self = params.nodeContext().self().id();
@@ -254,7 +256,7 @@ record NodeServices(
                 new StatesService(members),
                 new ClocksService(cluster, self, params.physicalClock(), clocks.ticker()),
                 new DeparturesService(params.region(), gateway, replicas, view),
-comparisons.forNodes(),
+                comparisons.forNodes(),
                 replication));
     services.add(
         params
@@ -304,8 +306,10 @@ comparisons.forNodes(),
                 gateway.directory().cluster().id(),
                 localNode::region,
                 params.nodeContext().controllers().map(NodeContext.ControllerAccess::client)),
-            new RegionsService(gateway.directory().cluster().id(), params.nodeContext().controllers().map(NodeContext.ControllerAccess::client)),
-new UpgradesService(
+            new RegionsService(
+                gateway.directory().cluster().id(),
+                params.nodeContext().controllers().map(NodeContext.ControllerAccess::client)),
+            new UpgradesService(
                 gateway.directory().cluster().id(),
                 params.nodeContext().controllers().map(NodeContext.ControllerAccess::client)),
             diagnostics,

@@ -86,8 +86,8 @@ final class ReplicaManager implements Gateway.Replicas {
 
   private final Context context;
 
-/** Outlasts the region's removal: by an older layout, the node would delete or open replicas. */
-private volatile RegionEntry lastRegion;
+  /** Outlasts the region's removal: by an older layout, the node would delete or open replicas. */
+  private volatile RegionEntry lastRegion;
 
   private final PartitionLinks.Context linkContext;
   private final PartitionLogs logs;
@@ -108,7 +108,7 @@ private volatile RegionEntry lastRegion;
 
   ReplicaManager(Context context, PartitionLinks.Context linkContext) {
     this.context = context;
-this.lastRegion = context.region();
+    this.lastRegion = context.region();
     this.linkContext = linkContext;
     this.stores = new ReplicaStores(context);
     this.preambles = new Preambles(context.region(), context.formatLevel().isPresent());
@@ -144,9 +144,10 @@ this.lastRegion = context.region();
 
   /** This node's region as the newest directory has it. Its origin and slots never change. */
   RegionEntry region() {
-    RegionEntry newest = context.directory().get().region(context.config().region()).orElse(lastRegion);
-lastRegion = newest;
-return newest;
+    RegionEntry newest =
+        context.directory().get().region(context.config().region()).orElse(lastRegion);
+    lastRegion = newest;
+    return newest;
   }
 
   /**

@@ -226,7 +226,8 @@ public final class ZoneNode implements AutoCloseable {
       NodeContext nodeContext,
       NodeServices.NodeResources resources,
       PartitionReplica.Context replicaContext,
-      Consumer<Throwable> onFailure) throws IOException {
+      Consumer<Throwable> onFailure)
+      throws IOException {
     GrpcLinkTransport transport =
         new GrpcLinkTransport(
             peer -> serversOf(nodeContext.directory().get(), peer),

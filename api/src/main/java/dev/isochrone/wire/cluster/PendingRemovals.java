@@ -1,8 +1,7 @@
 package dev.isochrone.wire.cluster;
 
-import java.util.List;
 import dev.isochrone.model.Region;
-
+import java.util.List;
 
 /**
  * The removals of regions that have begun. They end together.

@@ -1,8 +1,7 @@
 package dev.isochrone.wire.cluster;
 
-import java.util.Optional;
 import dev.isochrone.model.Region;
-
+import java.util.Optional;
 
 /**
  * An operator's request to remove a region.

@@ -1,29 +1,42 @@
 package dev.isochrone.wire.cluster;
 
-import dev.isochrone.wire.FieldPath;
+import dev.isochrone.api.v1.ListRemovalsAnswer;
+import dev.isochrone.api.v1.RemoveRegionAnswer;
+import dev.isochrone.api.v1.RemoveRegionRequest;
+import dev.isochrone.api.v1.TableSuccession;
 import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.Region;
+import dev.isochrone.model.refusal.Outcome;
+import dev.isochrone.model.table.TableName;
+import dev.isochrone.wire.FieldPath;
 import java.util.List;
 import java.util.Optional;
-import dev.isochrone.model.refusal.Outcome;
-import dev.isochrone.model.Region;
-import dev.isochrone.model.table.TableName;
-import dev.isochrone.api.v1.RemoveRegionRequest;
-import dev.isochrone.api.v1.RemoveRegionAnswer;
-import dev.isochrone.api.v1.TableSuccession;
-import dev.isochrone.api.v1.ListRemovalsAnswer;
 
 /** Converts the messages of {@code isochrone.v1.Regions}. */
 public final class RemovalWire {
   private RemovalWire() {}
 
   public static RemoveRegionRequest toProto(RemovalOrder order, boolean isDryRun) {
-    return RemoveRegionRequest.newBuilder().setRegion(order.region().name()).setHeir(order.heir().map(Region::name).orElse("")).setLost(order.isLost()).setDryRun(isDryRun).build();
+    return RemoveRegionRequest.newBuilder()
+        .setRegion(order.region().name())
+        .setHeir(order.heir().map(Region::name).orElse(""))
+        .setLost(order.isLost())
+        .setDryRun(isDryRun)
+        .build();
   }
 
   public static RemoveRegionAnswer toProto(RemovalPreview preview) {
-    RemoveRegionAnswer.Builder answer = RemoveRegionAnswer.newBuilder().setAlreadyRemoved(preview.isAlreadyRemoved()).addAllVoter(names(preview.voters()));
+    RemoveRegionAnswer.Builder answer =
+        RemoveRegionAnswer.newBuilder()
+            .setAlreadyRemoved(preview.isAlreadyRemoved())
+            .addAllVoter(names(preview.voters()));
     for (RemovalPreview.TableChange change : preview.tables()) {
-      TableSuccession.Builder table = answer.addTableBuilder().setTable(change.table().toString()).addAllNewHome(names(change.newHomes())).setInheritedRowsMax(change.inheritedRowsMax());
+      TableSuccession.Builder table =
+          answer
+              .addTableBuilder()
+              .setTable(change.table().toString())
+              .addAllNewHome(names(change.newHomes()))
+              .setInheritedRowsMax(change.inheritedRowsMax());
       change.rows().ifPresent(table::setRows);
       change.lostAfter().map(HlcTimestamp::packed).ifPresent(table::setLostAfter);
     }
@@ -31,30 +44,52 @@ public final class RemovalWire {
   }
 
   public static ListRemovalsAnswer toProto(PendingRemovals pending) {
-    return ListRemovalsAnswer.newBuilder().addAllRegion(names(pending.regions())).setWaitsFor(pending.waitsFor()).build();
+    return ListRemovalsAnswer.newBuilder()
+        .addAllRegion(names(pending.regions()))
+        .setWaitsFor(pending.waitsFor())
+        .build();
   }
 
   public static Outcome<RemovalOrder> fromProto(RemoveRegionRequest request) {
-    return FieldPath.toOutcome(() -> new RemovalOrder(
-        FieldPath.of("region").construct(() -> new Region(request.getRegion())),
-        request.getHeir().isEmpty() ? Optional.empty() : Optional.of(FieldPath.of("heir").construct(() -> new Region(request.getHeir()))),
-        request.getLost()));
+    return FieldPath.toOutcome(
+        () ->
+            new RemovalOrder(
+                FieldPath.of("region").construct(() -> new Region(request.getRegion())),
+                request.getHeir().isEmpty()
+                    ? Optional.empty()
+                    : Optional.of(
+                        FieldPath.of("heir").construct(() -> new Region(request.getHeir()))),
+                request.getLost()));
   }
 
   public static Outcome<RemovalPreview> fromProto(RemoveRegionAnswer answer) {
-    return FieldPath.toOutcome(() -> new RemovalPreview(answer.getAlreadyRemoved(),
-        FieldPath.of("table").construct(() -> answer.getTableList().stream().map(RemovalWire::change).toList()),
-        FieldPath.of("voter").construct(() -> regions(answer.getVoterList()))));
+    return FieldPath.toOutcome(
+        () ->
+            new RemovalPreview(
+                answer.getAlreadyRemoved(),
+                FieldPath.of("table")
+                    .construct(
+                        () -> answer.getTableList().stream().map(RemovalWire::change).toList()),
+                FieldPath.of("voter").construct(() -> regions(answer.getVoterList()))));
   }
 
   public static Outcome<PendingRemovals> fromProto(ListRemovalsAnswer answer) {
-    return FieldPath.toOutcome(() -> new PendingRemovals(FieldPath.of("region").construct(() -> regions(answer.getRegionList())), answer.getWaitsFor()));
+    return FieldPath.toOutcome(
+        () ->
+            new PendingRemovals(
+                FieldPath.of("region").construct(() -> regions(answer.getRegionList())),
+                answer.getWaitsFor()));
   }
 
   private static RemovalPreview.TableChange change(TableSuccession table) {
-    return new RemovalPreview.TableChange(TableName.parse(table.getTable()), regions(table.getNewHomeList()),
-        table.hasRows() ? Optional.of(table.getRows()) : Optional.empty(), table.getInheritedRowsMax(),
-        table.hasLostAfter() ? Optional.of(new HlcTimestamp(table.getLostAfter())) : Optional.empty());
+    return new RemovalPreview.TableChange(
+        TableName.parse(table.getTable()),
+        regions(table.getNewHomeList()),
+        table.hasRows() ? Optional.of(table.getRows()) : Optional.empty(),
+        table.getInheritedRowsMax(),
+        table.hasLostAfter()
+            ? Optional.of(new HlcTimestamp(table.getLostAfter()))
+            : Optional.empty());
   }
 
   private static List<String> names(List<Region> regions) {

@@ -1,19 +1,29 @@
 package dev.isochrone.cli.region;
 
-import java.util.concurrent.Callable;
 import dev.isochrone.cli.ExitCode;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Command;
 
 /** {@code isochrone region forget}. */
-@Command(name = "forget",
-    description = {"Removes a region that is lost for good.",
-      "Its rows get new homes, and its writes that reached no other region are lost. Refused while one of its nodes answers. This cannot be undone. Running it again waits for the same removal."},
-    mixinStandardHelpOptions = true, footerHeading = "%nExample:%n",
-    footer = {"  isochrone region forget ap-south --lost --dry-run", "  isochrone region forget ap-south --lost --yes"})
+@Command(
+    name = "forget",
+    description = {
+      "Removes a region that is lost for good.",
+      "Its rows get new homes, and its writes that reached no other region are lost. Refused while one of its nodes answers. This cannot be undone. Running it again waits for the same removal."
+    },
+    mixinStandardHelpOptions = true,
+    footerHeading = "%nExample:%n",
+    footer = {
+      "  isochrone region forget ap-south --lost --dry-run",
+      "  isochrone region forget ap-south --lost --yes"
+    })
 final class ForgetRegionCommand implements Callable<Integer> {
-  @Option(names = "--lost", required = true, description = "States that the region will not come back.")
+  @Option(
+      names = "--lost",
+      required = true,
+      description = "States that the region will not come back.")
   private boolean isLost;
 
   @Mixin private RemovalRunner removal = new RemovalRunner();

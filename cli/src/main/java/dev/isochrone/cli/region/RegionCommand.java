@@ -12,7 +12,13 @@ import picocli.CommandLine.Spec;
     description = "Shows, adds and removes the regions of the cluster.",
     mixinStandardHelpOptions = true,
     synopsisSubcommandLabel = "COMMAND",
-    subcommands = {RegionListCommand.class, AddRegionCommand.class, RemoveRegionCommand.class, ForgetRegionCommand.class, CommandLine.HelpCommand.class},
+    subcommands = {
+      RegionListCommand.class,
+      AddRegionCommand.class,
+      RemoveRegionCommand.class,
+      ForgetRegionCommand.class,
+      CommandLine.HelpCommand.class
+    },
     footerHeading = "%nExample:%n",
     footer = "  isochrone region list")
 public final class RegionCommand implements Runnable {

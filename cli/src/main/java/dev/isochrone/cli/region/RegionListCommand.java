@@ -1,12 +1,12 @@
 package dev.isochrone.cli.region;
 
-import dev.isochrone.cli.status.PendingDepartures;
-import dev.isochrone.cli.status.Problem;
 import dev.isochrone.cli.CommandOutput;
 import dev.isochrone.cli.ConnectionOptions;
 import dev.isochrone.cli.ExitCode;
 import dev.isochrone.cli.OutputOptions;
 import dev.isochrone.cli.TableColumns;
+import dev.isochrone.cli.status.PendingDepartures;
+import dev.isochrone.cli.status.Problem;
 import dev.isochrone.cli.status.StatusResponses;
 import dev.isochrone.client.IsochroneClient;
 import dev.isochrone.model.Coordinates;
@@ -61,11 +61,11 @@ final class RegionListCommand implements Callable<Integer> {
               .line("");
       addMatrix(result, regions.keySet(), regionTrips);
       SortedMap<String, String> departing = new TreeMap<>();
-for (Problem departure : PendingDepartures.request(client)) {
-departing.put(departure.where(), departure.says());
-result.text("departing", departure.says());
-}
-output.print(result.json("departing", departing));
+      for (Problem departure : PendingDepartures.request(client)) {
+        departing.put(departure.where(), departure.says());
+        result.text("departing", departure.says());
+      }
+      output.print(result.json("departing", departing));
       boolean allAnswered =
           regions.values().stream()
               .flatMap(region -> region.nodes().keySet().stream())

@@ -1,32 +1,32 @@
 package dev.isochrone.cli.region;
 
 import dev.isochrone.cli.CommandOutput;
-import picocli.CommandLine.Model.CommandSpec;
 import dev.isochrone.cli.ConnectionOptions;
-import java.io.Console;
-import java.time.Duration;
-import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.cli.InputException;
-import dev.isochrone.client.IsochroneClient;
-import java.util.List;
-import java.util.Locale;
-import picocli.CommandLine.Mixin;
-import dev.isochrone.model.NodeId;
-import org.jspecify.annotations.Nullable;
-import picocli.CommandLine.Option;
-import java.util.Optional;
 import dev.isochrone.cli.OutputOptions;
 import dev.isochrone.cli.OutputValue;
-import picocli.CommandLine.Parameters;
-import dev.isochrone.model.refusal.RefusedException;
-import dev.isochrone.model.Region;
+import dev.isochrone.cli.TableColumns;
+import dev.isochrone.client.IsochroneClient;
 import dev.isochrone.client.RegionRemovals;
+import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.NodeId;
+import dev.isochrone.model.Region;
+import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.wire.cluster.RemovalOrder;
 import dev.isochrone.wire.cluster.RemovalPreview;
-import java.util.SortedSet;
-import picocli.CommandLine.Spec;
-import dev.isochrone.cli.TableColumns;
 import dev.isochrone.wire.cluster.RemovalPreview.TableChange;
+import java.io.Console;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.SortedSet;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
 
 /** The options and steps that {@code region remove} and {@code region forget} share. */
 final class RemovalRunner {
@@ -36,7 +36,11 @@ final class RemovalRunner {
   @Parameters(paramLabel = "REGION", description = "The region.")
   private String name = "";
 
-  @Option(names = "--to", paramLabel = "HEIR", description = "The new home of its rows, where residency allows it (default: the nearest region). Tables by hash or location spread them over their other regions.")
+  @Option(
+      names = "--to",
+      paramLabel = "HEIR",
+      description =
+          "The new home of its rows, where residency allows it (default: the nearest region). Tables by hash or location spread them over their other regions.")
   private String heir = "";
 
   @Option(names = "--dry-run", description = "Only check, and show what would happen.")
@@ -45,15 +49,24 @@ final class RemovalRunner {
   @Option(names = "--yes", description = "Do not ask for confirmation.")
   private boolean yes;
 
-  @Option(names = "--wait", paramLabel = "SECONDS", defaultValue = "600", description = "How long to wait for the end (default: ${DEFAULT-VALUE}). Then the exit code is 3, and the removal goes on.")
+  @Option(
+      names = "--wait",
+      paramLabel = "SECONDS",
+      defaultValue = "600",
+      description =
+          "How long to wait for the end (default: ${DEFAULT-VALUE}). Then the exit code is 3, and the removal goes on.")
   private int waitSeconds;
 
   @Mixin private ConnectionOptions connection = new ConnectionOptions();
   @Mixin private OutputOptions output = new OutputOptions();
-  @Spec(Spec.Target.MIXEE) private CommandSpec spec;
+
+  @Spec(Spec.Target.MIXEE)
+  private CommandSpec spec;
 
   void run(boolean isLost) throws InputException, RefusedException, InterruptedException {
-    RemovalOrder order = new RemovalOrder(parse(name), heir.isEmpty() ? Optional.empty() : Optional.of(parse(heir)), isLost);
+    RemovalOrder order =
+        new RemovalOrder(
+            parse(name), heir.isEmpty() ? Optional.empty() : Optional.of(parse(heir)), isLost);
     if (waitSeconds < 0) {
       throw new InputException("--wait " + waitSeconds + ": must not be negative");
     }
@@ -61,20 +74,33 @@ final class RemovalRunner {
       RegionRemovals removals = client.removals();
       if (isDryRun) {
         RemovalPreview preview = removals.preview(order);
-        output.print(describe(order, preview).text("dry run", "nothing has changed").json("removed", preview.isAlreadyRemoved()));
+        output.print(
+            describe(order, preview)
+                .text("dry run", "nothing has changed")
+                .json("removed", preview.isAlreadyRemoved()));
         return;
       } else if (!yes) {
         confirm(order, removals.preview(order), System.console());
       }
       CommandOutput result = describe(order, removals.begin(order));
       try {
-        SortedSet<NodeId> silent = removals.await(order.region(), Duration.ofSeconds(waitSeconds), this::printProgress);
-        output.print(result.text("removed", order.region()).json("removed", true)
-            .text("known to", silent.isEmpty() ? "all remaining nodes" : "all but these nodes, which do not answer: " + OutputValue.text(silent))
-            .json("not_known_to", silent)
-            .text("next", "stop its servers for good, and delete it from the cluster's file"));
+        SortedSet<NodeId> silent =
+            removals.await(order.region(), Duration.ofSeconds(waitSeconds), this::printProgress);
+        output.print(
+            result
+                .text("removed", order.region())
+                .json("removed", true)
+                .text(
+                    "known to",
+                    silent.isEmpty()
+                        ? "all remaining nodes"
+                        : "all but these nodes, which do not answer: " + OutputValue.text(silent))
+                .json("not_known_to", silent)
+                .text("next", "stop its servers for good, and delete it from the cluster's file"));
       } catch (RefusedException e) {
-        result.toText().forEach(spec.commandLine().getErr()::println); // It can't be shown after the end.
+        result
+            .toText()
+            .forEach(spec.commandLine().getErr()::println); // It can't be shown after the end.
         throw e;
       }
     }
@@ -92,50 +118,92 @@ final class RemovalRunner {
     return new Region(region);
   }
 
-  private static void confirm(RemovalOrder order, RemovalPreview preview, @Nullable Console console) throws InputException {
+  private static void confirm(RemovalOrder order, RemovalPreview preview, @Nullable Console console)
+      throws InputException {
     if (preview.isAlreadyRemoved()) {
       return;
     } else if (console == null) {
-      throw new InputException("this removes " + order.region() + " for good; see --dry-run and, without a terminal, confirm with --yes");
+      throw new InputException(
+          "this removes "
+              + order.region()
+              + " for good; see --dry-run and, without a terminal, confirm with --yes");
     }
     describe(order, preview).toText().forEach(console.writer()::println);
-    String typed = console.readLine("This removes %s for good. To confirm, type the region's name: ", order.region());
+    String typed =
+        console.readLine(
+            "This removes %s for good. To confirm, type the region's name: ", order.region());
     if (typed == null || !typed.strip().equals(order.region().name())) {
       throw new InputException("the name does not match; the region was not removed");
     }
   }
 
   private static CommandOutput describe(RemovalOrder order, RemovalPreview preview) {
-    CommandOutput result = new CommandOutput().json("region", order.region()).json("already_removed", preview.isAlreadyRemoved());
+    CommandOutput result =
+        new CommandOutput()
+            .json("region", order.region())
+            .json("already_removed", preview.isAlreadyRemoved());
     boolean isLost = preview.tables().stream().anyMatch(table -> table.lostAfter().isPresent());
     if (preview.tables().isEmpty()) {
-      result.json("tables", List.of()).text("region", order.region() + (preview.isAlreadyRemoved() ? " was removed before" : " is the home of no rows"));
+      result
+          .json("tables", List.of())
+          .text(
+              "region",
+              order.region()
+                  + (preview.isAlreadyRemoved()
+                      ? " was removed before"
+                      : " is the home of no rows"));
     } else {
       result.table("tables", columns(isLost), preview.tables()).line("");
     }
     if (isLost) {
-      result.text("lost", "later writes of " + order.region() + " may be in no other region; their number can't be known");
+      result.text(
+          "lost",
+          "later writes of "
+              + order.region()
+              + " may be in no other region; their number can't be known");
     }
-    return result.json("voters", preview.voters()).text("voters", OutputValue.text(preview.voters())
-        + (preview.voters().size() < SAFE_VOTERS ? "; without any one of them, tables and regions can't change" : ""));
+    return result
+        .json("voters", preview.voters())
+        .text(
+            "voters",
+            OutputValue.text(preview.voters())
+                + (preview.voters().size() < SAFE_VOTERS
+                    ? "; without any one of them, tables and regions can't change"
+                    : ""));
   }
 
   private static TableColumns<TableChange> columns(boolean isLost) {
-    TableColumns<TableChange> columns = new TableColumns<TableChange>()
-        .add("TABLE", "table", TableChange::table)
-        .add("NEW HOMES", "new_homes", TableChange::newHomes)
-        .text("ROWS THAT MOVE", RemovalRunner::movingRows)
-        .json("rows", TableChange::rows)
-        .json("inherited_rows_max", TableChange::inheritedRowsMax);
-    return isLost ? columns.text("WRITES MAY BE LOST AFTER", table -> table.lostAfter().map(at -> at.equals(HlcTimestamp.MIN) ? "any time" : at.toString()))
-        .json("lost_after", TableChange::lostAfter) : columns;
+    TableColumns<TableChange> columns =
+        new TableColumns<TableChange>()
+            .add("TABLE", "table", TableChange::table)
+            .add("NEW HOMES", "new_homes", TableChange::newHomes)
+            .text("ROWS THAT MOVE", RemovalRunner::movingRows)
+            .json("rows", TableChange::rows)
+            .json("inherited_rows_max", TableChange::inheritedRowsMax);
+    return isLost
+        ? columns
+            .text(
+                "WRITES MAY BE LOST AFTER",
+                table ->
+                    table
+                        .lostAfter()
+                        .map(at -> at.equals(HlcTimestamp.MIN) ? "any time" : at.toString()))
+            .json("lost_after", TableChange::lostAfter)
+        : columns;
   }
 
   private static String movingRows(TableChange table) {
     if (table.newHomes().isEmpty()) {
       return "-";
     }
-    return table.rows().map(rows -> table.inheritedRowsMax() == 0 ? String.format(Locale.ROOT, "%,d", rows)
-        : String.format(Locale.ROOT, "%,d to %,d", rows, rows + table.inheritedRowsMax())).orElse("?");
+    return table
+        .rows()
+        .map(
+            rows ->
+                table.inheritedRowsMax() == 0
+                    ? String.format(Locale.ROOT, "%,d", rows)
+                    : String.format(
+                        Locale.ROOT, "%,d to %,d", rows, rows + table.inheritedRowsMax()))
+        .orElse("?");
   }
 }

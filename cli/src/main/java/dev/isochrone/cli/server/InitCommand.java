@@ -1,6 +1,5 @@
 package dev.isochrone.cli.server;
 
-import java.util.Optional;
 import dev.isochrone.cli.CommandOutput;
 import dev.isochrone.cli.ExitCode;
 import dev.isochrone.cli.InputException;
@@ -26,6 +25,7 @@ import dev.isochrone.wire.grpc.Channels;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -92,29 +92,29 @@ public final class InitCommand implements Callable<Integer> {
       ClusterInitializer initializer =
           new ClusterInitializer(new ControllerClient(channels, voters));
       TimeLimit deadline = TimeLimit.in(Duration.ofSeconds(timeoutSeconds), ticker);
-      print(
-          foundingFile,
-          specs,
-          create(initializer, foundingFile, deadline));
+      print(foundingFile, specs, create(initializer, foundingFile, deadline));
       return ExitCode.DONE.number();
     }
   }
 
   /** A request without regions finds an existing cluster, and creates none. */
-private ClusterId create(ClusterInitializer initializer, FoundingFile foundingFile, TimeLimit deadline) throws InputException, RefusedException, InterruptedException {
-Optional<String> unfit = foundingFile.checkNewCluster();
-List<RegionSpec> specs = unfit.isEmpty() ? foundingFile.specs() : List.of();
-try {
-return repeat(() -> initializer.createCluster(foundingFile.cluster(), specs), deadline);
-} catch (RefusedException e) {
-if (unfit.isPresent() && e.refusal().code() == RefusalCode.INVALID_REQUEST) {
-throw new InputException(file + ": " + unfit.get() + ". Then start all controllers with empty data directories");
-}
-throw e;
-}
-}
+  private ClusterId create(
+      ClusterInitializer initializer, FoundingFile foundingFile, TimeLimit deadline)
+      throws InputException, RefusedException, InterruptedException {
+    Optional<String> unfit = foundingFile.checkNewCluster();
+    List<RegionSpec> specs = unfit.isEmpty() ? foundingFile.specs() : List.of();
+    try {
+      return repeat(() -> initializer.createCluster(foundingFile.cluster(), specs), deadline);
+    } catch (RefusedException e) {
+      if (unfit.isPresent() && e.refusal().code() == RefusalCode.INVALID_REQUEST) {
+        throw new InputException(
+            file + ": " + unfit.get() + ". Then start all controllers with empty data directories");
+      }
+      throw e;
+    }
+  }
 
-private List<RegionSpec> specs(FoundingFile foundingFile) throws InputException {
+  private List<RegionSpec> specs(FoundingFile foundingFile) throws InputException {
     try {
       return foundingFile.specs();
     } catch (IllegalArgumentException e) {

@@ -1,6 +1,5 @@
 package dev.isochrone.cli.status;
 
-import dev.isochrone.placement.Departure;
 import dev.isochrone.cli.status.Problem.Kind;
 import dev.isochrone.cli.status.StatusResponses.ReplicaReport;
 import dev.isochrone.model.FormatLevel;
@@ -8,6 +7,7 @@ import dev.isochrone.model.NodeId;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.placement.Departure;
 import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.PartitionEntry;
 import dev.isochrone.placement.RegionEntry;
@@ -51,9 +51,9 @@ public final class Diagnosis {
     Diagnosis diagnosis = new Diagnosis(responses);
     for (RegionEntry region : responses.directory().regions().values()) {
       if (diagnosis.directory.departure(region.region()).filter(Departure::isSealed).isPresent()) {
-continue; // It was given up; see PendingDepartures.
-}
-if (diagnosis.responses.isSilent(region.region())) {
+        continue; // It was given up; see PendingDepartures.
+      }
+      if (diagnosis.responses.isSilent(region.region())) {
         diagnosis.reportSilentRegion(region);
       } else {
         diagnosis.reportSilentNodes(region);
@@ -224,7 +224,7 @@ if (diagnosis.responses.isSilent(region.region())) {
           .leadership()
           .writesRefused()
           .filter(refusal -> refusal.code() != RefusalCode.DISK_FULL) // Reported once per node.
-.filter(refusal -> refusal.code() != RefusalCode.HOME_MOVING)
+          .filter(refusal -> refusal.code() != RefusalCode.HOME_MOVING)
           .ifPresent(refusal -> reportRefusedWrites(where, leader.get(), refusal));
     }
     reportStuckReplicas(region, partition);

@@ -1,12 +1,11 @@
 package dev.isochrone.cli.status;
 
-import dev.isochrone.placement.Departure;
 import dev.isochrone.client.IsochroneClient;
+import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.placement.Departure;
+import dev.isochrone.wire.cluster.PendingRemovals;
 import java.util.List;
 import java.util.Optional;
-import dev.isochrone.wire.cluster.PendingRemovals;
-import dev.isochrone.model.refusal.RefusedException;
-
 
 /** Reports the regions whose removal has begun and not ended. */
 public final class PendingDepartures {
@@ -14,14 +13,26 @@ public final class PendingDepartures {
 
   /** Returns one problem for each. Asks the controllers only if there are any. */
   public static List<Problem> request(IsochroneClient client) {
-    List<Departure> pending = client.directory().departures().stream().filter(Departure::isPending).toList();
+    List<Departure> pending =
+        client.directory().departures().stream().filter(Departure::isPending).toList();
     if (pending.isEmpty()) {
       return List.of();
     }
     String waitsFor = waitsFor(client);
-    return pending.stream().map(departure -> new Problem(Problem.Kind.REGION_DEPARTING, departure.region().name(),
-        "region %s %s, and its rows can't be written; the removal waits for %s".formatted(departure.region(), departure.isSealed() ? "is lost" : "is leaving", waitsFor),
-        Optional.empty(), "start or resume what it waits for; if that is a region lost for good: isochrone region forget REGION --lost")).toList();
+    return pending.stream()
+        .map(
+            departure ->
+                new Problem(
+                    Problem.Kind.REGION_DEPARTING,
+                    departure.region().name(),
+                    "region %s %s, and its rows can't be written; the removal waits for %s"
+                        .formatted(
+                            departure.region(),
+                            departure.isSealed() ? "is lost" : "is leaving",
+                            waitsFor),
+                    Optional.empty(),
+                    "start or resume what it waits for; if that is a region lost for good: isochrone region forget REGION --lost"))
+        .toList();
   }
 
   private static String waitsFor(IsochroneClient client) {

@@ -21,7 +21,7 @@ public record Problem(Kind kind, String where, String says, Optional<Instant> si
    */
   public enum Kind {
     REGION_DEPARTING,
-REGION_SILENT,
+    REGION_SILENT,
     NODE_SILENT,
     CONTROLLER_SILENT,
     DIRECTORY_REVERTED,

@@ -101,7 +101,7 @@ public final class StatusCommand implements Callable<Integer> {
     try (IsochroneClient client = connection.connect()) {
       StatusResponses responses = StatusResponses.request(client);
       List<Problem> problems = new ArrayList<>(PendingDepartures.request(client));
-problems.addAll(Diagnosis.of(responses));
+      problems.addAll(Diagnosis.of(responses));
       CommandOutput result =
           new CommandOutput()
               .table(REPLICAS.headers(), rows(responses))

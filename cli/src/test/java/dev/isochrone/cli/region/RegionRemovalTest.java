@@ -1,30 +1,31 @@
 package dev.isochrone.cli.region;
 
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
-import dev.isochrone.client.ClientConfig;
-import dev.isochrone.model.request.Consistency;
-import dev.isochrone.model.document.Document;
-import java.time.Duration;
-import dev.isochrone.cli.ExitCode;
-import java.nio.file.Files;
-import java.io.IOException;
-import dev.isochrone.client.IsochroneClient;
-import java.util.List;
-import java.util.Map;
-import java.nio.file.Path;
-import dev.isochrone.model.refusal.RefusedException;
-import dev.isochrone.model.Region;
-import dev.isochrone.wire.cluster.ReplicaStatus;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.Test;
-import dev.isochrone.model.document.Value;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import dev.isochrone.cli.Command;
+import dev.isochrone.cli.ExitCode;
+import dev.isochrone.client.ClientConfig;
+import dev.isochrone.client.IsochroneClient;
+import dev.isochrone.model.Region;
+import dev.isochrone.model.document.Document;
+import dev.isochrone.model.document.Value;
+import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.model.request.Consistency;
+import dev.isochrone.wire.cluster.ReplicaStatus;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ThrowingRunnable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Regions leave a cluster of real controllers and nodes, while one client stays open. */
 @Tag("ci")
@@ -33,10 +34,11 @@ class RegionRemovalTest {
   private static final String EU = "eu-west";
   private static final String US = "us-east";
   private static final String SA = "sa-east";
-  private static final Map<String, List<String>> KEYS = Map.of(
-      "cities", List.of("IN/1", "IN/2", "FR/1", "US/1"),
-      "users", List.of("ap-south/1", "ap-south/2", "eu-west/1", "us-east/1"),
-      "events", List.of("1", "2", "3", "4", "5", "6", "7", "8"));
+  private static final Map<String, List<String>> KEYS =
+      Map.of(
+          "cities", List.of("IN/1", "IN/2", "FR/1", "US/1"),
+          "users", List.of("ap-south/1", "ap-south/2", "eu-west/1", "us-east/1"),
+          "events", List.of("1", "2", "3", "4", "5", "6", "7", "8"));
 
   @TempDir private Path dir;
   private SmallRegions cluster;
@@ -56,7 +58,9 @@ class RegionRemovalTest {
   @Test
   void forgetThenRemove_rowsGetNewHomes_andReachALaterRegion() throws Exception {
     createCluster();
-    try (IsochroneClient client = IsochroneClient.connect(ClientConfig.forEndpoints(cluster.endpoint(EU)).withTimeout(Duration.ofSeconds(60)))) {
+    try (IsochroneClient client =
+        IsochroneClient.connect(
+            ClientConfig.forEndpoints(cluster.endpoint(EU)).withTimeout(Duration.ofSeconds(60)))) {
       write(client, "first");
       eventually(() -> assertRows(client, Consistency.EVENTUAL, "first"));
       forgetAsia(client);
@@ -84,7 +88,10 @@ class RegionRemovalTest {
     cluster.startControllers(AP, EU, US);
     done(Command.run("init", "-f", file));
     cluster.startNodes(AP, EU, US);
-    Path tables = Files.writeString(dir.resolve("tables.yaml"), """
+    Path tables =
+        Files.writeString(
+            dir.resolve("tables.yaml"),
+            """
         cities:
           key: [{name: country, type: string}, {name: id, type: int64}]
           locality: regional-by-row
@@ -95,52 +102,88 @@ class RegionRemovalTest {
               continents: {africa: eu-west, antarctica: ap-south, asia: ap-south, europe: eu-west,
                 north-america: us-east, oceania: ap-south, south-america: us-east}
         """);
-    eventually(() -> done(Command.at(cluster.endpoint(EU), "table", "create", "-f", tables.toString())));
+    eventually(
+        () -> done(Command.at(cluster.endpoint(EU), "table", "create", "-f", tables.toString())));
     done(run("table create users --key region,id:int64"));
     done(run("table create events --key id:int64 --by-hash ap-south=2,eu-west=1,us-east=1"));
   }
 
   /** The heir lacks the last write of the lost region, and gets it from the other survivor. */
   private void forgetAsia(IsochroneClient client) throws Exception {
-    assertRefused(run("region forget ap-south --lost --yes"), ExitCode.LATER, "ap-south-a of ap-south answers");
+    assertRefused(
+        run("region forget ap-south --lost --yes"),
+        ExitCode.LATER,
+        "ap-south-a of ap-south answers");
     assertRefused(run("region remove mars --yes"), ExitCode.INPUT, "there is no region mars");
     done(run("replication pause --from ap-south --to us-east"));
     client.table("users").put("ap-south/9", row("last"));
     eventually(() -> assertThat(done(run("get users ap-south/9 -c eventual"))).contains("last"));
-    eventually(() -> assertRefused(run("region remove ap-south --dry-run --timeout 1"), ExitCode.LATER, "paused link"));
+    eventually(
+        () ->
+            assertRefused(
+                run("region remove ap-south --dry-run --timeout 1"),
+                ExitCode.LATER,
+                "paused link"));
     done(run("replication pause --from eu-west --to us-east"));
     cluster.stop(AP);
 
-    eventually(() -> assertThat(done(run("region forget ap-south --lost --to us-east --dry-run")))
-        .containsPattern("default.users +us-east +3 ").containsPattern("default.events +eu-west, us-east ").contains("their number can't be known").doesNotContain("any time"));
+    eventually(
+        () ->
+            assertThat(done(run("region forget ap-south --lost --to us-east --dry-run")))
+                .containsPattern("default.users +us-east +3 ")
+                .containsPattern("default.events +eu-west, us-east ")
+                .contains("their number can't be known")
+                .doesNotContain("any time"));
     assertRefused(run("region forget ap-south --lost"), ExitCode.INPUT, "confirm with --yes");
     assertThat(client.removals().pending().regions()).isEmpty();
-    assertRefused(run("region forget ap-south --lost --to us-east --yes --wait 0"), ExitCode.LATER, "goes on");
-    eventually(() -> assertThat(run("status").out()).contains("ap-south is lost", "us-east has not received"));
+    assertRefused(
+        run("region forget ap-south --lost --to us-east --yes --wait 0"),
+        ExitCode.LATER,
+        "goes on");
+    eventually(
+        () ->
+            assertThat(run("status").out())
+                .contains("ap-south is lost", "us-east has not received"));
     assertThat(run("region list").out()).contains("ap-south is lost");
     done(run("replication resume --from eu-west --to us-east"));
     done(run("region forget ap-south --lost --yes --wait 60"));
 
     assertRows(client, Consistency.STRONG, "first");
     assertThat(done(run("get users ap-south/9"))).contains("last", US);
-    assertThat(done(run("table describe users"))).contains("5: eu-west 1, us-east 1, inherited from ap-south 3");
+    assertThat(done(run("table describe users")))
+        .contains("5: eu-west 1, us-east 1, inherited from ap-south 3");
   }
 
   private void removeAmerica() {
     assertThat(done(run("region remove us-east --yes --wait 60"))).contains("all remaining nodes");
-    assertThat(done(run("region remove us-east -o json"))).containsPattern("\"already_removed\" ?: ?true");
+    assertThat(done(run("region remove us-east -o json")))
+        .containsPattern("\"already_removed\" ?: ?true");
     assertRefused(run("region remove eu-west --yes"), ExitCode.INPUT, "last region with data");
-    eventually(() -> assertThat(done(run("status"))).contains("no problems found").doesNotContain(AP, US));
-    eventually(() -> assertThat(cluster.node(EU).metrics().metrics().text().lines().filter(line -> !line.contains("_total{")))
-        .noneMatch(line -> line.contains(AP) || line.contains(US)));
+    eventually(
+        () -> assertThat(done(run("status"))).contains("no problems found").doesNotContain(AP, US));
+    eventually(
+        () ->
+            assertThat(
+                    cluster
+                        .node(EU)
+                        .metrics()
+                        .metrics()
+                        .text()
+                        .lines()
+                        .filter(line -> !line.contains("_total{")))
+                .noneMatch(line -> line.contains(AP) || line.contains(US)));
   }
 
   /** Their nodes learn the new homes, also from a lost controller that comes back. */
   private void assertRemovedServersStepAside() {
     eventually(() -> assertThat(cluster.directory(US).regions()).containsOnlyKeys(new Region(EU)));
-    assertThat(done(Command.at(cluster.endpoint(US), "get", "users", "ap-south/9"))).contains("last");
+    assertThat(done(Command.at(cluster.endpoint(US), "get", "users", "ap-south/9")))
+        .contains("last");
     cluster.startControllers(AP);
-    eventually(() -> assertThat(cluster.controller(AP).view().orThrow().directory().regions()).containsOnlyKeys(new Region(EU)));
+    eventually(
+        () ->
+            assertThat(cluster.controller(AP).view().orThrow().directory().regions())
+                .containsOnlyKeys(new Region(EU)));
     assertThat(cluster.node(US).metrics().metrics().text()).isNotEmpty();
     cluster.stopNode(US);
     assertThatThrownBy(() -> cluster.startNodes(US)).hasMessageContaining("us-east was removed");
@@ -148,7 +191,7 @@ class RegionRemovalTest {
     cluster.stop(AP, US);
   }
 
-  /** The last voter decides alone, whether or not the file still has the removed regions. */
+  /** The last voter decides alone, whichever removed regions its file still has. */
   private void addRegion() throws Exception {
     cluster.stopController(EU);
     String oldFile = cluster.describe(List.of(AP, EU, US), List.of(SA));
@@ -156,14 +199,25 @@ class RegionRemovalTest {
     done(Command.run("region", "add", oldFile));
     cluster.startControllers(SA);
     cluster.startNodes(SA);
-    eventually(() -> assertThat(cluster.node(SA).status().replicas().stream().flatMap(replica -> replica.rows().stream()).mapToLong(ReplicaStatus.RowCount::live).sum()).isEqualTo(17));
-    eventually(() -> assertThat(done(run("get users ap-south/9 -c eventual --region sa-east"))).contains("last", "sa-east-a"));
+    eventually(
+        () ->
+            assertThat(
+                    cluster.node(SA).status().replicas().stream()
+                        .flatMap(replica -> replica.rows().stream())
+                        .mapToLong(ReplicaStatus.RowCount::live)
+                        .sum())
+                .isEqualTo(17));
+    eventually(
+        () ->
+            assertThat(done(run("get users ap-south/9 -c eventual --region sa-east")))
+                .contains("last", "sa-east-a"));
 
     cluster.stopController(EU);
     String newFile = cluster.describe(List.of(EU, US), List.of(SA));
     cluster.startControllers(EU);
     done(Command.run("init", "-f", newFile));
-    eventually(() -> assertRefused(run("region remove eu-west --yes"), ExitCode.INPUT, "last vote"));
+    eventually(
+        () -> assertRefused(run("region remove eu-west --yes"), ExitCode.INPUT, "last vote"));
   }
 
   private static void write(IsochroneClient client, String value) throws RefusedException {
@@ -174,10 +228,13 @@ class RegionRemovalTest {
     }
   }
 
-  private static void assertRows(IsochroneClient client, Consistency level, String value) throws RefusedException {
+  private static void assertRows(IsochroneClient client, Consistency level, String value)
+      throws RefusedException {
     for (Map.Entry<String, List<String>> table : KEYS.entrySet()) {
       for (String key : table.getValue()) {
-        assertThat(client.table(table.getKey()).get(key, level).document()).as("%s %s", table.getKey(), key).contains(row(value));
+        assertThat(client.table(table.getKey()).get(key, level).document())
+            .as("%s %s", table.getKey(), key)
+            .contains(row(value));
       }
     }
   }
@@ -201,6 +258,10 @@ class RegionRemovalTest {
   }
 
   private static void eventually(ThrowingRunnable assertion) {
-    Awaitility.await().pollDelay(Duration.ZERO).atMost(Duration.ofSeconds(60)).ignoreException(RefusedException.class).untilAsserted(assertion);
+    Awaitility.await()
+        .pollDelay(Duration.ZERO)
+        .atMost(Duration.ofSeconds(60))
+        .ignoreException(RefusedException.class)
+        .untilAsserted(assertion);
   }
 }

@@ -1,43 +1,43 @@
 package dev.isochrone.cli.region;
 
+import dev.isochrone.consensus.GroupConfig;
+import dev.isochrone.hlc.PhysicalClock;
+import dev.isochrone.hlc.Ticker;
+import dev.isochrone.local.FreePorts;
+import dev.isochrone.model.NodeId;
+import dev.isochrone.placement.Directory;
+import dev.isochrone.region.RegionController;
+import dev.isochrone.region.RegionControllerConfig;
+import dev.isochrone.region.config.FoundingFile;
 import dev.isochrone.zone.ClusterMembership;
+import dev.isochrone.zone.NodeContext;
+import dev.isochrone.zone.ZoneNode;
+import dev.isochrone.zone.ZoneNodeConfig;
+import dev.isochrone.zone.config.NodeFile;
+import dev.isochrone.zone.disk.DataDirectory;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import dev.isochrone.zone.disk.DataDirectory;
-import dev.isochrone.placement.Directory;
-import java.time.Duration;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.nio.file.Files;
-import dev.isochrone.region.config.FoundingFile;
-import dev.isochrone.local.FreePorts;
-import dev.isochrone.consensus.GroupConfig;
-import java.io.IOException;
-import java.util.List;
-import java.util.Map;
-import dev.isochrone.zone.NodeContext;
-import dev.isochrone.zone.config.NodeFile;
-import dev.isochrone.model.NodeId;
-import java.util.Objects;
-import java.util.Optional;
-import java.nio.file.Path;
-import dev.isochrone.hlc.PhysicalClock;
-import java.util.Queue;
-import dev.isochrone.region.RegionController;
-import dev.isochrone.region.RegionControllerConfig;
-import java.util.stream.Stream;
-import dev.isochrone.hlc.Ticker;
 import java.util.concurrent.TimeUnit;
-import dev.isochrone.zone.ZoneNode;
-import dev.isochrone.zone.ZoneNodeConfig;
-import dev.isochrone.cli.Command;
-import org.awaitility.Awaitility;
+import java.util.stream.Stream;
 
 /** A cluster in this process whose regions have one controller and one node with two partitions. */
 final class SmallRegions implements AutoCloseable {
-  private static final GroupConfig QUICK = new GroupConfig(Duration.ofMillis(400), Duration.ofMillis(800), Duration.ofSeconds(2), 1 << 20);
+  private static final GroupConfig QUICK =
+      new GroupConfig(
+          Duration.ofMillis(400), Duration.ofMillis(800), Duration.ofSeconds(2), 1 << 20);
 
   final Queue<Throwable> failures = new ConcurrentLinkedQueue<>();
   private final Path dir;
@@ -60,24 +60,44 @@ final class SmallRegions implements AutoCloseable {
     StringBuilder text = new StringBuilder("cluster: test\nregions:\n");
     for (String region : names) {
       if (first.contains(region) || later.contains(region)) {
-        text.append("""
+        text.append(
+            """
               %s:
                 partitions: 2
                 replicas: 1
                 joined-later: %s
                 controllers:
                   %s-ctl: {internal: %s, raft: %s}
-            """.formatted(region, later.contains(region), region, address(region, 10), address(region, 11)));
+            """
+                .formatted(
+                    region,
+                    later.contains(region),
+                    region,
+                    address(region, 10),
+                    address(region, 11)));
       }
     }
     return Files.writeString(dir.resolve("world.yaml"), text).toString();
   }
 
   void startControllers(String... regions) {
-    inParallel(regions, region -> {
-      FoundingFile file = FoundingFile.read(dir.resolve("world.yaml"));
-      controllers.put(region, RegionController.start(new RegionControllerConfig(new NodeId(region + "-ctl"), dir.resolve(region + "-ctl"), file.cluster(), file.controllerEntries(), QUICK, Duration.ofMillis(100)), Ticker.system(), failures::add));
-    });
+    inParallel(
+        regions,
+        region -> {
+          FoundingFile file = FoundingFile.read(dir.resolve("world.yaml"));
+          controllers.put(
+              region,
+              RegionController.start(
+                  new RegionControllerConfig(
+                      new NodeId(region + "-ctl"),
+                      dir.resolve(region + "-ctl"),
+                      file.cluster(),
+                      file.controllerEntries(),
+                      QUICK,
+                      Duration.ofMillis(100)),
+                  Ticker.system(),
+                  failures::add));
+        });
   }
 
   void startNodes(String... regions) {
@@ -85,22 +105,45 @@ final class SmallRegions implements AutoCloseable {
   }
 
   private void startNode(String region) throws Exception {
-    String text = """
+    String text =
+        """
         node: %s-a
         region: %s
         data-dir: data-%s
         engine: {allow-ram-disk: true}
         join: {controllers: [%s], zone: a}
         listen: {client: %s, internal: %s, raft: %s}
-        """.formatted(region, region, region, address(region, 10), endpoint(region), address(region, 1), address(region, 2));
-    NodeFile.Settings settings = NodeFile.read(Files.writeString(dir.resolve(region + ".yaml"), text));
+        """
+            .formatted(
+                region,
+                region,
+                region,
+                address(region, 10),
+                endpoint(region),
+                address(region, 1),
+                address(region, 2));
+    NodeFile.Settings settings =
+        NodeFile.read(Files.writeString(dir.resolve(region + ".yaml"), text));
     ZoneNodeConfig config = settings.config();
     var join = (NodeFile.DirectoryMode.FromControllers) settings.directoryMode();
     DataDirectory data = DataDirectory.open(config.dataDir(), config.node(), config.region());
-    ClusterMembership membership = ClusterMembership.open(data, new ClusterMembership.Self(config.region(), join.self(), Optional.empty()), join.controllers(), Ticker.system(), failures::add);
+    ClusterMembership membership =
+        ClusterMembership.open(
+            data,
+            new ClusterMembership.Self(config.region(), join.self(), Optional.empty()),
+            join.controllers(),
+            Ticker.system(),
+            failures::add);
     memberships.put(region, membership);
     data.bind(membership.awaitDirectory().cluster().id());
-    nodes.put(region, ZoneNode.start(config, new NodeContext(data, join.self(), membership::directory, Optional.of(membership.controllers())), new ZoneNode.Clocks(PhysicalClock.system(), Ticker.system()), failures::add));
+    nodes.put(
+        region,
+        ZoneNode.start(
+            config,
+            new NodeContext(
+                data, join.self(), membership::directory, Optional.of(membership.controllers())),
+            new ZoneNode.Clocks(PhysicalClock.system(), Ticker.system()),
+            failures::add));
   }
 
   void stopNode(String region) {
@@ -113,10 +156,12 @@ final class SmallRegions implements AutoCloseable {
   }
 
   void stop(String... regions) {
-    inParallel(regions, region -> {
-      stopNode(region);
-      stopController(region);
-    });
+    inParallel(
+        regions,
+        region -> {
+          stopNode(region);
+          stopController(region);
+        });
   }
 
   ZoneNode node(String region) {
@@ -146,13 +191,22 @@ final class SmallRegions implements AutoCloseable {
 
   /** New servers wait for each other. */
   private void inParallel(String[] regions, Step step) {
-    CompletableFuture.allOf(Stream.of(regions).map(region -> CompletableFuture.runAsync(() -> {
-      try {
-        step.run(region);
-      } catch (Exception e) {
-        throw new CompletionException(e);
-      }
-    }, threads)).toArray(CompletableFuture[]::new)).orTimeout(2, TimeUnit.MINUTES).join();
+    CompletableFuture.allOf(
+            Stream.of(regions)
+                .map(
+                    region ->
+                        CompletableFuture.runAsync(
+                            () -> {
+                              try {
+                                step.run(region);
+                              } catch (Exception e) {
+                                throw new CompletionException(e);
+                              }
+                            },
+                            threads))
+                .toArray(CompletableFuture[]::new))
+        .orTimeout(2, TimeUnit.MINUTES)
+        .join();
   }
 
   @Override

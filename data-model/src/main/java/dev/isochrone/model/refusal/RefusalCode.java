@@ -130,7 +130,11 @@ public enum RefusalCode {
       "The row's home region leaves the cluster, and the row has no new home yet.",
       "Refresh the directory and try again. If it lasts, `isochrone status` says what the removal waits for."),
 
-  REGION_BUSY(215, LATER, "The state of a region does not allow this change of the cluster.", "Do what the message says, and try again."),
+  REGION_BUSY(
+      215,
+      LATER,
+      "The state of a region does not allow this change of the cluster.",
+      "Do what the message says, and try again."),
 
   CONDITION_FAILED(
       300,

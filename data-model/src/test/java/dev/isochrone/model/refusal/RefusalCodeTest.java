@@ -69,7 +69,8 @@ class RefusalCodeTest {
               CHANGES_LOST,
               DIRECTORY_REVERTED,
               REGIONS_UNREACHABLE,
-              HOME_MOVING, REGION_BUSY ->
+              HOME_MOVING,
+              REGION_BUSY ->
               true;
           // The request asks for something that does not exist, or that its sender ended or used
           // up.

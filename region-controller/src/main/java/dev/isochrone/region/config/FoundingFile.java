@@ -153,21 +153,28 @@ public record FoundingFile(String cluster, SortedMap<String, RegionPart> regions
     required(cluster, "cluster");
     regions = Collections.unmodifiableSortedMap(new TreeMap<>(required(regions, "regions")));
     if (regions.values().stream().allMatch(RegionPart::isJoinedLater)) {
-throw new IllegalArgumentException("at least one region must be there from the beginning");
-}
-}
+      throw new IllegalArgumentException("at least one region must be there from the beginning");
+    }
+  }
 
-/** Why no cluster may be created with these regions; empty if it may. Removals can leave any regions. */
-public Optional<String> checkNewCluster() {
-List<RegionPart> first = regions.values().stream().filter(region -> !region.isJoinedLater()).toList();
-if (first.stream().allMatch(RegionPart::isWitness)) {
-return Optional.of("at least one region must hold data from the beginning");
-}
-// The majority of two votes is two: losing either region would block all changes.
-return first.size() == 2 ? Optional.of("two regions need a third vote: add a region with 'witness: true', which holds no data") : Optional.empty();
-}
+  /**
+   * Why no cluster may be created with these regions; empty if it may. Removals can leave any
+   * regions.
+   */
+  public Optional<String> checkNewCluster() {
+    List<RegionPart> first =
+        regions.values().stream().filter(region -> !region.isJoinedLater()).toList();
+    if (first.stream().allMatch(RegionPart::isWitness)) {
+      return Optional.of("at least one region must hold data from the beginning");
+    }
+    // The majority of two votes is two: losing either region would block all changes.
+    return first.size() == 2
+        ? Optional.of(
+            "two regions need a third vote: add a region with 'witness: true', which holds no data")
+        : Optional.empty();
+  }
 
-/** Reads the file. */
+  /** Reads the file. */
   public static FoundingFile read(Path file) throws ConfigException {
     return YamlFile.read(file, FoundingFile.class);
   }

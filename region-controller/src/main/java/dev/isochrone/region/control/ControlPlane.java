@@ -254,11 +254,11 @@ public final class ControlPlane {
   }
 
   /** Whether this controller believes that it leads the global directory. */
-boolean isGlobalLeader() {
-return votedDirectory().filter(ReplicatedDirectory::isLeader).isPresent();
-}
+  boolean isGlobalLeader() {
+    return votedDirectory().filter(ReplicatedDirectory::isLeader).isPresent();
+  }
 
-Optional<Refusal> checkCluster(ClusterId clusterId) {
+  Optional<Refusal> checkCluster(ClusterId clusterId) {
     Optional<ClusterId> localCluster = globalDirectory.state().cluster().map(Directory.Cluster::id);
     if (localCluster.isEmpty()) {
       return Optional.of(

@@ -1,29 +1,30 @@
 package dev.isochrone.region.control;
 
+import dev.isochrone.model.refusal.Outcome;
+import dev.isochrone.model.row.OriginPartition;
 import dev.isochrone.placement.Departure;
 import dev.isochrone.placement.Directory;
+import dev.isochrone.placement.RegionEntry;
 import dev.isochrone.region.directory.FlushRounds;
 import dev.isochrone.region.directory.GlobalDirectoryCommand;
 import dev.isochrone.region.directory.GlobalDirectoryState;
 import java.util.List;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import java.util.NavigableMap;
-import org.jspecify.annotations.Nullable;
 import java.util.Optional;
-import dev.isochrone.model.row.OriginPartition;
-import dev.isochrone.model.refusal.Outcome;
-import dev.isochrone.placement.RegionEntry;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.SortedSet;
-import java.util.concurrent.TimeUnit;
 import java.util.TreeMap;
 import java.util.TreeSet;
-
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * Completes the pending departures while this controller leads the global directory: runs their {@link FlushRounds}, then ends them. Writes pause meanwhile, so each step starts the next one at once. Thread-safe; never blocks.
+ * Completes the pending departures while this controller leads the global directory: runs their
+ * {@link FlushRounds}, then ends them. Writes pause meanwhile, so each step starts the next one at
+ * once. Thread-safe; never blocks.
  */
 final class DepartureDriver {
   private static final Logger LOG = LoggerFactory.getLogger(DepartureDriver.class);
@@ -43,7 +44,8 @@ final class DepartureDriver {
   private @Nullable Run current;
 
   /** Creates a driver that does its work on this single thread. */
-  DepartureDriver(ControlPlane controlPlane, DepartureCalls calls, ScheduledExecutorService thread) {
+  DepartureDriver(
+      ControlPlane controlPlane, DepartureCalls calls, ScheduledExecutorService thread) {
     this.controlPlane = controlPlane;
     this.calls = calls;
     this.thread = thread;
@@ -67,7 +69,9 @@ final class DepartureDriver {
       current = null;
       waitsFor = "";
     } else if (current == null || !current.rounds.departures().equals(pending)) {
-      LOG.info("regions {} depart; flushing all partitions", pending.stream().map(Departure::region).toList());
+      LOG.info(
+          "regions {} depart; flushing all partitions",
+          pending.stream().map(Departure::region).toList());
       Run run = new Run(pending, state.directory());
       current = run;
       run.beginRound();
@@ -102,7 +106,11 @@ final class DepartureDriver {
     Run(List<Departure> pending, Directory directory) {
       SortedSet<OriginPartition> partitions = new TreeSet<>();
       for (RegionEntry region : DepartureCalls.survivors(directory)) {
-        region.layout().partitions().forEach(partition -> partitions.add(new OriginPartition(region.origin(), partition.id())));
+        region
+            .layout()
+            .partitions()
+            .forEach(
+                partition -> partitions.add(new OriginPartition(region.origin(), partition.id())));
       }
       this.directory = directory;
       this.rounds = FlushRounds.begin(pending, partitions);
@@ -118,7 +126,10 @@ final class DepartureDriver {
     }
 
     private void flush(OriginPartition partition, long attempt) {
-      var unused = calls.flush(directory, partition).thenAccept(problem -> resume(0, () -> onAnswer(partition, attempt, problem)));
+      var unused =
+          calls
+              .flush(directory, partition)
+              .thenAccept(problem -> resume(0, () -> onAnswer(partition, attempt, problem)));
     }
 
     /** A partition has one call at a time, so its answer belongs to the present round. */
@@ -126,7 +137,9 @@ final class DepartureDriver {
       int roundsLeft = rounds.roundsLeft();
       if (problem.isPresent()) {
         problems.put(partition, problem.get());
-        resume(Math.min(attempt * RETRY_STEP_MILLIS, RETRY_MILLIS_MAX), () -> flush(partition, attempt + 1));
+        resume(
+            Math.min(attempt * RETRY_STEP_MILLIS, RETRY_MILLIS_MAX),
+            () -> flush(partition, attempt + 1));
       } else {
         problems.remove(partition);
         rounds = rounds.flushed(partition, rounds);
@@ -140,27 +153,37 @@ final class DepartureDriver {
 
     private void end() {
       waitsFor = "the change of the global directory";
-      var unused = controlPlane.submit(new GlobalDirectoryCommand.EndDepartures(rounds.departures()))
-          .thenAccept(outcome -> {
-            if (outcome instanceof Outcome.Refused<GlobalDirectoryState>) {
-              resume(RETRY_MILLIS_MAX, this::end);
-            }
-          });
+      var unused =
+          controlPlane
+              .submit(new GlobalDirectoryCommand.EndDepartures(rounds.departures()))
+              .thenAccept(
+                  outcome -> {
+                    if (outcome instanceof Outcome.Refused<GlobalDirectoryState>) {
+                      resume(RETRY_MILLIS_MAX, this::end);
+                    }
+                  });
     }
 
     private void describe() {
       OriginPartition first = problems.isEmpty() ? rounds.waiting().first() : problems.firstKey();
       int others = rounds.waiting().size() - 1;
-      waitsFor = "partition %d of %s (%s)%s".formatted(first.partition(), directory.regionName(first.origin()).orElseThrow(),
-          problems.getOrDefault(first, "it sends its last changes"), others == 0 ? "" : " and " + others + " more");
+      waitsFor =
+          "partition %d of %s (%s)%s"
+              .formatted(
+                  first.partition(),
+                  directory.regionName(first.origin()).orElseThrow(),
+                  problems.getOrDefault(first, "it sends its last changes"),
+                  others == 0 ? "" : " and " + others + " more");
     }
 
     private void resume(long millis, Runnable step) {
-      schedule(millis, () -> {
-        if (equals(current)) {
-          step.run();
-        }
-      });
+      schedule(
+          millis,
+          () -> {
+            if (equals(current)) {
+              step.run();
+            }
+          });
     }
   }
 }

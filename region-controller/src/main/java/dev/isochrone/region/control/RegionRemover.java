@@ -1,27 +1,27 @@
 package dev.isochrone.region.control;
 
-import dev.isochrone.model.ClusterId;
-import dev.isochrone.region.directory.CommandResult;
-import java.util.concurrent.CompletableFuture;
-import dev.isochrone.placement.Departure;
-import dev.isochrone.placement.Directory;
-import dev.isochrone.region.directory.DirectoryVersion;
-import java.util.function.Function;
-import dev.isochrone.region.directory.GlobalDirectoryState;
 import dev.isochrone.hlc.HlcTimestamp;
-import java.util.List;
-import java.util.Optional;
+import dev.isochrone.model.ClusterId;
 import dev.isochrone.model.Origin;
+import dev.isochrone.model.Region;
 import dev.isochrone.model.refusal.Outcome;
-import dev.isochrone.wire.cluster.PendingRemovals;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
-import dev.isochrone.model.Region;
+import dev.isochrone.placement.Departure;
+import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.RegionEntry;
+import dev.isochrone.region.directory.CommandResult;
+import dev.isochrone.region.directory.DirectoryVersion;
+import dev.isochrone.region.directory.GlobalDirectoryCommand.BeginDeparture;
+import dev.isochrone.region.directory.GlobalDirectoryState;
+import dev.isochrone.wire.cluster.PendingRemovals;
 import dev.isochrone.wire.cluster.RemovalOrder;
 import dev.isochrone.wire.cluster.RemovalPreview;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
-import dev.isochrone.region.directory.GlobalDirectoryCommand.BeginDeparture;
+import java.util.function.Function;
 
 /** Executes operators' requests to remove regions (docs/adr/0030). Thread-safe; never blocks. */
 public final class RegionRemover {
@@ -36,7 +36,11 @@ public final class RegionRemover {
    * @param voters the regions that are configured with a vote in the global directory
    * @param thread a single one
    */
-  public RegionRemover(ControlPlane controlPlane, List<Region> voters, DepartureCalls calls, ScheduledExecutorService thread) {
+  public RegionRemover(
+      ControlPlane controlPlane,
+      List<Region> voters,
+      DepartureCalls calls,
+      ScheduledExecutorService thread) {
     this.controlPlane = controlPlane;
     this.voters = List.copyOf(voters);
     this.calls = calls;
@@ -52,27 +56,44 @@ public final class RegionRemover {
   }
 
   /** Checks the order and, unless this is a dry run, begins the departure. */
-  public CompletableFuture<Outcome<RemovalPreview>> remove(ClusterId cluster, RemovalOrder order, boolean isDryRun) {
-    return then(controlPlane.confirm(cluster, DirectoryVersion.UNKNOWN), state ->
-        state.departures().isRemoved(order.region())
-            ? done(new RemovalPreview(/* isAlreadyRemoved= */ true, List.of(), remainingVoters(state)))
-            : then(plan(state, order), plan -> isDryRun ? done(plan.preview()) : begin(plan)));
+  public CompletableFuture<Outcome<RemovalPreview>> remove(
+      ClusterId cluster, RemovalOrder order, boolean isDryRun) {
+    return then(
+        controlPlane.confirm(cluster, DirectoryVersion.UNKNOWN),
+        state ->
+            state.departures().isRemoved(order.region())
+                ? done(
+                    new RemovalPreview(
+                        /* isAlreadyRemoved= */ true, List.of(), remainingVoters(state)))
+                : then(plan(state, order), plan -> isDryRun ? done(plan.preview()) : begin(plan)));
   }
 
   /** The pending departures. Only the leader answers. */
   public CompletableFuture<Outcome<PendingRemovals>> pending(ClusterId cluster) {
-    boolean canAnswer = controlPlane.isGlobalLeader() && controlPlane.checkCluster(cluster).isEmpty();
-    return then(canAnswer ? done(controlPlane.global()) : controlPlane.confirm(cluster, DirectoryVersion.UNKNOWN), state -> {
-      List<Region> regions = state.departures().pending().stream().map(Departure::region).toList();
-      return done(new PendingRemovals(regions, regions.isEmpty() ? "" : driver.waitsFor()));
-    });
+    boolean canAnswer =
+        controlPlane.isGlobalLeader() && controlPlane.checkCluster(cluster).isEmpty();
+    return then(
+        canAnswer
+            ? done(controlPlane.global())
+            : controlPlane.confirm(cluster, DirectoryVersion.UNKNOWN),
+        state -> {
+          List<Region> regions =
+              state.departures().pending().stream().map(Departure::region).toList();
+          return done(new PendingRemovals(regions, regions.isEmpty() ? "" : driver.waitsFor()));
+        });
   }
 
   /** Tries the command on a copy, so that it never reaches a log that the first release reads. */
   private CompletableFuture<Outcome<Plan>> plan(GlobalDirectoryState state, RemovalOrder order) {
     Optional<Origin> origin = state.origin(order.region());
     if (origin.isEmpty()) {
-      return refused(Refusal.of(RefusalCode.INVALID_REQUEST, "there is no region " + order.region() + "; the regions are " + state.regions().keySet()));
+      return refused(
+          Refusal.of(
+              RefusalCode.INVALID_REQUEST,
+              "there is no region "
+                  + order.region()
+                  + "; the regions are "
+                  + state.regions().keySet()));
     }
     BeginDeparture draft = command(order, origin.get(), HlcTimestamp.MIN);
     CommandResult<GlobalDirectoryState> tried = state.apply(draft);
@@ -86,35 +107,57 @@ public final class RegionRemover {
       return done(new Plan(draft, preview(begun, List.of())));
     }
     boolean isRepeated = begun.version() == state.version();
-    return calls.survey(directory).<Outcome<Plan>>thenCompose(nodes -> {
-      RemovalSurvey survey = new RemovalSurvey(directory, departing.get(), nodes);
-      Optional<Refusal> refusal = order.isLost() ? survey.checkLost() : survey.checkHealthy();
-      if (refusal.isPresent() && !isRepeated) {
-        return refused(refusal.get());
-      }
-      return done(new Plan(command(order, origin.get(), survey.sharedUpTo()), preview(begun, survey.changes(begun.departures().preferredHeir(order.region())))));
-    }).thenCompose(plan -> checkSameRegions(directory, plan));
+    return calls
+        .survey(directory)
+        .<Outcome<Plan>>thenCompose(
+            nodes -> {
+              RemovalSurvey survey = new RemovalSurvey(directory, departing.get(), nodes);
+              Optional<Refusal> refusal =
+                  order.isLost() ? survey.checkLost() : survey.checkHealthy();
+              if (refusal.isPresent() && !isRepeated) {
+                return refused(refusal.get());
+              }
+              return done(
+                  new Plan(
+                      command(order, origin.get(), survey.sharedUpTo()),
+                      preview(
+                          begun,
+                          survey.changes(begun.departures().preferredHeir(order.region())))));
+            })
+        .thenCompose(plan -> checkSameRegions(directory, plan));
   }
 
   /** The survey says nothing about a region that has joined meanwhile. */
-  private CompletableFuture<Outcome<Plan>> checkSameRegions(Directory surveyed, Outcome<Plan> plan) {
-    return surveyed.regions().keySet().containsAll(controlPlane.global().directory().regions().keySet())
+  private CompletableFuture<Outcome<Plan>> checkSameRegions(
+      Directory surveyed, Outcome<Plan> plan) {
+    return surveyed
+            .regions()
+            .keySet()
+            .containsAll(controlPlane.global().directory().regions().keySet())
         ? CompletableFuture.completedFuture(plan)
         : refused(Refusal.of(RefusalCode.REGION_BUSY, "a region has just joined; try again"));
   }
 
   private BeginDeparture command(RemovalOrder order, Origin origin, HlcTimestamp sharedUpTo) {
-    return new BeginDeparture(order.isLost() ? new Departure(order.region(), origin, Departure.Stage.LOST, sharedUpTo) : Departure.leaving(order.region(), origin), order.heir(), voters);
+    return new BeginDeparture(
+        order.isLost()
+            ? new Departure(order.region(), origin, Departure.Stage.LOST, sharedUpTo)
+            : Departure.leaving(order.region(), origin),
+        order.heir(),
+        voters);
   }
 
   private CompletableFuture<Outcome<RemovalPreview>> begin(Plan plan) {
-    return then(controlPlane.submit(plan.command()), state -> {
-      driver.advance();
-      return done(plan.preview());
-    });
+    return then(
+        controlPlane.submit(plan.command()),
+        state -> {
+          driver.advance();
+          return done(plan.preview());
+        });
   }
 
-  private RemovalPreview preview(GlobalDirectoryState begun, List<RemovalPreview.TableChange> tables) {
+  private RemovalPreview preview(
+      GlobalDirectoryState begun, List<RemovalPreview.TableChange> tables) {
     return new RemovalPreview(/* isAlreadyRemoved= */ false, tables, remainingVoters(begun));
   }
 
@@ -122,7 +165,8 @@ public final class RegionRemover {
     return voters.stream().filter(region -> !state.departures().contains(region)).sorted().toList();
   }
 
-  private static <T, U> CompletableFuture<Outcome<U>> then(CompletableFuture<Outcome<T>> first, Function<T, CompletableFuture<Outcome<U>>> next) {
+  private static <T, U> CompletableFuture<Outcome<U>> then(
+      CompletableFuture<Outcome<T>> first, Function<T, CompletableFuture<Outcome<U>>> next) {
     return first.thenCompose(outcome -> outcome.fold(next, RegionRemover::<U>refused));
   }
 

@@ -1,26 +1,26 @@
 package dev.isochrone.region.control;
 
-import java.util.Collections;
-import java.util.Comparator;
-import dev.isochrone.placement.Directory;
-import java.time.Duration;
 import dev.isochrone.hlc.HlcTimestamp;
-import java.util.List;
-import java.util.Locale;
-import dev.isochrone.wire.cluster.NodeStatus;
-import java.util.Optional;
-import dev.isochrone.placement.PartitionEntry;
-import java.util.function.Predicate;
+import dev.isochrone.model.Region;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
-import dev.isochrone.model.Region;
-import dev.isochrone.placement.RegionEntry;
-import dev.isochrone.wire.cluster.RemovalPreview;
-import java.util.stream.Stream;
-import dev.isochrone.placement.Succession;
-import dev.isochrone.model.table.TableSpec;
-import dev.isochrone.wire.cluster.ReplicaStatus;
 import dev.isochrone.model.table.HomeRule;
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.placement.Directory;
+import dev.isochrone.placement.PartitionEntry;
+import dev.isochrone.placement.RegionEntry;
+import dev.isochrone.placement.Succession;
+import dev.isochrone.wire.cluster.NodeStatus;
+import dev.isochrone.wire.cluster.RemovalPreview;
+import dev.isochrone.wire.cluster.ReplicaStatus;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * Concludes from the nodes' status whether a region may depart, and what that would mean. Pure.
@@ -35,22 +35,34 @@ record RemovalSurvey(Directory directory, RegionEntry departing, List<NodeStatus
 
   /** Refuses to give up the writes of a region that may still send them. */
   Optional<Refusal> checkLost() {
-    return nodesOf(departing).findFirst().map(node -> Refusal.of(RefusalCode.REGION_BUSY,
-        "node %s of %s answers. Use 'isochrone region remove', which loses no writes, or stop all its nodes first".formatted(node.node(), node.region())));
+    return nodesOf(departing)
+        .findFirst()
+        .map(
+            node ->
+                Refusal.of(
+                    RefusalCode.REGION_BUSY,
+                    "node %s of %s answers. Use 'isochrone region remove', which loses no writes, or stop all its nodes first"
+                        .formatted(node.node(), node.region())));
   }
 
   /** Refuses a planned removal that would keep the region's rows without a home for long. */
   Optional<Refusal> checkHealthy() {
     for (RegionEntry region : DepartureCalls.survivors(directory)) {
       if (nodesOf(region).findAny().isEmpty()) {
-        return Optional.of(Refusal.of(RefusalCode.REGION_BUSY,
-            "no node of %s answers. Start them; if the region is lost for good, use 'isochrone region forget %s --lost'".formatted(region.region(), region.region())));
+        return Optional.of(
+            Refusal.of(
+                RefusalCode.REGION_BUSY,
+                "no node of %s answers. Start them; if the region is lost for good, use 'isochrone region forget %s --lost'"
+                    .formatted(region.region(), region.region())));
       }
       for (PartitionEntry partition : region.layout().partitions()) {
         Optional<String> problem = findProblem(region, partition);
         if (problem.isPresent()) {
-          return Optional.of(Refusal.of(RefusalCode.REGION_BUSY,
-              "partition %d of %s %s, so the removal would stall. See 'isochrone status', and try again".formatted(partition.id(), region.region(), problem.get())));
+          return Optional.of(
+              Refusal.of(
+                  RefusalCode.REGION_BUSY,
+                  "partition %d of %s %s, so the removal would stall. See 'isochrone status', and try again"
+                      .formatted(partition.id(), region.region(), problem.get())));
         }
       }
     }
@@ -58,44 +70,68 @@ record RemovalSurvey(Directory directory, RegionEntry departing, List<NodeStatus
   }
 
   private Optional<String> findProblem(RegionEntry region, PartitionEntry partition) {
-    Optional<ReplicaStatus> leader = replicas(region, partition).filter(replica -> replica.leadership().leads()).max(Comparator.comparingLong(replica -> replica.leadership().term()));
+    Optional<ReplicaStatus> leader =
+        replicas(region, partition)
+            .filter(replica -> replica.leadership().leads())
+            .max(Comparator.comparingLong(replica -> replica.leadership().term()));
     if (leader.isEmpty()) {
       return Optional.of("has no leader");
     } else if (leader.get().leadership().hasLostChanges()) {
       return Optional.of("has lost changes");
     }
-    return DepartureCalls.survivors(directory).stream().map(RegionEntry::region).filter(peer -> !peer.equals(region.region()))
-        .flatMap(peer -> findLinkProblem(leader.get(), peer).stream()).findFirst();
+    return DepartureCalls.survivors(directory).stream()
+        .map(RegionEntry::region)
+        .filter(peer -> !peer.equals(region.region()))
+        .flatMap(peer -> findLinkProblem(leader.get(), peer).stream())
+        .findFirst();
   }
 
   private static Optional<String> findLinkProblem(ReplicaStatus leader, Region peer) {
-    Optional<ReplicaStatus.Link> link = leader.outbox().links().stream().filter(each -> each.peer().equals(peer)).findAny();
+    Optional<ReplicaStatus.Link> link =
+        leader.outbox().links().stream().filter(each -> each.peer().equals(peer)).findAny();
     if (link.isEmpty()) {
       return Optional.of("has no link to " + peer + " yet");
     } else if (link.get().state() != ReplicaStatus.LinkState.STREAMING) {
-      return Optional.of("has a " + link.get().state().name().toLowerCase(Locale.ROOT) + " link to " + peer);
+      return Optional.of(
+          "has a " + link.get().state().name().toLowerCase(Locale.ROOT) + " link to " + peer);
     }
-    return link.get().behind().loss().filter(lag -> lag.compareTo(LAG_MAX) <= 0).isPresent() ? Optional.empty() : Optional.of("is far ahead of its copy in " + peer);
+    return link.get().behind().loss().filter(lag -> lag.compareTo(LAG_MAX) <= 0).isPresent()
+        ? Optional.empty()
+        : Optional.of("is far ahead of its copy in " + peer);
   }
 
   /** Every region that is not lost has the lost region's versions up to this time. */
   HlcTimestamp sharedUpTo() {
-    return DepartureCalls.survivors(directory).stream().map(this::frontier).min(Comparator.naturalOrder()).orElse(HlcTimestamp.MIN);
+    return DepartureCalls.survivors(directory).stream()
+        .map(this::frontier)
+        .min(Comparator.naturalOrder())
+        .orElse(HlcTimestamp.MIN);
   }
 
   /** The consequences for each table that the region may write. */
   List<RemovalPreview.TableChange> changes(Optional<Region> preferredHeir) {
-    return directory.tables().values().stream().filter(table -> directory.homes(table).contains(departing.region())).map(table -> change(table, preferredHeir)).toList();
+    return directory.tables().values().stream()
+        .filter(table -> directory.homes(table).contains(departing.region()))
+        .map(table -> change(table, preferredHeir))
+        .toList();
   }
 
   private RemovalPreview.TableChange change(TableSpec table, Optional<Region> preferredHeir) {
-    List<RegionEntry> holders = DepartureCalls.survivors(directory).stream().filter(region -> directory.holds(table, departing.region(), region.region())).toList();
+    List<RegionEntry> holders =
+        DepartureCalls.survivors(directory).stream()
+            .filter(region -> directory.holds(table, departing.region(), region.region()))
+            .toList();
     boolean isLost = directory.departure(departing.region()).orElseThrow().isSealed();
     List<RegionEntry> counting = isLost ? holders : List.of(departing);
-    return new RemovalPreview.TableChange(table.name(), newHomes(table, preferredHeir),
+    return new RemovalPreview.TableChange(
+        table.name(),
+        newHomes(table, preferredHeir),
         count(counting, table, departing.region()::equals),
         count(counting, table, writer -> directory.region(writer).isEmpty()).orElse(0L),
-        isLost ? Optional.of(holders.stream().map(this::frontier).reduce(HlcTimestamp.MIN, HlcTimestamp::max)) : Optional.empty());
+        isLost
+            ? Optional.of(
+                holders.stream().map(this::frontier).reduce(HlcTimestamp.MIN, HlcTimestamp::max))
+            : Optional.empty());
   }
 
   private List<Region> newHomes(TableSpec table, Optional<Region> preferredHeir) {
@@ -104,37 +140,66 @@ record RemovalSurvey(Directory directory, RegionEntry departing, List<NodeStatus
     }
     HomeRule rule = table.placement().rule();
     boolean isSpread = rule instanceof HomeRule.ByHash || rule instanceof HomeRule.ByLocation;
-    List<Region> others = rule.homes().stream().filter(home -> directory.departure(home).isEmpty()).toList();
-    return isSpread && !others.isEmpty() ? others : Succession.heir(directory, table, departing.region(), preferredHeir).stream().toList();
+    List<Region> others =
+        rule.homes().stream().filter(home -> directory.departure(home).isEmpty()).toList();
+    return isSpread && !others.isEmpty()
+        ? others
+        : Succession.heir(directory, table, departing.region(), preferredHeir).stream().toList();
   }
 
   /** The greatest count among the regions of which all partitions answered. */
-  private Optional<Long> count(List<RegionEntry> regions, TableSpec table, Predicate<Region> isWriter) {
-    return regions.stream().map(this::newestReplicas).filter(replicas -> !replicas.isEmpty())
-        .map(replicas -> replicas.stream().flatMap(replica -> replica.rows().stream())
-            .filter(rows -> rows.table().equals(table.name()) && isWriter.test(rows.origin())).mapToLong(ReplicaStatus.RowCount::live).sum())
+  private Optional<Long> count(
+      List<RegionEntry> regions, TableSpec table, Predicate<Region> isWriter) {
+    return regions.stream()
+        .map(this::newestReplicas)
+        .filter(replicas -> !replicas.isEmpty())
+        .map(
+            replicas ->
+                replicas.stream()
+                    .flatMap(replica -> replica.rows().stream())
+                    .filter(
+                        rows -> rows.table().equals(table.name()) && isWriter.test(rows.origin()))
+                    .mapToLong(ReplicaStatus.RowCount::live)
+                    .sum())
         .max(Comparator.naturalOrder());
   }
 
   /** The time up to which all partitions of a region have the departing region's changes. */
   private HlcTimestamp frontier(RegionEntry region) {
-    return newestReplicas(region).stream().map(this::frontierOfReplica).min(Comparator.naturalOrder()).orElse(HlcTimestamp.MIN);
+    return newestReplicas(region).stream()
+        .map(this::frontierOfReplica)
+        .min(Comparator.naturalOrder())
+        .orElse(HlcTimestamp.MIN);
   }
 
   private HlcTimestamp frontierOfReplica(ReplicaStatus replica) {
-    List<HlcTimestamp> frontiers = replica.arrived().stream().filter(arrived -> arrived.origin().origin().equals(departing.origin())).map(ReplicaStatus.Arrived::frontier).toList();
-    return frontiers.size() < departing.layout().partitions().size() ? HlcTimestamp.MIN : Collections.min(frontiers);
+    List<HlcTimestamp> frontiers =
+        replica.arrived().stream()
+            .filter(arrived -> arrived.origin().origin().equals(departing.origin()))
+            .map(ReplicaStatus.Arrived::frontier)
+            .toList();
+    return frontiers.size() < departing.layout().partitions().size()
+        ? HlcTimestamp.MIN
+        : Collections.min(frontiers);
   }
 
   /** One replica of each partition; none if a partition did not answer. */
   private List<ReplicaStatus> newestReplicas(RegionEntry region) {
-    List<ReplicaStatus> newest = region.layout().partitions().stream()
-        .flatMap(partition -> replicas(region, partition).max(Comparator.comparingLong(replica -> replica.progress().appliedIndex())).stream()).toList();
+    List<ReplicaStatus> newest =
+        region.layout().partitions().stream()
+            .flatMap(
+                partition ->
+                    replicas(region, partition)
+                        .max(Comparator.comparingLong(replica -> replica.progress().appliedIndex()))
+                        .stream())
+            .toList();
     return newest.size() == region.layout().partitions().size() ? newest : List.of();
   }
 
   private Stream<ReplicaStatus> replicas(RegionEntry region, PartitionEntry partition) {
-    return nodesOf(region).flatMap(node -> node.replicas().stream()).filter(replica -> replica.partition() == partition.id());
+    return nodesOf(region)
+        .flatMap(node -> node.replicas().stream())
+        .filter(replica -> replica.partition() == partition.id());
   }
 
   private Stream<NodeStatus> nodesOf(RegionEntry region) {

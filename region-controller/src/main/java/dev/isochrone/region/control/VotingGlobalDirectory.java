@@ -1,5 +1,6 @@
 package dev.isochrone.region.control;
 
+import dev.isochrone.model.ClusterId;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.region.directory.GlobalDirectoryCommand;
@@ -9,36 +10,41 @@ import java.util.concurrent.CompletableFuture;
 
 /** The global directory of a controller that is a voting member of its Raft group. */
 public final class VotingGlobalDirectory implements GlobalDirectory {
-private final ReplicatedDirectory<GlobalDirectoryCommand, GlobalDirectoryState> group;
+  private final ReplicatedDirectory<GlobalDirectoryCommand, GlobalDirectoryState> group;
 
-/** The copy that a controller follows after its region's removal has ended its membership. */
-private volatile GlobalDirectoryState afterRemoval = GlobalDirectoryState.EMPTY;
+  /** The copy that a controller follows after its region's removal has ended its membership. */
+  private volatile GlobalDirectoryState afterRemoval = GlobalDirectoryState.EMPTY;
 
-public VotingGlobalDirectory(ReplicatedDirectory<GlobalDirectoryCommand, GlobalDirectoryState> group) {
-this.group = group;
-}
+  public VotingGlobalDirectory(
+      ReplicatedDirectory<GlobalDirectoryCommand, GlobalDirectoryState> group) {
+    this.group = group;
+  }
 
-/** This controller's member of the Raft group. */
-public ReplicatedDirectory<GlobalDirectoryCommand, GlobalDirectoryState> group() {
-return group;
-}
+  /** This controller's member of the Raft group. */
+  public ReplicatedDirectory<GlobalDirectoryCommand, GlobalDirectoryState> group() {
+    return group;
+  }
 
-@Override
-public GlobalDirectoryState state() {
-GlobalDirectoryState replicated = group.state();
-GlobalDirectoryState copy = afterRemoval;
-return copy.version() > replicated.version() ? copy : replicated;
-}
+  @Override
+  public GlobalDirectoryState state() {
+    GlobalDirectoryState replicated = group.state();
+    GlobalDirectoryState copy = afterRemoval;
+    return copy.version() > replicated.version() ? copy : replicated;
+  }
 
-/** Takes another controller's newer state if it says that this controller's region was removed. */
-public synchronized void updateIfRemoved(Region self, GlobalDirectoryState copy) {
-GlobalDirectoryState known = state();
-if (copy.cluster().equals(known.cluster()) && copy.version() > known.version() && copy.departures().isRemoved(self)) {
-afterRemoval = copy;
-}
-}
+  /**
+   * Takes another controller's newer state if it says that this controller's region was removed.
+   */
+  public synchronized void updateIfRemoved(
+      ClusterId cluster, Region self, GlobalDirectoryState copy) {
+    if (copy.cluster().filter(other -> other.id().equals(cluster)).isPresent()
+        && copy.version() > state().version()
+        && copy.departures().isRemoved(self)) {
+      afterRemoval = copy;
+    }
+  }
 
-@Override
+  @Override
   public CompletableFuture<Outcome<GlobalDirectoryState>> propose(GlobalDirectoryCommand command) {
     return group.propose(command);
   }

@@ -1,41 +1,51 @@
 package dev.isochrone.region.directory;
 
-import dev.isochrone.placement.Departure;
-import dev.isochrone.placement.Directory;
-import dev.isochrone.model.table.DomainName;
 import dev.isochrone.model.FormatLevel;
-import java.util.List;
-import java.util.Optional;
+import dev.isochrone.model.Region;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
-import dev.isochrone.model.Region;
+import dev.isochrone.model.table.DomainName;
+import dev.isochrone.model.table.HomeRule;
+import dev.isochrone.model.table.TableName;
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.placement.Departure;
+import dev.isochrone.placement.Directory;
+import dev.isochrone.placement.ResidencyDomain;
+import dev.isochrone.placement.Succession;
+import dev.isochrone.region.directory.GlobalDirectoryCommand.BeginDeparture;
+import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
-import dev.isochrone.placement.Succession;
-import dev.isochrone.model.table.TableName;
-import dev.isochrone.model.table.TableSpec;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import dev.isochrone.region.directory.GlobalDirectoryCommand.BeginDeparture;
-import dev.isochrone.model.table.HomeRule;
-import dev.isochrone.placement.ResidencyDomain;
 
 /**
  * Applies the commands that remove regions (docs/adr/0030). Pure functions.
  *
- * <p>A departure begins only if all pending ones can end, and {@link #checkAllowed} refuses what could change that.
+ * <p>A departure begins only if all pending ones can end, and {@link #checkAllowed} refuses what
+ * could change that.
  */
 record DepartureChanges(GlobalDirectoryState state) {
   /** Refuses commands of removed regions, and additions while a departure is pending. */
   Optional<Refusal> checkAllowed(GlobalDirectoryCommand command) {
     Optional<Region> removed = subject(command).filter(state.departures()::isRemoved);
     if (removed.isPresent()) {
-      return refuse(RefusalCode.REGION_REMOVED, "region " + removed.get() + " was removed, and its name can't be used again; stop its servers, and delete it from the cluster's file");
+      return refuse(
+          RefusalCode.REGION_REMOVED,
+          "region "
+              + removed.get()
+              + " was removed, and its name can't be used again; stop its servers, and delete it from the cluster's file");
     }
     List<Departure> pending = state.departures().pending();
-    return pending.isEmpty() || !isAddition(command) ? Optional.empty()
-        : refuse(RefusalCode.REGION_BUSY, "region " + pending.get(0).region() + " is being removed; try again afterwards. 'isochrone status' says what the removal waits for");
+    return pending.isEmpty() || !isAddition(command)
+        ? Optional.empty()
+        : refuse(
+            RefusalCode.REGION_BUSY,
+            "region "
+                + pending.get(0).region()
+                + " is being removed; try again afterwards. 'isochrone status' says what the removal waits for");
   }
 
   private static Optional<Region> subject(GlobalDirectoryCommand command) {
@@ -56,9 +66,11 @@ record DepartureChanges(GlobalDirectoryState state) {
     if (command instanceof GlobalDirectoryCommand.AddRegion add) {
       return !state.regions().containsKey(add.spec().region());
     } else if (command instanceof GlobalDirectoryCommand.CreateTable create) {
-      return !state.tables().containsKey(create.definition().name()) && state.numbers().tableCreatedBy(create.requestId()).isEmpty();
+      return !state.tables().containsKey(create.definition().name())
+          && state.numbers().tableCreatedBy(create.requestId()).isEmpty();
     }
-    return command instanceof GlobalDirectoryCommand.CreateDomain create && !state.domains().containsKey(create.domain().name());
+    return command instanceof GlobalDirectoryCommand.CreateDomain create
+        && !state.domains().containsKey(create.domain().name());
   }
 
   CommandResult<GlobalDirectoryState> begin(BeginDeparture begin) {
@@ -66,19 +78,39 @@ record DepartureChanges(GlobalDirectoryState state) {
     Region region = departure.region();
     Optional<Region> earlierHeir = state.departures().preferredHeir(region);
     if (state.departures().hasReached(region, departure.stage())) {
-      return state.departures().isRemoved(region) || begin.heir().isEmpty() || begin.heir().equals(earlierHeir)
+      return state.departures().isRemoved(region)
+              || begin.heir().isEmpty()
+              || begin.heir().equals(earlierHeir)
           ? CommandResult.done(state)
-          : state.refused(RefusalCode.INVALID_REQUEST, "the removal of " + region + " has begun, so its heir can't change; repeat the request without one");
+          : state.refused(
+              RefusalCode.INVALID_REQUEST,
+              "the removal of "
+                  + region
+                  + " has begun, so its heir can't change; repeat the request without one");
     }
     RegionRecord known = state.regions().get(region);
     if (known == null || !known.origin().equals(departure.origin())) {
-      return state.refused(RefusalCode.INVALID_REQUEST, "there is no region " + region + " with " + departure.origin());
+      return state.refused(
+          RefusalCode.INVALID_REQUEST,
+          "there is no region " + region + " with " + departure.origin());
     }
-    DepartureChanges begun = new DepartureChanges(new GlobalDirectoryState(state.version() + 1, state.cluster(), state.regions(), state.tables(), state.domains(), state.numbers(), state.controllers(), state.formatLevel(),
-        state.departures().with(departure, begin.heir().or(() -> earlierHeir))));
+    DepartureChanges begun =
+        new DepartureChanges(
+            new GlobalDirectoryState(
+                state.version() + 1,
+                state.cluster(),
+                state.regions(),
+                state.tables(),
+                state.domains(),
+                state.numbers(),
+                state.controllers(),
+                state.formatLevel(),
+                state.departures().with(departure, begin.heir().or(() -> earlierHeir))));
     boolean hasRows = known.published().isPresent();
-    Optional<Refusal> refusal = begun.checkCluster(begin).or(() -> hasRows ? begun.checkRows(region) : Optional.empty());
-    return refusal.isPresent() ? new CommandResult<>(state, refusal)
+    Optional<Refusal> refusal =
+        begun.checkCluster(begin).or(() -> hasRows ? begun.checkRows(region) : Optional.empty());
+    return refusal.isPresent()
+        ? new CommandResult<>(state, refusal)
         : CommandResult.done(hasRows ? begun.state : begun.remove(List.of(departure)));
   }
 
@@ -89,17 +121,33 @@ record DepartureChanges(GlobalDirectoryState state) {
 
   private Optional<Refusal> checkCluster(BeginDeparture begin) {
     Region region = begin.departure().region();
-    List<Region> remaining = state.directory().regions().keySet().stream().filter(each -> !state.departures().contains(each)).toList();
+    List<Region> remaining =
+        state.directory().regions().keySet().stream()
+            .filter(each -> !state.departures().contains(each))
+            .toList();
     if (state.formatLevel() == FormatLevel.FIRST) {
-      return refuse(RefusalCode.NOT_SUPPORTED, "no region can be removed while servers may go back to the first release; upgrade all of them, then run 'isochrone upgrade finalize'");
+      return refuse(
+          RefusalCode.NOT_SUPPORTED,
+          "no region can be removed while servers may go back to the first release; upgrade all of them, then run 'isochrone upgrade finalize'");
     } else if (!state.unplacedRegions().isEmpty()) {
-      return refuse(RefusalCode.REGION_BUSY, "the partitions of " + state.unplacedRegions() + " are not placed yet; start their nodes");
+      return refuse(
+          RefusalCode.REGION_BUSY,
+          "the partitions of "
+              + state.unplacedRegions()
+              + " are not placed yet; start their nodes");
     } else if (remaining.isEmpty()) {
-      return refuse(RefusalCode.INVALID_REQUEST, region + " is the last region with data; add another one first");
+      return refuse(
+          RefusalCode.INVALID_REQUEST,
+          region + " is the last region with data; add another one first");
     } else if (begin.voters().stream().allMatch(state.departures()::contains)) {
-      return refuse(RefusalCode.INVALID_REQUEST, region + " has the last vote in the global directory, and regions that joined later can't get one; keep it, or export the tables to a new cluster");
+      return refuse(
+          RefusalCode.INVALID_REQUEST,
+          region
+              + " has the last vote in the global directory, and regions that joined later can't get one; keep it, or export the tables to a new cluster");
     } else if (begin.heir().isPresent() && !remaining.contains(begin.heir().get())) {
-      return refuse(RefusalCode.INVALID_REQUEST, begin.heir().get() + " can't take over rows; choose one of " + remaining);
+      return refuse(
+          RefusalCode.INVALID_REQUEST,
+          begin.heir().get() + " can't take over rows; choose one of " + remaining);
     }
     return Optional.empty();
   }
@@ -107,15 +155,29 @@ record DepartureChanges(GlobalDirectoryState state) {
   private Optional<Refusal> checkRows(Region region) {
     for (RegionRecord other : state.regions().values()) {
       if (other.joinedLater() && other.published().isEmpty()) {
-        return refuse(RefusalCode.REGION_BUSY, "region " + other.spec().region() + " is joining; start its nodes, or remove it first");
+        return refuse(
+            RefusalCode.REGION_BUSY,
+            "region " + other.spec().region() + " is joining; start its nodes, or remove it first");
       }
     }
     Directory directory = state.directory();
     for (TableSpec table : state.tables().values()) {
       if (Succession.heir(directory, table, region, Optional.empty()).isEmpty()) {
-        return refuse(RefusalCode.INVALID_REQUEST, "the residency domain of table " + table.name() + " has no region left without " + region + "; export the table if you can, and drop it");
+        return refuse(
+            RefusalCode.INVALID_REQUEST,
+            "the residency domain of table "
+                + table.name()
+                + " has no region left without "
+                + region
+                + "; export the table if you can, and drop it");
       } else if (hasPartialCopy(directory, table, region)) {
-        return refuse(RefusalCode.NOT_SUPPORTED, "table " + table.name() + " has copies in some regions only, and those in " + region + " can't move yet; export the table, and drop it");
+        return refuse(
+            RefusalCode.NOT_SUPPORTED,
+            "table "
+                + table.name()
+                + " has copies in some regions only, and those in "
+                + region
+                + " can't move yet; export the table, and drop it");
       }
     }
     return Optional.empty();
@@ -124,7 +186,9 @@ record DepartureChanges(GlobalDirectoryState state) {
   /** Whether another region would have to store rows that it has never received. */
   private static boolean hasPartialCopy(Directory directory, TableSpec table, Region region) {
     return directory.homes(table).stream().anyMatch(home -> directory.holds(table, home, region))
-        && directory.regions().keySet().stream().anyMatch(other -> directory.mayHold(table, other) && !directory.holdsAll(table, other));
+        && directory.regions().keySet().stream()
+            .anyMatch(
+                other -> directory.mayHold(table, other) && !directory.holdsAll(table, other));
   }
 
   private GlobalDirectoryState remove(List<Departure> ending) {
@@ -149,7 +213,16 @@ record DepartureChanges(GlobalDirectoryState state) {
     }
     // A client may have a view from the region whose version counts unpublished changes.
     long version = state.version() + GlobalDirectoryState.SKIPPED_VERSIONS;
-    return new GlobalDirectoryState(version, state.cluster(), regions, tables, domainsWithin(regions.keySet()), state.numbers(), state.controllers(), state.formatLevel(), records);
+    return new GlobalDirectoryState(
+        version,
+        state.cluster(),
+        regions,
+        tables,
+        domainsWithin(regions.keySet()),
+        state.numbers(),
+        state.controllers(),
+        state.formatLevel(),
+        records);
   }
 
   private SortedMap<DomainName, ResidencyDomain> domainsWithin(Set<Region> regions) {

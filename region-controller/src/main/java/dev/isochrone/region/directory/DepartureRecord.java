@@ -1,13 +1,12 @@
 package dev.isochrone.region.directory;
 
-import java.util.Collections;
-import java.util.function.Consumer;
-import dev.isochrone.placement.Departure;
-import java.util.Optional;
 import dev.isochrone.model.Region;
+import dev.isochrone.placement.Departure;
+import java.util.Collections;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-
+import java.util.function.Consumer;
 
 /**
  * A region that leaves or has left, in the global directory.
@@ -15,7 +14,8 @@ import java.util.TreeMap;
  * @param preferredHeir the operator's choice; empty once the region is removed
  * @param heirs by table id, the home of the rows whose region column names the removed region
  */
-public record DepartureRecord(Departure departure, Optional<Region> preferredHeir, SortedMap<Integer, Region> heirs) {
+public record DepartureRecord(
+    Departure departure, Optional<Region> preferredHeir, SortedMap<Integer, Region> heirs) {
   public DepartureRecord {
     heirs = Collections.unmodifiableSortedMap(new TreeMap<>(heirs));
   }

@@ -1,23 +1,22 @@
 package dev.isochrone.region.directory;
 
-import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.ClusterId;
+import dev.isochrone.model.Region;
+import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.placement.Departure;
+import dev.isochrone.placement.HomeOverrides;
+import dev.isochrone.placement.Succession;
 import java.util.Collection;
 import java.util.Collections;
-import java.util.stream.Collectors;
-import dev.isochrone.placement.Departure;
 import java.util.HexFormat;
-import dev.isochrone.placement.HomeOverrides;
 import java.util.List;
 import java.util.Optional;
-import dev.isochrone.model.Region;
 import java.util.Set;
 import java.util.SortedMap;
-import dev.isochrone.placement.Succession;
-import dev.isochrone.model.table.TableSpec;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
-
+import java.util.stream.Collectors;
 
 /** All regions that leave or have left. Their names are never used again. */
 public record DepartureRecords(SortedMap<Region, DepartureRecord> byRegion) {
@@ -66,8 +65,11 @@ public record DepartureRecords(SortedMap<Region, DepartureRecord> byRegion) {
 
   /** Gives the heir a region's rows of a table, and those that the region had inherited. */
   DepartureRecords withHeir(int table, Region region, Region heir) {
-    return map(each -> each.departure().region().equals(region) || region.equals(each.heirs().get(table))
-        ? each.withHeirs(heirs -> heirs.put(table, heir)) : each);
+    return map(
+        each ->
+            each.departure().region().equals(region) || region.equals(each.heirs().get(table))
+                ? each.withHeirs(heirs -> heirs.put(table, heir))
+                : each);
   }
 
   /** Forgets the heirs in all other tables. */
@@ -76,7 +78,9 @@ public record DepartureRecords(SortedMap<Region, DepartureRecord> byRegion) {
     return map(each -> each.withHeirs(heirs -> heirs.keySet().retainAll(ids)));
   }
 
-  /** The heirs as moved homes. Region names are no secret, so the cluster's id serves as the key. */
+  /**
+   * The heirs as moved homes. Region names are no secret, so the cluster's id serves as the key.
+   */
   HomeOverrides overrides(ClusterId cluster, Collection<TableSpec> tables) {
     if (byRegion.values().stream().allMatch(each -> each.heirs().isEmpty())) {
       return HomeOverrides.NONE;

@@ -1,14 +1,14 @@
 package dev.isochrone.region.directory;
 
-import dev.isochrone.model.table.DomainName;
-import java.util.Optional;
 import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.model.table.DomainName;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.ResidencyDomain;
+import java.util.Optional;
 
 /** Applies commands that change residency domains. Pure functions that return the next state. */
 record DomainChanges(GlobalDirectoryState state) {
-CommandResult<GlobalDirectoryState> create(ResidencyDomain domain) {
+  CommandResult<GlobalDirectoryState> create(ResidencyDomain domain) {
     ResidencyDomain residencyDomain = state.domains().get(domain.name());
     if (residencyDomain != null) {
       return residencyDomain.equals(domain)
@@ -21,7 +21,8 @@ CommandResult<GlobalDirectoryState> create(ResidencyDomain domain) {
                   + residencyDomain.regions());
     } else if (state.domains().size() == GlobalDirectoryState.DOMAINS_MAX) {
       return state.refused(
-          RefusalCode.TOO_LARGE, "a cluster has at most " + GlobalDirectoryState.DOMAINS_MAX + " residency domains");
+          RefusalCode.TOO_LARGE,
+          "a cluster has at most " + GlobalDirectoryState.DOMAINS_MAX + " residency domains");
     }
     return state.withDomains(next -> next.put(domain.name(), domain));
   }
@@ -40,5 +41,4 @@ CommandResult<GlobalDirectoryState> create(ResidencyDomain domain) {
         ? state.withDomains(next -> next.remove(name))
         : CommandResult.done(state);
   }
-
-  }
+}

@@ -1,7 +1,5 @@
 package dev.isochrone.region.directory;
 
-import dev.isochrone.placement.Departure;
-import java.util.Optional;
 import dev.isochrone.model.Endpoint;
 import dev.isochrone.model.FormatLevel;
 import dev.isochrone.model.NodeId;
@@ -11,9 +9,11 @@ import dev.isochrone.model.table.Column;
 import dev.isochrone.model.table.DomainName;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.placement.Departure;
 import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.ResidencyDomain;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * A change of the global directory. Commands are idempotent and may arrive late: each describes the
@@ -124,12 +124,14 @@ public sealed interface GlobalDirectoryCommand {
   }
 
   /**
-   * Begins to remove a region, or declares a leaving one lost. A region without partitions is removed at once. Controllers of the first release can't read this command.
+   * Begins to remove a region, or declares a leaving one lost. A region without partitions is
+   * removed at once. Controllers of the first release can't read this command.
    *
    * @param heir the new home of its rows, in tables that allow it
    * @param voters the regions that are configured with a vote; one of them must remain
    */
-  record BeginDeparture(Departure departure, Optional<Region> heir, List<Region> voters) implements GlobalDirectoryCommand {
+  record BeginDeparture(Departure departure, Optional<Region> heir, List<Region> voters)
+      implements GlobalDirectoryCommand {
     public BeginDeparture {
       voters = List.copyOf(voters);
       if (!departure.isPending()) {
@@ -141,7 +143,8 @@ public sealed interface GlobalDirectoryCommand {
   /**
    * Removes the departing regions, and gives their rows new homes. Never refused.
    *
-   * @param departures those for which all partitions were flushed; nothing changes unless exactly these are pending
+   * @param departures those for which all partitions were flushed; nothing changes unless exactly
+   *     these are pending
    */
   record EndDepartures(List<Departure> departures) implements GlobalDirectoryCommand {
     public EndDepartures {

@@ -1,16 +1,15 @@
 package dev.isochrone.region.directory;
 
-import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.FormatLevel;
 import dev.isochrone.model.NodeId;
 import dev.isochrone.model.Origin;
 import dev.isochrone.model.Region;
+import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.table.DomainName;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.Directory;
-import dev.isochrone.placement.HomeOverrides;
 import dev.isochrone.placement.RegionEntry;
 import dev.isochrone.placement.ResidencyDomain;
 import java.util.Collections;
@@ -42,7 +41,8 @@ public record GlobalDirectoryState(
     SortedMap<DomainName, ResidencyDomain> domains,
     IdCounters numbers,
     SortedMap<NodeId, InstanceId> controllers,
-    int formatLevel, DepartureRecords departures) {
+    int formatLevel,
+    DepartureRecords departures) {
 
   /** More than there are changes within seconds. */
   static final int SKIPPED_VERSIONS = 1_000;
@@ -62,7 +62,8 @@ public record GlobalDirectoryState(
           new TreeMap<>(),
           IdCounters.FIRST,
           new TreeMap<>(),
-          FormatLevel.FIRST, DepartureRecords.NONE);
+          FormatLevel.FIRST,
+          DepartureRecords.NONE);
 
   public GlobalDirectoryState {
     regions = Collections.unmodifiableSortedMap(new TreeMap<>(regions));
@@ -131,7 +132,9 @@ public record GlobalDirectoryState(
         entries,
         tables,
         domains,
-        departures.overrides(cluster.orElseThrow().id(), tables.values()), numbers.table() - 1, departures.all());
+        departures.overrides(cluster.orElseThrow().id(), tables.values()),
+        numbers.table() - 1,
+        departures.all());
   }
 
   /** The state for a controller that lost its disk, and registers its new one. */
@@ -151,7 +154,9 @@ public record GlobalDirectoryState(
         tables,
         domains,
         numbers.skippingTables(SKIPPED_VERSIONS),
-        controllers, formatLevel, departures);
+        controllers,
+        formatLevel,
+        departures);
   }
 
   /** A new cluster gets its level before it exists, so that it never had a lower one. */
@@ -165,7 +170,9 @@ public record GlobalDirectoryState(
             tables,
             domains,
             numbers,
-            controllers, to, departures);
+            controllers,
+            to,
+            departures);
   }
 
   private CommandResult<GlobalDirectoryState> init(GlobalDirectoryCommand.Init init) {
@@ -195,7 +202,9 @@ public record GlobalDirectoryState(
             tables,
             domains,
             numbers,
-            controllers, formatLevel, departures);
+            controllers,
+            formatLevel,
+            departures);
     for (RegionSpec spec : init.regions()) {
       CommandResult<GlobalDirectoryState> added = globalDirectoryState.addRegion(spec);
       if (added.refusal().isPresent()) {
@@ -296,7 +305,15 @@ public record GlobalDirectoryState(
     next.put(bind.controller(), bind.instance());
     return CommandResult.done(
         new GlobalDirectoryState(
-            version + 1, cluster, regions, tables, domains, numbers, next, formatLevel, departures));
+            version + 1,
+            cluster,
+            regions,
+            tables,
+            domains,
+            numbers,
+            next,
+            formatLevel,
+            departures));
   }
 
   private CommandResult<GlobalDirectoryState> beginIncarnation(
@@ -357,7 +374,15 @@ public record GlobalDirectoryState(
     change.accept(next);
     return validated(
         new GlobalDirectoryState(
-            version + 1, cluster, regions, tables, next, numbers, controllers, formatLevel, departures));
+            version + 1,
+            cluster,
+            regions,
+            tables,
+            next,
+            numbers,
+            controllers,
+            formatLevel,
+            departures));
   }
 
   private CommandResult<GlobalDirectoryState> withRegion(
@@ -372,7 +397,9 @@ public record GlobalDirectoryState(
             tables,
             domains,
             idCounters,
-            controllers, formatLevel, departures));
+            controllers,
+            formatLevel,
+            departures));
   }
 
   CommandResult<GlobalDirectoryState> withTables(
@@ -381,7 +408,15 @@ public record GlobalDirectoryState(
     change.accept(next);
     return validated(
         new GlobalDirectoryState(
-            version + 1, cluster, regions, next, domains, idCounters, controllers, formatLevel, departures.retaining(next.values())));
+            version + 1,
+            cluster,
+            regions,
+            next,
+            domains,
+            idCounters,
+            controllers,
+            formatLevel,
+            departures.retaining(next.values())));
   }
 
   /** Refuses states that the constructor of {@link Directory} rejects. */

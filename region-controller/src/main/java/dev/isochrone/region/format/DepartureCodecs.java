@@ -1,17 +1,16 @@
 package dev.isochrone.region.format;
 
+import dev.isochrone.model.Region;
 import dev.isochrone.model.bytes.ByteReader;
 import dev.isochrone.model.bytes.ByteWriter;
+import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.placement.Departure;
 import dev.isochrone.region.directory.DepartureRecord;
 import dev.isochrone.region.directory.DepartureRecords;
-import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.region.directory.GlobalDirectoryCommand;
 import java.util.Optional;
-import dev.isochrone.model.Region;
 import java.util.SortedMap;
 import java.util.TreeMap;
-
 
 /** Encodes the departures of regions; see docs/formats.md, section 19. */
 final class DepartureCodecs {
@@ -25,7 +24,12 @@ final class DepartureCodecs {
   }
 
   static Departure departure(ByteReader in) throws FormatException {
-    return new Departure(TopologyCodecs.region(in), in.origin(), CodecSupport.enumConstant(in, Departure.Stage.values(), Departure.Stage::number, "stage of a departure"), in.hlc());
+    return new Departure(
+        TopologyCodecs.region(in),
+        in.origin(),
+        CodecSupport.enumConstant(
+            in, Departure.Stage.values(), Departure.Stage::number, "stage of a departure"),
+        in.hlc());
   }
 
   static void begin(ByteWriter out, GlobalDirectoryCommand.BeginDeparture begin) {
@@ -35,7 +39,10 @@ final class DepartureCodecs {
   }
 
   static GlobalDirectoryCommand.BeginDeparture begin(ByteReader in) throws FormatException {
-    return new GlobalDirectoryCommand.BeginDeparture(departure(in), CodecSupport.optional(in, TopologyCodecs::region), CodecSupport.list(in, TopologyCodecs::region));
+    return new GlobalDirectoryCommand.BeginDeparture(
+        departure(in),
+        CodecSupport.optional(in, TopologyCodecs::region),
+        CodecSupport.list(in, TopologyCodecs::region));
   }
 
   static void records(ByteWriter out, DepartureRecords records) {
@@ -43,7 +50,9 @@ final class DepartureCodecs {
   }
 
   static DepartureRecords records(ByteReader in) throws FormatException {
-    return new DepartureRecords(CodecSupport.map(in, DepartureCodecs::entry, (DepartureRecord each) -> each.departure().region()));
+    return new DepartureRecords(
+        CodecSupport.map(
+            in, DepartureCodecs::entry, (DepartureRecord each) -> each.departure().region()));
   }
 
   private static void entry(ByteWriter out, DepartureRecord entry) {
@@ -57,7 +66,8 @@ final class DepartureCodecs {
     Departure departure = departure(in);
     Optional<Region> preferred = CodecSupport.optional(in, TopologyCodecs::region);
     SortedMap<Integer, Region> heirs = new TreeMap<>();
-    CodecSupport.map(in, DepartureCodecs::heir, Heir::table).forEach((table, heir) -> heirs.put(table, heir.region()));
+    CodecSupport.map(in, DepartureCodecs::heir, Heir::table)
+        .forEach((table, heir) -> heirs.put(table, heir.region()));
     return new DepartureRecord(departure, preferred, heirs);
   }
 

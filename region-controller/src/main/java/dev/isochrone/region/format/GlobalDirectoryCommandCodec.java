@@ -30,8 +30,8 @@ public final class GlobalDirectoryCommandCodec implements Codec<GlobalDirectoryC
   private static final int BIND_CONTROLLER = 12;
   private static final int RAISE_FORMAT_LEVEL = 13;
   private static final int RESTORE = 14;
-private static final int BEGIN_DEPARTURE = 15;
-private static final int END_DEPARTURES = 16;
+  private static final int BEGIN_DEPARTURE = 15;
+  private static final int END_DEPARTURES = 16;
 
   @Override
   public Bytes encode(GlobalDirectoryCommand command) {
@@ -60,10 +60,10 @@ private static final int END_DEPARTURES = 16;
     } else if (command instanceof GlobalDirectoryCommand.Restore restore) {
       out.u8(RESTORE).bytes(new GlobalStateCodec().encode(restore.copy()));
     } else if (command instanceof GlobalDirectoryCommand.BeginDeparture begin) {
-DepartureCodecs.begin(out.u8(BEGIN_DEPARTURE), begin);
-} else if (command instanceof GlobalDirectoryCommand.EndDepartures end) {
-CodecSupport.list(out.u8(END_DEPARTURES), end.departures(), DepartureCodecs::departure);
-} else {
+      DepartureCodecs.begin(out.u8(BEGIN_DEPARTURE), begin);
+    } else if (command instanceof GlobalDirectoryCommand.EndDepartures end) {
+      CodecSupport.list(out.u8(END_DEPARTURES), end.departures(), DepartureCodecs::departure);
+    } else {
       ofTables(out, command);
     }
     return out.toBytes();
@@ -122,8 +122,10 @@ CodecSupport.list(out.u8(END_DEPARTURES), end.departures(), DepartureCodecs::dep
       case RAISE_FORMAT_LEVEL -> new GlobalDirectoryCommand.RaiseFormatLevel(level(in));
       case RESTORE -> new GlobalDirectoryCommand.Restore(new GlobalStateCodec().decode(in.bytes()));
       case BEGIN_DEPARTURE -> DepartureCodecs.begin(in);
-case END_DEPARTURES -> new GlobalDirectoryCommand.EndDepartures(CodecSupport.list(in, DepartureCodecs::departure));
-default ->
+      case END_DEPARTURES ->
+          new GlobalDirectoryCommand.EndDepartures(
+              CodecSupport.list(in, DepartureCodecs::departure));
+      default ->
           throw new FormatException(
               FormatException.Problem.NEWER_FORMAT, "global command of kind " + kind);
     };

@@ -1,6 +1,5 @@
 package dev.isochrone.region.format;
 
-import dev.isochrone.region.directory.DepartureRecords;
 import dev.isochrone.model.FormatLevel;
 import dev.isochrone.model.NodeId;
 import dev.isochrone.model.Origin;
@@ -11,6 +10,7 @@ import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.ResidencyDomain;
+import dev.isochrone.region.directory.DepartureRecords;
 import dev.isochrone.region.directory.GlobalDirectoryCommand.BindController;
 import dev.isochrone.region.directory.GlobalDirectoryState;
 import dev.isochrone.region.directory.IdCounters;
@@ -36,8 +36,8 @@ public final class GlobalStateCodec implements Codec<GlobalDirectoryState> {
   /** The same with the regions that joined later; at least one. */
   private static final int WITH_LATER_REGIONS = 4;
 
-/** Format with departures, at least one, and any number of regions that joined later. */
-private static final int WITH_DEPARTURES = 5;
+  /** Format with departures, at least one, and any number of regions that joined later. */
+  private static final int WITH_DEPARTURES = 5;
 
   @Override
   public Bytes encode(GlobalDirectoryState state) {
@@ -63,9 +63,9 @@ private static final int WITH_DEPARTURES = 5;
       out.u32(state.formatLevel());
     }
     if (format == WITH_DEPARTURES) {
-DepartureCodecs.records(out, state.departures());
-}
-if (format >= WITH_LATER_REGIONS) {
+      DepartureCodecs.records(out, state.departures());
+    }
+    if (format >= WITH_LATER_REGIONS) {
       CodecSupport.<RegionRecord>list(
           out, laterRegions(state), (to, region) -> to.origin(region.origin()));
     }
@@ -78,9 +78,9 @@ if (format >= WITH_LATER_REGIONS) {
 
   private static int format(GlobalDirectoryState state) {
     if (!state.departures().byRegion().isEmpty()) {
-return WITH_DEPARTURES;
-}
-if (!laterRegions(state).isEmpty()) {
+      return WITH_DEPARTURES;
+    }
+    if (!laterRegions(state).isEmpty()) {
       return WITH_LATER_REGIONS;
     }
     if (state.formatLevel() > FormatLevel.FIRST) {
@@ -114,12 +114,13 @@ if (!laterRegions(state).isEmpty()) {
                         new IdCounters.CreatedTable(
                             from.string(), from.nonNegativeInt("table id")))),
             format == PLAIN ? new TreeMap<>() : controllers(in, format),
-            format >= WITH_LEVEL ? GlobalDirectoryCommandCodec.level(in) : FormatLevel.FIRST, format == WITH_DEPARTURES ? DepartureCodecs.records(in) : DepartureRecords.NONE);
-return format >= WITH_LATER_REGIONS ? withLaterRegions(state, in, format) : state;
+            format >= WITH_LEVEL ? GlobalDirectoryCommandCodec.level(in) : FormatLevel.FIRST,
+            format == WITH_DEPARTURES ? DepartureCodecs.records(in) : DepartureRecords.NONE);
+    return format >= WITH_LATER_REGIONS ? withLaterRegions(state, in, format) : state;
   }
 
-  private static GlobalDirectoryState withLaterRegions(GlobalDirectoryState state, ByteReader in, int format)
-      throws FormatException {
+  private static GlobalDirectoryState withLaterRegions(
+      GlobalDirectoryState state, ByteReader in, int format) throws FormatException {
     List<Origin> later = CodecSupport.list(in, ByteReader::origin);
     SortedMap<Region, RegionRecord> regions = new TreeMap<>();
     state
@@ -142,8 +143,9 @@ return format >= WITH_LATER_REGIONS ? withLaterRegions(state, in, format) : stat
             state.domains(),
             state.numbers(),
             state.controllers(),
-            state.formatLevel(), state.departures());
-if (format(read) != format || laterRegions(read).size() != later.size()) {
+            state.formatLevel(),
+            state.departures());
+    if (format(read) != format || laterRegions(read).size() != later.size()) {
       throw FormatException.malformed(FORM + " names other regions than it has: " + later);
     }
     return read;

@@ -1,13 +1,8 @@
 package dev.isochrone.region.grpc;
 
-import dev.isochrone.region.control.RegionRemover;
-import dev.isochrone.wire.cluster.RemovalWire;
-import dev.isochrone.api.internal.v1.BeginRemovalRequest;
-import dev.isochrone.api.internal.v1.PendingRemovalsRequest;
-import dev.isochrone.api.v1.RemoveRegionAnswer;
-import dev.isochrone.api.v1.ListRemovalsAnswer;
 import com.google.protobuf.ByteString;
 import dev.isochrone.api.internal.v1.AddColumnRequest;
+import dev.isochrone.api.internal.v1.BeginRemovalRequest;
 import dev.isochrone.api.internal.v1.ChangeAnswer;
 import dev.isochrone.api.internal.v1.ConfirmVersionAnswer;
 import dev.isochrone.api.internal.v1.ConfirmVersionRequest;
@@ -30,6 +25,7 @@ import dev.isochrone.api.internal.v1.JoinRequest;
 import dev.isochrone.api.internal.v1.ListNodesRequest;
 import dev.isochrone.api.internal.v1.MirrorAnswer;
 import dev.isochrone.api.internal.v1.MirrorRequest;
+import dev.isochrone.api.internal.v1.PendingRemovalsRequest;
 import dev.isochrone.api.internal.v1.ReadableFormatsAnswer;
 import dev.isochrone.api.internal.v1.ReadableFormatsRequest;
 import dev.isochrone.api.internal.v1.RegisterControllerAnswer;
@@ -45,9 +41,11 @@ import dev.isochrone.api.internal.v1.StartMoveRequest;
 import dev.isochrone.api.internal.v1.SubmitRequest;
 import dev.isochrone.api.internal.v1.TableAnswer;
 import dev.isochrone.api.v1.FinalizeUpgradeAnswer;
+import dev.isochrone.api.v1.ListRemovalsAnswer;
 import dev.isochrone.api.v1.MovesAnswer;
 import dev.isochrone.api.v1.NodesAnswer;
 import dev.isochrone.api.v1.RemoveAnswer;
+import dev.isochrone.api.v1.RemoveRegionAnswer;
 import dev.isochrone.model.ClusterId;
 import dev.isochrone.model.FormatLevel;
 import dev.isochrone.model.refusal.Outcome;
@@ -58,6 +56,7 @@ import dev.isochrone.model.table.DomainName;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.region.control.ControlPlane;
 import dev.isochrone.region.control.DirectoryWaits;
+import dev.isochrone.region.control.RegionRemover;
 import dev.isochrone.region.directory.DirectoryVersion;
 import dev.isochrone.region.directory.DirectoryView;
 import dev.isochrone.region.directory.GlobalDirectoryCommand;
@@ -65,6 +64,7 @@ import dev.isochrone.region.directory.GlobalDirectoryState;
 import dev.isochrone.region.format.GlobalStateCodec;
 import dev.isochrone.wire.EndpointWire;
 import dev.isochrone.wire.FieldPath;
+import dev.isochrone.wire.cluster.RemovalWire;
 import dev.isochrone.wire.cluster.TableWire;
 import dev.isochrone.wire.grpc.Channels;
 import dev.isochrone.wire.grpc.GrpcRefusals;
@@ -92,7 +92,7 @@ public final class DirectoriesService extends DirectoriesGrpc.DirectoriesImplBas
   private final ControllerPeerService peers;
   private final NodeRequests nodes;
   private final UpgradeRequests upgrades;
-private final RegionRemover remover;
+  private final RegionRemover remover;
 
   /**
    * Creates the service.
@@ -103,13 +103,14 @@ private final RegionRemover remover;
   public DirectoriesService(
       ControlPlane controlPlane,
       DirectoryWaits waits,
-      ControllerPeerService peers, RegionRemover remover,
+      ControllerPeerService peers,
+      RegionRemover remover,
       Channels channels,
       Supplier<Optional<Instant>> certificateExpires) {
     this.controlPlane = controlPlane;
     this.waits = waits;
     this.peers = peers;
-this.remover = remover;
+    this.remover = remover;
     this.nodes = new NodeRequests(controlPlane, certificateExpires);
     this.upgrades = new UpgradeRequests(controlPlane, channels);
   }
@@ -137,16 +138,29 @@ this.remover = remover;
   }
 
   @Override
-public void beginRemoval(BeginRemovalRequest request, StreamObserver<RemoveRegionAnswer> observer) {
-respond(observer, execute(() -> remover.remove(DirectoriesWire.cluster(request.getClusterId()), RemovalWire.fromProto(request.getRemoval()).orThrow(), request.getRemoval().getDryRun())), RemovalWire::toProto);
-}
+  public void beginRemoval(
+      BeginRemovalRequest request, StreamObserver<RemoveRegionAnswer> observer) {
+    respond(
+        observer,
+        execute(
+            () ->
+                remover.remove(
+                    DirectoriesWire.cluster(request.getClusterId()),
+                    RemovalWire.fromProto(request.getRemoval()).orThrow(),
+                    request.getRemoval().getDryRun())),
+        RemovalWire::toProto);
+  }
 
-@Override
-public void pendingRemovals(PendingRemovalsRequest request, StreamObserver<ListRemovalsAnswer> observer) {
-respond(observer, execute(() -> remover.pending(DirectoriesWire.cluster(request.getClusterId()))), RemovalWire::toProto);
-}
+  @Override
+  public void pendingRemovals(
+      PendingRemovalsRequest request, StreamObserver<ListRemovalsAnswer> observer) {
+    respond(
+        observer,
+        execute(() -> remover.pending(DirectoriesWire.cluster(request.getClusterId()))),
+        RemovalWire::toProto);
+  }
 
-@Override
+  @Override
   public void registerNode(
       RegisterNodeRequest request, StreamObserver<RegisterNodeAnswer> observer) {
     nodes.register(request, observer);

@@ -95,8 +95,8 @@ class FoundingFileTest {
         THREE.substring(0, THREE.indexOf("  sa:")) + THREE.substring(THREE.indexOf("  us:"));
 
     assertThat(read(two).checkNewCluster().orElseThrow()).contains("witness: true");
-assertThat(read(THREE).checkNewCluster()).isEmpty();
-}
+    assertThat(read(THREE).checkNewCluster()).isEmpty();
+  }
 
   @Test
   void read_documentedControllerExample() throws IOException {

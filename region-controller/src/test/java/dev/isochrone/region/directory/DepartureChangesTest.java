@@ -1,59 +1,63 @@
 package dev.isochrone.region.directory;
 
-import dev.isochrone.model.table.Copies;
-import dev.isochrone.placement.Departure;
-import dev.isochrone.placement.Directory;
-import dev.isochrone.model.table.DomainName;
-import dev.isochrone.model.bytes.FormatException;
-import dev.isochrone.region.format.GlobalStateCodec;
+import static dev.isochrone.region.directory.Places.ARBITER;
+import static dev.isochrone.region.directory.Places.ASIA;
+import static dev.isochrone.region.directory.Places.EU;
+import static dev.isochrone.region.directory.Places.US;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.isochrone.hlc.HlcTimestamp;
-import dev.isochrone.placement.HomeOverrides;
+import dev.isochrone.model.Region;
+import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.model.key.Key;
-import dev.isochrone.model.table.KeyColumn;
 import dev.isochrone.model.key.KeyPart;
-import dev.isochrone.model.table.KeyType;
-import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import dev.isochrone.model.table.Partitioning;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusedException;
-import dev.isochrone.model.Region;
-import dev.isochrone.placement.ResidencyDomain;
-import java.util.Set;
+import dev.isochrone.model.table.Copies;
+import dev.isochrone.model.table.DomainName;
+import dev.isochrone.model.table.HomeRule;
+import dev.isochrone.model.table.KeyColumn;
+import dev.isochrone.model.table.KeyType;
+import dev.isochrone.model.table.Partitioning;
 import dev.isochrone.model.table.TableLocality;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
-import org.junit.jupiter.api.Test;
-import java.util.TreeMap;
-import java.util.TreeSet;
-import static org.assertj.core.api.Assertions.assertThat;
-import static dev.isochrone.region.directory.Places.EU;
-import static dev.isochrone.region.directory.Places.US;
-import static dev.isochrone.region.directory.Places.ASIA;
-import static dev.isochrone.region.directory.Places.ARBITER;
-import dev.isochrone.region.directory.GlobalDirectoryCommand.BeginDeparture;
-import dev.isochrone.region.directory.GlobalDirectoryCommand.EndDepartures;
-import dev.isochrone.region.directory.GlobalDirectoryCommand.CreateTable;
-import dev.isochrone.region.directory.GlobalDirectoryCommand.CreateDomain;
-import dev.isochrone.region.directory.GlobalDirectoryCommand.DropTable;
+import dev.isochrone.placement.Departure;
+import dev.isochrone.placement.Directory;
+import dev.isochrone.placement.HomeOverrides;
+import dev.isochrone.placement.ResidencyDomain;
 import dev.isochrone.region.directory.GlobalDirectoryCommand.AddRegion;
+import dev.isochrone.region.directory.GlobalDirectoryCommand.BeginDeparture;
+import dev.isochrone.region.directory.GlobalDirectoryCommand.CreateDomain;
+import dev.isochrone.region.directory.GlobalDirectoryCommand.CreateTable;
+import dev.isochrone.region.directory.GlobalDirectoryCommand.DropTable;
+import dev.isochrone.region.directory.GlobalDirectoryCommand.EndDepartures;
 import dev.isochrone.region.directory.GlobalDirectoryCommand.Publish;
 import dev.isochrone.region.directory.GlobalDirectoryCommand.RaiseFormatLevel;
-import dev.isochrone.model.table.HomeRule;
+import dev.isochrone.region.format.GlobalStateCodec;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.junit.jupiter.api.Test;
 
 class DepartureChangesTest {
   private static final Region LATER = new Region("af-south");
   private static final List<Region> VOTERS = List.of(EU, US, ASIA, ARBITER);
   private static final DomainName DOMAIN = new DomainName("some");
-  private static final TableSpec.Placement BY_COLUMN = placed(new HomeRule.ByRegionColumn("region"));
+  private static final TableSpec.Placement BY_COLUMN =
+      placed(new HomeRule.ByRegionColumn("region"));
 
   private GlobalDirectoryState state = Places.allPlaced().apply(new RaiseFormatLevel(2)).state();
 
   @Test
   void end_rewritesRulesAndDomains() {
     apply(domain(ASIA, EU));
-    apply(new CreateDomain(new ResidencyDomain(new DomainName("unused"), new TreeSet<>(Set.of(ASIA)))));
+    apply(
+        new CreateDomain(
+            new ResidencyDomain(new DomainName("unused"), new TreeSet<>(Set.of(ASIA)))));
     apply(table("free", byValue(ASIA)));
     apply(table("bound", byValue(ASIA).withResidency(DOMAIN)));
 
@@ -107,10 +111,12 @@ class DepartureChangesTest {
 
   @Test
   void begin_wouldStrandRowsOrVotes_isRefused() {
-    assertThat(Places.allPlaced().apply(lose(US)).refusal().orElseThrow().message()).contains("upgrade finalize");
+    assertThat(Places.allPlaced().apply(lose(US)).refusal().orElseThrow().message())
+        .contains("upgrade finalize");
     assertRefused(leave(US, US), "can't take over");
     assertRefused(leave(US, ARBITER), "can't take over");
-    assertRefused(new BeginDeparture(lose(US).departure(), Optional.empty(), List.of(US)), "last vote");
+    assertRefused(
+        new BeginDeparture(lose(US).departure(), Optional.empty(), List.of(US)), "last vote");
     apply(domain(ASIA, EU));
     apply(table("bound", BY_COLUMN.withResidency(DOMAIN)));
     apply(lose(ASIA));
@@ -156,13 +162,15 @@ class DepartureChangesTest {
   }
 
   @Test
-  void removedRegion_withUnpublishedChanges_seesANewerDirectoryAndStaysOut() throws RefusedException {
+  void removedRegion_withUnpublishedChanges_seesANewerDirectoryAndStaysOut()
+      throws RefusedException {
     RegionDirectoryState own = Places.placed(state, US);
     for (int node = 3; node < 9; node++) {
       own = own.apply(new RegionDirectoryCommand.Register(Places.node(US, node))).state();
     }
     long before = DirectoryView.of(state, own).orThrow().directory().version();
-    Publish publish = new Publish(US, state.origin(US).orElseThrow(), own.published().orElseThrow());
+    Publish publish =
+        new Publish(US, state.origin(US).orElseThrow(), own.published().orElseThrow());
     apply(lose(US));
     end();
 
@@ -198,16 +206,22 @@ class DepartureChangesTest {
 
   private void assertRefused(GlobalDirectoryCommand command, String why) {
     CommandResult<GlobalDirectoryState> result = state.apply(command);
-    assertThat(result.refusal().map(refusal -> refusal.code() + refusal.message()).orElse("")).contains(why);
+    assertThat(result.refusal().map(refusal -> refusal.code() + refusal.message()).orElse(""))
+        .contains(why);
     assertThat(result.state()).isSameAs(state);
   }
 
   private BeginDeparture leave(Region region, Region heir) {
-    return new BeginDeparture(Departure.leaving(region, state.origin(region).orElseThrow()), Optional.of(heir), VOTERS);
+    return new BeginDeparture(
+        Departure.leaving(region, state.origin(region).orElseThrow()), Optional.of(heir), VOTERS);
   }
 
   private BeginDeparture lose(Region region) {
-    return new BeginDeparture(new Departure(region, state.origin(region).orElseThrow(), Departure.Stage.LOST, HlcTimestamp.MIN), Optional.empty(), VOTERS);
+    return new BeginDeparture(
+        new Departure(
+            region, state.origin(region).orElseThrow(), Departure.Stage.LOST, HlcTimestamp.MIN),
+        Optional.empty(),
+        VOTERS);
   }
 
   private TableSpec find(String table) {
@@ -215,7 +229,11 @@ class DepartureChangesTest {
   }
 
   private Optional<Region> movedHome(String table, Region region) {
-    return state.directory().overrides().find(find(table), Key.of(new KeyPart.Text(region.name()))).map(HomeOverrides.MovedHome::home);
+    return state
+        .directory()
+        .overrides()
+        .find(find(table), Key.of(new KeyPart.Text(region.name())))
+        .map(HomeOverrides.MovedHome::home);
   }
 
   private static CreateDomain domain(Region... regions) {
@@ -231,6 +249,15 @@ class DepartureChangesTest {
   }
 
   private static CreateTable table(String name, TableSpec.Placement placement) {
-    return new CreateTable(name, new TableSpec(1, TableName.parse(name), List.of(new KeyColumn("region", KeyType.STRING)), 1, List.of(), placement, TableSpec.Versions.FIRST));
+    return new CreateTable(
+        name,
+        new TableSpec(
+            1,
+            TableName.parse(name),
+            List.of(new KeyColumn("region", KeyType.STRING)),
+            1,
+            List.of(),
+            placement,
+            TableSpec.Versions.FIRST));
   }
 }

@@ -1,12 +1,9 @@
 package dev.isochrone.region.store;
 
-import dev.isochrone.placement.Departure;
-import dev.isochrone.region.directory.DepartureRecord;
-import dev.isochrone.hlc.HlcTimestamp;
-import dev.isochrone.region.directory.DepartureRecords;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.isochrone.consensus.LogPosition;
+import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.ClusterId;
 import dev.isochrone.model.Coordinates;
 import dev.isochrone.model.Endpoint;
@@ -30,6 +27,7 @@ import dev.isochrone.model.table.Partitioning;
 import dev.isochrone.model.table.TableLocality;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.placement.Departure;
 import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.Layout;
 import dev.isochrone.placement.Move;
@@ -37,6 +35,8 @@ import dev.isochrone.placement.NodeEntry;
 import dev.isochrone.placement.PartitionEntry;
 import dev.isochrone.placement.ResidencyDomain;
 import dev.isochrone.placement.SlotRange;
+import dev.isochrone.region.directory.DepartureRecord;
+import dev.isochrone.region.directory.DepartureRecords;
 import dev.isochrone.region.directory.GlobalDirectoryCommand;
 import dev.isochrone.region.directory.GlobalDirectoryState;
 import dev.isochrone.region.directory.IdCounters;
@@ -114,16 +114,32 @@ class DirectoryGoldenTest {
   }
 
   @Test
-void departures() throws Exception {
-Region us = new Region("us-east");
-Departure lost = new Departure(us, new Origin(3), Departure.Stage.LOST, new HlcTimestamp(0x1234));
-requireGlobal("begin-departure", new GlobalDirectoryCommand.BeginDeparture(lost, Optional.of(EU), List.of(EU, SA)));
-requireGlobal("end-departures", new GlobalDirectoryCommand.EndDepartures(List.of(lost)));
-DepartureRecord removed = new DepartureRecord(lost.ended(), Optional.empty(), new TreeMap<>(Map.of(7, EU)));
-require("global-state-departures", new GlobalStateCodec(), new GlobalDirectoryState(12, Optional.of(new Directory.Cluster(CLUSTER, "test")), new TreeMap<>(), new TreeMap<>(), new TreeMap<>(), new IdCounters(4, 9, List.of()), new TreeMap<>(), /* formatLevel= */ 2, new DepartureRecords(new TreeMap<>(Map.of(us, removed)))));
-}
+  void departures() throws Exception {
+    Region us = new Region("us-east");
+    Departure lost =
+        new Departure(us, new Origin(3), Departure.Stage.LOST, new HlcTimestamp(0x1234));
+    requireGlobal(
+        "begin-departure",
+        new GlobalDirectoryCommand.BeginDeparture(lost, Optional.of(EU), List.of(EU, SA)));
+    requireGlobal("end-departures", new GlobalDirectoryCommand.EndDepartures(List.of(lost)));
+    DepartureRecord removed =
+        new DepartureRecord(lost.ended(), Optional.empty(), new TreeMap<>(Map.of(7, EU)));
+    require(
+        "global-state-departures",
+        new GlobalStateCodec(),
+        new GlobalDirectoryState(
+            12,
+            Optional.of(new Directory.Cluster(CLUSTER, "test")),
+            new TreeMap<>(),
+            new TreeMap<>(),
+            new TreeMap<>(),
+            new IdCounters(4, 9, List.of()),
+            new TreeMap<>(),
+            /* formatLevel= */ 2,
+            new DepartureRecords(new TreeMap<>(Map.of(us, removed)))));
+  }
 
-@Test
+  @Test
   void commandsOfTables() throws Exception {
     requireGlobal("create-table", new GlobalDirectoryCommand.CreateTable("wish-1", orders()));
     requireGlobal(
@@ -305,7 +321,8 @@ require("global-state-departures", new GlobalStateCodec(), new GlobalDirectorySt
         new TreeMap<>(Map.of(new DomainName("eu"), domain(EU))),
         new IdCounters(3, 9, List.of(new IdCounters.CreatedTable("wish-1", 7))),
         new TreeMap<>(controllers),
-        formatLevel, DepartureRecords.NONE);
+        formatLevel,
+        DepartureRecords.NONE);
   }
 
   private static void requireGlobal(String name, GlobalDirectoryCommand command) throws Exception {

@@ -67,7 +67,7 @@ public final class RemoteClockMonitor {
   synchronized List<Target> startRound(Directory directory, long nowNanos) {
     samplesByNode.replaceAll((node, samples) -> samples.withoutExpired(nowNanos));
     samplesByNode.values().removeIf(samples -> samples.samples().latest().isEmpty());
-samplesByNode.values().removeIf(samples -> directory.region(samples.region()).isEmpty());
+    samplesByNode.values().removeIf(samples -> directory.region(samples.region()).isEmpty());
     updateLocalOffset(nowNanos);
     List<Target> round = new ArrayList<>();
     int nodeIndex = localNodeIndex(directory);

@@ -1,34 +1,34 @@
 package dev.isochrone.zone.grpc;
 
-import dev.isochrone.zone.gateway.ClusterView;
-import java.util.concurrent.CompletableFuture;
-import dev.isochrone.placement.Departure;
-import dev.isochrone.zone.partition.DepartureFlush;
-import dev.isochrone.wire.cluster.DepartureWire;
-import java.time.Duration;
-import dev.isochrone.wire.FieldPath;
-import dev.isochrone.zone.gateway.Gateway;
-import java.util.List;
-import dev.isochrone.placement.NodeEntry;
-import dev.isochrone.wire.cluster.NodeStatus;
-import java.util.Optional;
+import dev.isochrone.api.internal.v1.DeparturesGrpc;
+import dev.isochrone.api.internal.v1.FlushAnswer;
+import dev.isochrone.api.internal.v1.FlushRequest;
+import dev.isochrone.api.internal.v1.SurveyRequest;
+import dev.isochrone.api.v1.StatusAnswer;
+import dev.isochrone.hlc.TimeLimit;
 import dev.isochrone.model.Origin;
+import dev.isochrone.model.Region;
 import dev.isochrone.model.refusal.Outcome;
-import dev.isochrone.zone.partition.PartitionReplica;
-import dev.isochrone.replication.Peer;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.refusal.RefusedException;
-import dev.isochrone.model.Region;
+import dev.isochrone.placement.Departure;
+import dev.isochrone.placement.NodeEntry;
 import dev.isochrone.placement.RegionEntry;
-import dev.isochrone.api.v1.StatusAnswer;
+import dev.isochrone.replication.Peer;
+import dev.isochrone.wire.FieldPath;
+import dev.isochrone.wire.cluster.DepartureWire;
+import dev.isochrone.wire.cluster.NodeStatus;
 import dev.isochrone.wire.cluster.StatusWire;
+import dev.isochrone.zone.gateway.ClusterView;
+import dev.isochrone.zone.gateway.Gateway;
+import dev.isochrone.zone.partition.DepartureFlush;
+import dev.isochrone.zone.partition.PartitionReplica;
 import io.grpc.stub.StreamObserver;
-import dev.isochrone.hlc.TimeLimit;
-import dev.isochrone.api.internal.v1.DeparturesGrpc;
-import dev.isochrone.api.internal.v1.FlushRequest;
-import dev.isochrone.api.internal.v1.SurveyRequest;
-import dev.isochrone.api.internal.v1.FlushAnswer;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 
 /** {@code isochrone.internal.v1.Departures}: answers the controller that removes a region. */
 public final class DeparturesService extends DeparturesGrpc.DeparturesImplBase {
@@ -40,7 +40,8 @@ public final class DeparturesService extends DeparturesGrpc.DeparturesImplBase {
   private final Gateway.Replicas replicas;
   private final ClusterView view;
 
-  public DeparturesService(RegionEntry region, Gateway gateway, Gateway.Replicas replicas, ClusterView view) {
+  public DeparturesService(
+      RegionEntry region, Gateway gateway, Gateway.Replicas replicas, ClusterView view) {
     this.region = region;
     this.gateway = gateway;
     this.replicas = replicas;
@@ -49,15 +50,33 @@ public final class DeparturesService extends DeparturesGrpc.DeparturesImplBase {
 
   @Override
   public void survey(SurveyRequest request, StreamObserver<StatusAnswer> observer) {
-    Outcome<NodeStatus> status = isOwnCluster(request.getClusterId()) ? Outcome.done(view.status()) : Outcome.refused(wrongNode());
-    UnaryResponses.send(CompletableFuture.completedFuture(status), observer, /* requestId= */ "", StatusWire::toProto);
+    Outcome<NodeStatus> status =
+        isOwnCluster(request.getClusterId())
+            ? Outcome.done(view.status())
+            : Outcome.refused(wrongNode());
+    UnaryResponses.send(
+        CompletableFuture.completedFuture(status),
+        observer,
+        /* requestId= */ "",
+        StatusWire::toProto);
   }
 
   @Override
   public void flush(FlushRequest request, StreamObserver<FlushAnswer> observer) {
     try {
-      CompletableFuture<Outcome<Optional<Refusal>>> flushed = read(request).run(findLeader(request), TimeLimit.in(FLUSH_MAX, gateway.ticker())).thenApply(Outcome::done);
-      UnaryResponses.send(flushed, observer, /* requestId= */ "", problem -> FlushAnswer.newBuilder().setFlushed(problem.isEmpty()).setReason(problem.map(Refusal::message).orElse("")).build());
+      CompletableFuture<Outcome<Optional<Refusal>>> flushed =
+          read(request)
+              .run(findLeader(request), TimeLimit.in(FLUSH_MAX, gateway.ticker()))
+              .thenApply(Outcome::done);
+      UnaryResponses.send(
+          flushed,
+          observer,
+          /* requestId= */ "",
+          problem ->
+              FlushAnswer.newBuilder()
+                  .setFlushed(problem.isEmpty())
+                  .setReason(problem.map(Refusal::message).orElse(""))
+                  .build());
     } catch (RefusedException e) {
       UnaryResponses.refuse(observer, e.refusal(), /* requestId= */ "");
     }
@@ -68,15 +87,30 @@ public final class DeparturesService extends DeparturesGrpc.DeparturesImplBase {
       throw wrongNode().asException();
     }
     int partition = request.getPartition();
-    FieldPath.of("partition").require(partition >= 0 && partition < region.layout().partitions().size(), "unknown");
-    return replicas.find(partition).filter(PartitionReplica::isLeader)
-        .orElseThrow(() -> Refusal.notLeader(region.region(), gateway.leader(partition).map(NodeEntry::internal)).asException());
+    FieldPath.of("partition")
+        .require(partition >= 0 && partition < region.layout().partitions().size(), "unknown");
+    return replicas
+        .find(partition)
+        .filter(PartitionReplica::isLeader)
+        .orElseThrow(
+            () ->
+                Refusal.notLeader(
+                        region.region(), gateway.leader(partition).map(NodeEntry::internal))
+                    .asException());
   }
 
   private static DepartureFlush read(FlushRequest request) throws RefusedException {
     FieldPath path = FieldPath.of("departure");
     List<Departure> departures = DepartureWire.read(request.getDepartureList(), path);
-    List<Peer> regions = FieldPath.of("regions").construct(() -> request.getRegionsMap().entrySet().stream().map(each -> new Peer(new Region(each.getKey()), new Origin(each.getValue()))).toList());
+    List<Peer> regions =
+        FieldPath.of("regions")
+            .construct(
+                () ->
+                    request.getRegionsMap().entrySet().stream()
+                        .map(
+                            each ->
+                                new Peer(new Region(each.getKey()), new Origin(each.getValue())))
+                        .toList());
     return path.construct(() -> new DepartureFlush(departures, regions));
   }
 
@@ -85,6 +119,8 @@ public final class DeparturesService extends DeparturesGrpc.DeparturesImplBase {
   }
 
   private Refusal wrongNode() {
-    return Refusal.of(RefusalCode.WRONG_CLUSTER, "this node is in " + region.region() + " of cluster " + gateway.directory().cluster().id());
+    return Refusal.of(
+        RefusalCode.WRONG_CLUSTER,
+        "this node is in " + region.region() + " of cluster " + gateway.directory().cluster().id());
   }
 }
