@@ -1,5 +1,6 @@
 package dev.isochrone.client;
 
+import java.util.Optional;
 import dev.isochrone.api.v1.ListRemovalsRequest;
 import dev.isochrone.api.v1.RegionsGrpc;
 import dev.isochrone.hlc.TimeLimit;
@@ -79,7 +80,8 @@ public final class RegionRemovals {
   /**
    * Waits until the region is removed, and this client and all other regions' nodes that answer
    * know that.
-   *
+   * Its servers may be stopped then.
+*
    * @param onProgress takes what the removal waits for, whenever that changes
    * @return the remaining nodes that do not answer
    * @throws RefusedException {@code NOT_READY} after the timeout; the removal goes on
@@ -96,13 +98,14 @@ public final class RegionRemovals {
               .filter(each -> !isRemoved(each.getValue(), region))
               .map(Map.Entry::getKey)
               .toList();
-      if (!directories.isEmpty() && unaware.isEmpty()) {
+      Optional<String> obstacle = findObstacle(region);
+if (obstacle.isEmpty() && !directories.isEmpty() && unaware.isEmpty()) {
         return nodes.stream()
             .map(NodeEntry::id)
             .filter(node -> !directories.containsKey(node))
             .collect(Collectors.toCollection(TreeSet::new));
       }
-      String waitsFor = findObstacle(region, unaware);
+      String waitsFor = obstacle.orElse("nodes to get the new directory from their controllers: " + unaware);
       if (deadline.isExpired()) {
         throw Refusal.of(
                 RefusalCode.NOT_READY,
@@ -116,21 +119,17 @@ public final class RegionRemovals {
     }
   }
 
-  private String findObstacle(Region region, List<NodeId> unaware) {
-    try {
-      if (!isRemoved(client.directory(), region)) {
-        PendingRemovals pending = pending();
-        if (pending.regions().contains(region)) {
-          return pending.waitsFor();
-        }
-      }
-      return "nodes to get the new directory from their controllers: " + unaware;
-    } catch (RefusedException e) {
-      return "a majority of the voting controllers (" + e.refusal().message() + ")";
-    }
-  }
+  /** What the controllers wait for; empty if their part is done. */
+private Optional<String> findObstacle(Region region) {
+try {
+PendingRemovals pending = pending();
+return pending.regions().contains(region) ? Optional.of(pending.waitsFor()) : Optional.empty();
+} catch (RefusedException e) {
+return Optional.of("a majority of the voting controllers (" + e.refusal().message() + ")");
+}
+}
 
-  /**
+/**
    * Asks nodes that have just answered, because each needs more time than a call with failover
    * allows: the controller waits for silent nodes.
    */

@@ -1,5 +1,6 @@
 package dev.isochrone.region;
 
+import java.util.stream.Collectors;
 import dev.isochrone.consensus.Member;
 import dev.isochrone.consensus.MemberId;
 import dev.isochrone.consensus.ratis.RatisConfig;
@@ -196,7 +197,7 @@ public final class RegionController implements AutoCloseable {
   private static RegionRemover createRemover(Resources resources, ControlPlane controlPlane) {
     return new RegionRemover(
         controlPlane,
-        resources.config().voters().stream().map(ControllerEntry::region).toList(),
+        resources.config().voters().stream().collect(Collectors.toMap(ControllerEntry::id, ControllerEntry::region)),
         new GrpcDepartureCalls(resources.channels()),
         resources.reconcileScheduler());
   }

@@ -1,5 +1,7 @@
 package dev.isochrone.region.control;
 
+import java.util.Map;
+import dev.isochrone.model.NodeId;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.ClusterId;
 import dev.isochrone.model.Origin;
@@ -26,23 +28,23 @@ import java.util.function.Function;
 /** Executes operators' requests to remove regions (docs/adr/0030). Thread-safe; never blocks. */
 public final class RegionRemover {
   private final ControlPlane controlPlane;
-  private final List<Region> voters;
+  private final Map<NodeId, Region> voters;
   private final DepartureCalls calls;
   private final DepartureDriver driver;
 
   /**
    * Creates a remover. Call {@link #advance} regularly.
    *
-   * @param voters the regions that are configured with a vote in the global directory
+   * @param voters the controllers that are configured with a vote, and their regions
    * @param thread a single one
    */
   public RegionRemover(
       ControlPlane controlPlane,
-      List<Region> voters,
+      Map<NodeId, Region> voters,
       DepartureCalls calls,
       ScheduledExecutorService thread) {
     this.controlPlane = controlPlane;
-    this.voters = List.copyOf(voters);
+    this.voters = Map.copyOf(voters);
     this.calls = calls;
     this.driver = new DepartureDriver(controlPlane, calls, thread);
   }
@@ -79,11 +81,18 @@ public final class RegionRemover {
         state -> {
           List<Region> regions =
               state.departures().pending().stream().map(Departure::region).toList();
-          return done(new PendingRemovals(regions, regions.isEmpty() ? "" : driver.waitsFor()));
+          return done(regions.isEmpty() ? remainingVotes(state) : new PendingRemovals(regions, driver.waitsFor()));
         });
   }
 
-  /** Tries the command on a copy, so that it never reaches a log that the first release reads. */
+  /** The removed regions whose controllers still vote. Stopping one now could cost the majority for good. */
+private PendingRemovals remainingVotes(GlobalDirectoryState state) {
+List<Region> regions = controlPlane.votedDirectory().stream().flatMap(directory -> directory.answeringMembers().stream())
+.flatMap(controller -> Optional.ofNullable(voters.get(controller)).stream()).filter(state.departures()::isRemoved).toList();
+return new PendingRemovals(regions, regions.isEmpty() ? "" : "its controller to give up its vote, which needs all other voters; keep it running");
+}
+
+/** Tries the command on a copy, so that it never reaches a log that the first release reads. */
   private CompletableFuture<Outcome<Plan>> plan(GlobalDirectoryState state, RemovalOrder order) {
     Optional<Origin> origin = state.origin(order.region());
     if (origin.isEmpty()) {
@@ -143,8 +152,7 @@ public final class RegionRemover {
         order.isLost()
             ? new Departure(order.region(), origin, Departure.Stage.LOST, sharedUpTo)
             : Departure.leaving(order.region(), origin),
-        order.heir(),
-        voters);
+        order.heir(), voters.values().stream().sorted().toList());
   }
 
   private CompletableFuture<Outcome<RemovalPreview>> begin(Plan plan) {
@@ -162,7 +170,7 @@ public final class RegionRemover {
   }
 
   private List<Region> remainingVoters(GlobalDirectoryState state) {
-    return voters.stream().filter(region -> !state.departures().contains(region)).sorted().toList();
+    return voters.values().stream().filter(region -> !state.departures().contains(region)).sorted().toList();
   }
 
   private static <T, U> CompletableFuture<Outcome<U>> then(

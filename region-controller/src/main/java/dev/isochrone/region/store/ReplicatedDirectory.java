@@ -1,5 +1,9 @@
 package dev.isochrone.region.store;
 
+import java.util.List;
+import dev.isochrone.consensus.Member;
+import dev.isochrone.consensus.MemberStatus;
+import java.util.Set;
 import dev.isochrone.consensus.Group;
 import dev.isochrone.consensus.GroupId;
 import dev.isochrone.consensus.MemberId;
@@ -86,7 +90,14 @@ public final class ReplicatedDirectory<C, S> implements AutoCloseable {
     return group.isLeader() || group.leader().isPresent();
   }
 
-  /** The current Raft term of this member. */
+  /** The controllers in the group, without those that this member has found silent as the leader. */
+public List<NodeId> answeringMembers() {
+Set<MemberId> silent = group.status().role() instanceof MemberStatus.Leader leader ? leader.unresponsive().keySet() : Set.of();
+return group.members().stream().map(Member::id).filter(id -> !silent.contains(id))
+.flatMap(id -> DiskName.of(new NodeId(id.name()), members.keySet()).stream()).map(DiskName::server).toList();
+}
+
+/** The current Raft term of this member. */
   public long term() {
     return group.term();
   }
