@@ -1,6 +1,5 @@
 package dev.isochrone.client;
 
-import java.util.Optional;
 import dev.isochrone.api.v1.ListRemovalsRequest;
 import dev.isochrone.api.v1.RegionsGrpc;
 import dev.isochrone.hlc.TimeLimit;
@@ -20,6 +19,7 @@ import dev.isochrone.wire.grpc.Address;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -79,9 +79,8 @@ public final class RegionRemovals {
 
   /**
    * Waits until the region is removed, and this client and all other regions' nodes that answer
-   * know that.
-   * Its servers may be stopped then.
-*
+   * know that. Its servers may be stopped then.
+   *
    * @param onProgress takes what the removal waits for, whenever that changes
    * @return the remaining nodes that do not answer
    * @throws RefusedException {@code NOT_READY} after the timeout; the removal goes on
@@ -99,13 +98,14 @@ public final class RegionRemovals {
               .map(Map.Entry::getKey)
               .toList();
       Optional<String> obstacle = findObstacle(region);
-if (obstacle.isEmpty() && !directories.isEmpty() && unaware.isEmpty()) {
+      if (obstacle.isEmpty() && !directories.isEmpty() && unaware.isEmpty()) {
         return nodes.stream()
             .map(NodeEntry::id)
             .filter(node -> !directories.containsKey(node))
             .collect(Collectors.toCollection(TreeSet::new));
       }
-      String waitsFor = obstacle.orElse("nodes to get the new directory from their controllers: " + unaware);
+      String waitsFor =
+          obstacle.orElse("nodes to get the new directory from their controllers: " + unaware);
       if (deadline.isExpired()) {
         throw Refusal.of(
                 RefusalCode.NOT_READY,
@@ -120,16 +120,18 @@ if (obstacle.isEmpty() && !directories.isEmpty() && unaware.isEmpty()) {
   }
 
   /** What the controllers wait for; empty if their part is done. */
-private Optional<String> findObstacle(Region region) {
-try {
-PendingRemovals pending = pending();
-return pending.regions().contains(region) ? Optional.of(pending.waitsFor()) : Optional.empty();
-} catch (RefusedException e) {
-return Optional.of("a majority of the voting controllers (" + e.refusal().message() + ")");
-}
-}
+  private Optional<String> findObstacle(Region region) {
+    try {
+      PendingRemovals pending = pending();
+      return pending.regions().contains(region)
+          ? Optional.of(pending.waitsFor())
+          : Optional.empty();
+    } catch (RefusedException e) {
+      return Optional.of("a majority of the voting controllers (" + e.refusal().message() + ")");
+    }
+  }
 
-/**
+  /**
    * Asks nodes that have just answered, because each needs more time than a call with failover
    * allows: the controller waits for silent nodes.
    */

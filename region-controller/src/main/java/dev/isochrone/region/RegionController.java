@@ -1,6 +1,5 @@
 package dev.isochrone.region;
 
-import java.util.stream.Collectors;
 import dev.isochrone.consensus.Member;
 import dev.isochrone.consensus.MemberId;
 import dev.isochrone.consensus.ratis.RatisConfig;
@@ -55,6 +54,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
 /**
  * A region controller with all its components. They are closed in reverse order of their creation.
@@ -197,7 +197,8 @@ public final class RegionController implements AutoCloseable {
   private static RegionRemover createRemover(Resources resources, ControlPlane controlPlane) {
     return new RegionRemover(
         controlPlane,
-        resources.config().voters().stream().collect(Collectors.toMap(ControllerEntry::id, ControllerEntry::region)),
+        resources.config().voters().stream()
+            .collect(Collectors.toMap(ControllerEntry::id, ControllerEntry::region)),
         new GrpcDepartureCalls(resources.channels()),
         resources.reconcileScheduler());
   }

@@ -336,7 +336,7 @@ class RegionControllerTest {
 
   @Tag("ci")
   @Test
-  void join_afterPlacement_isRefused() throws IOException {
+  void join_afterPlacement_getsTheNextOrigin() throws IOException {
     try (Controllers controllers = twoRegionsAndAWitness()) {
       String cluster = createCluster(controllers);
       JoinRequest join =
@@ -345,12 +345,7 @@ class RegionControllerTest {
               .setRegion(DirectoriesWire.toProto(Places.spec(ASIA, RegionRole.DATA)))
               .build();
 
-      assertThat(Controllers.refusal(() -> controllers.callLeader(at -> at.join(join), EU)))
-          .hasValueSatisfying(
-              refusal -> {
-                assertThat(refusal.code()).isEqualTo(RefusalCode.NOT_SUPPORTED);
-                assertThat(refusal.message()).contains(ASIA.name());
-              });
+      assertThat(controllers.callLeader(at -> at.join(join), EU).getOrigin()).isEqualTo(4);
     }
   }
 

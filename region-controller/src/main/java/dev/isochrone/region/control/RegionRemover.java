@@ -1,9 +1,8 @@
 package dev.isochrone.region.control;
 
-import java.util.Map;
-import dev.isochrone.model.NodeId;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.ClusterId;
+import dev.isochrone.model.NodeId;
 import dev.isochrone.model.Origin;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.refusal.Outcome;
@@ -20,6 +19,7 @@ import dev.isochrone.wire.cluster.PendingRemovals;
 import dev.isochrone.wire.cluster.RemovalOrder;
 import dev.isochrone.wire.cluster.RemovalPreview;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
@@ -81,18 +81,32 @@ public final class RegionRemover {
         state -> {
           List<Region> regions =
               state.departures().pending().stream().map(Departure::region).toList();
-          return done(regions.isEmpty() ? remainingVotes(state) : new PendingRemovals(regions, driver.waitsFor()));
+          return done(
+              regions.isEmpty()
+                  ? remainingVotes(state)
+                  : new PendingRemovals(regions, driver.waitsFor()));
         });
   }
 
-  /** The removed regions whose controllers still vote. Stopping one now could cost the majority for good. */
-private PendingRemovals remainingVotes(GlobalDirectoryState state) {
-List<Region> regions = controlPlane.votedDirectory().stream().flatMap(directory -> directory.answeringMembers().stream())
-.flatMap(controller -> Optional.ofNullable(voters.get(controller)).stream()).filter(state.departures()::isRemoved).toList();
-return new PendingRemovals(regions, regions.isEmpty() ? "" : "its controller to give up its vote, which needs all other voters; keep it running");
-}
+  /**
+   * The removed regions whose controllers still vote. Stopping one now could cost the majority for
+   * good.
+   */
+  private PendingRemovals remainingVotes(GlobalDirectoryState state) {
+    List<Region> regions =
+        controlPlane.votedDirectory().stream()
+            .flatMap(directory -> directory.answeringMembers().stream())
+            .flatMap(controller -> Optional.ofNullable(voters.get(controller)).stream())
+            .filter(state.departures()::isRemoved)
+            .toList();
+    return new PendingRemovals(
+        regions,
+        regions.isEmpty()
+            ? ""
+            : "its controller to give up its vote, which needs all other voters; keep it running");
+  }
 
-/** Tries the command on a copy, so that it never reaches a log that the first release reads. */
+  /** Tries the command on a copy, so that it never reaches a log that the first release reads. */
   private CompletableFuture<Outcome<Plan>> plan(GlobalDirectoryState state, RemovalOrder order) {
     Optional<Origin> origin = state.origin(order.region());
     if (origin.isEmpty()) {
@@ -152,7 +166,8 @@ return new PendingRemovals(regions, regions.isEmpty() ? "" : "its controller to 
         order.isLost()
             ? new Departure(order.region(), origin, Departure.Stage.LOST, sharedUpTo)
             : Departure.leaving(order.region(), origin),
-        order.heir(), voters.values().stream().sorted().toList());
+        order.heir(),
+        voters.values().stream().sorted().toList());
   }
 
   private CompletableFuture<Outcome<RemovalPreview>> begin(Plan plan) {
@@ -170,7 +185,10 @@ return new PendingRemovals(regions, regions.isEmpty() ? "" : "its controller to 
   }
 
   private List<Region> remainingVoters(GlobalDirectoryState state) {
-    return voters.values().stream().filter(region -> !state.departures().contains(region)).sorted().toList();
+    return voters.values().stream()
+        .filter(region -> !state.departures().contains(region))
+        .sorted()
+        .toList();
   }
 
   private static <T, U> CompletableFuture<Outcome<U>> then(

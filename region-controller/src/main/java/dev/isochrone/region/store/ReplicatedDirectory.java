@@ -1,12 +1,10 @@
 package dev.isochrone.region.store;
 
-import java.util.List;
-import dev.isochrone.consensus.Member;
-import dev.isochrone.consensus.MemberStatus;
-import java.util.Set;
 import dev.isochrone.consensus.Group;
 import dev.isochrone.consensus.GroupId;
+import dev.isochrone.consensus.Member;
 import dev.isochrone.consensus.MemberId;
+import dev.isochrone.consensus.MemberStatus;
 import dev.isochrone.consensus.ProposeOutcome;
 import dev.isochrone.model.Endpoint;
 import dev.isochrone.model.NodeId;
@@ -17,8 +15,10 @@ import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.region.directory.DiskName;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /** Reads a replicated directory and proposes changes to it. Thread-safe; never blocks. */
@@ -90,14 +90,23 @@ public final class ReplicatedDirectory<C, S> implements AutoCloseable {
     return group.isLeader() || group.leader().isPresent();
   }
 
-  /** The controllers in the group, without those that this member has found silent as the leader. */
-public List<NodeId> answeringMembers() {
-Set<MemberId> silent = group.status().role() instanceof MemberStatus.Leader leader ? leader.unresponsive().keySet() : Set.of();
-return group.members().stream().map(Member::id).filter(id -> !silent.contains(id))
-.flatMap(id -> DiskName.of(new NodeId(id.name()), members.keySet()).stream()).map(DiskName::server).toList();
-}
+  /**
+   * The controllers in the group, without those that this member has found silent as the leader.
+   */
+  public List<NodeId> answeringMembers() {
+    Set<MemberId> silent =
+        group.status().role() instanceof MemberStatus.Leader leader
+            ? leader.unresponsive().keySet()
+            : Set.of();
+    return group.members().stream()
+        .map(Member::id)
+        .filter(id -> !silent.contains(id))
+        .flatMap(id -> DiskName.of(new NodeId(id.name()), members.keySet()).stream())
+        .map(DiskName::server)
+        .toList();
+  }
 
-/** The current Raft term of this member. */
+  /** The current Raft term of this member. */
   public long term() {
     return group.term();
   }
