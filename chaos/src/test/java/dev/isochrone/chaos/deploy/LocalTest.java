@@ -82,7 +82,7 @@ class LocalTest {
       terraform.run(local, TIMEOUT, "apply", "-auto-approve");
       assertThat(plan(local)).contains("No changes.");
       awaitCopy(isochroneFor(local), local);
-removeUsEast(local);
+      removeUsEast(local);
     } finally {
       terraform.run(local, TIMEOUT, "destroy", "-auto-approve");
     }
@@ -96,22 +96,23 @@ removeUsEast(local);
   }
 
   /** Removes a region with a vote and rows of its own. */
-private void removeUsEast(Path local) throws Exception {
-Tool tool = isochroneFor(local);
-tool.run(local, TIMEOUT, "table", "create", "orders", "--key", "id:int64", "--pinned", "us-east");
-tool.run(local, TIMEOUT, "put", "orders", "1", "{\"text\":\"kept\"}");
-writeRegions(local, EU_WEST, BRAZIL, JAPAN.formatted(", joined_later = true"));
-Files.writeString(local.resolve("votes.auto.tfvars"), "allow_even_votes = true\n");
+  private void removeUsEast(Path local) throws Exception {
+    Tool tool = isochroneFor(local);
+    tool.run(
+        local, TIMEOUT, "table", "create", "orders", "--key", "id:int64", "--pinned", "us-east");
+    tool.run(local, TIMEOUT, "put", "orders", "1", "{\"text\":\"kept\"}");
+    writeRegions(local, EU_WEST, BRAZIL, JAPAN.formatted(", joined_later = true"));
+    Files.writeString(local.resolve("votes.auto.tfvars"), "allow_even_votes = true\n");
 
-assertThat(plan(local)).contains("0 to add, 0 to change, 2 to destroy");
-terraform.run(local, TIMEOUT, "apply", "-auto-approve");
+    assertThat(plan(local)).contains("0 to add, 0 to change, 2 to destroy");
+    terraform.run(local, TIMEOUT, "apply", "-auto-approve");
 
-assertThat(local.resolve("cluster/regions/us-east")).doesNotExist();
-assertThat(tool.run(local, TIMEOUT, "get", "orders", "1")).contains("{\"text\":\"kept\"}");
-tool.run(local, TIMEOUT, "put", "orders", "1", "{}");
-}
+    assertThat(local.resolve("cluster/regions/us-east")).doesNotExist();
+    assertThat(tool.run(local, TIMEOUT, "get", "orders", "1")).contains("{\"text\":\"kept\"}");
+    tool.run(local, TIMEOUT, "put", "orders", "1", "{}");
+  }
 
-/** Waits until the new region serves the row from its own copy. */
+  /** Waits until the new region serves the row from its own copy. */
   private static void awaitCopy(Tool tool, Path local) {
     await()
         .atMost(TIMEOUT)

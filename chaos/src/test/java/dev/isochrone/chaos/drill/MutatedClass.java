@@ -75,13 +75,20 @@ enum MutatedClass {
   /** A region that needs a copy of all rows gets none of them. */
   ROWS_NOT_COPIED(
       "zone-node/src/main/java/dev/isochrone/zone/partition/RowCopier.java",
-      "outbox.appendCopy(change::withSequence)", "change.sequence()"),
+      "outbox.appendCopy(change::withSequence)",
+      "change.sequence()"),
 
-/** The survivors of a lost region don't give each other its last changes. */
-NOTHING_RELAYED("zone-node/src/main/java/dev/isochrone/zone/store/record/Departures.java", "version.at().isAfter(sharedUpTo())", "false"),
+  /** The survivors of a lost region don't give each other its last changes. */
+  NOTHING_RELAYED(
+      "zone-node/src/main/java/dev/isochrone/zone/store/record/Departures.java",
+      "version.at().isAfter(sharedUpTo())",
+      "false"),
 
-/** A region that leaves goes on taking writes. */
-NEVER_FROZEN("zone-node/src/main/java/dev/isochrone/zone/partition/RoutingRules.java", "departures.contains(identity.self().origin())", "false"),
+  /** A region that leaves goes on taking writes. */
+  NEVER_FROZEN(
+      "zone-node/src/main/java/dev/isochrone/zone/partition/RoutingRules.java",
+      "departures.contains(identity.self().origin())",
+      "false"),
   /** Each region keeps the version it received first. */
   FIRST_ONE_WINS(
       "conflict-resolution/src/main/java/dev/isochrone/conflict/VersionMerger.java",

@@ -1,15 +1,15 @@
 package dev.isochrone.chaos.drill;
 
-import dev.isochrone.chaos.scenario.Drill;
-import java.util.stream.Stream;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.isochrone.chaos.run.DrillRun;
+import dev.isochrone.chaos.scenario.Drill;
 import dev.isochrone.chaos.scenario.DrillCatalogue;
 import dev.isochrone.local.NodeCommandLine;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -40,8 +40,8 @@ class MutatedClassDrillsTest {
     "region-add, ROWS_NOT_COPIED, cluster: has all rows",
     "region-returns-late, ROWS_NOT_COPIED, inserts: regions are identical",
     "region-lost, NOTHING_RELAYED, inserts: regions are identical",
-"region-remove, NEVER_FROZEN, registers: linearizable",
-"region-isolation, FIRST_ONE_WINS, documents: regions are identical",
+    "region-remove, NEVER_FROZEN, registers: linearizable",
+    "region-isolation, FIRST_ONE_WINS, documents: regions are identical",
     "region-isolation, LOSSES_UNRECORDED, documents: no write is lost silently",
     "bad-wan, STALENESS_DENIED, registers: reads are as fresh as reported",
     "region-loss, ACKNOWLEDGED_ON_RECEIPT, cluster: settled",
@@ -64,11 +64,13 @@ class MutatedClassDrillsTest {
             original.jvmOptions(),
             original.engine());
     Drill chosen = DrillCatalogue.find(drill).orElseThrow();
-String[] regions = Stream.of("eu-west", "us-east", "ap-south").limit(Math.max(2, chosen.requiredRegions())).toArray(String[]::new);
-try (DrillTestCluster cluster =
+    String[] regions =
+        Stream.of("eu-west", "us-east", "ap-south")
+            .limit(Math.max(2, chosen.requiredRegions()))
+            .toArray(String[]::new);
+    try (DrillTestCluster cluster =
         DrillTestCluster.start(dir.resolve("world"), mutated, regions)) {
-      DrillRun.DrillResult result =
-          cluster.run(chosen, drill + "-" + mutant);
+      DrillRun.DrillResult result = cluster.run(chosen, drill + "-" + mutant);
 
       assertThat(DrillTestCluster.failed(result.record().checkResults())).contains(checkName);
     }

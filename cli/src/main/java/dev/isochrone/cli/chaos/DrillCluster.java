@@ -1,6 +1,5 @@
 package dev.isochrone.cli.chaos;
 
-import java.util.Optional;
 import dev.isochrone.chaos.scenario.Drill;
 import dev.isochrone.cli.InputException;
 import dev.isochrone.cli.local.LocalClusterOption;
@@ -16,6 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
@@ -128,10 +128,10 @@ record DrillCluster(LocalDeployment deployment, boolean isOwn) implements AutoCl
                   + " create one with 'isochrone local up --proxies'");
     }
     Optional<String> obstacle = obstacle(drill);
-if (obstacle.isPresent()) {
-throw new InputException(obstacle.get());
-}
-if (drill.requiredRegions() > regionCount()) {
+    if (obstacle.isPresent()) {
+      throw new InputException(obstacle.get());
+    }
+    if (drill.requiredRegions() > regionCount()) {
       throw new InputException(
           drill.name()
               + " requires "
@@ -142,14 +142,18 @@ if (drill.requiredRegions() > regionCount()) {
   }
 
   /** Returns why a drill that sets clocks or removes a region can't run here; empty if it can. */
-Optional<String> obstacle(Drill drill) {
-if (!isOwn && drill.faults().stream().anyMatch(timed -> timed.fault().removesRegion())) {
-return Optional.of(drill.name() + " removes a region for good, so it needs a cluster of its own; omit --cluster");
-}
-return drill.needsClocks() && !canSetClocks() ? Optional.of(clocksMissing(drill)) : Optional.empty();
-}
+  Optional<String> obstacle(Drill drill) {
+    if (!isOwn && drill.faults().stream().anyMatch(timed -> timed.fault().removesRegion())) {
+      return Optional.of(
+          drill.name()
+              + " removes a region for good, so it needs a cluster of its own; omit --cluster");
+    }
+    return drill.needsClocks() && !canSetClocks()
+        ? Optional.of(clocksMissing(drill))
+        : Optional.empty();
+  }
 
-/** Returns whether drills can set the clocks of the nodes. */
+  /** Returns whether drills can set the clocks of the nodes. */
   boolean canSetClocks() {
     return isOwn && ServerClock.library(System.getenv()).isPresent();
   }

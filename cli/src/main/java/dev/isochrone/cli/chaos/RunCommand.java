@@ -68,7 +68,7 @@ final class RunCommand implements Callable<Integer> {
           for (Drill drill : drills) {
             if (!stopSignal.isRequested()) {
               drillCluster.checkCanRun(drill); // An earlier drill may have removed a region.
-drillCluster.prepareFor(drill, view);
+              drillCluster.prepareFor(drill, view);
               RunRecord run =
                   runner.run(
                       drill, seed, drillCluster, stopSignal, view, spec.commandLine().getOut());
@@ -81,11 +81,15 @@ drillCluster.prepareFor(drill, view);
         });
   }
 
-  /** Leaves out the drills that set clocks or remove regions, and says so, if this cluster can't run them. */
+  /**
+   * Leaves out the drills that set clocks or remove regions, and says so, if this cluster can't run
+   * them.
+   */
   private static List<Drill> runnable(
       List<Drill> drills, DrillCluster drillCluster, DrillProgressView view) {
-    drills.forEach(drill -> drillCluster.obstacle(drill).ifPresent(why -> view.print("left out: " + why)));
-return drills.stream().filter(drill -> drillCluster.obstacle(drill).isEmpty()).toList();
+    drills.forEach(
+        drill -> drillCluster.obstacle(drill).ifPresent(why -> view.print("left out: " + why)));
+    return drills.stream().filter(drill -> drillCluster.obstacle(drill).isEmpty()).toList();
   }
 
   /** A failed drill outweighs an inconclusive one. */

@@ -135,7 +135,7 @@ final class UpCommand implements Callable<Integer> {
     }
     LocalDeployment deployment = localClusterOption.open();
     deployment.dropRemovedRegions();
-if (!regions.isEmpty()) {
+    if (!regions.isEmpty()) {
       addRegions(deployment);
     }
     return deployment;
@@ -164,11 +164,12 @@ if (!regions.isEmpty()) {
             .toList();
     for (String region : regions) {
       LocalDeploymentFile.RegionPart part = existing.get(region);
-if (part == null) {
-deployment.addRegion(region(region), sameZones);
-} else if (part.hasLeft()) {
-throw new InputException("--regions: " + region + " was removed; a new region needs a new name");
-}
+      if (part == null) {
+        deployment.addRegion(region(region), sameZones);
+      } else if (part.hasLeft()) {
+        throw new InputException(
+            "--regions: " + region + " was removed; a new region needs a new name");
+      }
     }
   }
 

@@ -1,8 +1,8 @@
 package dev.isochrone.model.scan;
 
-import dev.isochrone.model.Version;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.Endpoint;
+import dev.isochrone.model.Version;
 import dev.isochrone.model.request.AnswerHeader;
 import dev.isochrone.model.request.SessionToken;
 import java.time.Duration;
@@ -30,8 +30,11 @@ public record ScanHeader(
     String requestId,
     Optional<SessionToken> seen) {
 
-/** A copy whose session, if there is one, has also seen this version. */
-public ScanHeader withSeen(Version version) {
-return seen.isEmpty() ? this : new ScanHeader(at, served, home, staleness, leader, requestId, Optional.of(seen.get().with(version)));
-}
+  /** A copy whose session, if there is one, has also seen this version. */
+  public ScanHeader withSeen(Version version) {
+    return seen.isEmpty()
+        ? this
+        : new ScanHeader(
+            at, served, home, staleness, leader, requestId, Optional.of(seen.get().with(version)));
+  }
 }

@@ -1,15 +1,15 @@
 package dev.isochrone.local.deployment;
 
+import dev.isochrone.local.deployment.LocalDeploymentFile.NodePart;
+import dev.isochrone.local.deployment.LocalDeploymentFile.RegionPart;
+import dev.isochrone.model.Region;
+import dev.isochrone.model.Zone;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
-import dev.isochrone.model.Region;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import dev.isochrone.model.Zone;
-import dev.isochrone.local.deployment.LocalDeploymentFile.NodePart;
-import dev.isochrone.local.deployment.LocalDeploymentFile.RegionPart;
+import org.jspecify.annotations.Nullable;
 
 /** Describes a local deployment after nodes or regions have come or gone. Pure. */
 record DeploymentChanges(LocalDeploymentFile file) {
@@ -39,11 +39,11 @@ record DeploymentChanges(LocalDeploymentFile file) {
   }
 
   /** Returns the cluster after a region was removed. Its addresses are not used again. */
-LocalDeploymentFile withoutRegion(Region region) {
-return withNodes(region, Collections.emptySortedMap(), part(region).everyNode());
-}
+  LocalDeploymentFile withoutRegion(Region region) {
+    return withNodes(region, Collections.emptySortedMap(), part(region).everyNode());
+  }
 
-/** Returns the name for one more node in this zone, which no other node has or had. */
+  /** Returns the name for one more node in this zone, which no other node has or had. */
   String newNodeName(Region region, Zone zone) {
     SortedMap<String, NodePart> nodes = part(region).everyNode();
     int number = 2;
@@ -62,7 +62,7 @@ return withNodes(region, Collections.emptySortedMap(), part(region).everyNode())
     if (number >= LocalDeploymentFile.CONTROLLER) {
       throw new IllegalArgumentException(region + " has no address for another node");
     }
-    
+
     SortedMap<String, NodePart> nodes = new TreeMap<>(old.nodes());
     nodes.put(name, LocalDeploymentFile.node(zone, prefix + number, lastJoined() + 1));
     return withNodes(region, nodes, old.lost());
@@ -99,13 +99,16 @@ return withNodes(region, Collections.emptySortedMap(), part(region).everyNode())
     return part;
   }
 
+  /** Nodes and regions that join a running cluster are numbered in one sequence. */
+  private int lastJoined() {
+    return file.regions().values().stream()
+        .flatMapToInt(part -> part.everyNode().values().stream().mapToInt(part::order))
+        .max()
+        .orElse(0);
+  }
 
-/** Nodes and regions that join a running cluster are numbered in one sequence. */
-private int lastJoined() {
-return file.regions().values().stream().flatMapToInt(part -> part.everyNode().values().stream().mapToInt(part::order)).max().orElse(0);
-}
-
-private LocalDeploymentFile withRegions(SortedMap<String, RegionPart> regions) {
-return new LocalDeploymentFile(file.cluster(), regions, file.domain(), file.proxies(), file.tls());
-}
+  private LocalDeploymentFile withRegions(SortedMap<String, RegionPart> regions) {
+    return new LocalDeploymentFile(
+        file.cluster(), regions, file.domain(), file.proxies(), file.tls());
+  }
 }

@@ -1,7 +1,5 @@
 package dev.isochrone.local.deployment;
 
-import java.util.Set;
-import java.util.TreeSet;
 import dev.isochrone.client.ClientConfig;
 import dev.isochrone.hlc.PhysicalClock;
 import dev.isochrone.hlc.Ticker;
@@ -10,9 +8,7 @@ import dev.isochrone.local.LocalCertificates;
 import dev.isochrone.local.NodeCommandLine;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.Zone;
-import dev.isochrone.region.config.ControllerFile;
 import dev.isochrone.region.grpc.ClusterInitializer;
-import dev.isochrone.server.config.EnvironmentOverrides;
 import dev.isochrone.server.config.YamlFile;
 import dev.isochrone.server.directory.ControllerClient;
 import dev.isochrone.wire.grpc.Address;
@@ -20,7 +16,6 @@ import dev.isochrone.wire.grpc.ChannelConfig;
 import dev.isochrone.wire.grpc.Channels;
 import dev.isochrone.wire.tls.Credentials;
 import dev.isochrone.wire.tls.TlsConfig;
-import dev.isochrone.zone.config.NodeFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -29,15 +24,15 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
+import java.util.TreeSet;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -148,9 +143,9 @@ public final class LocalDeployment {
         .forEach(
             (name, part) -> {
               if (part.hasLeft()) {
-return;
-}
-Region region = new Region(name);
+                return;
+              }
+              Region region = new Region(name);
               part.controllers()
                   .forEach(
                       (id, at) ->
@@ -232,8 +227,8 @@ Region region = new Region(name);
       throws IOException, InterruptedException {
     TimeLimit deadline = TimeLimit.in(timeout, ticker);
     restoreServers();
-dropRemovedRegions();
-if (network.isPresent()) {
+    dropRemovedRegions();
+    if (network.isPresent()) {
       network.get().start();
     }
     boolean isCreated = false;
@@ -252,7 +247,7 @@ if (network.isPresent()) {
    */
   public String addNode(Region region, Zone zone) throws IOException {
     DeploymentChanges changes = new DeploymentChanges(file);
-String name = changes.newNodeName(region, zone);
+    String name = changes.newNodeName(region, zone);
     change(changes.withNode(region, zone, name));
     start(List.of(name));
     return name;
@@ -285,20 +280,20 @@ String name = changes.newNodeName(region, zone);
   }
 
   /** Ends the servers of regions that were removed from the cluster, for good. Their files stay. */
-public void dropRemovedRegions() throws IOException, InterruptedException {
-Set<Region> removed = new TreeSet<>();
-for (String node : nodes().values()) {
-removed.addAll(disk(node).removedRegions());
-}
-for (Server server : servers()) {
-if (removed.contains(server.region())) {
-kill(List.of(server.name()));
-change(new DeploymentChanges(file).withoutRegion(server.region()));
-}
-}
-}
+  public void dropRemovedRegions() throws IOException, InterruptedException {
+    Set<Region> removed = new TreeSet<>();
+    for (String node : nodes().values()) {
+      removed.addAll(disk(node).removedRegions());
+    }
+    for (Server server : servers()) {
+      if (removed.contains(server.region())) {
+        kill(List.of(server.name()));
+        change(new DeploymentChanges(file).withoutRegion(server.region()));
+      }
+    }
+  }
 
-/** Undoes what a killed drill has left: replaced disks and wrong clocks. */
+  /** Undoes what a killed drill has left: replaced disks and wrong clocks. */
   private void restoreServers() throws IOException, InterruptedException {
     for (Server server : servers()) {
       if (clock(server.name()).isAdjustable()) {

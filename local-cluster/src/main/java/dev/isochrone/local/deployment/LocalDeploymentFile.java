@@ -13,7 +13,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -85,21 +84,21 @@ public record LocalDeploymentFile(
     }
 
     /** Returns whether the region has left the cluster, so that none of its servers runs. */
-public boolean hasLeft() {
-return nodes.isEmpty() && lost != null;
-}
+    public boolean hasLeft() {
+      return nodes.isEmpty() && lost != null;
+    }
 
-/** Returns 0 for a region that was there from the beginning. */
-int order() {
-return joined == null ? 0 : joined;
-}
+    /** Returns 0 for a region that was there from the beginning. */
+    int order() {
+      return joined == null ? 0 : joined;
+    }
 
-/** Returns when one of its nodes joined the cluster, alone or with the region. */
-int order(NodePart node) {
-return node.joined() == null ? order() : node.joined();
-}
+    /** Returns when one of its nodes joined the cluster, alone or with the region. */
+    int order(NodePart node) {
+      return node.joined() == null ? order() : node.joined();
+    }
 
-private FoundingFile.RegionPart founding(Naming naming) {
+    private FoundingFile.RegionPart founding(Naming naming) {
       SortedMap<String, FoundingFile.ControllerPart> controllerParts = new TreeMap<>();
       controllers.forEach(
           (id, at) ->
@@ -120,7 +119,8 @@ private FoundingFile.RegionPart founding(Naming naming) {
           data ? Integer.valueOf(Math.min(zones, 3)) : null,
           data ? Integer.valueOf(first.size()) : null,
           /* coordinates= */ null,
-          controllerParts, joined == null ? null : Boolean.TRUE);
+          controllerParts,
+          joined == null ? null : Boolean.TRUE);
     }
   }
 
@@ -161,8 +161,6 @@ private FoundingFile.RegionPart founding(Naming naming) {
       required(raft, "raft");
       required(http, "http");
     }
-
-    
   }
 
   /**
@@ -369,11 +367,12 @@ private FoundingFile.RegionPart founding(Naming naming) {
   /** Returns the cluster description for the controllers. */
   public FoundingFile toFoundingFile() {
     SortedMap<String, FoundingFile.RegionPart> parts = new TreeMap<>();
-    regions.forEach((name, part) -> {
-if (part.joined() == null || !part.hasLeft()) { // Else it would be added again.
-parts.put(name, part.founding(this::addressOf));
-}
-});
+    regions.forEach(
+        (name, part) -> {
+          if (part.joined() == null || !part.hasLeft()) { // Else it would be added again.
+            parts.put(name, part.founding(this::addressOf));
+          }
+        });
     return new FoundingFile(cluster, parts);
   }
 

@@ -101,12 +101,15 @@ public record ProxyPlan(
               part.controllers()
                   .forEach(
                       (id, at) ->
-                          members.add(new Member(id, region, true, at.internal(), at.raft(), part.order())));
+                          members.add(
+                              new Member(
+                                  id, region, true, at.internal(), at.raft(), part.order())));
               part.everyNode()
                   .forEach(
                       (id, at) ->
                           members.add(
-                              new Member(id, region, false, at.internal(), at.raft(), part.order(at))));
+                              new Member(
+                                  id, region, false, at.internal(), at.raft(), part.order(at))));
             });
     members.sort(Comparator.comparingInt(Member::order));
     return members;

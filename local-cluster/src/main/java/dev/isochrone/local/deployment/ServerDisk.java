@@ -1,9 +1,9 @@
 package dev.isochrone.local.deployment;
 
-import dev.isochrone.zone.disk.DataDirectory;
+import dev.isochrone.model.Region;
 import dev.isochrone.placement.Departure;
 import dev.isochrone.server.directory.DirectoryCache;
-import dev.isochrone.model.Region;
+import dev.isochrone.zone.disk.DataDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -79,16 +79,20 @@ public final class ServerDisk {
   }
 
   /** Returns the regions whose removal a node has learned of. It may be running. */
-List<Region> removedRegions() {
-try {
-return DirectoryCache.readSaved(DataDirectory.openOffline(data).fetchedDirectoryFile()).stream()
-.flatMap(saved -> saved.directory().departures().stream()).filter(departure -> !departure.isPending()).map(Departure::region).toList();
-} catch (IOException e) {
-return List.of(); // The disk is empty or damaged, which the node itself reports.
-}
-}
+  List<Region> removedRegions() {
+    try {
+      return DirectoryCache.readSaved(DataDirectory.openOffline(data).fetchedDirectoryFile())
+          .stream()
+          .flatMap(saved -> saved.directory().departures().stream())
+          .filter(departure -> !departure.isPending())
+          .map(Departure::region)
+          .toList();
+    } catch (IOException e) {
+      return List.of(); // The disk is empty or damaged, which the node itself reports.
+    }
+  }
 
-/** Returns whether the server is, or ever was, a member of a partition with this disk. */
+  /** Returns whether the server is, or ever was, a member of a partition with this disk. */
   public boolean hasJoinedPartition() throws IOException {
     Path groups = data.resolve(RAFT).resolve(GROUPS);
     if (!Files.isDirectory(groups)) {

@@ -1,12 +1,12 @@
 package dev.isochrone.local.deployment;
 
+import dev.isochrone.local.NodeCommandLine;
 import dev.isochrone.region.config.ControllerFile;
 import dev.isochrone.server.config.EnvironmentOverrides;
-import java.util.HashMap;
-import java.io.IOException;
-import java.util.Map;
-import dev.isochrone.local.NodeCommandLine;
 import dev.isochrone.zone.config.NodeFile;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.regex.Pattern;
 
 /** The environment variables of a local deployment's servers. */
@@ -18,18 +18,21 @@ final class ServerVariables {
       Pattern.compile(
           "ISOCHRONE_(OFFSET_MAX|SLOW_REQUEST|(ENGINE|STORE|GROUP|DISK|RETENTION|LOG)_.*)");
 
+  private ServerVariables() {}
 
-private ServerVariables() {}
-
-/** Returns the variables that configure all servers of a kind alike, and those of a clock. */
-static Map<String, String> of(LocalDeployment.Kind kind, ServerClock clock, NodeCommandLine program) throws IOException {
-Map<String, String> variables = new HashMap<>(clock.variables());
-boolean isNode = kind == LocalDeployment.Kind.NODE;
-if (!isNode && Boolean.TRUE.equals(program.engine().allowRamDisk())) {
-variables.put(ALLOW_RAM_DISK, "true"); // The files of nodes contain it.
-}
-EnvironmentOverrides.of(System.getenv()).namesFor(isNode ? NodeFile.class : ControllerFile.class).stream()
-.filter(name -> SHARED_VARIABLES.matcher(name).matches()).forEach(name -> variables.put(name, System.getenv(name)));
-return variables;
-}
+  /** Returns the variables that configure all servers of a kind alike, and those of a clock. */
+  static Map<String, String> of(
+      LocalDeployment.Kind kind, ServerClock clock, NodeCommandLine program) throws IOException {
+    Map<String, String> variables = new HashMap<>(clock.variables());
+    boolean isNode = kind == LocalDeployment.Kind.NODE;
+    if (!isNode && Boolean.TRUE.equals(program.engine().allowRamDisk())) {
+      variables.put(ALLOW_RAM_DISK, "true"); // The files of nodes contain it.
+    }
+    EnvironmentOverrides.of(System.getenv())
+        .namesFor(isNode ? NodeFile.class : ControllerFile.class)
+        .stream()
+        .filter(name -> SHARED_VARIABLES.matcher(name).matches())
+        .forEach(name -> variables.put(name, System.getenv(name)));
+    return variables;
+  }
 }

@@ -32,12 +32,12 @@ class JoinedNodeTest {
 
   private static LocalDeploymentFile withNode(LocalDeploymentFile file, Region region) {
     DeploymentChanges changes = new DeploymentChanges(file);
-return changes.withNode(region, ZONE, changes.newNodeName(region, ZONE));
-}
+    return changes.withNode(region, ZONE, changes.newNodeName(region, ZONE));
+  }
 
-private static LocalDeploymentFile without(LocalDeploymentFile file, String node) {
-return new DeploymentChanges(file).withoutNode(EU, node);
-}
+  private static LocalDeploymentFile without(LocalDeploymentFile file, String node) {
+    return new DeploymentChanges(file).withoutNode(EU, node);
+  }
 
   @Test
   void withNode_afterALoss_reusesNoNameAndNoAddress() {
@@ -77,22 +77,24 @@ return new DeploymentChanges(file).withoutNode(EU, node);
     assertThat(LocalDeploymentFile.read(dir.resolve("cluster.yaml"))).isEqualTo(after);
   }
 
-@Test
-void withRegion_nameBeforeTheOthers_keepsTheirProxies() {
-LocalDeploymentFile grown = withNode(before, US);
-LocalDeploymentFile after = new DeploymentChanges(grown).withRegion(new Region("af"), List.of(ZONE));
+  @Test
+  void withRegion_nameBeforeTheOthers_keepsTheirProxies() {
+    LocalDeploymentFile grown = withNode(before, US);
+    LocalDeploymentFile after =
+        new DeploymentChanges(grown).withRegion(new Region("af"), List.of(ZONE));
 
-assertThat(ProxyPlan.of(after, 12).connections()).containsAllEntriesOf(ProxyPlan.of(grown, 12).connections());
-}
+    assertThat(ProxyPlan.of(after, 12).connections())
+        .containsAllEntriesOf(ProxyPlan.of(grown, 12).connections());
+  }
 
-@Test
-void withoutRegion_joinedLater_isNotAddedAgain() {
-Region joined = new Region("af");
-LocalDeploymentFile with = new DeploymentChanges(before).withRegion(joined, List.of(ZONE));
+  @Test
+  void withoutRegion_joinedLater_isNotAddedAgain() {
+    Region joined = new Region("af");
+    LocalDeploymentFile with = new DeploymentChanges(before).withRegion(joined, List.of(ZONE));
 
-LocalDeploymentFile after = new DeploymentChanges(with).withoutRegion(joined);
+    LocalDeploymentFile after = new DeploymentChanges(with).withoutRegion(joined);
 
-assertThat(after.toFoundingFile()).isEqualTo(before.toFoundingFile());
-assertThat(after.clientAddresses()).isEqualTo(before.clientAddresses());
-}
+    assertThat(after.toFoundingFile()).isEqualTo(before.toFoundingFile());
+    assertThat(after.clientAddresses()).isEqualTo(before.clientAddresses());
+  }
 }

@@ -167,7 +167,7 @@ public final class Scan implements AutoCloseable {
     long bytes = 0;
     int examinedRows = 0;
     StoredKey last = null;
-ScanHeader header = segment.header();
+    ScanHeader header = segment.header();
     KeyedRow row = peek();
     while (row != null
         && page.size() < params.pageLimits().pageRowsMax()
@@ -182,9 +182,9 @@ ScanHeader header = segment.header();
         page.add(encoded.get());
         remainingRows--;
       } else if (header.seen().isPresent() && params.place().contains(row.key())) {
-// A deletion that came by a copy or a relay can be beyond the frontier of its origin.
-header = header.withSeen(row.row().version());
-}
+        // A deletion that came by a copy or a relay can be beyond the frontier of its origin.
+        header = header.withSeen(row.row().version());
+      }
       examinedRows++;
       last = row.key();
       nextRow = null;
@@ -193,8 +193,7 @@ header = header.withSeen(row.row().version());
     isPositionReported = true;
     Optional<ResumeToken> token = row == null ? nextSegmentToken() : tokenAfter(last);
     isFinished = token.isEmpty() || remainingRows == 0;
-    return new ScanPage<>(
-        header, page, token.map(ResumeToken::encode).orElse(Bytes.EMPTY));
+    return new ScanPage<>(header, page, token.map(ResumeToken::encode).orElse(Bytes.EMPTY));
   }
 
   private Optional<ResumeToken> nextSegmentToken() {

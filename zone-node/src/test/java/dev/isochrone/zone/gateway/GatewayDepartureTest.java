@@ -1,20 +1,5 @@
 package dev.isochrone.zone.gateway;
 
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
-import dev.isochrone.model.request.Consistency;
-import dev.isochrone.placement.Departure;
-import java.time.Duration;
-import java.io.IOException;
-import dev.isochrone.model.request.OpenedSession;
-import dev.isochrone.model.Origin;
-import dev.isochrone.model.refusal.RefusalCode;
-import dev.isochrone.model.Region;
-import dev.isochrone.model.request.RequestHeader;
-import org.junit.jupiter.api.Test;
-import dev.isochrone.zone.TwoRegions;
-import dev.isochrone.model.request.WriteAnswer;
-import static org.assertj.core.api.Assertions.assertThat;
 import static dev.isochrone.zone.gateway.GatewayFixture.DELHI;
 import static dev.isochrone.zone.gateway.GatewayFixture.LYON;
 import static dev.isochrone.zone.gateway.GatewayFixture.done;
@@ -22,55 +7,76 @@ import static dev.isochrone.zone.gateway.GatewayFixture.header;
 import static dev.isochrone.zone.gateway.GatewayFixture.inSession;
 import static dev.isochrone.zone.gateway.GatewayFixture.refusal;
 import static dev.isochrone.zone.gateway.GatewayFixture.routedBy;
+import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.isochrone.model.Origin;
+import dev.isochrone.model.Region;
+import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.model.request.Consistency;
+import dev.isochrone.model.request.OpenedSession;
+import dev.isochrone.model.request.RequestHeader;
+import dev.isochrone.model.request.WriteAnswer;
+import dev.isochrone.placement.Departure;
+import dev.isochrone.zone.TwoRegions;
 import dev.isochrone.zone.partition.Command;
+import java.io.IOException;
+import java.time.Duration;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
 
 /** A node in Europe whose log knows of a departure before its directory does. */
 class GatewayDepartureTest {
 
-private GatewayFixture node;
+  private GatewayFixture node;
 
-@BeforeEach
-void open() throws IOException {
-node = GatewayFixture.open();
-}
+  @BeforeEach
+  void open() throws IOException {
+    node = GatewayFixture.open();
+  }
 
-@AfterEach
-void close() {
-node.close();
-}
+  @AfterEach
+  void close() {
+    node.close();
+  }
 
-@Test
-void ownRegionLeaves_refusesWritesAndStrongReads_butAnswersRepeatedWrites() {
-OpenedSession session = node.openSession();
-WriteAnswer first = done(node.write(LYON, inSession(session, 1)));
+  @Test
+  void ownRegionLeaves_refusesWritesAndStrongReads_butAnswersRepeatedWrites() {
+    OpenedSession session = node.openSession();
+    WriteAnswer first = done(node.write(LYON, inSession(session, 1)));
 
-leave(TwoRegions.EU);
+    leave(TwoRegions.EU);
 
-assertThat(done(node.write(LYON, inSession(session, 1))).header().version()).isEqualTo(first.header().version());
-assertThat(refusal(node.write(LYON, inSession(session, 2))).code()).isEqualTo(RefusalCode.HOME_MOVING);
-assertThat(refusal(node.read(LYON, Consistency.STRONG, header())).code()).isEqualTo(RefusalCode.HOME_MOVING);
-}
+    assertThat(done(node.write(LYON, inSession(session, 1))).header().version())
+        .isEqualTo(first.header().version());
+    assertThat(refusal(node.write(LYON, inSession(session, 2))).code())
+        .isEqualTo(RefusalCode.HOME_MOVING);
+    assertThat(refusal(node.read(LYON, Consistency.STRONG, header())).code())
+        .isEqualTo(RefusalCode.HOME_MOVING);
+  }
 
-@Test
-void ownRegionLeaves_rowsGrowStale() {
-leave(TwoRegions.EU);
-node.wallMillis += 5_000;
-leave(TwoRegions.EU); // Any entry would close its time.
+  @Test
+  void ownRegionLeaves_rowsGrowStale() {
+    leave(TwoRegions.EU);
+    node.wallMillis += 5_000;
+    leave(TwoRegions.EU); // Any entry would close its time.
 
-assertThat(done(node.read(LYON, Consistency.EVENTUAL, header())).header().staleness()).contains(Duration.ofSeconds(5));
-}
+    assertThat(done(node.read(LYON, Consistency.EVENTUAL, header())).header().staleness())
+        .contains(Duration.ofSeconds(5));
+  }
 
-@Test
-void otherRegionLeaves_callerWhoKnowsTheHeir_waits() {
-leave(TwoRegions.ASIA);
+  @Test
+  void otherRegionLeaves_callerWhoKnowsTheHeir_waits() {
+    leave(TwoRegions.ASIA);
 
-assertThat(refusal(node.write(DELHI, routedBy(new RequestHeader.RoutedBy(1, 2)))).code()).isEqualTo(RefusalCode.HOME_MOVING);
-assertThat(refusal(node.read(DELHI, Consistency.STRONG, header().withoutForwarding())).code()).isEqualTo(RefusalCode.HOME_MOVING);
-}
+    assertThat(refusal(node.write(DELHI, routedBy(new RequestHeader.RoutedBy(1, 2)))).code())
+        .isEqualTo(RefusalCode.HOME_MOVING);
+    assertThat(refusal(node.read(DELHI, Consistency.STRONG, header().withoutForwarding())).code())
+        .isEqualTo(RefusalCode.HOME_MOVING);
+  }
 
-private void leave(Region region) {
-Origin origin = node.gateway.directory().region(region).orElseThrow().origin();
-done(node.replica.record(new Command.Depart(Departure.leaving(region, origin))));
-}
+  private void leave(Region region) {
+    Origin origin = node.gateway.directory().region(region).orElseThrow().origin();
+    done(node.replica.record(new Command.Depart(Departure.leaving(region, origin))));
+  }
 }

@@ -1,12 +1,5 @@
 package dev.isochrone.zone.gateway;
 
-import dev.isochrone.model.bytes.Bytes;
-import dev.isochrone.model.row.CausalContext;
-import dev.isochrone.model.row.Change;
-import dev.isochrone.model.row.ChangeBatch;
-import dev.isochrone.model.row.RecordCodec;
-import dev.isochrone.model.row.RowVersion;
-import dev.isochrone.model.key.StoredKey;
 import static dev.isochrone.zone.TwoRegions.ASIA;
 import static dev.isochrone.zone.TwoRegions.CITIES;
 import static dev.isochrone.zone.gateway.GatewayFixture.LYON;
@@ -22,8 +15,10 @@ import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.Origin;
 import dev.isochrone.model.Stamp;
 import dev.isochrone.model.Version;
+import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.key.Key;
 import dev.isochrone.model.key.KeyPart;
+import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.refusal.RefusedException;
@@ -34,6 +29,11 @@ import dev.isochrone.model.request.ReadLevel;
 import dev.isochrone.model.request.RequestHeader;
 import dev.isochrone.model.request.SessionToken;
 import dev.isochrone.model.request.WriteRequest;
+import dev.isochrone.model.row.CausalContext;
+import dev.isochrone.model.row.Change;
+import dev.isochrone.model.row.ChangeBatch;
+import dev.isochrone.model.row.RecordCodec;
+import dev.isochrone.model.row.RowVersion;
 import dev.isochrone.model.scan.EncodedRow;
 import dev.isochrone.model.scan.ResumeToken;
 import dev.isochrone.model.scan.ScanPage;
@@ -209,19 +209,35 @@ class GatewayFollowerScansTest {
   }
 
   @Test
-void sessionScan_deletionBeyondFrontier_isInToken() throws Exception {
-Version deletion = asianVersion(node.wallMillis - 10);
-StoredKey key = node.gateway.findPlace(CITIES, new KeyForm.Text(GatewayFixture.DELHI)).orThrow().key();
-RowVersion tombstone = new RowVersion(deletion, /* tombstone= */ true, new RowVersion.WrittenBy(1, 1), RowVersion.CauseOf.WRITE, CausalContext.EMPTY, Bytes.EMPTY);
-ChangeBatch earlier = closedIn(ASIA_ORIGIN, node.wallMillis - 50);
-done(node.replica.receive(new ChangeBatch(earlier.source(), ChangeBatch.Interval.complete(0, 1), /* endsInsideEntry= */ false, earlier.closed(), 0, List.of(new Change(1, key, RecordCodec.encode(key, tombstone))))));
+  void sessionScan_deletionBeyondFrontier_isInToken() throws Exception {
+    Version deletion = asianVersion(node.wallMillis - 10);
+    StoredKey key =
+        node.gateway.findPlace(CITIES, new KeyForm.Text(GatewayFixture.DELHI)).orThrow().key();
+    RowVersion tombstone =
+        new RowVersion(
+            deletion,
+            /* tombstone= */ true,
+            new RowVersion.WrittenBy(1, 1),
+            RowVersion.CauseOf.WRITE,
+            CausalContext.EMPTY,
+            Bytes.EMPTY);
+    ChangeBatch earlier = closedIn(ASIA_ORIGIN, node.wallMillis - 50);
+    done(
+        node.replica.receive(
+            new ChangeBatch(
+                earlier.source(),
+                ChangeBatch.Interval.complete(0, 1),
+                /* endsInsideEntry= */ false,
+                earlier.closed(),
+                0,
+                List.of(new Change(1, key, RecordCodec.encode(key, tombstone))))));
 
-ScanPage<EncodedRow> page = firstPage(scanInSession(token(), ScanRange.ALL));
+    ScanPage<EncodedRow> page = firstPage(scanInSession(token(), ScanRange.ALL));
 
-assertThat(page.header().seen().orElseThrow().seen().covers(deletion.stamp())).isTrue();
-}
+    assertThat(page.header().seen().orElseThrow().seen().covers(deletion.stamp())).isTrue();
+  }
 
-@Test
+  @Test
   void sessionScan_withoutToken_isRefused() {
     Refusal none = refusal(scan(CITIES, FRANCE, ReadLevel.of(Consistency.SESSION)));
 

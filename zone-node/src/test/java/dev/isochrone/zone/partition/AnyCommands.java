@@ -1,9 +1,8 @@
 package dev.isochrone.zone.partition;
 
-import dev.isochrone.placement.Departure;
-import dev.isochrone.model.Region;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.Origin;
+import dev.isochrone.model.Region;
 import dev.isochrone.model.Stamp;
 import dev.isochrone.model.Version;
 import dev.isochrone.model.bytes.Bytes;
@@ -20,6 +19,7 @@ import dev.isochrone.model.row.RowVersion;
 import dev.isochrone.model.table.ConflictPolicy;
 import dev.isochrone.model.table.Partitioning;
 import dev.isochrone.model.table.TableLocality;
+import dev.isochrone.placement.Departure;
 import dev.isochrone.placement.SlotRange;
 import dev.isochrone.zone.store.record.ActiveRule;
 import dev.isochrone.zone.store.record.PartitionIdentity;
@@ -58,8 +58,11 @@ final class AnyCommands {
       case 8 -> new Command.PeerBehind(origin());
       case 9 -> new Command.BeginCopy(origin(), random.nextInt(9) - 1);
       case 10 -> copy();
-case 11 -> new Command.Depart(new Departure(new Region("gone"), origin(), oneOf(List.of(Departure.Stage.values())), time()));
-case 12 -> new Command.Relay(number(), copy().step());
+      case 11 ->
+          new Command.Depart(
+              new Departure(
+                  new Region("gone"), origin(), oneOf(List.of(Departure.Stage.values())), time()));
+      case 12 -> new Command.Relay(number(), copy().step());
       default -> init();
     };
   }

@@ -1,11 +1,10 @@
 package dev.isochrone.zone.partition;
 
-import dev.isochrone.placement.Departure;
-import dev.isochrone.model.Region;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.Origin;
+import dev.isochrone.model.Region;
 import dev.isochrone.model.Stamp;
 import dev.isochrone.model.Version;
 import dev.isochrone.model.bytes.Bytes;
@@ -24,6 +23,7 @@ import dev.isochrone.model.row.RowVersion;
 import dev.isochrone.model.table.ConflictPolicy;
 import dev.isochrone.model.table.Partitioning;
 import dev.isochrone.model.table.TableLocality;
+import dev.isochrone.placement.Departure;
 import dev.isochrone.placement.SlotRange;
 import dev.isochrone.zone.store.record.ActiveRule;
 import dev.isochrone.zone.store.record.PartitionIdentity;
@@ -147,14 +147,20 @@ class LogEntryGoldenTest {
       }
     },
     DEPART("depart", "6b4cc7733c696e5d569f563fb674b4edc491999dae9f1c1214b06f01d739cef0") {
-@Override
-LogEntry entry() {
-StoredKey key = Entries.key(9);
-return new LogEntry(at(42), at(42), List.of(new Command.Depart(new Departure(new Region("us"), new Origin(2), Departure.Stage.LOST, at(40))),
-new Command.Relay(1, new RowStep(Bytes.EMPTY, key.bytes(), /* isLast= */ true, List.of(key)))));
-}
-},
-COPY("copy", "4e38039f09ca78a4e81f5cda1252e15c40046314cd2d6ae9e023c036c8aa7ece") {
+      @Override
+      LogEntry entry() {
+        StoredKey key = Entries.key(9);
+        return new LogEntry(
+            at(42),
+            at(42),
+            List.of(
+                new Command.Depart(
+                    new Departure(new Region("us"), new Origin(2), Departure.Stage.LOST, at(40))),
+                new Command.Relay(
+                    1, new RowStep(Bytes.EMPTY, key.bytes(), /* isLast= */ true, List.of(key)))));
+      }
+    },
+    COPY("copy", "4e38039f09ca78a4e81f5cda1252e15c40046314cd2d6ae9e023c036c8aa7ece") {
       @Override
       LogEntry entry() {
         StoredKey key = Entries.key(9);

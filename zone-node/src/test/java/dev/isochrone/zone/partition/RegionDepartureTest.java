@@ -1,21 +1,5 @@
 package dev.isochrone.zone.partition;
 
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
-import java.util.concurrent.CompletableFuture;
-import dev.isochrone.placement.Departure;
-import java.io.IOException;
-import java.util.List;
-import java.util.Optional;
-import dev.isochrone.model.Origin;
-import dev.isochrone.model.refusal.Outcome;
-import dev.isochrone.zone.store.record.PartitionMetadata;
-import dev.isochrone.replication.Peer;
-import dev.isochrone.model.refusal.Refusal;
-import dev.isochrone.model.Region;
-import dev.isochrone.placement.Residency;
-import org.junit.jupiter.api.Test;
-import static org.assertj.core.api.Assertions.assertThat;
 import static dev.isochrone.zone.partition.Entries.LOCAL;
 import static dev.isochrone.zone.partition.Entries.REMOTE;
 import static dev.isochrone.zone.partition.Entries.REMOTE_2;
@@ -24,91 +8,126 @@ import static dev.isochrone.zone.partition.Entries.change;
 import static dev.isochrone.zone.partition.Entries.from;
 import static dev.isochrone.zone.partition.Entries.version;
 import static dev.isochrone.zone.partition.LinkedRegions.NO_DEADLINE;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.isochrone.model.Origin;
+import dev.isochrone.model.Region;
+import dev.isochrone.model.refusal.Outcome;
+import dev.isochrone.model.refusal.Refusal;
+import dev.isochrone.placement.Departure;
+import dev.isochrone.placement.Residency;
+import dev.isochrone.replication.Peer;
+import dev.isochrone.zone.store.record.PartitionMetadata;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
 
 /** A partition with two peer regions, of which the second one is lost. */
 class RegionDepartureTest {
 
-private static final Departure LOST = new Departure(new Region("lost"), REMOTE_2, Departure.Stage.LOST, at(10));
-private static final Peer SURVIVOR = new Peer(new Region("survivor"), REMOTE);
-private static final DepartureFlush FLUSH = new DepartureFlush(List.of(LOST), List.of(new Peer(new Region("home"), LOCAL), SURVIVOR));
+  private static final Departure LOST =
+      new Departure(new Region("lost"), REMOTE_2, Departure.Stage.LOST, at(10));
+  private static final Peer SURVIVOR = new Peer(new Region("survivor"), REMOTE);
+  private static final DepartureFlush FLUSH =
+      new DepartureFlush(List.of(LOST), List.of(new Peer(new Region("home"), LOCAL), SURVIVOR));
 
-private LinkedRegions regions;
+  private LinkedRegions regions;
 
-@BeforeEach
-void open() throws IOException {
-regions = new LinkedRegions(REMOTE, REMOTE_2);
-regions.home.receive(from(REMOTE_2, 0, 20, change(1, 1, version(10, REMOTE_2), 1), change(2, 2, version(20, REMOTE_2), 2)).batch()).join();
-}
+  @BeforeEach
+  void open() throws IOException {
+    regions = new LinkedRegions(REMOTE, REMOTE_2);
+    regions
+        .home
+        .receive(
+            from(
+                    REMOTE_2,
+                    0,
+                    20,
+                    change(1, 1, version(10, REMOTE_2), 1),
+                    change(2, 2, version(20, REMOTE_2), 2))
+                .batch())
+        .join();
+  }
 
-@AfterEach
-void close() {
-regions.close();
-}
+  @AfterEach
+  void close() {
+    regions.close();
+  }
 
-@Test
-void flush_lostRegion_endsWhenSurvivorHasItsLastChanges() {
-assertThat(FLUSH.run(regions.home, NO_DEADLINE).join()).as("before the relay").isPresent();
-relay();
-CompletableFuture<Optional<Refusal>> flush = FLUSH.run(regions.home, NO_DEADLINE);
-assertThat(flush).isNotDone();
+  @Test
+  void flush_lostRegion_endsWhenSurvivorHasItsLastChanges() {
+    assertThat(FLUSH.run(regions.home, NO_DEADLINE).join()).as("before the relay").isPresent();
+    relay();
+    CompletableFuture<Optional<Refusal>> flush = FLUSH.run(regions.home, NO_DEADLINE);
+    assertThat(flush).isNotDone();
 
-regions.replicate();
+    regions.replicate();
 
-assertThat(flush).isCompletedWithValue(Optional.empty());
-assertThat(regions.peerHas(2)).isTrue();
-assertThat(regions.peerHas(1)).as("a row that all are said to have").isFalse();
-}
+    assertThat(flush).isCompletedWithValue(Optional.empty());
+    assertThat(regions.peerHas(2)).isTrue();
+    assertThat(regions.peerHas(1)).as("a row that all are said to have").isFalse();
+  }
 
-@Test
-void receive_sealedRegion_isRefused() {
-record(new Command.Depart(LOST));
+  @Test
+  void receive_sealedRegion_isRefused() {
+    record(new Command.Depart(LOST));
 
-assertThat(regions.home.receive(from(REMOTE_2, 2, 30, change(3, 3, version(30, REMOTE_2), 3)).batch()).join()).isEqualTo(Outcome.refused(DepartureRefusals.SEALED));
-assertThat(regions.home.store().newest(Entries.key(3))).isEmpty();
-}
+    assertThat(
+            regions
+                .home
+                .receive(from(REMOTE_2, 2, 30, change(3, 3, version(30, REMOTE_2), 3)).batch())
+                .join())
+        .isEqualTo(Outcome.refused(DepartureRefusals.SEALED));
+    assertThat(regions.home.store().newest(Entries.key(3))).isEmpty();
+  }
 
-@Test
-void outbox_sealedRegion_keepsNothingForIt_whateverFormerLeadersSay() {
-regions.write(5);
-record(new Command.Depart(LOST));
-record(new Command.PeerBehind(REMOTE_2));
-record(new Command.BeginCopy(REMOTE_2, Command.BeginCopy.NONE));
-regions.write(6);
+  @Test
+  void outbox_sealedRegion_keepsNothingForIt_whateverFormerLeadersSay() {
+    regions.write(5);
+    record(new Command.Depart(LOST));
+    record(new Command.PeerBehind(REMOTE_2));
+    record(new Command.BeginCopy(REMOTE_2, Command.BeginCopy.NONE));
+    regions.write(6);
 
-regions.replicate();
+    regions.replicate();
 
-assertThat(regions.home.metadata().outbox()).isEqualTo(new PartitionMetadata.OutboxMarks(2, 2));
-}
+    assertThat(regions.home.metadata().outbox()).isEqualTo(new PartitionMetadata.OutboxMarks(2, 2));
+  }
 
-@Test
-void outbox_lastPeerRemoved_staysEmpty() {
-regions.write(5);
-record(new Command.Depart(LOST.ended()));
-record(new Command.Depart(Departure.leaving(SURVIVOR.region(), REMOTE).ended()));
+  @Test
+  void outbox_lastPeerRemoved_staysEmpty() {
+    regions.write(5);
+    record(new Command.Depart(LOST.ended()));
+    record(new Command.Depart(Departure.leaving(SURVIVOR.region(), REMOTE).ended()));
 
-regions.write(6);
+    regions.write(6);
 
-assertThat(regions.home.metadata().outbox()).isEqualTo(new PartitionMetadata.OutboxMarks(1, 1));
-}
+    assertThat(regions.home.metadata().outbox()).isEqualTo(new PartitionMetadata.OutboxMarks(1, 1));
+  }
 
-@Test
-void copy_rowsOfRemovedRegion_areSentByTheirNewHomeOnly() {
-record(new Command.Depart(LOST.ended()));
-record(new Command.BeginCopy(REMOTE, Command.BeginCopy.NONE));
-PeerCopier.Owners owners = (key, writer) -> Optional.of(key.equals(Entries.key(1)) ? LOCAL : new Origin(9));
+  @Test
+  void copy_rowsOfRemovedRegion_areSentByTheirNewHomeOnly() {
+    record(new Command.Depart(LOST.ended()));
+    record(new Command.BeginCopy(REMOTE, Command.BeginCopy.NONE));
+    PeerCopier.Owners owners =
+        (key, writer) -> Optional.of(key.equals(Entries.key(1)) ? LOCAL : new Origin(9));
 
-new PeerCopier(regions.home, SURVIVOR, Residency.ANYWHERE, owners).next().orElseThrow().join();
-regions.replicate();
+    new PeerCopier(regions.home, SURVIVOR, Residency.ANYWHERE, owners).next().orElseThrow().join();
+    regions.replicate();
 
-assertThat(regions.peerHas(1)).isTrue();
-assertThat(regions.peerHas(2)).isFalse();
-}
+    assertThat(regions.peerHas(1)).isTrue();
+    assertThat(regions.peerHas(2)).isFalse();
+  }
 
-private void relay() {
-new DepartureRelay(regions.home).next().orElseThrow().join();
-}
+  private void relay() {
+    new DepartureRelay(regions.home).next().orElseThrow().join();
+  }
 
-private void record(Command command) {
-assertThat(regions.home.record(command).join()).isInstanceOf(Outcome.Done.class);
-}
+  private void record(Command command) {
+    assertThat(regions.home.record(command).join()).isInstanceOf(Outcome.Done.class);
+  }
 }

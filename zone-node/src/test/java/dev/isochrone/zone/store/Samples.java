@@ -1,11 +1,9 @@
 package dev.isochrone.zone.store;
 
-import dev.isochrone.placement.Departure;
-import dev.isochrone.zone.store.record.Departures;
-import dev.isochrone.model.Region;
 import dev.isochrone.consensus.LogPosition;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.Origin;
+import dev.isochrone.model.Region;
 import dev.isochrone.model.Stamp;
 import dev.isochrone.model.Version;
 import dev.isochrone.model.bytes.Bytes;
@@ -19,10 +17,12 @@ import dev.isochrone.model.row.RowVersion;
 import dev.isochrone.model.table.ConflictPolicy;
 import dev.isochrone.model.table.Partitioning;
 import dev.isochrone.model.table.TableLocality;
+import dev.isochrone.placement.Departure;
 import dev.isochrone.placement.SlotRange;
 import dev.isochrone.replication.OutboxWatermark;
 import dev.isochrone.zone.store.record.ActiveRule;
 import dev.isochrone.zone.store.record.Cursor;
+import dev.isochrone.zone.store.record.Departures;
 import dev.isochrone.zone.store.record.Digest;
 import dev.isochrone.zone.store.record.OutboxRecord;
 import dev.isochrone.zone.store.record.PartitionIdentity;
@@ -152,15 +152,21 @@ public final class Samples {
       counts.put(new RowCountKey(table, origin(random)), random.nextLong(1L << 62));
     }
     return new PartitionMetadata.Tables(cursors, peers, rules, counts, departures(random));
-}
+  }
 
-private static Departures departures(RandomGenerator random) {
-Departures departures = Departures.NONE;
-for (int i = random.nextInt(3); i > 0; i--) {
-departures = departures.with(new Departure(new Region("gone-" + i), origin(random), oneOf(Departure.Stage.values(), random), HlcTimestamp.of(random.nextLong(99), 0)));
-}
-return departures;
-}
+  private static Departures departures(RandomGenerator random) {
+    Departures departures = Departures.NONE;
+    for (int i = random.nextInt(3); i > 0; i--) {
+      departures =
+          departures.with(
+              new Departure(
+                  new Region("gone-" + i),
+                  origin(random),
+                  oneOf(Departure.Stage.values(), random),
+                  HlcTimestamp.of(random.nextLong(99), 0)));
+    }
+    return departures;
+  }
 
   private static <T> T oneOf(T[] values, RandomGenerator random) {
     return values[random.nextInt(values.length)];

@@ -1,6 +1,5 @@
 package dev.isochrone.chaos.run;
 
-import dev.isochrone.wire.cluster.RemovalOrder;
 import dev.isochrone.chaos.check.Figures;
 import dev.isochrone.chaos.check.Finding;
 import dev.isochrone.chaos.check.Verdict;
@@ -17,6 +16,7 @@ import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.placement.NodeEntry;
 import dev.isochrone.placement.PartitionEntry;
 import dev.isochrone.placement.RegionEntry;
+import dev.isochrone.wire.cluster.RemovalOrder;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -47,14 +47,16 @@ final class ClusterChanges {
   private final StopSignal stopSignal;
   private final Consumer<CheckResult> checkResults;
   private final RegionChanges regions;
-private final RegionDepartures departures;
+  private final RegionDepartures departures;
 
   /** A cluster that did not adapt to a change is not changed again: it may not serve. */
   private boolean hasFailed;
 
   ClusterChanges(
       LocalDeployment deployment,
-      ClusterObserver observer, WorkloadGroup workloads, Ticker ticker,
+      ClusterObserver observer,
+      WorkloadGroup workloads,
+      Ticker ticker,
       StopSignal stopSignal,
       Consumer<CheckResult> checkResults) {
     this.deployment = deployment;
@@ -63,7 +65,7 @@ private final RegionDepartures departures;
     this.stopSignal = stopSignal;
     this.checkResults = checkResults;
     this.regions = new RegionChanges(deployment, ticker, stopSignal, checkResults);
-this.departures = new RegionDepartures(deployment, observer, workloads, checkResults);
+    this.departures = new RegionDepartures(deployment, observer, workloads, checkResults);
   }
 
   /** A question that may be refused at first. */
@@ -92,11 +94,11 @@ this.departures = new RegionDepartures(deployment, observer, workloads, checkRes
       return regions.join(region(names));
     } else if (change == Fault.ChangeCluster.Change.OUTLAST) {
       return regions.outlast(region(names), names);
-} else if (change == Fault.ChangeCluster.Change.REMOVE_REGION) {
-return departures.begin(RemovalOrder.remove(region(names)));
-} else if (change == Fault.ChangeCluster.Change.LOSE_REGION) {
-deployment.kill(names);
-return departures.begin(RemovalOrder.forget(region(names)));
+    } else if (change == Fault.ChangeCluster.Change.REMOVE_REGION) {
+      return departures.begin(RemovalOrder.remove(region(names)));
+    } else if (change == Fault.ChangeCluster.Change.LOSE_REGION) {
+      deployment.kill(names);
+      return departures.begin(RemovalOrder.forget(region(names)));
     }
     List<Affected> affected = new ArrayList<>();
     for (String name : names) {
@@ -228,8 +230,9 @@ return departures.begin(RemovalOrder.forget(region(names)));
                             ? Optional.of(affected.id() + " still stores partitions")
                             : Optional.empty();
                     case ADD -> missingShare(controllers, affected.added().orElseThrow());
-                    case JOIN, OUTLAST, REMOVE_REGION, LOSE_REGION -> throw new AssertionError(change);
-case LOSE_DISK -> {
+                    case JOIN, OUTLAST, REMOVE_REGION, LOSE_REGION ->
+                        throw new AssertionError(change);
+                    case LOSE_DISK -> {
                       RegionEntry unused = controllers.region();
                       yield Optional.empty();
                     }

@@ -178,7 +178,11 @@ public final class DrillRun {
             new DiskFaults(params.deployment(), this::addCheckResult),
             new ClusterChanges(
                 params.deployment(),
-                observer, workloads, params.ticker(), params.stopSignal(), this::addCheckResult))) {
+                observer,
+                workloads,
+                params.ticker(),
+                params.stopSignal(),
+                this::addCheckResult))) {
       for (int round = 0; round < drill.rounds() && !params.stopSignal().isRequested(); round++) {
         if (round > 0) {
           awaitKilledServers();

@@ -1,6 +1,5 @@
 package dev.isochrone.chaos.run;
 
-import java.util.ArrayList;
 import dev.isochrone.chaos.check.Figures;
 import dev.isochrone.chaos.check.Finding;
 import dev.isochrone.chaos.check.Verdict;
@@ -20,6 +19,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -44,7 +44,7 @@ record RegionChanges(
   private static final double ROWS_MIN = 0.9;
 
   /** Longer than a killed leader needs to be replaced. */
-private static final String SMALL_OUTBOX = "disk: {outbox-age: 20s}\n";
+  private static final String SMALL_OUTBOX = "disk: {outbox-age: 20s}\n";
 
   /**
    * Adds a region.
@@ -73,7 +73,7 @@ private static final String SMALL_OUTBOX = "disk: {outbox-age: 20s}\n";
   Nemesis.FaultRemoval outlast(Region region, SortedSet<String> servers)
       throws IOException, InterruptedException {
     deployment.kill(servers);
-limitOutboxes(region);
+    limitOutboxes(region);
     check("is given up", region, ticker.nanos(), link -> link.why().contains("too many changes"));
     return () -> {
       long beginNanos = ticker.nanos();
@@ -83,18 +83,20 @@ limitOutboxes(region);
   }
 
   /** Restarts the nodes of the other regions with the limit, unless they have it. */
-private void limitOutboxes(Region away) throws IOException, InterruptedException {
-List<String> changed = new ArrayList<>();
-for (LocalDeployment.Server server : deployment.servers()) {
-Path config = deployment.data(server.name()).resolveSibling("server.yaml");
-if (server.kind() == LocalDeployment.Kind.NODE && !server.region().equals(away) && !Files.readString(config).contains(SMALL_OUTBOX)) {
-Files.writeString(config, SMALL_OUTBOX, StandardOpenOption.APPEND);
-changed.add(server.name());
-}
-}
-deployment.stop(changed);
-deployment.start(changed);
-}
+  private void limitOutboxes(Region away) throws IOException, InterruptedException {
+    List<String> changed = new ArrayList<>();
+    for (LocalDeployment.Server server : deployment.servers()) {
+      Path config = deployment.data(server.name()).resolveSibling("server.yaml");
+      if (server.kind() == LocalDeployment.Kind.NODE
+          && !server.region().equals(away)
+          && !Files.readString(config).contains(SMALL_OUTBOX)) {
+        Files.writeString(config, SMALL_OUTBOX, StandardOpenOption.APPEND);
+        changed.add(server.name());
+      }
+    }
+    deployment.stop(changed);
+    deployment.start(changed);
+  }
 
   private static boolean hasAllRows(ReplicaStatus.Link link) {
     return link.state() == ReplicaStatus.LinkState.STREAMING

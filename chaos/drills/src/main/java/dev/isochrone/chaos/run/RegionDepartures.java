@@ -1,72 +1,83 @@
 package dev.isochrone.chaos.run;
 
-import dev.isochrone.chaos.result.CheckResult;
-import java.util.function.Consumer;
-import java.time.Duration;
 import dev.isochrone.chaos.check.Figures;
 import dev.isochrone.chaos.check.Finding;
-import dev.isochrone.hlc.HlcTimestamp;
-import java.io.IOException;
+import dev.isochrone.chaos.check.Verdict;
+import dev.isochrone.chaos.check.Violation;
+import dev.isochrone.chaos.result.CheckResult;
 import dev.isochrone.client.IsochroneClient;
-import java.util.List;
+import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.local.deployment.LocalDeployment;
-import java.util.Map;
 import dev.isochrone.model.NodeId;
-import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.Region;
+import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.model.table.TableName;
 import dev.isochrone.placement.RegionEntry;
 import dev.isochrone.wire.cluster.RemovalOrder;
 import dev.isochrone.wire.cluster.RemovalPreview;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
 import java.util.SortedSet;
-import dev.isochrone.model.table.TableName;
 import java.util.TreeMap;
-import dev.isochrone.chaos.check.Verdict;
-import dev.isochrone.chaos.check.Violation;
+import java.util.function.Consumer;
 
 /**
- * Removes regions from a cluster as an operator does, and checks that the removal ends. Not thread-safe.
+ * Removes regions from a cluster as an operator does, and checks that the removal ends. Not
+ * thread-safe.
  *
  * @param workloads learn which writes the preview named
  */
-record RegionDepartures(LocalDeployment deployment, ClusterObserver observer, WorkloadGroup workloads, Consumer<CheckResult> checkResults) {
+record RegionDepartures(
+    LocalDeployment deployment,
+    ClusterObserver observer,
+    WorkloadGroup workloads,
+    Consumer<CheckResult> checkResults) {
 
-/** The controllers may have to elect a leader first. */
-private static final Duration BEGIN_MAX = Duration.ofMinutes(1);
+  /** The controllers may have to elect a leader first. */
+  private static final Duration BEGIN_MAX = Duration.ofMinutes(1);
 
-private static final Duration END_MAX = Duration.ofMinutes(2);
-private static final String CLUSTER = "cluster";
+  private static final Duration END_MAX = Duration.ofMinutes(2);
+  private static final String CLUSTER = "cluster";
 
-/**
- * Begins a removal.
- *
- * @return waits for its end, and stops the region's servers for good
- */
-Nemesis.FaultRemoval begin(RemovalOrder order) throws IOException, InterruptedException {
-try (IsochroneClient client = IsochroneClient.connect(deployment.clientConfig().withTimeout(BEGIN_MAX))) {
-RegionEntry region = client.directory().region(order.region()).orElseThrow();
-Map<TableName, HlcTimestamp> lostAfter = new TreeMap<>();
-for (RemovalPreview.TableChange table : client.removals().begin(order).tables()) {
-table.lostAfter().ifPresent(time -> lostAfter.put(table.table(), time));
-}
-workloads.onRemoved(region, lostAfter);
-} catch (RefusedException e) {
-throw new IOException(order.region() + " could not be removed: " + e.getMessage(), e);
-}
-return () -> checkResults.accept(new CheckResult(CLUSTER, "region is removed", awaitEnd(order.region())));
-}
+  /**
+   * Begins a removal.
+   *
+   * @return waits for its end, and stops the region's servers for good
+   */
+  Nemesis.FaultRemoval begin(RemovalOrder order) throws IOException, InterruptedException {
+    try (IsochroneClient client =
+        IsochroneClient.connect(deployment.clientConfig().withTimeout(BEGIN_MAX))) {
+      RegionEntry region = client.directory().region(order.region()).orElseThrow();
+      Map<TableName, HlcTimestamp> lostAfter = new TreeMap<>();
+      for (RemovalPreview.TableChange table : client.removals().begin(order).tables()) {
+        table.lostAfter().ifPresent(time -> lostAfter.put(table.table(), time));
+      }
+      workloads.onRemoved(region, lostAfter);
+    } catch (RefusedException e) {
+      throw new IOException(order.region() + " could not be removed: " + e.getMessage(), e);
+    }
+    return () ->
+        checkResults.accept(
+            new CheckResult(CLUSTER, "region is removed", awaitEnd(order.region())));
+  }
 
-private Verdict awaitEnd(Region region) throws IOException {
-try (IsochroneClient client = IsochroneClient.connect(deployment.clientConfig())) {
-// Nodes that were killed are awaited in the healing phase.
-SortedSet<NodeId> unused = client.removals().await(region, END_MAX, waitsFor -> {});
-deployment.dropRemovedRegions();
-observer.refresh();
-return new Verdict.Passed(Figures.NONE);
-} catch (RefusedException e) {
-return new Verdict.Failed(List.of(new Finding(Violation.UNAVAILABLE, region.name(), e.refusal().message(), List.of())), Figures.NONE);
-} catch (InterruptedException e) {
-Thread.currentThread().interrupt();
-throw new IOException("interrupted while " + region + " was removed", e);
-}
-}
+  private Verdict awaitEnd(Region region) throws IOException {
+    try (IsochroneClient client = IsochroneClient.connect(deployment.clientConfig())) {
+      // Nodes that were killed are awaited in the healing phase.
+      SortedSet<NodeId> unused = client.removals().await(region, END_MAX, waitsFor -> {});
+      deployment.dropRemovedRegions();
+      observer.refresh();
+      return new Verdict.Passed(Figures.NONE);
+    } catch (RefusedException e) {
+      return new Verdict.Failed(
+          List.of(
+              new Finding(Violation.UNAVAILABLE, region.name(), e.refusal().message(), List.of())),
+          Figures.NONE);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new IOException("interrupted while " + region + " was removed", e);
+    }
+  }
 }

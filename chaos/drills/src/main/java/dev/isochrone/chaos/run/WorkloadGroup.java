@@ -1,16 +1,16 @@
 package dev.isochrone.chaos.run;
 
-import dev.isochrone.hlc.HlcTimestamp;
-import java.util.Map;
-import dev.isochrone.placement.RegionEntry;
-import dev.isochrone.model.table.TableName;
 import dev.isochrone.chaos.result.CheckResult;
 import dev.isochrone.chaos.workload.DrillWorkload;
 import dev.isochrone.chaos.workload.DrillWorkloads;
 import dev.isochrone.chaos.workload.WorkloadParams;
+import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.model.table.TableName;
+import dev.isochrone.placement.RegionEntry;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 
 /** Starts, stops and checks all workloads of a drill together. Not thread-safe. */
 final class WorkloadGroup implements AutoCloseable {
@@ -56,10 +56,10 @@ final class WorkloadGroup implements AutoCloseable {
   }
 
   void onRemoved(RegionEntry region, Map<TableName, HlcTimestamp> lostAfter) {
-workloads.forEach(workload -> workload.onRemoved(region, lostAfter));
-}
+    workloads.forEach(workload -> workload.onRemoved(region, lostAfter));
+  }
 
-void stop() throws InterruptedException {
+  void stop() throws InterruptedException {
     for (DrillWorkload workload : workloads) {
       workload.stop();
     }

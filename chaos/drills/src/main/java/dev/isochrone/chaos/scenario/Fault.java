@@ -51,10 +51,10 @@ public sealed interface Fault {
       JOIN("join region like"),
       /** The region of these servers dies until the others keep no more changes for it. */
       OUTLAST("outlast"),
-/** The region of these servers leaves the cluster as planned. */
-REMOVE_REGION("remove region"),
-/** The region of these servers dies for good, and the cluster forgets it. */
-LOSE_REGION("lose region");
+      /** The region of these servers leaves the cluster as planned. */
+      REMOVE_REGION("remove region"),
+      /** The region of these servers dies for good, and the cluster forgets it. */
+      LOSE_REGION("lose region");
 
       private final String verb;
 
@@ -169,18 +169,21 @@ LOSE_REGION("lose region");
 
   /** Returns whether all regions take writes while the cluster changes. */
   default boolean keepsWrites() {
-    return this instanceof ChangeCluster change && switch (change.change()) {
-case REPLACE, DRAIN, ADD, LOSE_DISK, JOIN -> true;
-case OUTLAST, REMOVE_REGION, LOSE_REGION -> false;
-};
+    return this instanceof ChangeCluster change
+        && switch (change.change()) {
+          case REPLACE, DRAIN, ADD, LOSE_DISK, JOIN -> true;
+          case OUTLAST, REMOVE_REGION, LOSE_REGION -> false;
+        };
   }
 
   /** Returns whether the cluster has a region less afterwards. */
-default boolean removesRegion() {
-return this instanceof ChangeCluster change && (change.change() == ChangeCluster.Change.REMOVE_REGION || change.change() == ChangeCluster.Change.LOSE_REGION);
-}
+  default boolean removesRegion() {
+    return this instanceof ChangeCluster change
+        && (change.change() == ChangeCluster.Change.REMOVE_REGION
+            || change.change() == ChangeCluster.Change.LOSE_REGION);
+  }
 
-/** Returns whether the fault needs proxies between the servers. */
+  /** Returns whether the fault needs proxies between the servers. */
   default boolean needsProxies() {
     return this instanceof RejectConnections || this instanceof DegradeNetwork;
   }

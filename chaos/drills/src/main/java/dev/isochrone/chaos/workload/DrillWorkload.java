@@ -1,12 +1,12 @@
 package dev.isochrone.chaos.workload;
 
-import dev.isochrone.hlc.HlcTimestamp;
-import java.util.Map;
-import dev.isochrone.placement.RegionEntry;
-import dev.isochrone.model.table.TableName;
 import dev.isochrone.chaos.result.CheckResult;
+import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.model.table.TableName;
+import dev.isochrone.placement.RegionEntry;
 import java.util.List;
+import java.util.Map;
 
 /**
  * Client activity during a drill, and the checks of its results. One thread must call these methods
@@ -37,13 +37,13 @@ public interface DrillWorkload extends AutoCloseable {
   void setIntensity(int factor);
 
   /**
- * Notes that a region has left the cluster.
- *
- * @param lostAfter by table, the time after which its writes may be lost
- */
-void onRemoved(RegionEntry region, Map<TableName, HlcTimestamp> lostAfter);
+   * Notes that a region has left the cluster.
+   *
+   * @param lostAfter by table, the time after which its writes may be lost
+   */
+  void onRemoved(RegionEntry region, Map<TableName, HlcTimestamp> lostAfter);
 
-/** Stops the workers, and returns when all operations have ended. */
+  /** Stops the workers, and returns when all operations have ended. */
   void stop() throws InterruptedException;
 
   /**

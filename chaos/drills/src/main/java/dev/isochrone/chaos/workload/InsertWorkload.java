@@ -1,8 +1,7 @@
 package dev.isochrone.chaos.workload;
 
-import dev.isochrone.chaos.check.RemovedRegion;
-import java.util.Set;
 import dev.isochrone.chaos.check.ConvergenceChecker;
+import dev.isochrone.chaos.check.RemovedRegion;
 import dev.isochrone.chaos.check.ReplicaDump;
 import dev.isochrone.chaos.check.SetChecker;
 import dev.isochrone.chaos.history.Action;
@@ -21,6 +20,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 
 /**
@@ -82,11 +82,13 @@ final class InsertWorkload implements WorkloadDefinition {
     }
     checkResults.add(context.checkResult("regions are identical", ConvergenceChecker.check(dumps)));
     for (RemovedRegion removed : context.removedRegions()) {
-String key = context.historyKey(removed.name());
-Set<String> present = Set.copyOf(sets(dumps.get(0)).getOrDefault(key, List.of()));
-checkResults.add(context.checkResult("rows have one new home", removed.check(key, context.history(), present)));
-}
-return checkResults;
+      String key = context.historyKey(removed.name());
+      Set<String> present = Set.copyOf(sets(dumps.get(0)).getOrDefault(key, List.of()));
+      checkResults.add(
+          context.checkResult(
+              "rows have one new home", removed.check(key, context.history(), present)));
+    }
+    return checkResults;
   }
 
   /** Converts rows to the sets of the history. */

@@ -81,7 +81,8 @@ final class MultiMasterWorkload implements WorkloadDefinition {
     SortedSet<String> keys = new TreeSet<>(history.byKey().keySet());
     List<ReplicaDump> dumps = new ArrayList<>();
     SortedMap<String, List<ConflictState.LossRecord>> logs = new TreeMap<>();
-    for (Region region : context.remainingRegions()) { FinalState state = FinalState.in(region, context);
+    for (Region region : context.remainingRegions()) {
+      FinalState state = FinalState.in(region, context);
       dumps.add(state.read(keys));
       logs.put(region.name(), state.losses());
     }

@@ -1,22 +1,22 @@
 package dev.isochrone.chaos.workload;
 
-import dev.isochrone.hlc.HlcTimestamp;
-import dev.isochrone.chaos.history.HybridTime;
-import java.util.Map;
-import java.util.Optional;
-import dev.isochrone.placement.RegionEntry;
-import dev.isochrone.chaos.check.RemovedRegion;
-import dev.isochrone.model.table.TableName;
 import dev.isochrone.chaos.check.Figures;
+import dev.isochrone.chaos.check.RemovedRegion;
 import dev.isochrone.chaos.check.Verdict;
+import dev.isochrone.chaos.history.HybridTime;
 import dev.isochrone.chaos.result.CheckResult;
 import dev.isochrone.client.Schema;
+import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.hlc.Ticker;
 import dev.isochrone.model.NodeId;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.model.table.TableName;
+import dev.isochrone.placement.RegionEntry;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.SortedSet;
 
 /** A workload on a single table; runs a {@link WorkloadDefinition}. */
@@ -58,12 +58,16 @@ final class TableWorkload implements DrillWorkload {
   }
 
   @Override
-public void onRemoved(RegionEntry region, Map<TableName, HlcTimestamp> lostAfter) {
-context.onRemoved(new RemovedRegion(region.region().name(), region.origin().number(),
-Optional.ofNullable(lostAfter.get(context.table())).map(time -> HybridTime.parse(time.toString()))));
-}
+  public void onRemoved(RegionEntry region, Map<TableName, HlcTimestamp> lostAfter) {
+    context.onRemoved(
+        new RemovedRegion(
+            region.region().name(),
+            region.origin().number(),
+            Optional.ofNullable(lostAfter.get(context.table()))
+                .map(time -> HybridTime.parse(time.toString()))));
+  }
 
-@Override
+  @Override
   public void stop() throws InterruptedException {
     pool.stop();
   }

@@ -1,7 +1,5 @@
 package dev.isochrone.chaos.workload;
 
-import java.util.concurrent.CopyOnWriteArrayList;
-import dev.isochrone.placement.Directory;
 import dev.isochrone.chaos.check.RemovedRegion;
 import dev.isochrone.chaos.check.Verdict;
 import dev.isochrone.chaos.grpc.NodeCalls;
@@ -18,11 +16,13 @@ import dev.isochrone.model.table.KeyColumn;
 import dev.isochrone.model.table.KeyType;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.NodeEntry;
 import java.util.Arrays;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /** Clients, table and recorder of one workload. Thread-safe. */
@@ -35,7 +35,7 @@ final class WorkloadContext implements AutoCloseable {
   private final RecordingExecutor executor;
   private final SortedMap<Region, ReconnectingClient> clients = new TreeMap<>();
   private final NodeCalls nodeCalls;
-private final List<RemovedRegion> removed = new CopyOnWriteArrayList<>();
+  private final List<RemovedRegion> removed = new CopyOnWriteArrayList<>();
 
   /**
    * @param firstProcess number of the first worker; must leave room so that all workers of a
@@ -64,19 +64,21 @@ private final List<RemovedRegion> removed = new CopyOnWriteArrayList<>();
   }
 
   /** Returns the regions that have not left the cluster. Clients in the others go on working. */
-List<Region> remainingRegions() {
-return regions().stream().filter(region -> removed.stream().noneMatch(gone -> gone.name().equals(region.name()))).toList();
-}
+  List<Region> remainingRegions() {
+    return regions().stream()
+        .filter(region -> removed.stream().noneMatch(gone -> gone.name().equals(region.name())))
+        .toList();
+  }
 
-List<RemovedRegion> removedRegions() {
-return List.copyOf(removed);
-}
+  List<RemovedRegion> removedRegions() {
+    return List.copyOf(removed);
+  }
 
-void onRemoved(RemovedRegion region) {
-removed.add(region);
-}
+  void onRemoved(RemovedRegion region) {
+    removed.add(region);
+  }
 
-RecordingExecutor executor() {
+  RecordingExecutor executor() {
     return executor;
   }
 
@@ -126,10 +128,12 @@ RecordingExecutor executor() {
   /**
    * Returns the client endpoint of a node in the region. Numbers beyond the last node start again
    * with the first one. Once the region was removed, nodes of the others stand in.
- */
+   */
   Endpoint node(Region region, int number) throws RefusedException {
     Directory directory = client(region).directory();
-List<NodeEntry> nodes = directory.regions().values().stream().filter(entry -> entry.region().equals(region) || directory.region(region).isEmpty())
+    List<NodeEntry> nodes =
+        directory.regions().values().stream()
+            .filter(entry -> entry.region().equals(region) || directory.region(region).isEmpty())
             .flatMap(entry -> entry.nodes().values().stream())
             .toList();
     return nodes.get(number % nodes.size()).client();
@@ -160,15 +164,15 @@ List<NodeEntry> nodes = directory.regions().values().stream().filter(entry -> en
   }
 
   /** The same without the promise of writes that may be lost with a region. */
-History excusedHistory() {
-History history = history();
-for (RemovedRegion region : removed) {
-history = region.excuse(history);
-}
-return history;
-}
+  History excusedHistory() {
+    History history = history();
+    for (RemovedRegion region : removed) {
+      history = region.excuse(history);
+    }
+    return history;
+  }
 
-CheckResult checkResult(String checkName, Verdict verdict) {
+  CheckResult checkResult(String checkName, Verdict verdict) {
     return new CheckResult(name, checkName, verdict);
   }
 

@@ -71,8 +71,8 @@ public enum Violation {
   LOG_TOO_SHORT,
   /** Two nodes led the same partition in one term. */
   TWO_LEADERS,
-/** A region took a write after the row's next home had taken one. */
-TWO_HOMES,
+  /** A region took a write after the row's next home had taken one. */
+  TWO_HOMES,
   /** A node joined a partition with a disk that is not its own. */
   FOREIGN_DISK_JOINED,
 
