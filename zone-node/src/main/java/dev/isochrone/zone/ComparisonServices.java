@@ -39,9 +39,9 @@ record ComparisonServices(
                 gateway,
                 replicas,
                 replicas::links,
-                (region, partition, origin) ->
+                (region, partition, scope) ->
                     new GrpcCopies(
-                        gateway.directory().cluster().id(), region, partition, origin, channels),
+                        gateway.directory().cluster().id(), region, partition, scope, channels),
                 channels.ticker()),
             threads);
     return new ComparisonServices(

@@ -10,6 +10,7 @@ import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.row.OriginPartition;
+import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.NodeEntry;
 import dev.isochrone.placement.PartitionEntry;
 import dev.isochrone.placement.RegionEntry;
@@ -40,12 +41,8 @@ public final class ComparisonHandler {
   /** Finds the copies of a partition's rows. */
   @FunctionalInterface
   public interface CopyFinder {
-    /**
-     * Returns the copies in a partition of another region.
-     *
-     * @param origin the home partition of the rows
-     */
-    RowSource find(RegionEntry region, int partition, OriginPartition origin);
+    /** Returns the copies in a partition of another region. */
+    RowSource find(RegionEntry region, int partition, RowScope scope);
   }
 
   /**
@@ -125,6 +122,11 @@ public final class ComparisonHandler {
 
   /** Why the copies get no changes now, if that is known here. */
   private Optional<String> interruption(ComparisonQuery query) {
+    for (Region region : List.of(query.home(), query.copy())) {
+      if (context.gateway().directory().departure(region).isPresent()) {
+        return Optional.of(region + " is leaving the cluster");
+      }
+    }
     return context.links().apply(query.partition()).stream()
         .filter(link -> link.peer().equals(query.copy()))
         .filter(link -> link.state() == LinkState.PAUSED || link.state() == LinkState.PARKED)
@@ -138,14 +140,14 @@ public final class ComparisonHandler {
 
   private Outcome<ComparedRows> compare(
       ComparisonQuery query, RegionEntry home, RegionEntry copy, PartitionReplica replica) {
-    OriginPartition origin = new OriginPartition(home.origin(), query.partition());
+    Directory directory = context.gateway().directory();
+    RowScope scope = RowScope.of(directory, new OriginPartition(home.origin(), query.partition()));
     TimeLimit due = TimeLimit.in(WORK, context.ticker());
     CopyComparison comparison =
         new CopyComparison(
-            new StoredRows(replica.store(), origin), () -> due.isExpired() || threads.isClosed());
+            new StoredRows(replica.store(), scope), () -> due.isExpired() || threads.isClosed());
     PartitionEntry partition = home.layout().partitions().get(query.partition());
-    List<CopySpan> spans =
-        CopySpan.all(context.gateway().directory(), home.region(), partition, copy);
+    List<CopySpan> spans = CopySpan.all(directory, home.region(), partition, copy);
     try {
       for (CopySpan next : spans) {
         SlotSpan span = next.span().atOrAbove(query.page());
@@ -155,7 +157,7 @@ public final class ComparisonHandler {
         Optional<Bytes> position =
             comparison.isEnough()
                 ? Optional.of(span.keys().from())
-                : comparison.compare(span, context.copies().find(copy, next.partition(), origin));
+                : comparison.compare(span, context.copies().find(copy, next.partition(), scope));
         if (position.isPresent() || comparison.staleFrontier().isPresent()) {
           return Outcome.done(
               result(

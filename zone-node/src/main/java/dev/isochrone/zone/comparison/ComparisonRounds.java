@@ -92,6 +92,10 @@ public final class ComparisonRounds {
     } else if (ticker.nanos() - nextNanos >= 0) {
       if (todo.isEmpty()) {
         todo.addAll(round.get());
+        results
+            .keySet()
+            .retainAll(
+                todo.stream().map(query -> new Copies(query.partition(), query.copy())).toList());
       }
       if (todo.isEmpty()) {
         nextNanos = ticker.nanos() + every.toNanos();

@@ -9,8 +9,8 @@ import dev.isochrone.zone.store.record.KeyedRow;
 import dev.isochrone.zone.store.record.StoredRow;
 
 /**
- * The version that a region has of a row. All versions that are compared have the same origin, so
- * home epoch and time order them.
+ * The version that a region has of a row. Home epoch and time order the versions, because a new
+ * home writes later times than the former one.
  *
  * @param hash a hash of the record; equal versions have equal records
  */

@@ -9,13 +9,14 @@ import dev.isochrone.zone.scan.Scan;
 import dev.isochrone.zone.store.PartitionStore;
 import dev.isochrone.zone.store.kv.StoreException;
 import dev.isochrone.zone.store.memory.StoreSnapshot;
+import dev.isochrone.zone.store.record.ActiveRule;
 import dev.isochrone.zone.store.record.Cursor;
 import dev.isochrone.zone.store.record.KeyedRow;
 import dev.isochrone.zone.store.record.PartitionMetadata;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
-import java.util.function.Supplier;
+import java.util.function.Function;
 
 /**
  * Reads the rows of one origin partition from a store, which is that partition's own or has copies.
@@ -23,7 +24,7 @@ import java.util.function.Supplier;
  */
 public final class StoredRows implements RowSource {
   private final PartitionStore store;
-  private final OriginPartition origin;
+  private final RowScope scope;
   private final Limits limits;
 
   /**
@@ -37,73 +38,68 @@ public final class StoredRows implements RowSource {
     static final Limits DEFAULT = new Limits(100_000, 1_000, 256 << 10);
   }
 
-  public StoredRows(PartitionStore store, OriginPartition origin) {
-    this(store, origin, Limits.DEFAULT);
+  public StoredRows(PartitionStore store, RowScope scope) {
+    this(store, scope, Limits.DEFAULT);
   }
 
-  StoredRows(PartitionStore store, OriginPartition origin, Limits limits) {
+  StoredRows(PartitionStore store, RowScope scope, Limits limits) {
     this.store = store;
-    this.origin = origin;
+    this.scope = scope;
     this.limits = limits;
   }
 
   @Override
   public Outcome<Digests> digests(List<StoredKeyRange> ranges, HlcTimestamp cut) {
     return read(
-        () -> {
-          try (StoreSnapshot snapshot = store.snapshot()) {
-            HlcTimestamp frontier = frontier(snapshot.metadata());
-            HlcTimestamp newest = cut.isAfter(frontier) ? frontier : cut;
-            List<RangeDigest> digests = new ArrayList<>();
-            long examined = 0;
-            for (int i = 0; i < ranges.size() && examined < limits.digestRowsMax(); i++) {
-              RangeDigest.Builder digest = new RangeDigest.Builder();
-              Iterator<KeyedRow> rows = snapshot.rows(ranges.get(i));
-              while (rows.hasNext()) {
-                KeyedRow row = rows.next();
-                examined++;
-                if (isOfOrigin(row)
-                    && !row.row().version().stamp().at().isAfter(newest)
-                    && !RecordCodec.isTombstone(row.row().record())) {
-                  digest.add(row);
-                }
+        ranges.get(0),
+        snapshot -> {
+          HlcTimestamp frontier = frontier(snapshot.metadata());
+          HlcTimestamp newest = cut.isAfter(frontier) ? frontier : cut;
+          List<RangeDigest> digests = new ArrayList<>();
+          long examined = 0;
+          for (int i = 0; i < ranges.size() && examined < limits.digestRowsMax(); i++) {
+            RangeDigest.Builder digest = new RangeDigest.Builder();
+            Iterator<KeyedRow> rows = snapshot.rows(ranges.get(i));
+            while (rows.hasNext()) {
+              KeyedRow row = rows.next();
+              examined++;
+              if (scope.contains(row, snapshot.metadata())
+                  && !row.row().version().stamp().at().isAfter(newest)
+                  && !RecordCodec.isTombstone(row.row().record())) {
+                digest.add(row);
               }
-              digests.add(digest.build());
             }
-            return new Digests(frontier, digests);
+            digests.add(digest.build());
           }
+          return new Digests(frontier, digests);
         });
   }
 
   @Override
   public Outcome<RowList> list(StoredKeyRange range) {
     return read(
-        () -> {
-          try (StoreSnapshot snapshot = store.snapshot()) {
-            List<RowSummary> listed = new ArrayList<>();
-            long keyBytes = 0;
-            Iterator<KeyedRow> rows = snapshot.rows(range);
-            while (rows.hasNext()
-                && listed.size() < limits.listRowsMax()
-                && keyBytes <= limits.listKeyBytesMax()) {
-              KeyedRow row = rows.next();
-              if (isOfOrigin(row)) {
-                listed.add(RowSummary.of(row));
-                keyBytes += row.key().bytes().length();
-              }
+        range,
+        snapshot -> {
+          List<RowSummary> listed = new ArrayList<>();
+          long keyBytes = 0;
+          Iterator<KeyedRow> rows = snapshot.rows(range);
+          while (rows.hasNext()
+              && listed.size() < limits.listRowsMax()
+              && keyBytes <= limits.listKeyBytesMax()) {
+            KeyedRow row = rows.next();
+            if (scope.contains(row, snapshot.metadata())) {
+              listed.add(RowSummary.of(row));
+              keyBytes += row.key().bytes().length();
             }
-            boolean hasMore = !listed.isEmpty() && rows.hasNext();
-            return new RowList(frontier(snapshot.metadata()), listed, hasMore);
           }
+          boolean hasMore = !listed.isEmpty() && rows.hasNext();
+          return new RowList(frontier(snapshot.metadata()), listed, hasMore);
         });
-  }
-
-  private boolean isOfOrigin(KeyedRow row) {
-    return row.row().version().stamp().origin().equals(origin.origin());
   }
 
   /** The store has all versions of the origin partition up to this time. */
   private HlcTimestamp frontier(PartitionMetadata metadata) {
+    OriginPartition origin = scope.origin();
     boolean isOwn =
         metadata.identity().filter(identity -> identity.self().equals(origin)).isPresent();
     return isOwn
@@ -111,9 +107,13 @@ public final class StoredRows implements RowSource {
         : metadata.tables().cursors().getOrDefault(origin, Cursor.NONE).frontier();
   }
 
-  private static <T> Outcome<T> read(Supplier<T> reading) {
-    try {
-      return Outcome.done(reading.get());
+  private <T> Outcome<T> read(StoredKeyRange range, Function<StoreSnapshot, T> reading) {
+    try (StoreSnapshot snapshot = store.snapshot()) {
+      ActiveRule rule = snapshot.metadata().tables().rules().get(range.tableId());
+      boolean isDropped = rule != null && rule.isDropped(); // Its rows are being removed.
+      return scope.isValidFor(snapshot.metadata()) && !isDropped
+          ? Outcome.done(reading.apply(snapshot))
+          : Outcome.refused(RowScope.CHANGING);
     } catch (StoreException e) {
       return Outcome.refused(Scan.refusal(e));
     }

@@ -14,6 +14,7 @@ import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.placement.NodeEntry;
 import dev.isochrone.zone.comparison.ComparisonThreads;
+import dev.isochrone.zone.comparison.RowScope;
 import dev.isochrone.zone.comparison.RowSource;
 import dev.isochrone.zone.comparison.StoredRows;
 import dev.isochrone.zone.gateway.Gateway;
@@ -83,8 +84,12 @@ public final class CopiesService extends CopiesGrpc.CopiesImplBase {
     }
     return CopiesWire.origin(subject)
         .fold(
-            origin ->
-                threads.read(() -> reading.apply(new StoredRows(leader.get().store(), origin))),
+            origin -> {
+              RowScope scope = RowScope.of(gateway.directory(), origin);
+              return scope.removedRegions() == subject.getRemovedRegions()
+                  ? threads.read(() -> reading.apply(new StoredRows(leader.get().store(), scope)))
+                  : refused(RowScope.CHANGING);
+            },
             CopiesService::refused);
   }
 

@@ -12,7 +12,6 @@ import dev.isochrone.model.key.StoredKeyRange;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
-import dev.isochrone.model.row.OriginPartition;
 import dev.isochrone.placement.NodeEntry;
 import dev.isochrone.placement.RegionEntry;
 import dev.isochrone.wire.grpc.Channels;
@@ -20,6 +19,7 @@ import dev.isochrone.wire.grpc.GrpcRefusals;
 import dev.isochrone.wire.grpc.GrpcRefusals.SendState;
 import dev.isochrone.wire.grpc.LeaderCall;
 import dev.isochrone.wire.grpc.UnaryCall;
+import dev.isochrone.zone.comparison.RowScope;
 import dev.isochrone.zone.comparison.RowSource;
 import io.grpc.MethodDescriptor;
 import io.grpc.StatusRuntimeException;
@@ -44,21 +44,18 @@ public final class GrpcCopies implements RowSource {
    *
    * @param region the region with the copies
    * @param partition the partition with the copies
-   * @param origin the home partition of the rows
+   * @param scope the rows of their home partition
    */
   public GrpcCopies(
-      ClusterId cluster,
-      RegionEntry region,
-      int partition,
-      OriginPartition origin,
-      Channels channels) {
+      ClusterId cluster, RegionEntry region, int partition, RowScope scope, Channels channels) {
     this.subject =
         CopySubject.newBuilder()
             .setClusterId(cluster.hex())
             .setRegion(region.region().name())
             .setPartition(partition)
-            .setOrigin(origin.origin().number())
-            .setOriginPartition(origin.partition())
+            .setOrigin(scope.origin().origin().number())
+            .setOriginPartition(scope.origin().partition())
+            .setRemovedRegions(scope.removedRegions())
             .build();
     List<NodeId> replicas = region.layout().partitions().get(partition).replicas();
     this.nodes =

@@ -1,14 +1,18 @@
 package dev.isochrone.zone.comparison;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.Origin;
+import dev.isochrone.model.Region;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.key.Slot;
 import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.model.key.StoredKeyRange;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.placement.Departure;
 import dev.isochrone.placement.SlotRange;
 import dev.isochrone.testing.ForSeeds;
 import dev.isochrone.wire.comparison.RowDifference;
@@ -18,6 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Random;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 import java.util.random.RandomGeneratorFactory;
@@ -28,6 +33,7 @@ import org.junit.jupiter.api.Test;
 class CopyComparisonTest {
   private static final SlotSpan ALL = SlotSpan.of(1, SlotRange.ALL);
   private static final List<Kind> KINDS = List.of(Kind.values());
+  private static final Departure GONE = Departure.leaving(new Region("gone"), new Origin(9));
   private static final long START = HlcTimestamp.of(1_000_000, 0).packed();
 
   private final RegionRows home = new RegionRows(/* isHome= */ true);
@@ -37,6 +43,7 @@ class CopyComparisonTest {
   private final List<Write> changes = new ArrayList<>();
 
   private final Map<StoredKey, Kind> planted = new TreeMap<>();
+  private RowScope scope = RegionRows.SCOPE;
   private int applied;
   private long time = START;
   private int digestCalls;
@@ -107,6 +114,54 @@ class CopyComparisonTest {
     assertThat(comparison.differences()).isEmpty();
   }
 
+  @Test
+  void compare_rowsOfRemovedRegion_areComparedByTheirNewHomeOnly() throws RefusedException {
+    home.writer = GONE.origin();
+    copy.writer = GONE.origin();
+    depart(GONE, home, copy);
+    KINDS.forEach(kind -> plant(key(kind.number(), 4), kind));
+    StoredKey ofOtherHeir = key(20, 4);
+    home.apply(time, new Write(ofOtherHeir, time, 1, false));
+    write(key(21, 4), 1, false);
+    replicate(1);
+    assertThat(compare(() -> {}, new Random(1))).as("while it departs").isEmpty();
+
+    depart(GONE.ended(), home, copy);
+    scope =
+        new RowScope(
+            RegionRows.HOME,
+            1,
+            (key, writer) ->
+                Optional.of(key.equals(ofOtherHeir) ? new Origin(3) : RegionRows.HOME.origin()));
+    home.writer = RegionRows.HOME.origin();
+    write(key(21, 4), 2, false); // On its way.
+
+    assertThat(compare(() -> {}, new Random(1))).isEqualTo(planted);
+  }
+
+  @Test
+  void compare_onlyOneSideKnowsOfRemoval_isRefused() {
+    home.apply(time);
+    depart(GONE.ended(), copy);
+
+    assertThatThrownBy(() -> compare(() -> {}, new Random(1))).isInstanceOf(RefusedException.class);
+  }
+
+  @Test
+  void compare_homeDoesNotKnowOfItsDeparture_isRefused() {
+    home.apply(time);
+    depart(Departure.leaving(GONE.region(), RegionRows.HOME.origin()), copy);
+
+    assertThatThrownBy(() -> compare(() -> {}, new Random(1))).isInstanceOf(RefusedException.class);
+  }
+
+  private void depart(Departure departure, RegionRows... regions) {
+    for (RegionRows region : regions) {
+      region.departures = region.departures.with(departure);
+      region.apply(time);
+    }
+  }
+
   /** Compares all rows in steps of random length. */
   private Map<StoredKey, Kind> compare(Runnable change, RandomGenerator random)
       throws RefusedException {
@@ -125,7 +180,7 @@ class CopyComparisonTest {
 
   private RowSource source(RegionRows region, Runnable change) {
     RowSource stored =
-        new StoredRows(region.store, RegionRows.HOME, new StoredRows.Limits(2_000_000, 7, 1_000));
+        new StoredRows(region.store, scope, new StoredRows.Limits(2_000_000, 7, 1_000));
     return new RowSource() {
       @Override
       public Outcome<Digests> digests(List<StoredKeyRange> ranges, HlcTimestamp cut) {

@@ -51,7 +51,7 @@ class RangeDigestTest {
   private static RangeDigest digest(List<Write> rows) throws RefusedException {
     try (RegionRows region = new RegionRows(/* isHome= */ true)) {
       rows.forEach(row -> region.apply(FRONTIER, row));
-      return new StoredRows(region.store, RegionRows.HOME)
+      return new StoredRows(region.store, RegionRows.SCOPE)
           .digests(List.of(StoredKeyRange.ofTable(1)), HlcTimestamp.MAX)
           .orThrow()
           .ranges()

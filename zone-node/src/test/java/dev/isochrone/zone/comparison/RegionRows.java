@@ -16,6 +16,7 @@ import dev.isochrone.replication.OutboxWatermark;
 import dev.isochrone.zone.partition.Stores;
 import dev.isochrone.zone.store.PartitionStore;
 import dev.isochrone.zone.store.record.Cursor;
+import dev.isochrone.zone.store.record.Departures;
 import dev.isochrone.zone.store.record.Digest;
 import dev.isochrone.zone.store.record.PartitionIdentity;
 import dev.isochrone.zone.store.record.PartitionMetadata;
@@ -29,6 +30,13 @@ final class RegionRows implements AutoCloseable {
   static final OriginPartition HOME = new OriginPartition(new Origin(1), 0);
 
   private static final OriginPartition OTHER = new OriginPartition(new Origin(2), 0);
+
+  static final RowScope SCOPE = new RowScope(HOME, 0, (key, writer) -> Optional.of(writer));
+
+  Departures departures = Departures.NONE;
+
+  /** The origin of the next versions. */
+  Origin writer = HOME.origin();
 
   final PartitionStore store = Stores.inMemory();
   private final boolean isHome;
@@ -55,8 +63,8 @@ final class RegionRows implements AutoCloseable {
     store.endEntry(() -> metadata);
   }
 
-  private static StoredRow row(Write write) {
-    Version version = new Version(1, new Stamp(new HlcTimestamp(write.at()), HOME.origin()));
+  private StoredRow row(Write write) {
+    Version version = new Version(1, new Stamp(new HlcTimestamp(write.at()), writer));
     RowVersion row =
         new RowVersion(
             version,
@@ -81,7 +89,8 @@ final class RegionRows implements AutoCloseable {
         new PartitionMetadata.Time(frontier, frontier, OutboxWatermark.NOTHING),
         PartitionMetadata.OutboxMarks.EMPTY,
         Digest.ZERO,
-        new PartitionMetadata.Tables(cursors, new TreeMap<>(), new TreeMap<>(), new TreeMap<>()));
+        new PartitionMetadata.Tables(
+            cursors, new TreeMap<>(), new TreeMap<>(), new TreeMap<>(), departures));
   }
 
   @Override

@@ -1,0 +1,62 @@
+package dev.isochrone.zone.comparison;
+
+import dev.isochrone.model.Origin;
+import dev.isochrone.model.refusal.Refusal;
+import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.model.row.OriginPartition;
+import dev.isochrone.placement.Departure;
+import dev.isochrone.placement.Directory;
+import dev.isochrone.placement.Succession;
+import dev.isochrone.zone.partition.PeerCopier;
+import dev.isochrone.zone.store.record.Departures;
+import dev.isochrone.zone.store.record.KeyedRow;
+import dev.isochrone.zone.store.record.PartitionMetadata;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.Optional;
+
+/**
+ * The rows that a partition answers for: those that it wrote, and those that removed regions have
+ * left to it.
+ *
+ * @param removedRegions the number of regions that were removed. Nodes and logs that agree on it
+ *     agree on the owners of all rows
+ */
+public record RowScope(OriginPartition origin, int removedRegions, PeerCopier.Owners owners) {
+  /** Refuses a comparison whose sides may disagree on the owners of rows. */
+  public static final Refusal CHANGING =
+      Refusal.later(
+          RefusalCode.NOT_READY,
+          "not all nodes know of the last change of regions or tables yet",
+          Duration.ofSeconds(1));
+
+  /** The rows of a partition according to this directory. */
+  public static RowScope of(Directory directory, OriginPartition origin) {
+    return new RowScope(
+        origin,
+        countRemoved(directory.departures()),
+        (key, writer) -> Succession.owner(directory, key, writer));
+  }
+
+  private static int countRemoved(Collection<Departure> departures) {
+    return (int) departures.stream().filter(departure -> !departure.isPending()).count();
+  }
+
+  /**
+   * Whether a store can be compared. With a removal in its log, it has all versions of that region.
+   * Rows of a departing region can be overwritten by their next home at any time.
+   */
+  boolean isValidFor(PartitionMetadata metadata) {
+    Departures departures = metadata.tables().departures();
+    return countRemoved(departures.byOrigin().values()) == removedRegions
+        && !departures.contains(origin.origin())
+        && !metadata.isFrozen();
+  }
+
+  boolean contains(KeyedRow row, PartitionMetadata metadata) {
+    Origin writer = row.row().version().stamp().origin();
+    return writer.equals(origin.origin())
+        || (metadata.tables().departures().isRemoved(writer)
+            && owners.of(row.key(), writer).equals(Optional.of(origin.origin())));
+  }
+}
