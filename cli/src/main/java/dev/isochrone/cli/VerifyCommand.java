@@ -30,7 +30,7 @@ import picocli.CommandLine.Option;
     name = "verify",
     description = {
       "Compares the rows of each home region with their copies in other regions, while both"
-          + " change.",
+          + " change. Each region counts as a home of multi-master rows.",
       "match: the copies are what the region has received. diverged: some are not.",
       "starved: the region has not received the latest changes, so they can't be compared."
     },
@@ -42,6 +42,22 @@ final class VerifyCommand implements Callable<Integer> {
 
   /** A row that differs, with the comparison that found it. */
   private record Found(Result result, RowDifference difference) {}
+
+  /** What one repair mends. */
+  private record Repair(Region from, StoredKey key, boolean isAlteredSibling) {
+    static Repair of(Found found, Directory directory) {
+      StoredKey key = found.difference().key();
+      boolean isMultiMaster =
+          directory
+              .table(key.tableId())
+              .filter(table -> !table.placement().locality().isHomed())
+              .isPresent();
+      return new Repair(
+          found.result().home(),
+          key,
+          isMultiMaster && found.difference().kind() == RowDifference.Kind.ALTERED);
+    }
+  }
 
   @Mixin private ConnectionOptions connection = new ConnectionOptions(30);
   @Mixin private OutputOptions output = new OutputOptions();
@@ -62,7 +78,7 @@ final class VerifyCommand implements Callable<Integer> {
       names = "--repair",
       description =
           "Write rows whose copies are missing, older or altered in their home region again, so that"
-              + " all regions replace their copies.")
+              + " all regions replace their copies. Multi-master rows are sent again as they are.")
   private boolean repair;
 
   @Override
@@ -76,29 +92,30 @@ final class VerifyCommand implements Callable<Integer> {
       checkRegion("--to", to, directory.regions().keySet());
       RegionComparisons comparisons = new RegionComparisons(client);
       List<Result> results = compare(directory, comparisons);
-      Map<StoredKey, String> repairs = repair ? repair(results, comparisons) : Map.of();
+      Map<Repair, String> repairs = repair ? repair(results, comparisons, directory) : Map.of();
       output.print(toOutput(results, repairs, directory));
-      return exitCode(results, repairs).number();
+      return exitCode(results, repairs, directory).number();
     }
   }
 
   /** Repairs the rows that differ, and returns what became of each. */
-  private static Map<StoredKey, String> repair(
-      List<Result> results, RegionComparisons comparisons) {
-    Map<StoredKey, String> repairs = new HashMap<>();
+  private static Map<Repair, String> repair(
+      List<Result> results, RegionComparisons comparisons, Directory directory) {
+    Map<Repair, String> repairs = new HashMap<>();
     for (Result result : results) {
-      for (RowDifference difference : result.differences()) {
-        if (!REPAIRED.equals(repairs.get(difference.key()))) {
-          repairs.put(difference.key(), repair(difference, comparisons));
+      for (Found found : found(result)) {
+        Repair row = Repair.of(found, directory);
+        if (!REPAIRED.equals(repairs.get(row))) {
+          repairs.put(row, repair(found, comparisons));
         }
       }
     }
     return repairs;
   }
 
-  private static String repair(RowDifference difference, RegionComparisons comparisons) {
+  private static String repair(Found found, RegionComparisons comparisons) {
     try {
-      comparisons.repair(difference);
+      comparisons.repair(found.result(), found.difference());
       return REPAIRED;
     } catch (RefusedException e) {
       return "not repaired: " + e.refusal().message();
@@ -131,7 +148,7 @@ final class VerifyCommand implements Callable<Integer> {
   }
 
   private static CommandOutput toOutput(
-      List<Result> results, Map<StoredKey, String> repairs, Directory directory) {
+      List<Result> results, Map<Repair, String> repairs, Directory directory) {
     TableColumns<Found> rows =
         new TableColumns<Found>()
             .text("HOME", found -> found.result().home())
@@ -141,7 +158,7 @@ final class VerifyCommand implements Callable<Integer> {
             .add("KEY HASH", "key_hash", found -> found.difference().keyHash())
             .add("THE COPY IS", "copy_is", found -> lowerCase(found.difference().kind()));
     if (!repairs.isEmpty()) {
-      rows.add("REPAIR", "repair", found -> repairs.getOrDefault(found.difference().key(), ""));
+      rows.add("REPAIR", "repair", found -> repairs.getOrDefault(Repair.of(found, directory), ""));
     }
     TableColumns<Result> columns =
         new TableColumns<Result>()
@@ -185,11 +202,12 @@ final class VerifyCommand implements Callable<Integer> {
     return constant.name().toLowerCase(Locale.ROOT);
   }
 
-  private static ExitCode exitCode(List<Result> results, Map<StoredKey, String> repairs) {
+  private static ExitCode exitCode(
+      List<Result> results, Map<Repair, String> repairs, Directory directory) {
     boolean isWrong =
         results.stream()
-            .flatMap(result -> result.differences().stream())
-            .anyMatch(difference -> !REPAIRED.equals(repairs.get(difference.key())));
+            .flatMap(result -> found(result).stream())
+            .anyMatch(found -> !REPAIRED.equals(repairs.get(Repair.of(found, directory))));
     if (isWrong) {
       return ExitCode.NEGATIVE;
     }

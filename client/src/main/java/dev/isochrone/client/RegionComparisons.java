@@ -86,7 +86,14 @@ public final class RegionComparisons {
     String why = "";
     do {
       Outcome<ComparedRows> answer =
-          askLeader(home, new ComparisonQuery(home.region(), partition, copy, page));
+          leaderAnswer(
+              home.region(),
+              partition,
+              client.askEach(
+                  home,
+                  ComparisonsGrpc.getCompareMethod(),
+                  ComparisonWire.toProto(new ComparisonQuery(home.region(), partition, copy, page)),
+                  ComparisonWire::fromProto));
       if (answer instanceof Outcome.Done<ComparedRows> done) {
         rows += done.value().rows();
         differences.addAll(done.value().differences());
@@ -119,15 +126,47 @@ public final class RegionComparisons {
    * <p>A copy that is {@code EXTRA} or {@code NEWER} is kept: it may be all that is left of a
    * change that the home region lost.
    *
-   * @throws RefusedException the row was not written
+   * <p>A multi-master row gets no new version: it is sent again, and merged. That can't mend an
+   * {@code ALTERED} one.
+   *
+   * @param found the comparison that found the difference
+   * @throws RefusedException the row was not repaired
    */
-  public void repair(RowDifference difference) throws RefusedException {
+  public void repair(Result found, RowDifference difference) throws RefusedException {
+    TableSpec table = table(difference.key());
+    if (table.placement().locality().isHomed()) {
+      rewrite(client.table(table.name().toString()), difference);
+    } else {
+      resend(found, difference);
+    }
+  }
+
+  private void resend(Result found, RowDifference difference) throws RefusedException {
+    if (difference.kind() == Kind.ALTERED) {
+      throw Refusal.of(
+              RefusalCode.INVALID_REQUEST,
+              "read the row in both regions, and write the right content with its context")
+          .asException();
+    }
+    Optional<RegionEntry> sender = client.directory().region(found.home());
+    if (sender.isEmpty()) {
+      throw Refusal.of(RefusalCode.INVALID_REQUEST, found.home() + " was removed").asException();
+    }
+    List<Outcome<Boolean>> answers =
+        client.askEach(
+            sender.get(),
+            ComparisonsGrpc.getResendMethod(),
+            ComparisonWire.toResendRequest(difference.key()),
+            answer -> Outcome.done(true));
+    Boolean unused = leaderAnswer(found.home(), found.partition(), answers).orThrow();
+  }
+
+  private static void rewrite(Table table, RowDifference difference) throws RefusedException {
     if (difference.kind() == Kind.EXTRA || difference.kind() == Kind.NEWER) {
       throw Refusal.of(
               RefusalCode.INVALID_REQUEST, "kept, because its home region may have lost the change")
           .asException();
     }
-    Table table = client.table(tableName(difference.key()));
     KeyForm key = new KeyForm.Typed(decode(difference.key()));
     ReadAnswer atHome = table.get(key, Consistency.STRONG);
     Condition isUnchanged = Condition.on(atHome.header().version());
@@ -145,12 +184,12 @@ public final class RegionComparisons {
     }
   }
 
-  private String tableName(StoredKey key) throws RefusedException {
+  private TableSpec table(StoredKey key) throws RefusedException {
     Optional<TableSpec> table = client.directory().table(key.tableId());
     if (table.isEmpty()) {
       throw Refusal.of(RefusalCode.NO_SUCH_TABLE, "the table was dropped").asException();
     }
-    return table.get().name().toString();
+    return table.get();
   }
 
   private static Key decode(StoredKey key) throws RefusedException {
@@ -161,17 +200,12 @@ public final class RegionComparisons {
     }
   }
 
-  private Outcome<ComparedRows> askLeader(RegionEntry home, ComparisonQuery query) {
+  private static <T> Outcome<T> leaderAnswer(Region home, int partition, List<Outcome<T>> answers) {
     Optional<Refusal> reason = Optional.empty();
-    for (Outcome<ComparedRows> outcome :
-        client.askEach(
-            home,
-            ComparisonsGrpc.getCompareMethod(),
-            ComparisonWire.toProto(query),
-            ComparisonWire::fromProto)) {
-      if (outcome instanceof Outcome.Done<ComparedRows>) {
+    for (Outcome<T> outcome : answers) {
+      if (outcome instanceof Outcome.Done<T>) {
         return outcome;
-      } else if (outcome instanceof Outcome.Refused<ComparedRows> refused
+      } else if (outcome instanceof Outcome.Refused<T> refused
           && !OF_OTHER_NODES.contains(refused.refusal().code())) {
         reason = Optional.of(refused.refusal());
       }
@@ -181,10 +215,7 @@ public final class RegionComparisons {
             () ->
                 Refusal.later(
                     RefusalCode.NO_LEADER,
-                    "no node of "
-                        + home.region()
-                        + " answered as the leader of partition "
-                        + query.partition(),
+                    "no node of " + home + " answered as the leader of partition " + partition,
                     Duration.ofSeconds(1))));
   }
 }

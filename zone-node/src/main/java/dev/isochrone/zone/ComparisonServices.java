@@ -9,7 +9,6 @@ import dev.isochrone.zone.gateway.LocalNode;
 import dev.isochrone.zone.grpc.ComparisonsService;
 import dev.isochrone.zone.grpc.CopiesService;
 import dev.isochrone.zone.grpc.GrpcCopies;
-import java.time.Duration;
 
 /**
  * The services that compare rows with their copies in other regions.
@@ -30,7 +29,7 @@ record ComparisonServices(
       Gateway gateway,
       ReplicaManager replicas,
       Channels channels,
-      Duration every) {
+      NodeServices.Params params) {
     ComparisonThreads threads = new ComparisonThreads(localNode.node());
     ComparisonHandler handler =
         new ComparisonHandler(
@@ -42,11 +41,12 @@ record ComparisonServices(
                 (region, partition, scope) ->
                     new GrpcCopies(
                         gateway.directory().cluster().id(), region, partition, scope, channels),
+                () -> params.nodeContext().outboxLimits(params.config().disk()).isPresent(),
                 channels.ticker()),
             threads);
     return new ComparisonServices(
         threads,
-        handler.rounds(every),
+        handler.rounds(params.config().observability().compareEvery()),
         new ComparisonsService(handler),
         new CopiesService(localNode, gateway, replicas, threads));
   }

@@ -145,12 +145,7 @@ record NodeServices(
             slowRequestLog(params, clocks));
     OperationStreams streams = new OperationStreams(context);
     ComparisonServices comparisons =
-        ComparisonServices.create(
-            localNode,
-            gateway,
-            replicas,
-            resources.channels(),
-            params.config().observability().compareEvery());
+        ComparisonServices.create(localNode, gateway, replicas, resources.channels(), params);
     cleanup.add(comparisons.threads());
     ClusterView view =
         clusterView(params, resources, localNode, gateway, replicas, comparisons.rounds());

@@ -2,7 +2,9 @@ package dev.isochrone.wire.comparison;
 
 import dev.isochrone.api.v1.CompareAnswer;
 import dev.isochrone.api.v1.CompareRequest;
+import dev.isochrone.api.v1.ResendRequest;
 import dev.isochrone.model.Region;
+import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.model.refusal.Outcome;
@@ -73,10 +75,24 @@ public final class ComparisonWire {
         path.field("kind")
             .enumConstant(
                 RowDifference.Kind.values(), RowDifference.Kind::number, difference.getKindValue());
+    return new RowDifference(
+        key(ProtoBytes.fromProto(difference.getKey()), path.field("key")), kind);
+  }
+
+  public static ResendRequest toResendRequest(StoredKey key) {
+    return ResendRequest.newBuilder().setKey(ProtoBytes.toProto(key.bytes())).build();
+  }
+
+  public static Outcome<StoredKey> keyOf(ResendRequest request) {
+    return FieldPath.toOutcome(
+        () -> key(ProtoBytes.fromProto(request.getKey()), FieldPath.of("key")));
+  }
+
+  private static StoredKey key(Bytes bytes, FieldPath path) throws RefusedException {
     try {
-      return new RowDifference(StoredKey.decode(ProtoBytes.fromProto(difference.getKey())), kind);
+      return StoredKey.decode(bytes);
     } catch (FormatException e) {
-      throw path.field("key").refused(RefusalCode.INVALID_REQUEST, String.valueOf(e.getMessage()));
+      throw path.refused(RefusalCode.INVALID_REQUEST, String.valueOf(e.getMessage()));
     }
   }
 }

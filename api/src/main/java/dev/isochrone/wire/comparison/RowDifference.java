@@ -10,7 +10,7 @@ public record RowDifference(StoredKey key, Kind kind) {
   public enum Kind {
     /** The copy lacks the row. */
     MISSING(1),
-    /** The copy has an older version. */
+    /** The copy has an older version, or lacks a sibling. */
     OLDER(2),
     /** The copy has the same version with other content. */
     ALTERED(3),

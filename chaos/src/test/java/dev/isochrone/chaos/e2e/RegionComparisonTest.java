@@ -148,6 +148,40 @@ class RegionComparisonTest {
     }
   }
 
+  @Test
+  void verify_wrongMultiMasterRows_areMergedWithoutLosingSiblings() throws Exception {
+    IsochroneClient client = cluster.client(ONE);
+    Table carts = client.table("carts");
+    Table far = cluster.client(THREE).table("carts");
+    awaitMatch();
+    client.setLinkPaused(new LinkOrder(ONE, THREE, true));
+    ThreeRegionCluster.await().until(() -> verify("--from", "eu-west").exitCode() == 3);
+    falsifyNextChange(carts, "FR/1", Optional.empty());
+    falsifyNextChange(carts, "FR/2", Optional.empty());
+    falsifyNextChange(carts, "FR/3", Optional.of(row(2)));
+    far.put("FR/2", row(2));
+    client.setLinkPaused(new LinkOrder(ONE, THREE, false));
+    String altered = "default.carts FR/3 altered";
+    ThreeRegionCluster.await()
+        .untilAsserted(
+            () ->
+                assertThat(verify().different())
+                    .containsExactlyInAnyOrder(
+                        "default.carts FR/1 missing",
+                        "default.carts FR/2 older",
+                        altered,
+                        altered));
+
+    assertThat(verify("--repair").exitCode()).isEqualTo(1);
+
+    ThreeRegionCluster.await().until(() -> verify().different().equals(List.of(altered, altered)));
+    assertThat(far.get("FR/1", Consistency.EVENTUAL).documents()).containsExactly(row(1));
+    assertThat(far.get("FR/2", Consistency.EVENTUAL).documents())
+        .containsExactlyInAnyOrder(row(1), row(2));
+    carts.put("FR/3", row(1));
+    awaitMatch();
+  }
+
   /** What the leaders report for each partition and other region. */
   private static List<Integer> wrongCopies(IsochroneClient client) {
     return client.status().values().stream()

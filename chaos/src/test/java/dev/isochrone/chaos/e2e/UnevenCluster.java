@@ -13,6 +13,7 @@ import dev.isochrone.model.Region;
 import dev.isochrone.model.Zone;
 import dev.isochrone.model.key.Slot;
 import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.model.table.ConflictPolicy;
 import dev.isochrone.model.table.DomainName;
 import dev.isochrone.model.table.HomeRule;
 import dev.isochrone.model.table.KeyColumn;
@@ -31,6 +32,8 @@ import dev.isochrone.placement.SlotRange;
 import dev.isochrone.server.diagnostics.ProcessDiagnostics;
 import dev.isochrone.zone.ZoneNode;
 import dev.isochrone.zone.ZoneNodeConfig;
+import dev.isochrone.zone.disk.DiskWatermarks;
+import dev.isochrone.zone.disk.OutboxLimits;
 import dev.isochrone.zone.partition.PartitionReplica;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -47,7 +50,8 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 /**
  * A region with one partition, and a region with three partitions on three nodes, so that a request
  * to any of these nodes also concerns the other two. Rows of {@code cities} may have their home in
- * either region; rows of {@code people} never leave the first one.
+ * either region; rows of {@code people} never leave the first one. Both regions write {@code
+ * carts}.
  */
 final class UnevenCluster implements AutoCloseable {
   static final Region ONE = new Region("eu-west");
@@ -93,7 +97,7 @@ final class UnevenCluster implements AutoCloseable {
     running.put(
         node,
         ZoneNode.start(
-            ZoneNodeConfig.of(node, region, dir.resolve(node.name()))
+            withOutboxLimits(ZoneNodeConfig.of(node, region, dir.resolve(node.name())))
                 .with(new ZoneNodeConfig.EngineConfig(64L << 20, /* allowRamDisk= */ true))
                 .with(
                     new ZoneNodeConfig.Observability(
@@ -103,6 +107,24 @@ final class UnevenCluster implements AutoCloseable {
             directory,
             new ZoneNode.Clocks(PhysicalClock.system(), Ticker.system()),
             errors::add));
+  }
+
+  /** Without controllers, nodes send copies of rows only if limits are configured. */
+  private static ZoneNodeConfig withOutboxLimits(ZoneNodeConfig config) {
+    DiskWatermarks disk = config.disk();
+    return new ZoneNodeConfig(
+        config.node(),
+        config.region(),
+        config.dataDir(),
+        config.offsetMax(),
+        config.group(),
+        config.store(),
+        config.engine(),
+        new DiskWatermarks(
+            disk.warn(), disk.refuse(), disk.resume(), Optional.of(OutboxLimits.DEFAULT)),
+        config.retention(),
+        config.tls(),
+        config.observability());
   }
 
   void kill(NodeId node) {
@@ -164,11 +186,12 @@ final class UnevenCluster implements AutoCloseable {
     RegionEntry three = region(THREE, 2, PARTITIONS, port + 10);
     TableSpec cities = table(1, "cities", Optional.empty());
     TableSpec people = table(PEOPLE, "people", Optional.of(EU));
+    TableSpec carts = table(3, "carts", TableSpec.Placement.multiMaster(ConflictPolicy.VECTOR));
     return new Directory(
         1,
         new Directory.Cluster(CLUSTER, "uneven"),
         new TreeMap<>(Map.of(ONE, one, THREE, three)),
-        new TreeMap<>(Map.of(cities.name(), cities, people.name(), people)),
+        new TreeMap<>(Map.of(cities.name(), cities, people.name(), people, carts.name(), carts)),
         new TreeMap<>(Map.of(EU, new ResidencyDomain(EU, new TreeSet<>(List.of(ONE))))));
   }
 
@@ -203,13 +226,17 @@ final class UnevenCluster implements AutoCloseable {
             new TreeMap<>(domain.isPresent() ? Map.of("FR", ONE) : Map.of("FR", ONE, "US", THREE)));
     TableSpec.Placement placement =
         new TableSpec.Placement(TableLocality.REGIONAL_BY_ROW, homes, Partitioning.HASH);
+    return table(id, name, domain.map(placement::withResidency).orElse(placement));
+  }
+
+  private static TableSpec table(int id, String name, TableSpec.Placement placement) {
     return new TableSpec(
         id,
         TableName.parse(name),
         List.of(new KeyColumn("country", KeyType.STRING), new KeyColumn("id", KeyType.INT64)),
         /* partitionKeyColumns= */ 2,
         List.of(),
-        domain.map(placement::withResidency).orElse(placement),
+        placement,
         TableSpec.Versions.FIRST);
   }
 }

@@ -100,4 +100,9 @@ final class CommandNames implements Command.Cases<String> {
   public String relay(Command.Relay relay) {
     return "relay";
   }
+
+  @Override
+  public String resend(Command.Resend resend) {
+    return "resend";
+  }
 }

@@ -5,11 +5,13 @@ import dev.isochrone.hlc.Ticker;
 import dev.isochrone.hlc.TimeLimit;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.row.OriginPartition;
+import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.NodeEntry;
 import dev.isochrone.placement.PartitionEntry;
@@ -20,6 +22,8 @@ import dev.isochrone.wire.comparison.ComparedRows;
 import dev.isochrone.wire.comparison.ComparisonQuery;
 import dev.isochrone.zone.gateway.Gateway;
 import dev.isochrone.zone.gateway.LocalNode;
+import dev.isochrone.zone.partition.ApplyResult;
+import dev.isochrone.zone.partition.Command;
 import dev.isochrone.zone.partition.PartitionReplica;
 import java.time.Duration;
 import java.time.Instant;
@@ -28,6 +32,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.function.IntFunction;
 
 /**
@@ -49,6 +54,7 @@ public final class ComparisonHandler {
    * The parts of a node that comparisons use.
    *
    * @param links the links from a partition that this node leads to other regions
+   * @param canResend whether all servers can read copies of rows, which the first release can't
    */
   public record Context(
       LocalNode localNode,
@@ -56,6 +62,7 @@ public final class ComparisonHandler {
       Gateway.Replicas replicas,
       IntFunction<List<ReplicaStatus.Link>> links,
       CopyFinder copies,
+      BooleanSupplier canResend,
       Ticker ticker) {}
 
   private final Context context;
@@ -110,14 +117,37 @@ public final class ComparisonHandler {
     }
     Optional<PartitionReplica> leader = leader(query.partition());
     if (leader.isEmpty()) {
-      return refused(
-          Refusal.notLeader(
-              home.region(), context.gateway().leader(query.partition()).map(NodeEntry::client)));
+      return notLeader(query.partition());
     }
     Optional<String> interruption = interruption(query);
     return interruption.isPresent()
         ? CompletableFuture.completedFuture(Outcome.done(ComparedRows.starved(interruption.get())))
         : threads.compare(() -> compare(query, home, copy.get(), leader.get()));
+  }
+
+  /** Sends a multi-master row to all other regions again. Completes when it is in the outbox. */
+  public CompletableFuture<Outcome<ApplyResult.Acknowledged>> resend(StoredKey key) {
+    Optional<TableSpec> table = context.gateway().directory().table(key.tableId());
+    if (key.slot().isEmpty() || table.isEmpty() || table.get().placement().locality().isHomed()) {
+      return invalid("key: it is not in a multi-master table");
+    }
+    if (!context.canResend().getAsBoolean()) {
+      return refused(
+          Refusal.of(
+              RefusalCode.NOT_READY,
+              "servers of the first release can't take the row; run 'isochrone upgrade finalize' or,"
+                  + " without controllers, configure limits of the outbox"));
+    }
+    int partition = context.localNode().region().layout().owner(key.slot().get()).id();
+    Optional<PartitionReplica> leader = leader(partition);
+    return leader.isPresent() ? leader.get().record(new Command.Resend(key)) : notLeader(partition);
+  }
+
+  private <T> CompletableFuture<Outcome<T>> notLeader(int partition) {
+    return refused(
+        Refusal.notLeader(
+            context.localNode().region().region(),
+            context.gateway().leader(partition).map(NodeEntry::client)));
   }
 
   /** Why the copies get no changes now, if that is known here. */
@@ -185,11 +215,11 @@ public final class ComparisonHandler {
         : "it has received changes only up to " + Instant.ofEpochMilli(staleFrontier.millis());
   }
 
-  private static CompletableFuture<Outcome<ComparedRows>> invalid(String message) {
+  private static <T> CompletableFuture<Outcome<T>> invalid(String message) {
     return refused(Refusal.of(RefusalCode.INVALID_REQUEST, message));
   }
 
-  private static CompletableFuture<Outcome<ComparedRows>> refused(Refusal refusal) {
+  private static <T> CompletableFuture<Outcome<T>> refused(Refusal refusal) {
     return CompletableFuture.completedFuture(Outcome.refused(refusal));
   }
 }

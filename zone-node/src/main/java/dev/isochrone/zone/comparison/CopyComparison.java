@@ -30,7 +30,8 @@ import java.util.stream.Stream;
  * <p>Both digests cover the versions up to the copy's frontier. They also differ where a row was
  * overwritten after it, so only the listed versions decide: each side has all versions up to its
  * frontier. If one side has a newer version of a row than the other, it is on its way if it is
- * above the other side's frontier. Otherwise the copy is wrong.
+ * above the other side's frontier. Otherwise the copy is wrong. For multi-master rows, {@link
+ * SiblingSummary} decides.
  *
  * <p>Not thread-safe.
  */
@@ -163,14 +164,9 @@ final class CopyComparison {
             atHome -> {
               RowSummary atCopy = unmatched.remove(atHome.key());
               rows += atHome.isDeleted() ? 0 : 1;
-              add(
-                  atHome,
-                  atCopy == null ? RowSummary.absent(atHome.key()) : atCopy,
-                  homes.frontier(),
-                  copies.frontier());
+              add(atHome, atCopy == null ? RowSummary.absent(atHome.key()) : atCopy, homes, copies);
             });
-    unmatched.forEach(
-        (key, atCopy) -> add(RowSummary.absent(key), atCopy, homes.frontier(), copies.frontier()));
+    unmatched.forEach((key, atCopy) -> add(RowSummary.absent(key), atCopy, homes, copies));
   }
 
   private static Stream<RowSummary> upTo(Optional<StoredKey> last, RowList list) {
@@ -178,18 +174,24 @@ final class CopyComparison {
         .filter(row -> last.isEmpty() || row.key().compareTo(last.get()) <= 0);
   }
 
-  private void add(
-      RowSummary atHome, RowSummary atCopy, HlcTimestamp homeFrontier, HlcTimestamp copyFrontier) {
-    difference(atHome, atCopy, homeFrontier, copyFrontier)
-        .ifPresent(kind -> differences.add(new RowDifference(atHome.key(), kind)));
+  private void add(RowSummary atHome, RowSummary atCopy, RowList homes, RowList copies) {
+    boolean hasHome = atHome.siblings().isEmpty() && atCopy.siblings().isEmpty();
+    if (atHome.isDeleted()
+        && atCopy.isDeleted()
+        && (hasHome || atHome.siblings().isLastWriteWins())) {
+      return; // Regions may forget deleted rows at different times.
+    }
+    Optional<Kind> difference =
+        hasHome
+            ? difference(atHome, atCopy, homes.frontier(), copies.frontier())
+            : atHome.siblings().difference(atCopy.siblings(), copies.frontiers());
+    difference.ifPresent(kind -> differences.add(new RowDifference(atHome.key(), kind)));
   }
 
   /** What is wrong with the copy of a row, if changes on their way can't explain it. */
-  static Optional<Kind> difference(
+  private static Optional<Kind> difference(
       RowSummary atHome, RowSummary atCopy, HlcTimestamp homeFrontier, HlcTimestamp copyFrontier) {
-    if (atHome.isDeleted() && atCopy.isDeleted()) {
-      return Optional.empty(); // Regions may forget deleted rows at different times.
-    } else if (atHome.isNewerThan(atCopy)) {
+    if (atHome.isNewerThan(atCopy)) {
       return atHome.at().isAfter(copyFrontier)
           ? Optional.empty()
           : Optional.of(atCopy.isAbsent() ? Kind.MISSING : Kind.OLDER);

@@ -17,16 +17,14 @@ import java.util.List;
  */
 record CopySpan(int partition, SlotSpan span) {
   /**
-   * All rows of a home partition of which the other region stores copies, ascending by key. Rows of
-   * multi-master tables have no home, so they are not among them.
+   * All rows of a home partition of which the other region stores copies, ascending by key. Each
+   * region that writes a multi-master table counts as its home.
    */
   static List<CopySpan> all(
       Directory directory, Region home, PartitionEntry partition, RegionEntry copy) {
     List<CopySpan> spans = new ArrayList<>();
     for (TableSpec table : directory.tables().values()) {
-      if (table.placement().locality().isHomed()
-          && directory.homes(table).contains(home)
-          && directory.holds(table, home, copy.region())) {
+      if (directory.homes(table).contains(home) && directory.holds(table, home, copy.region())) {
         for (PartitionEntry copies : copy.layout().partitions()) {
           for (SlotRange slots : common(partition, copies)) {
             spans.add(new CopySpan(copies.id(), SlotSpan.of(table.id(), slots)));

@@ -3,11 +3,13 @@ package dev.isochrone.zone.comparison;
 import com.google.common.hash.Hasher;
 import com.google.common.hash.Hashing;
 import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.model.row.RecordCodec;
 import dev.isochrone.zone.store.record.KeyedRow;
 
 /**
- * A digest of the rows in a range of keys: docs/formats.md, section 21. Deleted rows are not part
- * of it, because regions may forget them at different times.
+ * A digest of the rows in a range of keys: docs/formats.md, section 21.
+ *
+ * @param rows the number of those that are not deleted
  */
 public record RangeDigest(long rows, Bytes hash) {
   /** Computes a digest. Add the rows in the order of their keys. */
@@ -18,7 +20,7 @@ public record RangeDigest(long rows, Bytes hash) {
     void add(KeyedRow row) {
       add(row.key().bytes());
       add(row.row().record()); // Begins with the version.
-      rows++;
+      rows += RecordCodec.isTombstone(row.row().record()) ? 0 : 1;
     }
 
     private void add(Bytes bytes) {

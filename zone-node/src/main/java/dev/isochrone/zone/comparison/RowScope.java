@@ -4,10 +4,12 @@ import dev.isochrone.model.Origin;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.row.OriginPartition;
+import dev.isochrone.model.table.ConflictPolicy;
 import dev.isochrone.placement.Departure;
 import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.Succession;
 import dev.isochrone.zone.partition.PeerCopier;
+import dev.isochrone.zone.store.record.ActiveRule;
 import dev.isochrone.zone.store.record.Departures;
 import dev.isochrone.zone.store.record.KeyedRow;
 import dev.isochrone.zone.store.record.PartitionMetadata;
@@ -17,7 +19,7 @@ import java.util.Optional;
 
 /**
  * The rows that a partition answers for: those that it wrote, and those that removed regions have
- * left to it.
+ * left to it. In multi-master tables it answers for all rows of its slots.
  *
  * @param removedRegions the number of regions that were removed. Nodes and logs that agree on it
  *     agree on the owners of all rows
@@ -56,7 +58,14 @@ public record RowScope(OriginPartition origin, int removedRegions, PeerCopier.Ow
   boolean contains(KeyedRow row, PartitionMetadata metadata) {
     Origin writer = row.row().version().stamp().origin();
     return writer.equals(origin.origin())
+        || policy(row, metadata).isPresent()
         || (metadata.tables().departures().isRemoved(writer)
             && owners.of(row.key(), writer).equals(Optional.of(origin.origin())));
+  }
+
+  /** The policy of a multi-master row; empty if the row has a home. */
+  static Optional<ConflictPolicy> policy(KeyedRow row, PartitionMetadata metadata) {
+    ActiveRule rule = metadata.tables().rules().get(row.key().tableId());
+    return rule == null ? Optional.empty() : rule.policy();
   }
 }

@@ -3,6 +3,7 @@ package dev.isochrone.zone.comparison;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.key.StoredKeyRange;
 import dev.isochrone.model.refusal.Outcome;
+import dev.isochrone.model.row.CausalContext;
 import java.util.List;
 
 /**
@@ -29,9 +30,11 @@ public interface RowSource {
    * The first rows of a range, including deleted ones.
    *
    * @param frontier as in {@link Digests}
+   * @param frontiers the same for each origin, for multi-master rows
    * @param rows ascending by key; not empty if {@code hasMore}
    */
-  record RowList(HlcTimestamp frontier, List<RowSummary> rows, boolean hasMore) {
+  record RowList(
+      HlcTimestamp frontier, CausalContext frontiers, List<RowSummary> rows, boolean hasMore) {
     public RowList {
       rows = List.copyOf(rows);
       if (hasMore && rows.isEmpty()) {

@@ -3,20 +3,29 @@ package dev.isochrone.zone.comparison;
 import com.google.common.hash.Hashing;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.Version;
+import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.model.row.RecordCodec;
+import dev.isochrone.model.table.ConflictPolicy;
 import dev.isochrone.zone.store.record.KeyedRow;
 import dev.isochrone.zone.store.record.StoredRow;
+import java.util.Optional;
 
 /**
  * The version that a region has of a row. Home epoch and time order the versions, because a new
  * home writes later times than the former one.
  *
  * @param hash a hash of the record; equal versions have equal records
+ * @param siblings the versions of a multi-master row, which have no such order
  */
 public record RowSummary(
-    StoredKey key, int homeEpoch, HlcTimestamp at, boolean isDeleted, long hash) {
-  static RowSummary of(KeyedRow row) {
+    StoredKey key,
+    int homeEpoch,
+    HlcTimestamp at,
+    boolean isDeleted,
+    long hash,
+    SiblingSummary siblings) {
+  static RowSummary of(KeyedRow row, Optional<ConflictPolicy> policy) {
     StoredRow stored = row.row();
     Version version = stored.version();
     return new RowSummary(
@@ -24,16 +33,21 @@ public record RowSummary(
         version.homeEpoch(),
         version.stamp().at(),
         RecordCodec.isTombstone(stored.record()),
-        Hashing.murmur3_128().hashBytes(stored.record().shared()).asLong());
+        hashOf(stored.record()),
+        policy.map(merging -> SiblingSummary.of(row, merging)).orElse(SiblingSummary.NONE));
+  }
+
+  static long hashOf(Bytes record) {
+    return Hashing.murmur3_128().hashBytes(record.shared()).asLong();
   }
 
   /** A row that the region does not have: older than every version. */
   static RowSummary absent(StoredKey key) {
-    return new RowSummary(key, 0, HlcTimestamp.MIN, /* isDeleted= */ true, 0);
+    return new RowSummary(key, 0, HlcTimestamp.MIN, /* isDeleted= */ true, 0, SiblingSummary.NONE);
   }
 
   boolean isAbsent() {
-    return homeEpoch == 0;
+    return homeEpoch == 0 && siblings.isEmpty();
   }
 
   boolean isNewerThan(RowSummary other) {

@@ -1,10 +1,17 @@
 package dev.isochrone.zone.comparison;
 
 import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.Origin;
 import dev.isochrone.model.key.StoredKeyRange;
 import dev.isochrone.model.refusal.Outcome;
+import dev.isochrone.model.refusal.Refusal;
+import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.model.row.CausalContext;
 import dev.isochrone.model.row.OriginPartition;
 import dev.isochrone.model.row.RecordCodec;
+import dev.isochrone.model.table.ConflictPolicy;
+import dev.isochrone.placement.Departure;
+import dev.isochrone.zone.partition.OriginFrontier;
 import dev.isochrone.zone.scan.Scan;
 import dev.isochrone.zone.store.PartitionStore;
 import dev.isochrone.zone.store.kv.StoreException;
@@ -16,6 +23,9 @@ import dev.isochrone.zone.store.record.PartitionMetadata;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.function.Function;
 
 /**
@@ -32,7 +42,7 @@ public final class StoredRows implements RowSource {
    *
    * @param digestRowsMax no further digest is begun after this many rows
    * @param listRowsMax maximum number of rows in a list
-   * @param listKeyBytesMax a list ends after the row whose key exceeds this total size
+   * @param listKeyBytesMax a list ends after the row whose key and stamps exceed this total size
    */
   record Limits(int digestRowsMax, int listRowsMax, int listKeyBytesMax) {
     static final Limits DEFAULT = new Limits(100_000, 1_000, 256 << 10);
@@ -65,7 +75,7 @@ public final class StoredRows implements RowSource {
               examined++;
               if (scope.contains(row, snapshot.metadata())
                   && !row.row().version().stamp().at().isAfter(newest)
-                  && !RecordCodec.isTombstone(row.row().record())) {
+                  && !canBeForgotten(row, snapshot.metadata())) {
                 digest.add(row);
               }
             }
@@ -88,13 +98,37 @@ public final class StoredRows implements RowSource {
               && keyBytes <= limits.listKeyBytesMax()) {
             KeyedRow row = rows.next();
             if (scope.contains(row, snapshot.metadata())) {
-              listed.add(RowSummary.of(row));
-              keyBytes += row.key().bytes().length();
+              RowSummary summary = RowSummary.of(row, RowScope.policy(row, snapshot.metadata()));
+              listed.add(summary);
+              keyBytes += row.key().bytes().length() + summary.siblings().bytesMax();
             }
           }
           boolean hasMore = !listed.isEmpty() && rows.hasNext();
-          return new RowList(frontier(snapshot.metadata()), listed, hasMore);
+          return new RowList(
+              frontier(snapshot.metadata()), frontiers(snapshot.metadata()), listed, hasMore);
         });
+  }
+
+  /** Regions forget deletions at different times, but never those that can become siblings. */
+  private static boolean canBeForgotten(KeyedRow row, PartitionMetadata metadata) {
+    return RecordCodec.isTombstone(row.row().record())
+        && !RowScope.policy(row, metadata).equals(Optional.of(ConflictPolicy.VECTOR));
+  }
+
+  /** For each origin, the time up to which the store has all versions of the compared rows. */
+  private CausalContext frontiers(PartitionMetadata metadata) {
+    SortedMap<Origin, HlcTimestamp> upTo = new TreeMap<>();
+    for (Origin peer : metadata.tables().peers().keySet()) {
+      upTo.put(peer, OriginFrontier.of(metadata, peer).frontier());
+    }
+    for (Departure departure : metadata.tables().departures().byOrigin().values()) {
+      if (!departure.isPending()) { // Its versions were relayed, or came with a copy of all rows.
+        upTo.put(departure.origin(), frontier(metadata));
+      }
+    }
+    metadata.identity().ifPresent(own -> upTo.put(own.self().origin(), metadata.time().closed()));
+    upTo.put(scope.origin().origin(), frontier(metadata));
+    return new CausalContext(upTo);
   }
 
   /** The store has all versions of the origin partition up to this time. */
@@ -108,6 +142,9 @@ public final class StoredRows implements RowSource {
   }
 
   private <T> Outcome<T> read(StoredKeyRange range, Function<StoreSnapshot, T> reading) {
+    if (range.from().length() < Integer.BYTES) {
+      return Outcome.refused(Refusal.of(RefusalCode.INVALID_REQUEST, "range: it names no table"));
+    }
     try (StoreSnapshot snapshot = store.snapshot()) {
       ActiveRule rule = snapshot.metadata().tables().rules().get(range.tableId());
       boolean isDropped = rule != null && rule.isDropped(); // Its rows are being removed.

@@ -7,19 +7,25 @@ import dev.isochrone.api.internal.v1.KeyRange;
 import dev.isochrone.api.internal.v1.ListCopiesAnswer;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.Origin;
+import dev.isochrone.model.Stamp;
 import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.model.key.StoredKeyRange;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.model.row.CausalContext;
 import dev.isochrone.model.row.OriginPartition;
 import dev.isochrone.wire.ProtoBytes;
 import dev.isochrone.zone.comparison.RangeDigest;
 import dev.isochrone.zone.comparison.RowSource;
 import dev.isochrone.zone.comparison.RowSummary;
+import dev.isochrone.zone.comparison.SiblingSummary;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
 
 /** Converts the messages of {@code isochrone.internal.v1.Copies}. */
 final class CopiesWire {
@@ -80,10 +86,13 @@ final class CopiesWire {
 
   static ListCopiesAnswer toProto(RowSource.RowList list) {
     ListCopiesAnswer.Builder proto =
-        ListCopiesAnswer.newBuilder().setFrontier(list.frontier().packed()).setMore(list.hasMore());
+        ListCopiesAnswer.newBuilder()
+            .setFrontier(list.frontier().packed())
+            .setMore(list.hasMore())
+            .putAllFrontiers(times(list.frontiers()));
     for (RowSummary row : list.rows()) {
       proto.addRow(
-          ListCopiesAnswer.Row.newBuilder()
+          rowWith(row.siblings())
               .setKey(ProtoBytes.toProto(row.key().bytes()))
               .setHomeEpoch(row.homeEpoch())
               .setAt(row.at().packed())
@@ -104,11 +113,52 @@ final class CopiesWire {
                     row.getHomeEpoch(),
                     new HlcTimestamp(row.getAt()),
                     row.getDeleted(),
-                    row.getHash()));
+                    row.getHash(),
+                    siblings(row)));
           }
           return new RowSource.RowList(
-              new HlcTimestamp(answer.getFrontier()), rows, answer.getMore());
+              new HlcTimestamp(answer.getFrontier()),
+              context(answer.getFrontiersMap()),
+              rows,
+              answer.getMore());
         });
+  }
+
+  private static ListCopiesAnswer.Row.Builder rowWith(SiblingSummary siblings) {
+    ListCopiesAnswer.Row.Builder row = ListCopiesAnswer.Row.newBuilder();
+    siblings
+        .hashes()
+        .forEach(
+            (stamp, hash) ->
+                row.addSibling(
+                    ListCopiesAnswer.Sibling.newBuilder()
+                        .setOrigin(stamp.origin().number())
+                        .setAt(stamp.at().packed())
+                        .setHash(hash)));
+    return row.putAllReplaced(times(siblings.replaced()))
+        .setLastWriteWins(siblings.isLastWriteWins());
+  }
+
+  private static SiblingSummary siblings(ListCopiesAnswer.Row row) {
+    SortedMap<Stamp, Long> hashes = new TreeMap<>();
+    for (ListCopiesAnswer.Sibling sibling : row.getSiblingList()) {
+      hashes.put(
+          new Stamp(new HlcTimestamp(sibling.getAt()), new Origin(sibling.getOrigin())),
+          sibling.getHash());
+    }
+    return new SiblingSummary(hashes, context(row.getReplacedMap()), row.getLastWriteWins());
+  }
+
+  private static Map<Integer, Long> times(CausalContext context) {
+    Map<Integer, Long> times = new TreeMap<>();
+    context.upTo().forEach((origin, at) -> times.put(origin.number(), at.packed()));
+    return times;
+  }
+
+  private static CausalContext context(Map<Integer, Long> times) {
+    SortedMap<Origin, HlcTimestamp> upTo = new TreeMap<>();
+    times.forEach((origin, at) -> upTo.put(new Origin(origin), new HlcTimestamp(at)));
+    return new CausalContext(upTo);
   }
 
   /** Creates a value from a message. */

@@ -52,6 +52,8 @@ public sealed interface Command {
     R depart(Depart depart);
 
     R relay(Relay relay);
+
+    R resend(Resend resend);
   }
 
   /**
@@ -276,6 +278,16 @@ public sealed interface Command {
     @Override
     public <R> R fold(Cases<R> cases) {
       return cases.relay(this);
+    }
+  }
+
+  /**
+   * Appends a multi-master row to the outbox as it is, because a peer lacks one of its versions.
+   */
+  record Resend(StoredKey key) implements Command {
+    @Override
+    public <R> R fold(Cases<R> cases) {
+      return cases.resend(this);
     }
   }
 }

@@ -37,6 +37,7 @@ final class CommandCodec {
   private static final int COPY = 25;
   private static final int DEPART = 26;
   private static final int RELAY = 27;
+  private static final int RESEND = 28;
 
   private static final Encoder ENCODER = new Encoder();
 
@@ -74,6 +75,7 @@ final class CommandCodec {
                     body.origin(), body.nonNegativeLong("begin of a copy"), step(body));
             case DEPART -> new Command.Depart(DepartureCodec.read(body));
             case RELAY -> new Command.Relay(body.nonNegativeInt("seals"), step(body));
+            case RESEND -> new Command.Resend(StoredKey.decode(body.bytes()));
             default -> throw new FormatException(Problem.NEWER_FORMAT, "command of kind " + kind);
           };
       body.checkEnd("command");
@@ -253,6 +255,11 @@ final class CommandCodec {
     @Override
     public Bytes relay(Command.Relay relay) {
       return framed(RELAY, withStep(new ByteWriter(256).u32(relay.seals()), relay.step()));
+    }
+
+    @Override
+    public Bytes resend(Command.Resend resend) {
+      return framed(RESEND, new ByteWriter().bytes(resend.key().bytes()));
     }
 
     private static ByteWriter withStep(ByteWriter out, RowStep step) {

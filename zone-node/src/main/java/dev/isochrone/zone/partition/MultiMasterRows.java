@@ -121,19 +121,32 @@ public record MultiMasterRows(Origin self, SiblingLimits limits, Departures depa
     };
   }
 
-  /**
-   * Merges a row that another region sent with all its versions. Those of this region are ignored:
-   * it had them before, and has decided then which of them were lost.
-   */
+  /** Merges a row that another region sent with all its versions. */
   private Optional<Refusal> copy(RowChangeSet changes, ActiveRule rule, Change change)
       throws FormatException {
-    List<RowVersion> others =
+    Optional<SiblingSet> stored = decodeVersions(change.key(), changes.newest(change.key()));
+    List<RowVersion> taken =
         SiblingCodec.decode(change.key(), change.record()).versions().values().stream()
-            .filter(version -> !version.version().stamp().origin().equals(self))
+            .filter(version -> isTaken(version, stored, policy(rule)))
             .toList();
-    return others.isEmpty()
+    return taken.isEmpty()
         ? Optional.empty()
-        : row(changes, rule, change.key(), SiblingSet.of(others));
+        : row(changes, rule, change.key(), SiblingSet.of(taken));
+  }
+
+  /**
+   * Whether a copied version is merged. One that contradicts the stored one must not stop the link;
+   * comparisons report it. One of this region must not lose again: this region has decided before
+   * whether it was lost. Nor does a deletion come back that this region wrote and has removed.
+   */
+  private boolean isTaken(RowVersion version, Optional<SiblingSet> stored, ConflictPolicy policy) {
+    Stamp stamp = version.version().stamp();
+    if (policy == ConflictPolicy.LWW && stamp.origin().equals(self)) {
+      return stored
+          .map(row -> row.versions().tailMap(stamp).isEmpty())
+          .orElse(!version.tombstone());
+    }
+    return stored.isEmpty() || version.equals(stored.get().versions().getOrDefault(stamp, version));
   }
 
   private Optional<Refusal> row(

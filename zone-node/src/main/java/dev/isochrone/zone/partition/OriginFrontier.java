@@ -9,14 +9,14 @@ import java.util.List;
 import java.util.Map;
 
 /** Computes the frontier of an origin region from those of its partitions. */
-final class OriginFrontier {
+public final class OriginFrontier {
   private OriginFrontier() {}
 
   /**
    * The cursor with the lowest frontier among the origin's partitions; {@link Cursor#NONE} until
    * this partition has received a batch from each of them.
    */
-  static Cursor of(PartitionMetadata metadata, Origin origin) {
+  public static Cursor of(PartitionMetadata metadata, Origin origin) {
     List<Cursor> cursors =
         metadata.tables().cursors().entrySet().stream()
             .filter(entry -> entry.getKey().origin().equals(origin))

@@ -413,6 +413,15 @@ public final class PartitionState {
       return ApplyResult.Acknowledged.NOTED;
     }
 
+    @Override
+    public ApplyResult resend(Command.Resend command) {
+      if (identity.isEmpty() || departures.contains(identity.get().self().origin())) {
+        return refused(RefusalCode.NOT_READY, "the partition is new, or its region is leaving");
+      }
+      rows.copier(routingRules()).resend(command.key());
+      return ApplyResult.Acknowledged.NOTED;
+    }
+
     private void trimOutbox() {
       long acknowledgedByAll =
           peers.values().stream()

@@ -42,6 +42,13 @@ record RowCopier(PartitionRows rows, OutboxAppender outbox, RoutingRules rules) 
     return bytes(changes);
   }
 
+  /** Appends a multi-master row for all peers. */
+  void resend(StoredKey key) {
+    if (isMultiMaster(key) && rules.hasPeers()) {
+      newest(key).ifPresent(row -> outbox.append(at -> Change.copy(at, key, row.record())));
+    }
+  }
+
   private List<Change> copied(StoredKey key, StoredRow row) {
     List<Change> changes = new ArrayList<>();
     Origin writer = row.version().stamp().origin();

@@ -136,6 +136,12 @@ class LogEntryGoldenTest {
             List.of(new Command.ChangesLost(new Origin(2), 77, true), new Command.AcceptLoss(77)));
       }
     },
+    RESEND("resend", "e2aaf57c1699d7faad1d01f838bc8a806278cf5995e1f44b3cbd44657b1fa291") {
+      @Override
+      LogEntry entry() {
+        return new LogEntry(at(42), at(42), List.of(new Command.Resend(Entries.key(9))));
+      }
+    },
     REMOVE("remove", "27601735be0f5b000bb4b7a55cd78dfff7ac44d5226eba1441374a778d63a13d") {
       @Override
       LogEntry entry() {

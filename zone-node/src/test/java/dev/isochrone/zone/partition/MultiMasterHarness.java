@@ -46,9 +46,9 @@ import java.util.stream.Stream;
  * with or without a causal context. The harness records as plain sets which versions each writer
  * had seen.
  */
-final class MultiMasterHarness implements AutoCloseable {
-  static final int LWW = 11;
-  static final int VECTOR = 12;
+public final class MultiMasterHarness implements AutoCloseable {
+  public static final int LWW = 11;
+  public static final int VECTOR = 12;
   static final int ROWS = 2;
 
   private static final int SLICE_BYTES = 400;
@@ -60,18 +60,18 @@ final class MultiMasterHarness implements AutoCloseable {
   record Acknowledged(StoredKey key, Stamp stamp, Set<Stamp> seen) {}
 
   private final RandomGenerator random;
-  final List<Member> regions = new ArrayList<>();
+  public final List<Member> regions = new ArrayList<>();
   final Map<Stamp, Acknowledged> acknowledged = new HashMap<>();
   private final List<Read> reads = new ArrayList<>();
 
-  MultiMasterHarness(RandomGenerator random, int regions) {
+  public MultiMasterHarness(RandomGenerator random, int regions) {
     this.random = random;
     for (int i = 0; i < regions; i++) {
       this.regions.add(new Member(i + 1, regions, 1_000L * (regions - i)));
     }
   }
 
-  void step() {
+  public void step() {
     Member region = regions.get(random.nextInt(regions.size()));
     switch (random.nextInt(12)) {
       case 0, 1 -> read(region);
@@ -92,7 +92,7 @@ final class MultiMasterHarness implements AutoCloseable {
   }
 
   /** Delivers all changes until every region has them. */
-  void deliverAll() {
+  public void deliverAll() {
     boolean moved = true;
     while (moved) {
       moved = false;
@@ -108,7 +108,7 @@ final class MultiMasterHarness implements AutoCloseable {
     return Entries.key(random.nextInt(3) == 0 ? VECTOR : LWW, random.nextInt(ROWS));
   }
 
-  static List<StoredKey> keys() {
+  public static List<StoredKey> keys() {
     return IntStream.range(0, ROWS)
         .boxed()
         .flatMap(id -> Stream.of(Entries.key(LWW, id), Entries.key(VECTOR, id)))
@@ -147,6 +147,23 @@ final class MultiMasterHarness implements AutoCloseable {
     }
   }
 
+  /** Lets a region believe that it has received another one's changes. */
+  public void lose(Member from, Member to) {
+    long cursor = to.cursor(from);
+    long last = from.state.metadata().outbox().last();
+    HlcTimestamp closed = from.state.metadata().time().closed();
+    to.apply(
+        new Command.Remote(
+            new ChangeBatch(
+                new ChangeBatch.Source(from.self(), 1, 1),
+                new ChangeBatch.Interval(cursor, last, last - cursor, 0),
+                false,
+                closed,
+                0,
+                List.of())),
+        closed);
+  }
+
   private boolean deliver(Member from, Member to) {
     if (from == to) {
       return false;
@@ -161,7 +178,7 @@ final class MultiMasterHarness implements AutoCloseable {
             new ChangeBatch.Source(from.self(), 1, 1),
             ChangeBatch.Interval.complete(slice.from(), slice.to()),
             slice.endsInsideEntry(),
-            HlcTimestamp.MIN,
+            slice.closed(),
             0,
             slice.changes());
     ApplyResult result = to.apply(new Command.Remote(batch), latest(slice.changes()));
@@ -193,7 +210,7 @@ final class MultiMasterHarness implements AutoCloseable {
   }
 
   /** One region's partition: its log, store and state. */
-  final class Member {
+  public final class Member {
     private final PartitionIdentity identity;
     private final List<LogEntry> log = new ArrayList<>();
     private MemoryEngine disk = new MemoryEngine();
@@ -220,7 +237,7 @@ final class MultiMasterHarness implements AutoCloseable {
       return new Command.Rule(ActiveRule.multiMaster(table, 1, 1, policy));
     }
 
-    OriginPartition self() {
+    public OriginPartition self() {
       return identity.self();
     }
 
@@ -228,7 +245,7 @@ final class MultiMasterHarness implements AutoCloseable {
      * Assigns a timestamp like a leader: above its log, above the command's timestamps, and not
      * below its clock.
      */
-    ApplyResult apply(Command command, HlcTimestamp above) {
+    public ApplyResult apply(Command command, HlcTimestamp above) {
       wallMillis += random.nextInt(3);
       HlcTimestamp at =
           state.metadata().time().last().max(above).next().max(HlcTimestamp.of(wallMillis, 0));
@@ -266,7 +283,7 @@ final class MultiMasterHarness implements AutoCloseable {
       return state.metadata().time().announced().sequence() == state.metadata().outbox().last();
     }
 
-    Optional<SiblingSet> row(StoredKey key) {
+    public Optional<SiblingSet> row(StoredKey key) {
       return store
           .newest(key)
           .map(
@@ -279,12 +296,12 @@ final class MultiMasterHarness implements AutoCloseable {
               });
     }
 
-    PartitionStore store() {
+    public PartitionStore store() {
       return store;
     }
 
     /** All conflict records. */
-    Map<Stamp, ConflictRecord> conflicts() {
+    public Map<Stamp, ConflictRecord> conflicts() {
       Map<Stamp, ConflictRecord> records = new TreeMap<>();
       for (int table : new int[] {LWW, VECTOR}) {
         for (StoredConflict storedConflict :

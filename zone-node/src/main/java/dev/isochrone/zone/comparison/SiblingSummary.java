@@ -1,0 +1,82 @@
+package dev.isochrone.zone.comparison;
+
+import dev.isochrone.model.Stamp;
+import dev.isochrone.model.bytes.FormatException;
+import dev.isochrone.model.row.CausalContext;
+import dev.isochrone.model.row.RecordCodec;
+import dev.isochrone.model.row.SiblingCodec;
+import dev.isochrone.model.row.SiblingSet;
+import dev.isochrone.model.table.ConflictPolicy;
+import dev.isochrone.wire.comparison.RowDifference.Kind;
+import dev.isochrone.zone.store.kv.ColumnFamily;
+import dev.isochrone.zone.store.kv.StoreException;
+import dev.isochrone.zone.store.record.KeyedRow;
+import java.util.Collections;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * The versions that a region has of a multi-master row.
+ *
+ * @param hashes a hash of each version's record
+ * @param replaced what the writers of these versions had seen
+ * @param isLastWriteWins whether a version also replaces all older ones
+ */
+public record SiblingSummary(
+    SortedMap<Stamp, Long> hashes, CausalContext replaced, boolean isLastWriteWins) {
+  /** For rows with a home, and for absent ones. */
+  static final SiblingSummary NONE =
+      new SiblingSummary(new TreeMap<>(), CausalContext.EMPTY, /* isLastWriteWins= */ false);
+
+  public SiblingSummary {
+    hashes = Collections.unmodifiableSortedMap(new TreeMap<>(hashes));
+  }
+
+  static SiblingSummary of(KeyedRow row, ConflictPolicy policy) {
+    try {
+      SiblingSet set = SiblingCodec.decode(row.key(), row.row().record());
+      SortedMap<Stamp, Long> hashes = new TreeMap<>();
+      set.versions()
+          .forEach(
+              (stamp, version) ->
+                  hashes.put(stamp, RowSummary.hashOf(RecordCodec.encode(row.key(), version))));
+      return new SiblingSummary(hashes, set.seenByWriters(), policy == ConflictPolicy.LWW);
+    } catch (FormatException e) {
+      throw StoreException.damaged(ColumnFamily.ROWS, e);
+    }
+  }
+
+  boolean isEmpty() {
+    return hashes.isEmpty();
+  }
+
+  /** An upper bound of the size in a message. */
+  int bytesMax() {
+    return 32 * (hashes.size() + replaced.upTo().size());
+  }
+
+  /**
+   * What another region's row lacks of this one. Versions that only the other region has are found
+   * by the comparison in the other direction.
+   *
+   * @param frontiers for each origin, the time up to which the other region has all versions
+   */
+  Optional<Kind> difference(SiblingSummary copy, CausalContext frontiers) {
+    boolean isLacking = false;
+    for (Map.Entry<Stamp, Long> version : hashes.entrySet()) {
+      Long copied = copy.hashes.get(version.getKey());
+      if (copied == null) {
+        isLacking |= frontiers.covers(version.getKey()) && !copy.hasReplaced(version.getKey());
+      } else if (!copied.equals(version.getValue())) {
+        return Optional.of(Kind.ALTERED);
+      }
+    }
+    return isLacking ? Optional.of(copy.isEmpty() ? Kind.MISSING : Kind.OLDER) : Optional.empty();
+  }
+
+  private boolean hasReplaced(Stamp version) {
+    return isLastWriteWins ? !hashes.tailMap(version).isEmpty() : replaced.covers(version);
+  }
+}
