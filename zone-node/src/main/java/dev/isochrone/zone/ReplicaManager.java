@@ -19,6 +19,7 @@ import dev.isochrone.wire.grpc.Channels;
 import dev.isochrone.zone.disk.DataDirectory;
 import dev.isochrone.zone.disk.DiskUsageMonitor;
 import dev.isochrone.zone.gateway.Gateway;
+import dev.isochrone.zone.grpc.GrpcSurvey;
 import dev.isochrone.zone.grpc.LogReporter;
 import dev.isochrone.zone.partition.PartitionReplica;
 import dev.isochrone.zone.partition.ProposalQueue;
@@ -133,6 +134,7 @@ final class ReplicaManager implements Gateway.Replicas {
             () -> openReplicas.values().stream().map(OpenReplica::replica).toList(),
             formatLevel,
             context.config().retention(),
+            new GrpcSurvey(() -> context.directory().get(), context.channels()),
             context.replicaContext().clock(),
             context.replicaContext().ticker()));
   }

@@ -10,6 +10,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.isochrone.cli.Main;
 import dev.isochrone.client.IsochroneClient;
 import dev.isochrone.client.Table;
+import dev.isochrone.hlc.Ticker;
 import dev.isochrone.model.Origin;
 import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.model.document.Document;
@@ -25,7 +26,13 @@ import dev.isochrone.model.row.RowVersion;
 import dev.isochrone.replication.OutboxWatermark;
 import dev.isochrone.wire.cluster.LinkOrder;
 import dev.isochrone.wire.cluster.NodeStatus;
+import dev.isochrone.wire.grpc.ChannelConfig;
+import dev.isochrone.wire.grpc.Channels;
+import dev.isochrone.zone.grpc.GrpcSurvey;
+import dev.isochrone.zone.retention.PartitionProgress;
+import dev.isochrone.zone.retention.Survey;
 import dev.isochrone.zone.store.record.Cursor;
+import dev.isochrone.zone.store.record.PartitionIdentity;
 import dev.isochrone.zone.store.record.PartitionMetadata;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -107,6 +114,28 @@ class RegionComparisonTest {
 
     assertThat(all.comparisons()).hasSize(1 + PARTITIONS);
     assertThat(all.rows()).isEqualTo(2 * ROWS - 1);
+  }
+
+  @Test
+  @Tag("full")
+  void survey_unevenRegions_reachesAllPartitionsWithSameSlots() throws Exception {
+    IsochroneClient client = cluster.client(THREE);
+    put(client.table("carts"), "FR", 10);
+    awaitMatch();
+    try (Channels channels = Channels.open(ChannelConfig.DEFAULT, Ticker.system())) {
+      Survey survey = new GrpcSurvey(client::directory, channels);
+      PartitionIdentity one = cluster.replica(ONE, 0).metadata().identity().orElseThrow();
+
+      List<PartitionProgress> answers = survey.ask(one).get().orElseThrow();
+
+      assertThat(answers)
+          .hasSize(PARTITIONS)
+          .allMatch(answer -> answer.regions().size() == 2 && answer.complete().millis() > 0);
+      assertThat(answers.stream().mapToLong(PartitionProgress::written).sum()).isEqualTo(10);
+      cluster.kill(cluster.onlyNode());
+      assertThat(survey.ask(cluster.replica(THREE, 0).metadata().identity().orElseThrow()).get())
+          .isEmpty();
+    }
   }
 
   @Test

@@ -16,6 +16,8 @@ import dev.isochrone.zone.store.kv.MemoryEngine;
 import dev.isochrone.zone.store.record.PartitionMetadata;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
@@ -115,7 +117,13 @@ final class SimulatedReplica {
     }
     sweeper =
         new PartitionSweeper(
-            replica(), RETENTION, clocks.clock()::now, cluster.scheduler()::nanos, new LongAdder());
+            replica(),
+            RETENTION,
+            clocks.clock()::now,
+            cluster.scheduler()::nanos,
+            // Multi-master rows keep their deletions, which the checkers compare.
+            asker -> CompletableFuture.completedFuture(Optional.empty()),
+            new LongAdder());
     scheduleFlush(node.incarnation());
   }
 

@@ -1,6 +1,7 @@
 package dev.isochrone.zone.grpc;
 
 import dev.isochrone.api.internal.v1.CopiesGrpc;
+import dev.isochrone.api.internal.v1.CopyProgress;
 import dev.isochrone.api.internal.v1.CopySubject;
 import dev.isochrone.api.internal.v1.DigestAnswer;
 import dev.isochrone.api.internal.v1.DigestRequest;
@@ -20,6 +21,7 @@ import dev.isochrone.zone.comparison.StoredRows;
 import dev.isochrone.zone.gateway.Gateway;
 import dev.isochrone.zone.gateway.LocalNode;
 import dev.isochrone.zone.partition.PartitionReplica;
+import dev.isochrone.zone.retention.PartitionProgress;
 import io.grpc.stub.StreamObserver;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -64,8 +66,35 @@ public final class CopiesService extends CopiesGrpc.CopiesImplBase {
         CopiesWire::toProto);
   }
 
+  @Override
+  public void progress(CopySubject subject, StreamObserver<CopyProgress> observer) {
+    CompletableFuture<Outcome<PartitionProgress>> progress =
+        asLeader(
+            subject,
+            leader ->
+                CompletableFuture.completedFuture(
+                    Outcome.done(PartitionProgress.of(leader.metadata()))));
+    UnaryResponses.send(progress, observer, /* requestId= */ "", CopiesWire::toProto);
+  }
+
   private <T> CompletableFuture<Outcome<T>> read(
       CopySubject subject, Function<RowSource, Outcome<T>> reading) {
+    return CopiesWire.origin(subject)
+        .fold(
+            origin -> {
+              RowScope scope = RowScope.of(gateway.directory(), origin);
+              return asLeader(
+                  subject,
+                  leader ->
+                      scope.removedRegions() == subject.getRemovedRegions()
+                          ? threads.read(() -> reading.apply(new StoredRows(leader.store(), scope)))
+                          : refused(RowScope.CHANGING));
+            },
+            CopiesService::refused);
+  }
+
+  private <T> CompletableFuture<Outcome<T>> asLeader(
+      CopySubject subject, Function<PartitionReplica, CompletableFuture<Outcome<T>>> answering) {
     ClusterId cluster = gateway.directory().cluster().id();
     if (!subject.getClusterId().equals(cluster.hex())
         || !subject.getRegion().equals(localNode.region().region().name())) {
@@ -75,22 +104,14 @@ public final class CopiesService extends CopiesGrpc.CopiesImplBase {
               "this node is in " + localNode.region().region() + " of cluster " + cluster));
     }
     Optional<PartitionReplica> leader =
-        replicas.find(subject.getPartition()).filter(PartitionReplica::isLeader);
+        replicas.find(subject.getPartition()).filter(PartitionReplica::isReadyForWrites);
     if (leader.isEmpty()) {
       return refused(
           Refusal.notLeader(
               localNode.region().region(),
               gateway.leader(subject.getPartition()).map(NodeEntry::client)));
     }
-    return CopiesWire.origin(subject)
-        .fold(
-            origin -> {
-              RowScope scope = RowScope.of(gateway.directory(), origin);
-              return scope.removedRegions() == subject.getRemovedRegions()
-                  ? threads.read(() -> reading.apply(new StoredRows(leader.get().store(), scope)))
-                  : refused(RowScope.CHANGING);
-            },
-            CopiesService::refused);
+    return answering.apply(leader.get());
   }
 
   private static <T> CompletableFuture<Outcome<T>> refused(Refusal refusal) {

@@ -1,5 +1,6 @@
 package dev.isochrone.zone.grpc;
 
+import dev.isochrone.api.internal.v1.CopyProgress;
 import dev.isochrone.api.internal.v1.CopySubject;
 import dev.isochrone.api.internal.v1.DigestAnswer;
 import dev.isochrone.api.internal.v1.DigestRequest;
@@ -21,11 +22,13 @@ import dev.isochrone.zone.comparison.RangeDigest;
 import dev.isochrone.zone.comparison.RowSource;
 import dev.isochrone.zone.comparison.RowSummary;
 import dev.isochrone.zone.comparison.SiblingSummary;
+import dev.isochrone.zone.retention.PartitionProgress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /** Converts the messages of {@code isochrone.internal.v1.Copies}. */
 final class CopiesWire {
@@ -122,6 +125,30 @@ final class CopiesWire {
               rows,
               answer.getMore());
         });
+  }
+
+  static CopyProgress toProto(PartitionProgress progress) {
+    return CopyProgress.newBuilder()
+        .setOrigin(progress.partition().origin().number())
+        .setPartition(progress.partition().partition())
+        .addAllRegion(progress.regions().stream().map(Origin::number).toList())
+        .setComplete(progress.complete().packed())
+        .setOffset(progress.offset())
+        .setWritten(progress.written())
+        .setTrimmed(progress.trimmed())
+        .build();
+  }
+
+  static Outcome<PartitionProgress> fromProto(CopyProgress answer) {
+    return construct(
+        () ->
+            new PartitionProgress(
+                new OriginPartition(new Origin(answer.getOrigin()), answer.getPartition()),
+                answer.getRegionList().stream().map(Origin::new).collect(Collectors.toSet()),
+                new HlcTimestamp(answer.getComplete()),
+                answer.getOffset(),
+                answer.getWritten(),
+                answer.getTrimmed()));
   }
 
   private static ListCopiesAnswer.Row.Builder rowWith(SiblingSummary siblings) {

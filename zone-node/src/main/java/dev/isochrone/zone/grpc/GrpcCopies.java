@@ -21,10 +21,12 @@ import dev.isochrone.wire.grpc.LeaderCall;
 import dev.isochrone.wire.grpc.UnaryCall;
 import dev.isochrone.zone.comparison.RowScope;
 import dev.isochrone.zone.comparison.RowSource;
+import dev.isochrone.zone.retention.PartitionProgress;
 import io.grpc.MethodDescriptor;
 import io.grpc.StatusRuntimeException;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /**
@@ -68,6 +70,7 @@ public final class GrpcCopies implements RowSource {
     DigestRequest.Builder request = DigestRequest.newBuilder().setSubject(subject);
     ranges.forEach(range -> request.addRange(CopiesWire.toProto(range)));
     return call(CopiesGrpc.getDigestMethod(), request.build())
+        .join()
         .fold(answer -> CopiesWire.fromProto(answer, ranges.size()), Outcome::refused);
   }
 
@@ -78,18 +81,25 @@ public final class GrpcCopies implements RowSource {
             .setSubject(subject)
             .setRange(CopiesWire.toProto(range))
             .build();
-    return call(CopiesGrpc.getListMethod(), request).fold(CopiesWire::fromProto, Outcome::refused);
+    return call(CopiesGrpc.getListMethod(), request)
+        .join()
+        .fold(CopiesWire::fromProto, Outcome::refused);
   }
 
-  private <Q, A> Outcome<A> call(MethodDescriptor<Q, A> method, Q request) {
+  /** Asks how far the partition has come. Does not block. */
+  CompletableFuture<Outcome<PartitionProgress>> progress() {
+    return call(CopiesGrpc.getProgressMethod(), subject)
+        .thenApply(answer -> answer.fold(CopiesWire::fromProto, Outcome::refused));
+  }
+
+  private <Q, A> CompletableFuture<Outcome<A>> call(MethodDescriptor<Q, A> method, Q request) {
     TimeLimit deadline = TimeLimit.in(TIMEOUT, channels.ticker());
     return LeaderCall.<NodeEntry, A>send(
-            nodes,
-            0,
-            leader -> nodes.stream().filter(node -> node.id().equals(leader.node())).findAny(),
-            deadline::isExpired,
-            (node, onOutcome) -> send(node, method, request, deadline.remaining(), onOutcome))
-        .join();
+        nodes,
+        0,
+        leader -> nodes.stream().filter(node -> node.id().equals(leader.node())).findAny(),
+        deadline::isExpired,
+        (node, onOutcome) -> send(node, method, request, deadline.remaining(), onOutcome));
   }
 
   private <Q, A> void send(

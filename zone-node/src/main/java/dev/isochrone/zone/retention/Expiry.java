@@ -1,26 +1,41 @@
 package dev.isochrone.zone.retention;
 
+import com.google.common.collect.Comparators;
 import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.Origin;
+import dev.isochrone.model.Stamp;
 import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.model.row.ConflictCodec;
 import dev.isochrone.model.row.ConflictRecord;
 import dev.isochrone.model.row.RecordCodec;
+import dev.isochrone.model.table.ConflictPolicy;
 import dev.isochrone.zone.store.kv.ColumnFamily;
 import dev.isochrone.zone.store.kv.StoreException;
 import dev.isochrone.zone.store.record.ActiveRule;
 import dev.isochrone.zone.store.record.StoredConflict;
 import dev.isochrone.zone.store.record.StoredRow;
 import java.time.Duration;
+import java.util.Optional;
 
 /**
  * What is old enough to be removed.
  *
  * @param rows deleted rows whose deletion is not after this time
  * @param conflicts conflict records whose later write is not after this time
+ * @param ownLww like {@code rows}, for this region's deletions in {@code lww} tables
+ * @param otherLww the same for those of other regions. They stay twice as long, so that their
+ *     writer forgets them first: it would report a conflict with a write that found no trace of the
+ *     row
  */
-record Expiry(HlcTimestamp rows, HlcTimestamp conflicts) {
-  static Expiry at(HlcTimestamp now, RetentionConfig config) {
-    return new Expiry(before(now, config.deletedRows()), before(now, config.conflicts()));
+record Expiry(
+    HlcTimestamp rows, HlcTimestamp conflicts, HlcTimestamp ownLww, HlcTimestamp otherLww) {
+  static Expiry at(HlcTimestamp now, RetentionConfig config, HlcTimestamp horizon) {
+    HlcTimestamp rows = before(now, config.deletedRows());
+    return new Expiry(
+        rows,
+        before(now, config.conflicts()),
+        Comparators.min(horizon, rows),
+        Comparators.min(horizon, before(rows, config.deletedRows())));
   }
 
   /** Nothing is as old as {@link HlcTimestamp#MIN}. */
@@ -31,14 +46,21 @@ record Expiry(HlcTimestamp rows, HlcTimestamp conflicts) {
   }
 
   /**
-   * Whether the row can be removed. Everything in a dropped table has expired. Deletions in
-   * multi-master tables never do: an older write or copy of another region may be on its way.
+   * Whether the row can be removed. Everything in a dropped table has expired. Deletions in {@code
+   * vector} tables never do: any later write can become their sibling.
    */
-  boolean hasExpired(ActiveRule rule, StoredRow row) {
+  boolean hasExpired(ActiveRule rule, StoredRow row, Origin self) {
+    Stamp stamp = row.version().stamp();
+    HlcTimestamp lww = stamp.origin().equals(self) ? ownLww : otherLww;
+    HlcTimestamp newest = rule.policy().isEmpty() ? rows : lww;
     return rule.isDropped()
-        || (rule.policy().isEmpty()
+        || (forgetsDeletions(rule)
             && RecordCodec.isTombstone(row.record())
-            && !row.version().stamp().at().isAfter(rows));
+            && !stamp.at().isAfter(newest));
+  }
+
+  static boolean forgetsDeletions(ActiveRule rule) {
+    return !rule.policy().equals(Optional.of(ConflictPolicy.VECTOR));
   }
 
   /**

@@ -2,11 +2,17 @@ package dev.isochrone.zone.retention;
 
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.hlc.Ticker;
+import dev.isochrone.model.table.ConflictPolicy;
 import dev.isochrone.zone.partition.PartitionReplica;
 import dev.isochrone.zone.store.record.ActiveRule;
+import dev.isochrone.zone.store.record.PartitionMetadata;
 import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Removes expired data of one partition while this node leads it. Dropped tables have a sweep of
@@ -21,6 +27,13 @@ public final class PartitionSweeper {
   private final PartitionReplica replica;
   private final Sweep dropped;
   private final Sweep old;
+  private final DeletionHorizon horizon = new DeletionHorizon();
+  private final Survey survey;
+  private final RetentionConfig config;
+  private final Ticker ticker;
+
+  private @Nullable CompletableFuture<Optional<List<PartitionProgress>>> asked;
+  private long nextSurveyNanos;
 
   /**
    * Creates the sweeper of a replica, which may be a follower.
@@ -32,8 +45,14 @@ public final class PartitionSweeper {
       RetentionConfig config,
       Supplier<HlcTimestamp> clock,
       Ticker ticker,
+      Survey survey,
       LongAdder removed) {
-    Supplier<Expiry> expiry = () -> Expiry.at(clock.get(), config);
+    Supplier<Expiry> expiry =
+        () -> Expiry.at(clock.get(), config, horizon.current(replica.metadata()));
+    this.survey = survey;
+    this.config = config;
+    this.ticker = ticker;
+    this.nextSurveyNanos = ticker.nanos();
     this.replica = replica;
     this.dropped =
         new Sweep(replica, ActiveRule::isDropped, expiry, DROPPED_INTERVAL, ticker, removed);
@@ -43,8 +62,9 @@ public final class PartitionSweeper {
   }
 
   private static boolean canExpire(ActiveRule rule, RetentionConfig config) {
-    Duration age = rule.policy().isEmpty() ? config.deletedRows() : config.conflicts();
-    return !rule.isDropped() && !age.isZero();
+    return !rule.isDropped()
+        && ((Expiry.forgetsDeletions(rule) && !config.deletedRows().isZero())
+            || (rule.policy().isPresent() && !config.conflicts().isZero()));
   }
 
   /** Waiting a tenth of the shorter time adds little to it. */
@@ -62,8 +82,28 @@ public final class PartitionSweeper {
    */
   public void step() {
     if (replica.isReadyForWrites() && !replica.store().isFull()) {
+      advanceHorizon();
       dropped.step();
       old.step();
     }
+  }
+
+  private void advanceHorizon() {
+    PartitionMetadata metadata = replica.metadata();
+    if (asked == null && ticker.nanos() - nextSurveyNanos >= 0 && needsHorizon(metadata)) {
+      nextSurveyNanos = ticker.nanos() + interval(config).toNanos();
+      asked = survey.ask(metadata.identity().orElseThrow());
+    }
+    if (asked != null && asked.isDone()) {
+      asked.join().ifPresent(others -> horizon.onSurvey(metadata, others));
+      asked = null;
+    }
+  }
+
+  private boolean needsHorizon(PartitionMetadata metadata) {
+    return !config.deletedRows().isZero()
+        && metadata.tables().rules().values().stream()
+            .anyMatch(
+                rule -> !rule.isDropped() && rule.policy().equals(Optional.of(ConflictPolicy.LWW)));
   }
 }

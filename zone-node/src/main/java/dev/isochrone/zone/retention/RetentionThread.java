@@ -32,6 +32,7 @@ public final class RetentionThread implements AutoCloseable {
       Supplier<Collection<PartitionReplica>> replicas,
       IntSupplier formatLevel,
       RetentionConfig config,
+      Survey survey,
       HybridClock clock,
       Ticker ticker) {}
 
@@ -88,7 +89,12 @@ public final class RetentionThread implements AutoCloseable {
 
   private PartitionSweeper sweeper(PartitionReplica replica) {
     return new PartitionSweeper(
-        replica, context.config(), context.clock()::now, context.ticker(), removed);
+        replica,
+        context.config(),
+        context.clock()::now,
+        context.ticker(),
+        context.survey(),
+        removed);
   }
 
   /** Waits until the thread no longer reads a store. */

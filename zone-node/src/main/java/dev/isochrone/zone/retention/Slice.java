@@ -1,5 +1,8 @@
 package dev.isochrone.zone.retention;
 
+import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.Origin;
+import dev.isochrone.model.Stamp;
 import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.model.key.StoredKeyRange;
 import dev.isochrone.model.row.ConflictId;
@@ -39,9 +42,9 @@ record Slice(
    * @param conflict the last conflict record that was read
    */
   record Place(ActiveRule rule, Optional<StoredKeyRange> rows, Optional<ConflictId> conflict) {
-    /** Only conflict records expire in a multi-master table that still exists. */
+    /** Only conflict records expire in a {@code vector} table that still exists. */
     static Place beginOf(ActiveRule rule) {
-      boolean hasExpiringRows = rule.isDropped() || rule.policy().isEmpty();
+      boolean hasExpiringRows = rule.isDropped() || Expiry.forgetsDeletions(rule);
       return new Place(
           rule,
           hasExpiringRows ? Optional.of(StoredKeyRange.ofTable(rule.tableId())) : Optional.empty(),
@@ -73,13 +76,15 @@ record Slice(
     List<RowKey> expired = new ArrayList<>();
     Place next = from;
     try (StoreSnapshot snapshot = replica.store().snapshot()) {
+      Origin self = snapshot.metadata().identity().orElseThrow().self().origin();
       Iterator<KeyedRow> rows = snapshot.rows(range);
       for (int read = 0;
           rows.hasNext() && read < READ_MAX && expired.size() < EXPIRED_MAX;
           read++) {
         KeyedRow row = rows.next();
         next = from.after(row.key());
-        if (expiry.hasExpired(from.rule(), row.row())) {
+        if (expiry.hasExpired(from.rule(), row.row(), self)
+            && !hasConflicts(replica, from.rule(), row.key())) {
           expired.add(new RowKey(row.key(), row.row().version()));
         }
       }
@@ -92,6 +97,16 @@ record Slice(
           ReplicationPoint.of(snapshot.metadata()),
           Optional.of(next));
     }
+  }
+
+  /** A copy of all rows finds conflict records only through their row, so the row outlasts them. */
+  private static boolean hasConflicts(PartitionReplica replica, ActiveRule rule, StoredKey key) {
+    if (rule.isDropped() || rule.policy().isEmpty()) {
+      return false;
+    }
+    ConflictId beforeAll = new ConflictId(key, new Stamp(HlcTimestamp.MIN, new Origin(1)));
+    return replica.store().conflicts().list(key.tableId(), Optional.of(beforeAll), 1).stream()
+        .anyMatch(conflict -> conflict.id().key().equals(key));
   }
 
   private static Slice readConflicts(PartitionReplica replica, Place from, Expiry expiry) {

@@ -11,6 +11,7 @@ import dev.isochrone.hlc.HybridClock;
 import dev.isochrone.hlc.TimeLimit;
 import dev.isochrone.model.Origin;
 import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.request.Condition;
 import dev.isochrone.model.row.CausalContext;
@@ -20,6 +21,7 @@ import dev.isochrone.model.row.OriginPartition;
 import dev.isochrone.model.row.RowVersion;
 import dev.isochrone.model.table.ConflictPolicy;
 import dev.isochrone.zone.SingleMemberGroup;
+import dev.isochrone.zone.retention.PartitionProgress;
 import dev.isochrone.zone.retention.PartitionSweeper;
 import dev.isochrone.zone.retention.RetentionConfig;
 import dev.isochrone.zone.store.PartitionStore;
@@ -33,6 +35,8 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.LongAdder;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -40,19 +44,24 @@ import org.junit.jupiter.api.Test;
 
 class PartitionSweeperTest {
   private static final int LWW = 11;
+  private static final int VECTOR = 12;
   private static final Origin PEER = Entries.REMOTE;
   private static final TimeLimit NO_DEADLINE = new TimeLimit(() -> 0, 1);
   private static final RetentionConfig CONFIG =
       new RetentionConfig(Duration.ofHours(1), Duration.ofHours(3));
   private static final long HOUR_MILLIS = 3_600_000;
   private static final List<ActiveRule> RULES =
-      List.of(Entries.RULE.rule(), ActiveRule.multiMaster(LWW, 1, 1, ConflictPolicy.LWW));
+      List.of(
+          Entries.RULE.rule(),
+          ActiveRule.multiMaster(LWW, 1, 1, ConflictPolicy.LWW),
+          ActiveRule.multiMaster(VECTOR, 1, 1, ConflictPolicy.VECTOR));
 
   private final MemoryEngine disk = new MemoryEngine();
   private long wallMillis = 1_000 * HOUR_MILLIS;
   private PartitionReplica replica;
   private final LongAdder removed = new LongAdder();
   private PartitionSweeper sweeper;
+  private HlcTimestamp peerComplete = HlcTimestamp.MIN;
 
   @BeforeEach
   void open() throws IOException {
@@ -94,6 +103,17 @@ class PartitionSweeperTest {
             CONFIG,
             () -> HlcTimestamp.of(wallMillis, 0),
             () -> wallMillis * 1_000_000,
+            partition ->
+                CompletableFuture.completedFuture(
+                    Optional.of(
+                        List.of(
+                            new PartitionProgress(
+                                new OriginPartition(PEER, 0),
+                                Set.of(PEER, Entries.LOCAL),
+                                peerComplete,
+                                0,
+                                0,
+                                0)))),
             removed);
   }
 
@@ -208,6 +228,38 @@ class PartitionSweeperTest {
     assertThat(storedKeys(ColumnFamily.ROWS)).isEqualTo(1);
   }
 
+  @Test
+  void step_multiMasterDeletions_goFromLwwTablesAfterPeerAndConflicts() {
+    StoredKey withConflict = Entries.key(LWW, 1);
+    StoredKey plain = Entries.key(LWW, 2);
+    StoredKey vector = Entries.key(VECTOR, 2);
+    write(blindPut(1));
+    List.of(withConflict, plain, vector).forEach(key -> write(blind(key, Optional.empty())));
+    wallMillis += HOUR_MILLIS;
+    receive(Entries.change(1, 3, Entries.version(wallMillis, PEER), 3), /* settled= */ 1);
+    replica.recordAck(PEER, replica.metadata().outbox().last());
+    sweepForHalfAnHour();
+    assertThat(replica.store().newest(plain)).isPresent();
+
+    peerComplete = HlcTimestamp.of(wallMillis, 0);
+    sweepForHalfAnHour();
+    assertThat(replica.store().newest(plain)).isEmpty();
+    assertThat(replica.store().newest(withConflict)).isPresent();
+
+    wallMillis += HOUR_MILLIS;
+    sweepForHalfAnHour();
+    assertThat(replica.store().newest(withConflict)).isEmpty();
+    assertThat(replica.store().newest(vector)).isPresent();
+    assertThat(storedKeys(ColumnFamily.ROWS)).isEqualTo(2);
+  }
+
+  private void sweepForHalfAnHour() {
+    for (int pass = 0; pass < 5; pass++) {
+      wallMillis += HOUR_MILLIS / 10;
+      sweep();
+    }
+  }
+
   private void sweep() {
     for (int i = 0; i < 30; i++) {
       sweeper.step();
@@ -217,7 +269,11 @@ class PartitionSweeperTest {
   private void drop() {
     replica.follow(
         new LogPreamble(
-            replica.metadata().identity().orElseThrow(), List.of(PEER), List.of(), LWW, List.of()));
+            replica.metadata().identity().orElseThrow(),
+            List.of(PEER),
+            List.of(),
+            VECTOR,
+            List.of()));
     replica.tick();
     assertThat(replica.metadata().tables().rules().values()).allMatch(ActiveRule::isDropped);
   }
@@ -230,9 +286,13 @@ class PartitionSweeperTest {
 
   /** A write that replaces a version without having read it. */
   private static Mutation blindPut(int content) {
+    return blind(Entries.key(LWW, 1), Optional.of(Entries.document(content)));
+  }
+
+  private static Mutation blind(StoredKey key, Optional<Bytes> document) {
     return new Mutation(
-        Entries.key(LWW, 1),
-        Optional.of(Entries.document(content)),
+        key,
+        document,
         Condition.None.NONE,
         new Mutation.RoutedBy(1, 0),
         new RowVersion.WrittenBy(1, 1),
