@@ -75,6 +75,7 @@ final class PartitionLinks implements PartitionReplica.Listener, AutoCloseable {
   private final Map<Origin, PeerCopier> copiers = new HashMap<>();
 
   private final DepartureRelay relay;
+  private final CopyRates rates = new CopyRates();
 
   /** Used by the thread that calls {@link #tick}. */
   private long limitsCheckedNanos;
@@ -156,7 +157,8 @@ final class PartitionLinks implements PartitionReplica.Listener, AutoCloseable {
     @Nullable LinkSet running = runningLinks();
     return running == null
         ? List.of()
-        : new PeerLagReport(replica, context.clock(), context.ticker()).links(running.statuses());
+        : new PeerLagReport(replica, context.clock(), context.ticker(), rates)
+            .links(running.statuses());
   }
 
   /** Pauses and resumes the links as the partition's log says. */
@@ -194,6 +196,10 @@ final class PartitionLinks implements PartitionReplica.Listener, AutoCloseable {
     }
     for (LinkStatus status : running.statuses()) {
       PeerProgress peerProgress = replica.metadata().tables().peers().get(status.peer().origin());
+      if (peerProgress != null) {
+        rates.observe(
+            status.peer().origin(), peerProgress, status.isStreaming(), context.ticker().nanos());
+      }
       long acknowledged = outbox.acknowledged(status.acknowledged());
       if (peerProgress != null
           && peerProgress.state() != PeerProgress.State.REMOVED
@@ -227,7 +233,7 @@ final class PartitionLinks implements PartitionReplica.Listener, AutoCloseable {
    * gets a copy of all rows may finish it: it would only get another one.
    */
   private void checkLimits(OutboxLimits limits, Set<Origin> streaming) {
-    PeerLagReport lags = new PeerLagReport(replica, context.clock(), context.ticker());
+    PeerLagReport lags = new PeerLagReport(replica, context.clock(), context.ticker(), rates);
     replica
         .metadata()
         .tables()

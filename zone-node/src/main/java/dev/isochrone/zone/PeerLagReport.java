@@ -11,6 +11,7 @@ import dev.isochrone.replication.driver.LinkStatus;
 import dev.isochrone.wire.cluster.ReplicaStatus;
 import dev.isochrone.zone.disk.OutboxLimits;
 import dev.isochrone.zone.partition.PartitionReplica;
+import dev.isochrone.zone.store.record.ActiveRule;
 import dev.isochrone.zone.store.record.PartitionMetadata;
 import dev.isochrone.zone.store.record.PeerProgress;
 import java.time.Duration;
@@ -18,13 +19,15 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Computes how far each peer region lags behind a partition led here. Lag is counted from what the
  * peer has acknowledged, so it is never underestimated. Until this leader has heard from a peer,
  * its lag is unknown.
  */
-record PeerLagReport(PartitionReplica replica, HybridClock clock, Ticker ticker) {
+record PeerLagReport(PartitionReplica replica, HybridClock clock, Ticker ticker, CopyRates rates) {
   /** How much of the outbox is read to estimate the size of the rest. */
   private static final int SAMPLE_BYTES = 64 << 10;
 
@@ -48,10 +51,14 @@ record PeerLagReport(PartitionReplica replica, HybridClock clock, Ticker ticker)
     boolean hasLoss = metadata.lineage().loss().isPresent();
     ReplicaStatus.LinkState state =
         hasLoss ? ReplicaStatus.LinkState.PARKED : state(link, progress);
+    String why =
+        Stream.of(reason(link, state), copy(link.peer().origin(), progress, missingRows))
+            .filter(part -> !part.isEmpty())
+            .collect(Collectors.joining("; "));
     return new ReplicaStatus.Link(
         link.peer().region(),
         state,
-        hasLoss ? "the partition lost changes" : reason(link, state) + copy(progress, missingRows),
+        hasLoss ? "the partition lost changes" : why,
         acknowledged,
         new ReplicaStatus.Behind(
             lag(link.frontier()),
@@ -67,7 +74,10 @@ record PeerLagReport(PartitionReplica replica, HybridClock clock, Ticker ticker)
     Origin self = metadata.identity().orElseThrow().self().origin();
     long rows =
         metadata.tables().rowCounts().entrySet().stream()
-            .filter(count -> count.getKey().origin().equals(self))
+            .filter(
+                count ->
+                    count.getKey().origin().equals(self)
+                        || isMultiMaster(count.getKey().tableId(), metadata))
             .mapToLong(Map.Entry::getValue)
             .sum();
     if (progress.state() == PeerProgress.State.NEEDS_BOOTSTRAP) {
@@ -76,19 +86,30 @@ record PeerLagReport(PartitionReplica replica, HybridClock clock, Ticker ticker)
     return progress.isCopying() ? Math.max(0, rows - progress.copy().orElseThrow().rows()) : 0;
   }
 
+  private static boolean isMultiMaster(int tableId, PartitionMetadata metadata) {
+    ActiveRule rule = metadata.tables().rules().get(tableId);
+    return rule != null && rule.policy().isPresent();
+  }
+
   /** About: rows of all regions count alike. */
   private long bytes(long rows, PartitionMetadata metadata) {
     long all = metadata.tables().rowCounts().values().stream().mapToLong(Long::longValue).sum();
     return all == 0 ? 0 : Math.round((double) replica.store().storedBytes() * rows / all);
   }
 
-  private static String copy(Optional<PeerProgress> progress, long missingRows) {
+  private String copy(Origin to, Optional<PeerProgress> progress, long missingRows) {
     if (progress.filter(PeerProgress::isCopying).isPresent()) {
-      return "; gets a copy of all rows, about " + missingRows + " left";
+      String time =
+          progress
+              .flatMap(PeerProgress::copy)
+              .flatMap(copy -> rates.secondsLeft(to, copy, missingRows, ticker.nanos()))
+              .map(seconds -> " and " + seconds + " s")
+              .orElse("");
+      return "gets a copy of all rows, about " + missingRows + " rows" + time + " left";
     }
     return progress
         .filter(peer -> peer.state() == PeerProgress.State.NEEDS_BOOTSTRAP)
-        .map(peer -> "; lacks too many changes, and gets a copy of all rows when it is back")
+        .map(peer -> "lacks too many changes, and gets a copy of all rows when it is back")
         .orElse("");
   }
 
