@@ -20,6 +20,9 @@ final class InFlightWindow {
     }
   }
 
+  private static final int UNPACED_BATCHES = 4;
+  private static final long PAUSE_STEP_NANOS = 2_000_000;
+
   private final Deque<Batch> unacknowledged = new ArrayDeque<>();
   private int credits;
   private long sent;
@@ -42,6 +45,15 @@ final class InFlightWindow {
     return unacknowledged.size() >= credits;
   }
 
+  /**
+   * How long the next batch should collect changes; the fuller the window, the longer. Without
+   * pauses, small batches take all credits at once, and later changes wait for most of a round
+   * trip.
+   */
+  long pauseNanos() {
+    return Math.max(0, unacknowledged.size() + 1 - UNPACED_BATCHES) * PAUSE_STEP_NANOS;
+  }
+
   boolean isEmpty() {
     return unacknowledged.isEmpty();
   }
@@ -53,10 +65,12 @@ final class InFlightWindow {
 
   /**
    * Whether to send a batch that carries only this closed timestamp: it is newer than the last one
-   * sent, and no other batch without changes is in flight.
+   * sent, and batches without changes have less than a quarter of the credits. With only one of
+   * them in flight, a frontier would advance once per round trip.
    */
   boolean shouldSendTime(HlcTimestamp closed) {
-    return closed.isAfter(closedSent) && unacknowledged.stream().noneMatch(Batch::carriesOnlyTime);
+    return closed.isAfter(closedSent)
+        && 4 * unacknowledged.stream().filter(Batch::carriesOnlyTime).count() < credits;
   }
 
   void sent(long to, HlcTimestamp closed) {

@@ -39,7 +39,7 @@ import java.util.OptionalLong;
  *   <li>A batch begins where the previous one ended; the first begins at the peer's cursor.
  *   <li>There are never more unacknowledged batches than the peer gave credits for.
  *   <li>A batch without changes, which only carries a closed timestamp, is sent only if the outbox
- *       has nothing else and no other such batch is unacknowledged.
+ *       has nothing else and such batches have less than a quarter of the credits.
  *   <li>A batch never carries a closed timestamp that the outbox has not closed.
  *   <li>A batch never contains a row that the peer must not hold.
  *   <li>Nothing is sent to a peer whose history differs from that of the outbox.
@@ -100,6 +100,7 @@ public final class LinkSender {
   // State of the current stream.
   private long session;
   private final InFlightWindow window = new InFlightWindow();
+  private long nextBatchNanos;
   private boolean writable;
   private boolean resumed; // the peer reported a gap, and has acknowledged nothing since
 
@@ -165,6 +166,9 @@ public final class LinkSender {
 
   /** When the next tick is due at the latest; empty if no timer is running. */
   public OptionalLong tickDueNanos() {
+    if (isPacing() && !window.isFull() && nextBatchNanos - deadlineNanos < 0) {
+      return OptionalLong.of(nextBatchNanos);
+    }
     return switch (phase) {
       case WAITING, OPENING -> OptionalLong.of(deadlineNanos);
       case STREAMING ->
@@ -408,7 +412,7 @@ public final class LinkSender {
 
   /** Reads the outbox or sends a closed timestamp if credits and the stream's buffer allow it. */
   private void sendNext() {
-    if (phase != Phase.STREAMING || !writable || window.isFull()) {
+    if (phase != Phase.STREAMING || !writable || window.isFull() || isPacing()) {
       return;
     }
     long sent = window.sent();
@@ -428,6 +432,8 @@ public final class LinkSender {
       startAnswerTimeout();
     }
     window.sent(slice.to(), closed);
+    boolean hasBacklog = slice.to() < announced.sequence();
+    nextBatchNanos = nowNanos + (hasBacklog ? 0 : window.pauseNanos());
     ChangeBatch batch =
         new ChangeBatch(
             source,
@@ -445,6 +451,10 @@ public final class LinkSender {
       acknowledged = sequence;
       actions.add(new SenderAction.PeerAcked(sequence));
     }
+  }
+
+  private boolean isPacing() {
+    return phase == Phase.STREAMING && window.pauseNanos() > 0 && nowNanos - nextBatchNanos < 0;
   }
 
   private boolean isOpen() {

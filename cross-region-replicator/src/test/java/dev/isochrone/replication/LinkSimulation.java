@@ -25,7 +25,7 @@ final class LinkSimulation {
   private static final LinkConfig CONFIG =
       new LinkConfig(
           600,
-          4,
+          8,
           100,
           Duration.ofMillis(300),
           new LinkConfig.Retry(Duration.ofMillis(10), Duration.ofMillis(200)));
@@ -225,7 +225,9 @@ final class LinkSimulation {
 
     Stream(long session) {
       this.session = session;
-      this.receiver = new LinkReceiver(new LinkTarget(CLUSTER, peer, FeatureLevels.SUPPORTED, 3));
+      int credits = scheduler.chance(50) ? 3 : 8; // 8 allow two batches without changes.
+      this.receiver =
+          new LinkReceiver(new LinkTarget(CLUSTER, peer, FeatureLevels.SUPPORTED, credits));
     }
 
     void begin() {
