@@ -409,6 +409,12 @@ final class ReplicaManager implements Gateway.Replicas {
             });
   }
 
+  /** Closes the present time in all partitions that this node leads, with one entry per log. */
+  void closeTimestamps() {
+    Runnable all = () -> openReplicas.values().forEach(open -> open.replica().closeTimestamp());
+    context.replicaContext().responseBatch().run(all);
+  }
+
   private void copyRows() {
     openReplicas.values().forEach(open -> open.links().copyRows());
   }

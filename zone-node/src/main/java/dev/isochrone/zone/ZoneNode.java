@@ -191,6 +191,7 @@ public final class ZoneNode implements AutoCloseable {
       mover.ifPresent(cleanup::add);
       ZoneNode node = new ZoneNode(resources, replicas, watchdog, services, clockGuard, mover);
       node.startPeriodicTasks(nodeContext, onFailure);
+      node.schedule(config.closeInterval().toMillis(), onFailure, replicas::closeTimestamps);
       services.servers().forEach(RpcServer::announceServing);
       cleanup.release();
       return node;

@@ -20,6 +20,8 @@ import java.util.Optional;
  *
  * @param dataDir used by this node only; contains its identity, clock bound, logs and stores
  * @param offsetMax the maximum clock offset between servers
+ * @param closeInterval how often a leader closes a timestamp; without writes, this determines the
+ *     staleness that reads state
  * @param tls for all ports and calls; if empty, the node uses plaintext and binds loopback only
  * @param observability settings for slow-request logging and diagnostics
  */
@@ -28,6 +30,7 @@ public record ZoneNodeConfig(
     Region region,
     Path dataDir,
     Duration offsetMax,
+    Duration closeInterval,
     GroupConfig group,
     StoreConfig store,
     EngineConfig engine,
@@ -35,6 +38,8 @@ public record ZoneNodeConfig(
     RetentionConfig retention,
     Optional<TlsConfig> tls,
     Observability observability) {
+  /** The default of {@link #closeInterval}; ADR 0031 says why it is not shorter. */
+  public static final Duration CLOSE_INTERVAL = Duration.ofMillis(600);
 
   /**
    * The storage engine of the node's partitions.
@@ -77,6 +82,7 @@ public record ZoneNodeConfig(
         region,
         dataDir,
         HybridClock.OFFSET_MAX,
+        CLOSE_INTERVAL,
         GroupConfig.DEFAULT,
         StoreConfig.DEFAULT,
         EngineConfig.DEFAULT,
@@ -107,7 +113,18 @@ public record ZoneNodeConfig(
   /** The same for another node. */
   public ZoneNodeConfig named(NodeId id) {
     return new ZoneNodeConfig(
-        id, region, dataDir, offsetMax, group, store, engine, disk, retention, tls, observability);
+        id,
+        region,
+        dataDir,
+        offsetMax,
+        closeInterval,
+        group,
+        store,
+        engine,
+        disk,
+        retention,
+        tls,
+        observability);
   }
 
   /** The same with another engine configuration. */
@@ -117,6 +134,7 @@ public record ZoneNodeConfig(
         region,
         dataDir,
         offsetMax,
+        closeInterval,
         group,
         store,
         engine,
@@ -133,6 +151,7 @@ public record ZoneNodeConfig(
         region,
         dataDir,
         offsetMax,
+        closeInterval,
         group,
         store,
         engine,
@@ -149,6 +168,7 @@ public record ZoneNodeConfig(
         region,
         dataDir,
         offsetMax,
+        closeInterval,
         group,
         store,
         engine,

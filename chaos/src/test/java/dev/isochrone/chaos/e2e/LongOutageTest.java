@@ -72,6 +72,7 @@ class LongOutageTest {
               config.region(),
               config.dataDir(),
               config.offsetMax(),
+              config.closeInterval(),
               new GroupConfig(
                   group.electionTimeoutMin(),
                   group.electionTimeoutMax(),

@@ -49,6 +49,7 @@ class RegionAwayTest {
               config.region(),
               config.dataDir(),
               config.offsetMax(),
+              config.closeInterval(),
               config.group(),
               config.store(),
               config.engine(),

@@ -19,6 +19,7 @@ import java.util.List;
  */
 final class SimulatedNode {
   private static final long TICK_MILLIS = 100;
+  private static final long CLOSE_MILLIS = 600;
   private static final long BOUND_MILLIS = 500;
 
   private final SimulatedCluster cluster;
@@ -73,6 +74,7 @@ final class SimulatedNode {
     replicas.forEach(simulatedReplica -> simulatedReplica.open(clocks));
     region.sharedLog().ifPresent(log -> log.start(id));
     repeat(TICK_MILLIS, current, () -> replicas.forEach(SimulatedReplica::tick));
+    repeat(CLOSE_MILLIS, current, () -> replicas.forEach(each -> each.replica().closeTimestamp()));
     repeat(BOUND_MILLIS, current, this::extendBound);
   }
 

@@ -148,20 +148,30 @@ public record NodeFile(
     }
   }
 
-  /** See {@link GroupConfig}. */
+  /** See {@link GroupConfig} and {@link ZoneNodeConfig#closeInterval}. */
   public record Group(
       @Nullable Duration electionTimeoutMin,
       @Nullable Duration electionTimeoutMax,
       @Nullable Duration confirmTimeout,
       @Nullable ByteSize entryMax,
-      @Nullable Integer keptEntries) {
+      @Nullable Integer keptEntries,
+      @Nullable Duration closeInterval) {
     private static final long ENTRY_BYTES_MIN = GroupConfig.DEFAULT.entryBytesMax();
     private static final long ENTRY_BYTES_MAX = 64L << 20;
 
     /** Ratis never purges fewer entries at once. */
     private static final int KEPT_ENTRIES_MIN = 1_024;
 
+    private static final long CLOSE_MILLIS_MIN = 10;
+    private static final long CLOSE_MILLIS_MAX = 1_000;
+
     public Group {
+      long closeMillis = or(closeInterval, ZoneNodeConfig.CLOSE_INTERVAL).toMillis();
+      if (closeMillis < CLOSE_MILLIS_MIN || closeMillis > CLOSE_MILLIS_MAX) {
+        throw new IllegalArgumentException(
+            "'close-interval' is %dms, and must be from %dms to %dms"
+                .formatted(closeMillis, CLOSE_MILLIS_MIN, CLOSE_MILLIS_MAX));
+      }
       requirePositive(electionTimeoutMin, "election-timeout-min");
       requirePositive(electionTimeoutMax, "election-timeout-max");
       requirePositive(confirmTimeout, "confirm-timeout");
@@ -399,6 +409,7 @@ public record NodeFile(
         new Region(region),
         file.resolveSibling(dataDir),
         or(offsetMax, HybridClock.OFFSET_MAX),
+        or(group == null ? null : group.closeInterval, ZoneNodeConfig.CLOSE_INTERVAL),
         group == null ? GroupConfig.DEFAULT : group.config(),
         store == null ? StoreConfig.DEFAULT : store.config(),
         engine == null ? ZoneNodeConfig.EngineConfig.DEFAULT : engine.config(),

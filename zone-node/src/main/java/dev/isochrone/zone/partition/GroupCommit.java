@@ -74,6 +74,8 @@ final class GroupCommit {
 
   @GuardedBy("this") private int inFlight;
 
+  @GuardedBy("this") private int announcedInFlight;
+
   @GuardedBy("this") private boolean closeRequested;
 
   private final AtomicInteger pumpRequests = new AtomicInteger();
@@ -140,12 +142,12 @@ final class GroupCommit {
   }
 
   /**
-   * Proposes an entry without commands, to close a timestamp. Does nothing if an entry is in
-   * flight, because that closes one too.
+   * Proposes an entry without commands, to close a timestamp. It precedes all queued commands. Does
+   * nothing if an entry is in flight whose closed timestamp peers will receive.
    */
   void proposeClose() {
     synchronized (this) {
-      closeRequested = inFlight == 0;
+      closeRequested = announcedInFlight == 0;
     }
     pump();
   }
@@ -182,10 +184,12 @@ final class GroupCommit {
    * @param expired receives the commands whose deadline has expired
    */
   private synchronized @Nullable ProposalBatch nextBatch(List<ProposalBatch.Pending> expired) {
-    boolean closeNow = closeRequested && inFlight == 0;
-    closeRequested = false;
     if (inFlight >= limits.inFlightMax()) {
       return null;
+    }
+    if (closeRequested) {
+      closeRequested = false;
+      return countInFlight(new ProposalBatch(List.of()));
     }
     List<ProposalBatch.Pending> commands = new ArrayList<>();
     int bytesLeft = limits.entryBytesMax();
@@ -203,11 +207,13 @@ final class GroupCommit {
       queue.remove();
       queuedBytes -= bytes;
     }
-    if (commands.isEmpty() && !closeNow) {
-      return null;
-    }
+    return commands.isEmpty() ? null : countInFlight(new ProposalBatch(commands));
+  }
+
+  private synchronized ProposalBatch countInFlight(ProposalBatch batch) {
     inFlight++;
-    return new ProposalBatch(commands);
+    announcedInFlight += batch.isAnnounced() ? 1 : 0;
+    return batch;
   }
 
   private static void refuseExpired(ProposalBatch.Pending expired) {
@@ -234,6 +240,7 @@ final class GroupCommit {
                 (outcome, failure) -> {
                   synchronized (this) {
                     inFlight--;
+                    announcedInFlight -= batch.isAnnounced() ? 1 : 0;
                   }
                   responseBatch.run(() -> completeRemaining(batch, outcome));
                   pump();

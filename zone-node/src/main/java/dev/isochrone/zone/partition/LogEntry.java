@@ -39,6 +39,10 @@ public record LogEntry(HlcTimestamp at, HlcTimestamp closed, List<Command> comma
    * are not announced, or two idle regions would answer each other without end.
    */
   public boolean isAnnounced() {
+    return isAnnounced(commands);
+  }
+
+  static boolean isAnnounced(List<Command> commands) {
     return commands.isEmpty() || commands.stream().anyMatch(Command.Write.class::isInstance);
   }
 }

@@ -31,7 +31,6 @@ import dev.isochrone.zone.store.CacheCounts;
 import dev.isochrone.zone.store.PartitionStore;
 import dev.isochrone.zone.store.record.Cursor;
 import dev.isochrone.zone.store.record.PartitionMetadata;
-import dev.isochrone.zone.store.record.PeerProgress;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -45,9 +44,6 @@ import java.util.function.Function;
  * node's services need. Thread-safe; never blocks.
  */
 public final class PartitionReplica implements AutoCloseable {
-  /** Without writes, a leader commits a CLOSE this often, so that frontiers advance. */
-  static final Duration CLOSE_INTERVAL = Duration.ofMillis(500);
-
   private static final Duration RETRY_AFTER = Duration.ofMillis(100);
 
   private static final Refusal NOT_CONFIRMED =
@@ -261,7 +257,7 @@ public final class PartitionReplica implements AutoCloseable {
    * <p>Without room for client writes, changes of peers are refused too; the peer keeps them and
    * retries. Commands that free space or need none are never refused for lack of space, so two full
    * regions can't block each other: batches without changes, acknowledgements ({@link #recordAck}),
-   * which allow the outbox to be trimmed, pauses, and the CLOSE of a {@link #tick}.
+   * which allow the outbox to be trimmed, pauses, and {@link #closeTimestamp}.
    */
   public CompletableFuture<Outcome<ApplyResult.Received>> receive(ChangeBatch batch) {
     Optional<Refusal> refusal =
@@ -406,8 +402,8 @@ public final class PartitionReplica implements AutoCloseable {
   }
 
   /**
-   * Proposes missing commands of the log's preamble, closes timestamps while there are no writes,
-   * and ends waits for peers whose time is over. Call it about every 200 ms.
+   * Proposes missing commands of the log's preamble, lets a shared log be purged, and ends waits
+   * for peers whose time is over. Call it about every 200 ms.
    */
   public void tick() {
     context.responseBatch().run(() -> stateMachine.peerWaits().tick(group.isLeader()));
@@ -415,12 +411,15 @@ public final class PartitionReplica implements AutoCloseable {
       return; // A clock that is ahead of wall time must not advance the clocks of the region.
     }
     preambleProgress.preamble().missingCommands(metadata()).forEach(commit::submitAndForget);
-    boolean hasPeers = PeerProgress.isAnyLeft(metadata().tables().peers().values());
-    boolean isCloseDue =
-        hasPeers
-            && !metadata().isFrozen()
-            && stateMachine.nanosSinceAnnounced() >= CLOSE_INTERVAL.toNanos();
-    if (isCloseDue || stateMachine.isFarBehindLog()) {
+    if (stateMachine.isFarBehindLog()) {
+      commit.proposeClose();
+    }
+  }
+
+  /** Closes the present time if this node leads, so that replicas and copies stay fresh. */
+  public void closeTimestamp() {
+    boolean isOpen = metadata().identity().isPresent() && !metadata().isFrozen();
+    if (isOpen && group.isLeader() && checkClock().isEmpty()) {
       commit.proposeClose();
     }
   }

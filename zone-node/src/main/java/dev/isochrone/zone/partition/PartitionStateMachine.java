@@ -38,7 +38,6 @@ final class PartitionStateMachine implements ReplicatedStateMachine<ProposalBatc
 
   private volatile boolean isFarBehindLog;
   private volatile boolean hasLeft;
-  private volatile long lastAnnouncedNanos;
 
   @GuardedBy("this") private PartitionReplica.@Nullable Listener listener;
 
@@ -49,7 +48,6 @@ final class PartitionStateMachine implements ReplicatedStateMachine<ProposalBatc
     this.state = new PartitionState(store);
     this.context = context;
     this.clock = context.clock();
-    this.lastAnnouncedNanos = context.ticker().nanos();
     this.timestampAssigner = new TimestampAssigner(clock, () -> state.metadata().time().last());
     clock.ratchet(state.metadata().time().last());
   }
@@ -69,11 +67,6 @@ final class PartitionStateMachine implements ReplicatedStateMachine<ProposalBatc
   /** The writes that wait for peer regions. Thread-safe. */
   PeerWaits peerWaits() {
     return peerWaits;
-  }
-
-  /** The time since peers were last told of changes or a closed timestamp. */
-  long nanosSinceAnnounced() {
-    return context.ticker().nanos() - lastAnnouncedNanos;
   }
 
   @Override
@@ -177,7 +170,6 @@ final class PartitionStateMachine implements ReplicatedStateMachine<ProposalBatc
   }
 
   private synchronized void notifyAnnounced() {
-    lastAnnouncedNanos = context.ticker().nanos();
     if (listener != null) {
       listener.onAnnounced();
     }

@@ -54,6 +54,11 @@ final class ProposalBatch implements Proposal {
     return entry;
   }
 
+  /** See {@link LogEntry#isAnnounced()}. */
+  boolean isAnnounced() {
+    return LogEntry.isAnnounced(commands);
+  }
+
   List<Command> commands() {
     return commands;
   }

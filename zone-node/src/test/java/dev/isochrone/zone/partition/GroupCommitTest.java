@@ -338,7 +338,7 @@ class GroupCommitTest {
   }
 
   @Test
-  void proposeClose_entryInFlight_proposesNothing() {
+  void proposeClose_writeInFlight_proposesNothing() {
     GroupCommit commit = commit(LIMITS);
     submit(commit, 1);
 
@@ -349,6 +349,22 @@ class GroupCommitTest {
     commit.proposeClose();
     commit.proposeClose();
     assertThat(sizes()).containsExactly(1, 0);
+  }
+
+  /** Otherwise a region that receives all the time would never tell its peers its own time. */
+  @Test
+  void proposeClose_busyWithUnannouncedEntries_takesNextTurn() {
+    GroupCommit commit = commit(LIMITS);
+    for (int i = 0; i < 4; i++) {
+      commit.submitAndForget(new Command.PeerAcked(Entries.LOCAL, i));
+    }
+
+    commit.proposeClose();
+    assertThat(sizes()).containsExactly(1, 1);
+
+    proposed.get(0).apply();
+    proposed.get(1).apply();
+    assertThat(sizes()).containsExactly(1, 1, 0, 2);
   }
 
   @Test

@@ -10,6 +10,7 @@ import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.hlc.HybridClock;
 import dev.isochrone.hlc.TimeLimit;
 import dev.isochrone.model.Origin;
+import dev.isochrone.model.Region;
 import dev.isochrone.model.Stamp;
 import dev.isochrone.model.Version;
 import dev.isochrone.model.bytes.Bytes;
@@ -32,6 +33,7 @@ import dev.isochrone.model.row.RowVersion;
 import dev.isochrone.model.table.ConflictPolicy;
 import dev.isochrone.model.table.Partitioning;
 import dev.isochrone.model.table.TableLocality;
+import dev.isochrone.placement.Departure;
 import dev.isochrone.placement.SlotRange;
 import dev.isochrone.zone.SingleMemberGroup;
 import dev.isochrone.zone.store.PartitionStore;
@@ -44,6 +46,7 @@ import dev.isochrone.zone.store.kv.KvSnapshot;
 import dev.isochrone.zone.store.kv.MemoryEngine;
 import dev.isochrone.zone.store.record.ActiveRule;
 import dev.isochrone.zone.store.record.PartitionIdentity;
+import dev.isochrone.zone.store.record.PartitionMetadata;
 import dev.isochrone.zone.store.record.PeerProgress;
 import java.io.IOException;
 import java.time.Duration;
@@ -63,7 +66,6 @@ class PartitionReplicaTest {
 
   private static final Origin LOCAL = new Origin(1);
   private static final Origin REMOTE = new Origin(2);
-  private static final long HOUR_NANOS = 3_600_000_000_000L;
   private static final TimeLimit NO_DEADLINE = new TimeLimit(() -> 0, 1);
   private static final StoredKey KEY =
       StoredKey.row(1, new Slot(3), KeyTuple.encode(Key.of(new KeyPart.Int64(7))));
@@ -71,7 +73,6 @@ class PartitionReplicaTest {
   private final SingleMemberGroup.Settings group = new SingleMemberGroup.Settings();
   private final MemoryEngine disk = new MemoryEngine();
   private long wallMillis = 1_000_000;
-  private long nanos;
   private boolean diskFull;
   private final HybridClock clock = HybridClock.unbounded(() -> wallMillis, HybridClock.OFFSET_MAX);
   private PartitionReplica replica;
@@ -96,8 +97,7 @@ class PartitionReplicaTest {
     wallMillis -= 10_000;
 
     replica.tick();
-    nanos += HOUR_NANOS;
-    replica.tick();
+    replica.closeTimestamp();
 
     assertThat(refusal(replica.write(put(Condition.None.NONE), NO_DEADLINE)).code())
         .isEqualTo(RefusalCode.CLOCK_STALLED);
@@ -150,16 +150,29 @@ class PartitionReplicaTest {
   }
 
   @Test
-  void tick_clockStalled_closesTimestampAfterRecovery() {
+  void closeTimestamp_frozen_proposesNothing() {
+    replica.tick();
+    Departure own =
+        new Departure(new Region("eu"), LOCAL, Departure.Stage.LEAVING, HlcTimestamp.MIN);
+    done(replica.record(new Command.Depart(own)));
+    PartitionMetadata frozen = replica.metadata();
+    wallMillis += 1_000;
+
+    replica.closeTimestamp();
+
+    assertThat(replica.metadata()).isEqualTo(frozen);
+  }
+
+  @Test
+  void closeTimestamp_clockStalled_closesAfterRecovery() {
     replica.tick();
     HlcTimestamp closed = replica.metadata().time().closed();
-    nanos += HOUR_NANOS;
     wallMillis -= 10_000;
-    replica.tick();
+    replica.closeTimestamp();
     assertThat(replica.metadata().time().closed()).isEqualTo(closed);
 
     wallMillis += 20_000;
-    replica.tick();
+    replica.closeTimestamp();
 
     assertThat(replica.metadata().time().closed()).isGreaterThan(closed);
   }
@@ -263,9 +276,8 @@ class PartitionReplicaTest {
     replica.recordAck(REMOTE, 1);
     done(replica.pause(REMOTE, true));
     HlcTimestamp closed = replica.metadata().time().closed();
-    nanos += HOUR_NANOS;
     wallMillis += 1_000;
-    replica.tick();
+    replica.closeTimestamp();
 
     assertThat(replica.frontier(REMOTE).frontier())
         .isEqualTo(HlcTimestamp.of(wallMillis - 1_001, 0));
@@ -407,7 +419,7 @@ class PartitionReplicaTest {
     ActiveRule rule = new ActiveRule(1, 1, 1, TableLocality.REGIONAL_BY_ROW, Partitioning.HASH, 1);
     return PartitionReplica.open(
         store,
-        new PartitionReplica.Context(clock, () -> nanos, new ResponseBatch()),
+        new PartitionReplica.Context(clock, () -> 0, new ResponseBatch()),
         new LogPreamble(
             new PartitionIdentity(new OriginPartition(LOCAL, 0), 1, List.of(SlotRange.ALL)),
             List.of(REMOTE),
