@@ -7,9 +7,14 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.isochrone.cli.Main;
 import dev.isochrone.cli.bench.BenchTable;
 import dev.isochrone.cli.bench.Workload;
+import dev.isochrone.client.Table;
 import dev.isochrone.local.FreePorts;
 import dev.isochrone.local.InProcessCluster;
 import dev.isochrone.local.InProcessClusterConfig;
+import dev.isochrone.model.Region;
+import dev.isochrone.model.Zone;
+import dev.isochrone.model.request.Consistency;
+import dev.isochrone.wire.cluster.LinkOrder;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;
@@ -17,6 +22,9 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Queue;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
@@ -63,13 +71,63 @@ class BenchTest {
     }
   }
 
+  @Test
+  void lag_twoRegions_seesPutsUnlessLinkIsPaused(@TempDir Path dir) throws Exception {
+    Region far = new Region("us-east");
+    try (ThreeRegionCluster cluster = start(dir, BenchTable.HOME, far)) {
+      JsonNode linked = lag(cluster, "--lag-to us-east --timeout 60s").at("/runs/0");
+      assertThat(linked.get("samples").longValue()).isPositive();
+      assertThat(linked.get("unseen").longValue()).isZero();
+
+      var unused =
+          cluster.client(BenchTable.HOME).setLinkPaused(new LinkOrder(BenchTable.HOME, far, true));
+      // The copy has an older version of the row, which must not count.
+      JsonNode paused = lag(cluster, "--lag-to us-east --timeout 2s");
+      assertThat(paused.at("/runs/0/unseen").longValue()).isPositive();
+      assertThat(paused.at("/runs/0/max_millis").longValue()).isGreaterThanOrEqualTo(2_000);
+      assertThat(paused.get("idle_staleness_p50_millis").longValue()).isGreaterThanOrEqualTo(2_000);
+    }
+  }
+
+  @Test
+  void staleness_singleRegionWithoutWrites_fallsAgain(@TempDir Path dir) throws Exception {
+    try (ThreeRegionCluster cluster = start(dir, BenchTable.HOME)) {
+      Table table = cluster.client(BenchTable.HOME).table(BenchTable.NAME);
+      Callable<Long> staleness =
+          () -> table.get("a", Consistency.EVENTUAL).header().staleness().orElseThrow().toMillis();
+      long high = ThreeRegionCluster.await().until(staleness, millis -> millis > 300);
+      ThreeRegionCluster.await().until(staleness, millis -> millis < high);
+    }
+  }
+
+  private static ThreeRegionCluster start(Path dir, Region... regions) throws Exception {
+    SortedMap<Region, List<Zone>> zones = new TreeMap<>();
+    for (Region region : regions) {
+      zones.put(region, List.of(new Zone("a")));
+    }
+    return ThreeRegionCluster.start(
+        dir, zones, List.of(BenchTable.table()), InProcessClusterConfig.RegionSettings.PLAIN);
+  }
+
+  private static JsonNode lag(ThreeRegionCluster cluster, String options) throws Exception {
+    String endpoint = cluster.nodes(BenchTable.HOME).get(0).client().address();
+    return run(
+        "bench --rate 10 --keys 1 --warm 0s --seconds 1 --repeat 1 -o json --endpoints "
+            + endpoint
+            + " "
+            + options);
+  }
+
   private static JsonNode bench(String endpoint) throws Exception {
     String workloads =
         Arrays.stream(Workload.values()).map(Workload::toString).collect(Collectors.joining(","));
     String settings = "--keys 200 --scan-rows 40 -w 4 --warm 0s --seconds 1 --repeat 1 -o json";
+    return run("bench --endpoints " + endpoint + " --workload " + workloads + " " + settings);
+  }
+
+  private static JsonNode run(String line) throws Exception {
     StringWriter out = new StringWriter();
     StringWriter err = new StringWriter();
-    String line = "bench --endpoints " + endpoint + " --workload " + workloads + " " + settings;
     int exitCode =
         Main.run(new PrintWriter(out, true), new PrintWriter(err, true), line.split(" ", -1));
     assertThat(exitCode).as(err.toString()).isZero();

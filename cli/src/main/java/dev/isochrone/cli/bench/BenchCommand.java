@@ -6,6 +6,9 @@ import dev.isochrone.cli.InputException;
 import dev.isochrone.cli.OutputOptions;
 import dev.isochrone.client.ClientConfig;
 import dev.isochrone.client.IsochroneClient;
+import dev.isochrone.client.Table;
+import dev.isochrone.hlc.Ticker;
+import dev.isochrone.model.Region;
 import dev.isochrone.model.request.Consistency;
 import dev.isochrone.placement.ring.LayoutPlanner;
 import dev.isochrone.server.config.DurationText;
@@ -13,6 +16,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ITypeConverter;
@@ -34,6 +38,7 @@ import picocli.CommandLine.Spec;
     footerHeading = "%nExamples:%n",
     footer = {
       "  isochrone bench --local-processes --workload put,get --concurrency 1,64,256",
+      "  isochrone bench --rate 5000 --lag-to us-east",
       "  isochrone bench --endpoints 127.0.0.1:7400 --workload conditional-put --warm 10s -o json"
     })
 public final class BenchCommand implements Callable<Integer> {
@@ -176,6 +181,14 @@ public final class BenchCommand implements Callable<Integer> {
       description = "Timeout of each request (default: ${DEFAULT-VALUE}).")
   private Duration timeout = Duration.ZERO;
 
+  @Option(
+      names = "--lag-to",
+      paramLabel = "REGION",
+      description =
+          "Measure how long after their acknowledgement this region can read puts that are sent at"
+              + " --rate, also in the warm-up; then the staleness that it states without writes.")
+  private Optional<String> lagTo = Optional.empty();
+
   @Mixin private OutputOptions output = new OutputOptions();
 
   @Spec private CommandSpec spec;
@@ -209,6 +222,10 @@ public final class BenchCommand implements Callable<Integer> {
     } catch (IllegalArgumentException e) {
       throw new InputException(String.valueOf(e.getMessage()));
     }
+    if (lagTo.isPresent() && (rate == 0 || !workloads.equals(List.of(Workload.PUT)))) {
+      throw new InputException(
+          "--lag-to measures puts at a fixed rate: set --rate, and omit --workload");
+    }
     if (localProcesses) {
       try (BenchCluster cluster = BenchCluster.start(dir, partitions, nodeJvm)) {
         measure(plan, requestOptions, cluster.client());
@@ -226,12 +243,37 @@ public final class BenchCommand implements Callable<Integer> {
         config
             .withTimeout(timeout)
             .withMaxInFlight(Math.max(plan.maxConcurrency(), BenchRunner.PRELOAD_OUTSTANDING));
+    if (lagTo.isPresent()) {
+      measureLag(plan, requestOptions, sized, lagTo.get());
+      return;
+    }
     try (IsochroneClient client = IsochroneClient.connect(sized);
         BenchRunner runner =
             BenchRunner.of(client, table, requestOptions, timeout, plan.maxConcurrency())) {
       spec.commandLine().getErr().println(plan);
       runner.preload();
       BenchReport.print(output, plan, requestOptions, runner.run(plan));
+    }
+  }
+
+  private void measureLag(
+      BenchPlan plan, BenchRunner.RequestOptions requestOptions, ClientConfig config, String name)
+      throws Exception {
+    try (IsochroneClient writer = IsochroneClient.connect(config)) {
+      Set<Region> regions = writer.directory().regions().keySet();
+      if (!Region.isName(name) || !regions.contains(new Region(name))) {
+        throw new InputException("--lag-to " + name + ": the cluster's regions are " + regions);
+      }
+      Region region = new Region(name);
+      try (IsochroneClient reader = IsochroneClient.connect(config.withRegion(region));
+          BenchRunner runner =
+              BenchRunner.of(writer, table, requestOptions, timeout, plan.maxConcurrency())) {
+        Table copy = reader.table(table);
+        LagProbe probe =
+            new LagProbe(
+                key -> copy.getAsync(key, Consistency.EVENTUAL), region, Ticker.system(), timeout);
+        output.print(runner.runLag(plan, probe).toOutput());
+      }
     }
   }
 }

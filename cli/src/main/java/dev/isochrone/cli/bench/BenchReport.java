@@ -75,12 +75,12 @@ final class BenchReport {
         : Optional.empty();
   }
 
-  private static String refused(SortedMap<RefusalCode, Long> counts) {
+  static String refused(SortedMap<RefusalCode, Long> counts) {
     return OutputValue.text(
         counts.entrySet().stream().map(entry -> entry.getKey() + " " + entry.getValue()).toList());
   }
 
-  private static String formatWhole(double number) {
+  static String formatWhole(double number) {
     return String.format(Locale.ROOT, "%.0f", number);
   }
 

@@ -1,5 +1,6 @@
 package dev.isochrone.cli.bench;
 
+import dev.isochrone.cli.InputException;
 import dev.isochrone.cli.Terminal;
 import dev.isochrone.client.IsochroneClient;
 import dev.isochrone.client.Table;
@@ -12,6 +13,7 @@ import java.util.List;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.random.RandomGenerator;
 import java.util.random.RandomGeneratorFactory;
@@ -26,6 +28,9 @@ final class BenchRunner implements AutoCloseable {
 
   /** The same seed in all benchmarks, so that they send the same requests. */
   private static final long SEED = 7;
+
+  /** Following more puts would make the reads a load of their own. */
+  private static final int LAG_SAMPLES_PER_SECOND = 50;
 
   private final BenchRows rows;
   private final RequestFactory requests;
@@ -141,6 +146,45 @@ final class BenchRunner implements AutoCloseable {
     return results;
   }
 
+  /** Measures the lag of puts at the plan's rate, then the staleness without writes. */
+  LagReport runLag(BenchPlan plan, LagProbe probe)
+      throws InterruptedException, RefusedException, InputException {
+    probe.checkHasCopy(rows.key(0));
+    int sampleEvery = Math.max(1, plan.rate().perSecond() / LAG_SAMPLES_PER_SECOND);
+    AtomicLong sent = new AtomicLong();
+    RequestFactory.Sending puts =
+        row ->
+            sent.getAndIncrement() % sampleEvery == 0
+                ? requests
+                    .put(row)
+                    .thenAccept(
+                        answer ->
+                            probe.follow(rows.key(row), answer.header().version().orElseThrow()))
+                : requests.put(row);
+    Duration time = plan.runDuration();
+    try (ProgressBar bar =
+        bar("measure", plan.warmUp().plus(time.multipliedBy(plan.repeat() + 1L)).toSeconds())) {
+      run(
+          bar,
+          "warm-up",
+          puts,
+          new ClosedLoop.Run(plan.maxConcurrency(), plan.warmUp(), plan.rate()));
+      var unused = probe.awaitLags();
+      List<LagReport.Run> runs = new ArrayList<>();
+      for (int i = 0; i < plan.repeat(); i++) {
+        RunResult written =
+            run(bar, "lag", puts, new ClosedLoop.Run(plan.maxConcurrency(), time, plan.rate()));
+        runs.add(new LagReport.Run(written, probe.awaitLags()));
+      }
+      run(
+          bar,
+          "no writes",
+          row -> probe.sampleStaleness(rows.key(row)),
+          new ClosedLoop.Run(1, time, new RequestRate(LAG_SAMPLES_PER_SECOND)));
+      return new LagReport(runs, probe.staleness());
+    }
+  }
+
   @Override
   public void close() {
     scans.close();
@@ -167,7 +211,7 @@ final class BenchRunner implements AutoCloseable {
         .build();
   }
 
-  private static void rethrow(@Nullable Throwable failed) throws RefusedException {
+  static void rethrow(@Nullable Throwable failed) throws RefusedException {
     Throwable cause =
         failed instanceof CompletionException && failed.getCause() != null
             ? failed.getCause()
