@@ -36,6 +36,7 @@ import java.util.stream.Collectors;
  * @param overrides rows whose home was moved away from the one that their table's rule gives
  * @param lastTableId the greatest table id ever assigned. A table id up to this one that is not
  *     among the tables was dropped; a greater one is not known here yet.
+ * @param joinedLater regions that began without the rows that the others had
  * @param departures regions that leave or have left; those that were removed are not among the
  *     regions
  */
@@ -47,7 +48,7 @@ public record Directory(
     SortedMap<DomainName, ResidencyDomain> domains,
     HomeOverrides overrides,
     int lastTableId,
-    List<Departure> departures) {
+    List<Departure> departures, Set<Region> joinedLater) {
 
   /** The id of the cluster, and its name for people. */
   public record Cluster(ClusterId id, String name) {}
@@ -81,6 +82,7 @@ public record Directory(
     tables = Collections.unmodifiableSortedMap(new TreeMap<>(tables));
     domains = Collections.unmodifiableSortedMap(new TreeMap<>(domains));
     departures = List.copyOf(departures);
+joinedLater = Collections.unmodifiableSortedSet(new TreeSet<>(joinedLater));
     if (version < 1) {
       throw new IllegalArgumentException("directory version " + version);
     }
@@ -110,7 +112,7 @@ public record Directory(
     }
   }
 
-  /** A directory that no region has left. */
+  /** A directory that no region has joined or left. */
   public Directory(
       long version,
       Cluster cluster,
@@ -119,7 +121,7 @@ public record Directory(
       SortedMap<DomainName, ResidencyDomain> domains,
       HomeOverrides overrides,
       int lastTableId) {
-    this(version, cluster, regions, tables, domains, overrides, lastTableId, List.of());
+    this(version, cluster, regions, tables, domains, overrides, lastTableId, List.of(), Set.of());
   }
 
   /** A directory in which no table with the greatest id was dropped. */

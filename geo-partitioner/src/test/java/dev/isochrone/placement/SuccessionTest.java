@@ -1,5 +1,6 @@
 package dev.isochrone.placement;
 
+import java.util.Set;
 import static dev.isochrone.placement.DirectoryFixture.AP_SOUTH;
 import static dev.isochrone.placement.DirectoryFixture.EU_WEST;
 import static dev.isochrone.placement.DirectoryFixture.column;
@@ -127,6 +128,6 @@ class SuccessionTest {
         new TreeMap<>(),
         overrides,
         table.id(),
-        List.of(departure));
+        List.of(departure), Set.of());
   }
 }

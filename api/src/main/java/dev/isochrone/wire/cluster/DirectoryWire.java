@@ -1,5 +1,6 @@
 package dev.isochrone.wire.cluster;
 
+import java.util.stream.Collectors;
 import dev.isochrone.model.ClusterId;
 import dev.isochrone.model.Coordinates;
 import dev.isochrone.model.Endpoint;
@@ -51,6 +52,7 @@ public final class DirectoryWire {
     directory.tables().values().forEach(table -> proto.addTable(TableWire.toProto(table)));
     directory.domains().values().forEach(domain -> proto.addDomain(toProto(domain)));
     overrides(directory.overrides(), proto);
+directory.joinedLater().forEach(region -> proto.addJoinedLater(region.name()));
     directory
         .departures()
         .forEach(departure -> proto.addDeparture(DepartureWire.toProto(departure)));
@@ -122,7 +124,7 @@ public final class DirectoryWire {
                 domains,
                 overrides,
                 directory.getLastTableId(),
-                departures));
+                departures, directory.getJoinedLaterList().stream().map(Region::new).collect(Collectors.toSet())));
   }
 
   private static HomeOverrides overrides(dev.isochrone.api.v1.Directory directory, FieldPath path)

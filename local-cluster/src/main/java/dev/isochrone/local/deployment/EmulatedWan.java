@@ -114,7 +114,7 @@ public final class EmulatedWan implements AutoCloseable {
         directory.domains(),
         directory.overrides(),
         directory.lastTableId(),
-        directory.departures());
+        directory.departures(), directory.joinedLater());
   }
 
   private NodeEntry behindProxy(NodeId from, NodeEntry to) {

@@ -1,5 +1,6 @@
 package dev.isochrone.region.directory;
 
+import java.util.stream.Collectors;
 import dev.isochrone.model.FormatLevel;
 import dev.isochrone.model.NodeId;
 import dev.isochrone.model.Origin;
@@ -134,7 +135,7 @@ public record GlobalDirectoryState(
         domains,
         departures.overrides(cluster.orElseThrow().id(), tables.values()),
         numbers.table() - 1,
-        departures.all());
+        departures.all(), regions.values().stream().filter(RegionRecord::joinedLater).map(joined -> joined.spec().region()).collect(Collectors.toSet()));
   }
 
   /** The state for a controller that lost its disk, and registers its new one. */

@@ -1,5 +1,6 @@
 package dev.isochrone.region.control;
 
+import java.util.Set;
 import static dev.isochrone.region.directory.Places.ASIA;
 import static dev.isochrone.region.directory.Places.EU;
 import static dev.isochrone.region.directory.Places.US;
@@ -83,7 +84,7 @@ class RemovalSurveyTest {
             new TreeMap<>(),
             HomeOverrides.NONE,
             table.id(),
-            List.of(new Departure(ASIA, LOST.origin(), Departure.Stage.LOST, HlcTimestamp.MIN))),
+            List.of(new Departure(ASIA, LOST.origin(), Departure.Stage.LOST, HlcTimestamp.MIN)), Set.of()),
         LOST,
         List.of(nodes));
   }

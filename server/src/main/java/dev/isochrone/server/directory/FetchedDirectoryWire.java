@@ -140,6 +140,6 @@ public final class FetchedDirectoryWire {
         directory.domains(),
         directory.overrides(),
         directory.lastTableId(),
-        directory.departures());
+        directory.departures(), directory.joinedLater());
   }
 }

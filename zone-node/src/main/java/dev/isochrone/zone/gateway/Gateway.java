@@ -54,6 +54,7 @@ public final class Gateway {
   private final AnswerHeader.Served served;
   private final ReplicaStaleness replicaStaleness;
   private final FollowerReads followerReads;
+private final FirstCopy firstCopy;
   private final LongSupplier sessionIds;
   private final RowLocator locator;
   private final ReplicatedWrites writes;
@@ -103,7 +104,8 @@ public final class Gateway {
     this.regionReads = new RegionReads(directory, locator, this::read, forwarder);
     this.replicaStaleness =
         new ReplicaStaleness(localNode.region().region(), directory, clocks.clock());
-    this.followerReads =
+    this.firstCopy = new FirstCopy(localNode.region().region(), directory, replicaStaleness);
+this.followerReads =
         new FollowerReads(localNode.region().region(), directory, replicas, replicaStaleness);
   }
 
@@ -295,7 +297,11 @@ public final class Gateway {
           ? completed(Outcome.refused(redirect.get()))
           : forwarder.write(locator.target(first, servingRegion), request, deadline);
     }
-    return WriteCommandBuilder.build(first.table(), places, request)
+    refusal = firstCopy.checkWrite(first, replica.get());
+if (refusal.isPresent()) {
+return completed(Outcome.refused(refusal.get()));
+}
+return WriteCommandBuilder.build(first.table(), places, request)
         .fold(
             write ->
                 writes
@@ -404,7 +410,11 @@ public final class Gateway {
 
   private Outcome<ReadAnswer> read(
       LocatedRow row, ReadRequest request, PartitionReplica replica, boolean confirmed) {
-    // Computed before the read: changes that arrive in between only make the row fresher than
+    Optional<Refusal> incomplete = firstCopy.checkRead(row, replica);
+if (incomplete.isPresent()) {
+return Outcome.refused(incomplete.get());
+}
+// Computed before the read: changes that arrive in between only make the row fresher than
     // reported.
     Optional<Duration> staleness =
         replicaStaleness.staleness(

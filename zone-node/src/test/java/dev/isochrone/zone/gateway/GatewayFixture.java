@@ -1,5 +1,9 @@
 package dev.isochrone.zone.gateway;
 
+import dev.isochrone.model.Region;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.isochrone.hlc.HlcTimestamp;
@@ -72,7 +76,7 @@ final class GatewayFixture implements AutoCloseable {
   boolean isDiskFull;
   long wallMillis = 1_000_000;
   final ResponseBatch responseBatch = new ResponseBatch();
-  private final Directory directory =
+  private Directory directory =
       TwoRegions.directory(TwoRegions.cities("FR", "BE"), visits(), notes());
   private final HybridClock clock = HybridClock.unbounded(() -> wallMillis, HybridClock.OFFSET_MAX);
 
@@ -90,7 +94,14 @@ final class GatewayFixture implements AutoCloseable {
             new AtomicLong()::getAndIncrement);
   }
 
-  HybridClock clock() {
+  /** Lets the node's region be one that joined after Asia. */
+void joinLater() {
+SortedMap<Region, RegionEntry> regions = new TreeMap<>(directory.regions());
+regions.computeIfPresent(TwoRegions.EU, (name, own) -> new RegionEntry(name, new Origin(3), own.layout(), own.nodes()));
+directory = new Directory(directory.version() + 1, directory.cluster(), regions, directory.tables(), directory.domains(), directory.overrides(), directory.lastTableId(), List.of(), Set.of(TwoRegions.EU));
+}
+
+HybridClock clock() {
     return clock;
   }
 
