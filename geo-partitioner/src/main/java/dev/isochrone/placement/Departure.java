@@ -54,6 +54,11 @@ public record Departure(Region region, Origin origin, Stage stage, HlcTimestamp 
     return stage != Stage.REMOVED;
   }
 
+  /** Whether the region was declared lost; also after its removal. */
+  public boolean wasLost() {
+    return stage == Stage.LOST || !sharedUpTo.equals(HlcTimestamp.MAX);
+  }
+
   /** Whether the other regions have no links to and from the region any more. */
   public boolean isSealed() {
     return stage != Stage.LEAVING;

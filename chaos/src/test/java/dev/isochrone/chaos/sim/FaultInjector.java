@@ -134,7 +134,8 @@ final class FaultInjector {
 
   /** A peer needs a copy of all rows, as if it had been away for too long. */
   private void dropChanges(SimulatedReplica leader) {
-    List<SimulatedRegion> peers = cluster.peersOf(leader.partition().region());
+    List<SimulatedRegion> peers = leader.node().directory().peersOf(leader.partition().region());
+if (peers.isEmpty()) { return; }
     scheduler.count("dropped changes");
     leader.links().dropChanges(peers.get(scheduler.random().nextInt(peers.size())).peer().origin());
   }
@@ -156,11 +157,11 @@ final class FaultInjector {
     }
   }
 
-  /** Stops the faults, starts all nodes that are down, and repairs networks, clocks and disks. */
-  void stop() {
-    stopped = true;
-    scheduler.trace("faults end");
-    cluster.wan().stopFaults();
+  /** Stops the faults, and repairs everything. */
+void stop() { stopped = true; scheduler.trace("faults end"); cluster.wan().stopFaults(); repair(); }
+
+/** Starts all nodes that are down, and repairs networks, clocks and disks. */
+void repair() { cluster.wan().heal();
     for (SimulatedRegion region : cluster.regions()) {
       region.lan().setFaultProfile(GOOD_NETWORK);
       region.lan().heal();
@@ -176,8 +177,7 @@ final class FaultInjector {
   }
 
   private SimulatedRegion randomRegion() {
-    List<SimulatedRegion> regions = cluster.regions();
-    return regions.get(scheduler.random().nextInt(regions.size()));
+    return scheduler.oneOf(cluster.regions().stream().filter(SimulatedRegion::isOn).toList());
   }
 
   private SimulatedNode randomNode(SimulatedRegion region) {

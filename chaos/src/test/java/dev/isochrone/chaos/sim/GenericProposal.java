@@ -1,5 +1,6 @@
 package dev.isochrone.chaos.sim;
 
+import java.util.function.Consumer;
 import dev.isochrone.consensus.Confirmation;
 import dev.isochrone.consensus.Group;
 import dev.isochrone.consensus.GroupId;
@@ -45,7 +46,7 @@ public record GenericProposal<P extends Proposal>(P proposal, ReplicatedStateMac
    * @param onInstalled called after a state was installed
    */
   public record GenericStateMachine<P extends Proposal>(
-      ReplicatedStateMachine<P> state, Runnable onApplied, Runnable onInstalled)
+      ReplicatedStateMachine<P> state, Consumer<ByteBuffer> onApplied, Runnable onInstalled)
       implements ReplicatedStateMachine<GenericProposal<?>> {
     @Override
     public void onAppend(GenericProposal<?> proposal) {
@@ -55,12 +56,13 @@ public record GenericProposal<P extends Proposal>(P proposal, ReplicatedStateMac
     @Override
     public void apply(
         LogPosition position, ByteBuffer entry, @Nullable GenericProposal<?> proposal) {
-      if (proposal == null) {
+      ByteBuffer unread = entry.duplicate();
+if (proposal == null) {
         state.apply(position, entry, null);
       } else {
         proposal.apply(position, entry);
       }
-      onApplied.run();
+      onApplied.accept(unread);
     }
 
     @Override

@@ -312,7 +312,7 @@ final class InvariantChecker {
       }
       if (change.row().isPresent()
           && at.compareTo(to) <= 0
-          && receiver.mustHold(change.change().key())) {
+          && receiver.mustHold(change.change().key()) && !mayBeForgotten(receiver, change.change().key(), change.row().get())) {
         scheduler.require(
             receiver
                 .replica()
@@ -325,7 +325,12 @@ final class InvariantChecker {
     }
   }
 
-  private static HlcTimestamp frontier(SimulatedReplica simulatedReplica, OriginPartition origin) {
+  /** A region that joins gets nothing of rows whose deletion was forgotten before. */
+private boolean mayBeForgotten(SimulatedReplica receiver, StoredKey key, RowVersion row) {
+return receiver.partition().region().joinsLater() && Tables.isHomed(key.tableId()) && receiver.replica().store().newest(key).isEmpty()
+&& versions(key).stream().anyMatch(later -> later.tombstone() && later.version().compareTo(row.version()) >= 0); }
+
+private static HlcTimestamp frontier(SimulatedReplica simulatedReplica, OriginPartition origin) {
     return simulatedReplica
         .replica()
         .metadata()

@@ -1,5 +1,14 @@
 package dev.isochrone.chaos.sim;
 
+import dev.isochrone.zone.partition.ApplyResult;
+import java.util.concurrent.CompletableFuture;
+import dev.isochrone.placement.Departure;
+import dev.isochrone.zone.partition.DepartureRelay;
+import dev.isochrone.region.directory.FlushRounds;
+import dev.isochrone.replication.LinkSource;
+import dev.isochrone.zone.partition.LinkedOutbox;
+import dev.isochrone.model.refusal.Outcome;
+import dev.isochrone.zone.partition.PeerCopier;
 import dev.isochrone.model.row.CausalContext;
 import dev.isochrone.placement.Residency;
 import dev.isochrone.replication.OutboxSlice;
@@ -41,4 +50,19 @@ interface MutationPoints {
   default OutboxSlice outbox(OutboxSlice original) {
     return original;
   }
+
+/** A departure as the partitions of a region learn of it. */
+default Departure departure(Departure original, SimulatedRegion region) { return original; }
+
+/** The flushes that end departures. */
+default FlushRounds rounds(FlushRounds original) { return original; }
+
+/** A step of the leader's relay. */
+default Optional<CompletableFuture<Outcome<ApplyResult.Acknowledged>>> relay(DepartureRelay relay, PartitionReplica replica) { return relay.next(); }
+
+/** The regions that copy the rows of removed ones. */
+default PeerCopier.Owners owners(PeerCopier.Owners original) { return original; }
+
+/** A peer has told a link that the sender's region was removed. */
+default void onRegionRemoved(LinkedOutbox outbox, LinkSource sender) { outbox.onRegionRemoved(sender); }
 }

@@ -1,5 +1,6 @@
 package dev.isochrone.chaos.sim;
 
+import dev.isochrone.placement.Departure;
 import dev.isochrone.model.Stamp;
 import dev.isochrone.model.Version;
 import dev.isochrone.model.bytes.Bytes;
@@ -42,6 +43,7 @@ final class OutcomeChecker {
       new TreeMap<>();
   private final SortedMap<StoredKey, NavigableMap<Version, Operation>> writers = new TreeMap<>();
   private final SortedMap<Integer, SortedSet<StoredKey>> changedKeys = new TreeMap<>();
+private final List<InvariantChecker.WrittenChange> vanished = new ArrayList<>();
 
   OutcomeChecker(SimulatedCluster cluster) {
     this.cluster = cluster;
@@ -50,19 +52,38 @@ final class OutcomeChecker {
 
   void check() {
     cluster.clients().operations().forEach(this::register);
-    for (SimulatedRegion region : cluster.regions()) {
-      for (SimulatedPartition partition : region.partitions()) {
-        cluster.invariantChecker().changesOf(partition.self()).forEach(this::checkChange);
-      }
-    }
+    // The former homes of a row come first.
+for (Departure departure : cluster.directory().departures()) { checkChanges(cluster.region(departure.origin())); removeVanished(); }
+cluster.directory().members().forEach(this::checkChanges);
     cluster.clients().operations().forEach(this::checkEffect);
     writers.values().forEach(this::checkRealTimeOrder);
     cluster.clients().reads().forEach(this::checkStrongRead);
-    cluster.regions().forEach(region -> region.partitions().forEach(this::checkRows));
+    vanished.forEach(this::checkVanished);
+cluster.directory().members().forEach(region -> region.partitions().forEach(this::checkRows));
     new SimulatedLossChecker(cluster, changesByKey).check();
   }
 
-  private void register(Operation operation) {
+  private void checkChanges(SimulatedRegion region) { for (SimulatedPartition partition : region.partitions()) {
+cluster.invariantChecker().changesOf(partition.self()).forEach(this::checkChange); } }
+
+/** Takes the writes of a lost region that no survivor has received out of the history. */
+private void removeVanished() {
+changesByKey.forEach((key, all) -> { for (InvariantChecker.WrittenChange change : List.copyOf(all)) {
+if (cluster.arrivals().hasVanished(key, version(change).stamp())) { all.remove(change); vanished.add(change); writers.getOrDefault(key, new TreeMap<>()).remove(version(change)); } } });
+changesByKey.values().removeIf(List::isEmpty); }
+
+/** Checks that a missing write is newer than the frontier of each survivor that may hold its row. A copy of all rows may have skipped it for a later version. */
+private void checkVanished(InvariantChecker.WrittenChange change) {
+StoredKey key = change.change().key();
+Stamp stamp = version(change).stamp();
+scheduler.count("writes lost with their region");
+boolean mayBeSkipped = scheduler.counts().containsKey("copied rows") && changesByKey.getOrDefault(key, List.of()).stream().anyMatch(other -> version(other).compareTo(version(change)) > 0);
+for (SimulatedRegion survivor : cluster.arrivals().survivorsOf(stamp.origin())) {
+for (SimulatedReplica replica : survivor.partition(key.slot().orElseThrow()).replicas()) {
+scheduler.require(mayBeSkipped || !replica.mustHold(key) || stamp.at().isAfter(replica.replica().frontier(stamp.origin()).frontier()),
+() -> stamp + " is missing, but not newer than the frontier of " + replica); } } }
+
+private void register(Operation operation) {
     changedKeys.put(operation.id(), new TreeSet<>());
     if (operation.request().document().isPresent()) {
       byDocument.put(operation.request().document().get(), operation);
@@ -99,7 +120,8 @@ final class OutcomeChecker {
         scheduler.require(
             isConditionMet(operation, key, before),
             () -> operation + " took effect although its condition did not hold");
-        writers.computeIfAbsent(key, none -> new TreeMap<>()).put(row.version(), operation);
+        if (!cluster.clients().firstHome(key).equals(row.version().stamp().origin())) { scheduler.count("writes of heirs"); }
+writers.computeIfAbsent(key, none -> new TreeMap<>()).put(row.version(), operation);
       } else {
         scheduler.require(
             hasCorrectContext(operation, change, row),
@@ -137,7 +159,7 @@ final class OutcomeChecker {
   /** Returns all versions of the row that had arrived where this version was written. */
   private List<RowVersion> arrivedVersions(InvariantChecker.WrittenChange change, RowVersion row) {
     // Any region may have copied the row with the versions of all others.
-    boolean hasCopies = scheduler.counts().containsKey("copied rows");
+    boolean hasCopies = scheduler.counts().containsKey("copied rows") || !cluster.directory().departures().isEmpty();
     List<RowVersion> versions = new ArrayList<>();
     for (SimulatedRegion region : cluster.regions()) {
       for (SimulatedPartition partition : region.partitions()) {

@@ -1,5 +1,6 @@
 package dev.isochrone.chaos.sim;
 
+import dev.isochrone.model.Origin;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.hlc.TimeLimit;
 import dev.isochrone.model.Version;
@@ -68,11 +69,14 @@ final class SimulatedClient {
   }
 
   private void send() {
-    SimulatedRegion target =
-        scheduler.chance(80)
+    SimulatedRegion chosen = scheduler.chance(80)
             ? home
             : cluster.regions().get(scheduler.random().nextInt(cluster.regionCount()));
-    if (scheduler.chance(30)) {
+    // Some clients have an old directory, and stay with a removed region as long as it runs.
+SimulatedRegion heir = cluster.region(cluster.directory().home(chosen.origin()));
+SimulatedRegion target = heir != chosen && chosen.isOn() && scheduler.chance(50) ? chosen : heir;
+if (!target.isOn()) { sendNext(); return; }
+if (scheduler.chance(30)) {
       read(
           target,
           scheduler.chance(50) ? clients.randomHomedKey(target) : clients.randomMultiMasterKey());
@@ -119,7 +123,12 @@ final class SimulatedClient {
       }
       return;
     }
-    if (opened.equals(HlcTimestamp.MIN)) {
+    // The checkers see writes in the outbox, which the last region of a cluster does not keep.
+if (!isServed(simulatedReplica.node(), operation.request().keys().get(0)) || cluster.directory().peersOf(target).isEmpty()) {
+Refusal moved = Refusal.of(RefusalCode.RULE_CHANGED, "the row has another home");
+scheduler.after(delay(target), () -> onResponse(operation, Outcome.refused(moved), number));
+return; }
+if (opened.equals(HlcTimestamp.MIN)) {
       opened = simulatedReplica.node().clock().now();
     }
     int incarnation = simulatedReplica.node().incarnation();
@@ -127,7 +136,7 @@ final class SimulatedClient {
     CompletableFuture<?> unused =
         simulatedReplica
             .replica()
-            .write(command(operation), TimeLimit.in(REQUEST_TIMEOUT, scheduler::nanos))
+            .write(command(operation, target), TimeLimit.in(REQUEST_TIMEOUT, scheduler::nanos))
             .whenComplete(
                 (outcome, failure) -> {
                   clients.onRequestDone();
@@ -139,7 +148,15 @@ final class SimulatedClient {
                 });
   }
 
-  private void onResponse(Operation operation, Outcome<Version> outcome, int number) {
+  /** Returns whether the node's gateway would pass a request on, by the directory that it has. */
+private boolean isServed(SimulatedNode node, StoredKey key) {
+Origin self = node.region().origin();
+return node.directory().home(Tables.isHomed(key.tableId()) ? clients.firstHome(key) : self).equals(self); }
+
+/** One table moves like those with a region column, the other one by a rewritten rule. */
+private int homeEpoch(StoredKey key, SimulatedRegion target) { return key.tableId() == Tables.BOUND && !clients.firstHome(key).equals(target.origin()) ? 2 : 1; }
+
+private void onResponse(Operation operation, Outcome<Version> outcome, int number) {
     if (!operation.hasVerdict(Operation.Verdict.OPEN)) {
       return;
     }
@@ -196,7 +213,8 @@ final class SimulatedClient {
     if (!simulatedReplica.isUp()) {
       return;
     }
-    if (!Tables.isHomed(key.tableId())) {
+    if (!isServed(simulatedReplica.node(), key)) { scheduler.after(1, end); return; }
+if (!Tables.isHomed(key.tableId())) {
       readSiblings(simulatedReplica, key);
       scheduler.after(1, end);
       return;
@@ -211,9 +229,10 @@ final class SimulatedClient {
                   if (failure != null) {
                     scheduler.fail("a read failed", failure);
                   } else if (refusal.isEmpty() && simulatedReplica.node().isRunning(incarnation)) {
-                    clients.addRead(
+                    // A lost region that still runs can't know of its heir's writes.
+if (!cluster.directory().isLost(simulatedReplica.node().region().origin())) { clients.addRead(
                         new SimulatedClients.StrongRead(
-                            key, newest(simulatedReplica, key), began, scheduler.millis()));
+                            key, newest(simulatedReplica, key), began, scheduler.millis())); }
                     scheduler.after(1, end);
                   }
                 });
@@ -262,7 +281,7 @@ final class SimulatedClient {
     return scheduler.chance(1);
   }
 
-  private Command.Write command(Operation operation) {
+  private Command.Write command(Operation operation, SimulatedRegion target) {
     Operation.Request request = operation.request();
     List<Mutation> mutations = new ArrayList<>();
     for (StoredKey key : request.keys()) {
@@ -271,7 +290,7 @@ final class SimulatedClient {
               key,
               request.document(),
               mutations.isEmpty() ? request.condition() : Condition.None.NONE,
-              new Mutation.RoutedBy(1, request.isHomed() ? 1 : 0),
+              new Mutation.RoutedBy(1, request.isHomed() ? homeEpoch(key, target) : 0),
               new RowVersion.WrittenBy(1, 1),
               request.isHomed()
                   ? Optional.empty()

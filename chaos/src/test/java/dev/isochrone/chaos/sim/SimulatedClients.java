@@ -1,5 +1,7 @@
 package dev.isochrone.chaos.sim;
 
+import java.util.Objects;
+import dev.isochrone.model.Origin;
 import dev.isochrone.model.Version;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.bytes.FormatException;
@@ -46,7 +48,8 @@ final class SimulatedClients {
   private final List<StrongRead> reads = new ArrayList<>();
   private final SortedMap<StoredKey, Version> knownVersions = new TreeMap<>();
   private final SortedMap<StoredKey, CausalContext> knownContexts = new TreeMap<>();
-  private boolean open = true;
+  private final SortedMap<StoredKey, Origin> firstHomes = new TreeMap<>();
+private boolean open = true;
   private int pendingRequests;
 
   SimulatedClients(SimulatedCluster cluster) {
@@ -115,7 +118,16 @@ final class SimulatedClients {
     return bytes.toHex().contains(HEX_MARK);
   }
 
-  StoredKey randomHomedKey(SimulatedRegion home) {
+  /** Returns the home that a row had before any region was removed. */
+Origin firstHome(StoredKey key) { return Objects.requireNonNull(firstHomes.get(key)); }
+
+/** Chooses whose rows a region is asked for: its own, or mostly those that it has inherited. */
+private SimulatedRegion randomFirstHome(SimulatedRegion target) {
+SimulatedDirectory directory = cluster.directory();
+List<Origin> inherited = directory.heirs().keySet().stream().filter(removed -> directory.home(removed).equals(target.origin())).toList();
+return inherited.isEmpty() || scheduler.chance(25) ? target : cluster.region(scheduler.oneOf(inherited)); }
+
+StoredKey randomHomedKey(SimulatedRegion target) { SimulatedRegion home = randomFirstHome(target);
     return key(home, randomHomedTable(home), scheduler.random().nextInt(KEYS));
   }
 
@@ -151,7 +163,7 @@ final class SimulatedClients {
         context != null && scheduler.chance(40) ? Optional.of(context) : Optional.empty());
   }
 
-  private Operation.Request homedRequest(SimulatedRegion home) {
+  private Operation.Request homedRequest(SimulatedRegion target) { SimulatedRegion home = randomFirstHome(target);
     int number = scheduler.random().nextInt(KEYS);
     int table = randomHomedTable(home);
     StoredKey key = key(home, table, number);
@@ -167,21 +179,20 @@ final class SimulatedClients {
     List<StoredKey> keys = new ArrayList<>(List.of(key));
     StoredKey other = key(home, table, (number + 1) % KEYS);
     boolean areInSamePartition =
-        home.partition(other.slot().orElseThrow()) == home.partition(key.slot().orElseThrow());
+        target.partition(other.slot().orElseThrow()) == target.partition(key.slot().orElseThrow());
     if (kind >= 35 && kind < 45 && areInSamePartition) {
       keys.add(other);
     }
     return new Operation.Request(keys, document, Condition.None.NONE);
   }
 
-  private static StoredKey key(SimulatedRegion home, int table, int number) {
-    return StoredKey.row(
+  private StoredKey key(SimulatedRegion home, int table, int number) { StoredKey key = StoredKey.row(
         table,
         new Slot(Slot.COUNT / KEYS * number),
         KeyTuple.encode(
             Key.of(
                 new KeyPart.Text(home.peer().region().name() + mark(table)),
-                new KeyPart.Int64(number))));
+                new KeyPart.Int64(number)))); firstHomes.put(key, home.origin()); return key;
   }
 
   private static String mark(int table) {

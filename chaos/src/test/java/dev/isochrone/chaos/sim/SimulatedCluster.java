@@ -1,5 +1,8 @@
 package dev.isochrone.chaos.sim;
 
+import dev.isochrone.placement.Departure;
+import dev.isochrone.zone.store.record.Departures;
+import dev.isochrone.model.Origin;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.ClusterId;
 import dev.isochrone.model.row.OriginPartition;
@@ -29,6 +32,8 @@ final class SimulatedCluster {
   private static final long START_MILLIS = 2_500;
   private static final long CONVERGENCE_MILLIS_MAX = 60_000;
   private static final long CHECK_INTERVAL_MILLIS = 250;
+private static final long REPAIR_INTERVAL_MILLIS = 3_000;
+private static final long STEPS_MILLIS_MAX = 30_000;
 
   private final Scenario scenario;
   private final MutationPoints mutationPoints;
@@ -38,6 +43,9 @@ final class SimulatedCluster {
   private final List<SimulatedRegion> regions = new ArrayList<>();
   private final SimulatedClients clients;
   private final FaultInjector faultInjector;
+private final SimulatedController controller;
+private final SimulatedOperator operator;
+private final Arrivals arrivals = new Arrivals();
 
   SimulatedCluster(Scenario scenario, long seed, MutationPoints mutationPoints) {
     this.scenario = scenario;
@@ -50,16 +58,20 @@ final class SimulatedCluster {
     }
     this.clients = new SimulatedClients(this);
     this.faultInjector = new FaultInjector(this);
+this.controller = new SimulatedController(this);
+this.operator = new SimulatedOperator(this, controller);
   }
 
   /** Runs the simulation, and throws the first violation. */
   void run() {
-    regions.forEach(region -> region.nodes().forEach(SimulatedNode::start));
+    regions.forEach(region -> region.nodes().forEach(node -> node.learn(directory())));
+directory().members().forEach(SimulatedRegion::switchOn);
     scheduler.runUntil(START_MILLIS);
     clients.start();
     faultInjector.start();
     scheduler.runUntil(START_MILLIS + scenario.faultMillis());
-    clients.stop();
+    if (!scenario.steps().isEmpty()) { takeSteps(); }
+clients.stop();
     faultInjector.stop();
     awaitConvergence();
     new OutcomeChecker(this).check();
@@ -67,7 +79,15 @@ final class SimulatedCluster {
     scheduler.step(); // Throws the violations that the checker found.
   }
 
-  private void awaitConvergence() {
+  /** A departure needs all links, so the faults are repaired from time to time while more come. */
+private void takeSteps() {
+controller.tick(); operator.start();
+for (long millis = CHECK_INTERVAL_MILLIS; millis <= STEPS_MILLIS_MAX && !operator.isDone(); millis += CHECK_INTERVAL_MILLIS) {
+scheduler.runUntil(scheduler.millis() + CHECK_INTERVAL_MILLIS);
+if (millis % REPAIR_INTERVAL_MILLIS == 0) { faultInjector.repair(); } }
+scheduler.runUntil(scheduler.millis() + scenario.faultMillis()); }
+
+private void awaitConvergence() {
     long end = scheduler.millis() + CONVERGENCE_MILLIS_MAX;
     String obstacle = findObstacle();
     while (!obstacle.isEmpty()) {
@@ -85,7 +105,10 @@ final class SimulatedCluster {
     if (!clients.allAnswered()) {
       return "an operation has no outcome";
     }
-    for (SimulatedRegion region : regions) {
+    if (!operator.isDone()) { return "departures are pending: " + directory().pending(); }
+for (SimulatedRegion region : operator.returning()) { for (SimulatedPartition partition : region.partitions()) {
+if (partition.leader().filter(leader -> leader.replica().metadata().isFrozen()).isEmpty()) { return partition.self() + " is back, and does not know that it was lost"; } } }
+for (SimulatedRegion region : directory().members()) {
       for (SimulatedPartition partition : region.partitions()) {
         if (partition.leader().isEmpty()) {
           return partition.self() + " has no leader";
@@ -103,8 +126,10 @@ final class SimulatedCluster {
 
   private String findObstacle(SimulatedReplica simulatedReplica) {
     PartitionMetadata metadata = simulatedReplica.replica().metadata();
-    for (PeerProgress progress : metadata.tables().peers().values()) {
-      if (progress.acknowledged() < metadata.outbox().last()) {
+    Departures departures = metadata.tables().departures();
+if (departures.relayed().isPresent() || !directory().departures().stream().allMatch(departures::hasReached)) { return "has not ended the departures: " + departures; }
+for (PeerProgress progress : metadata.tables().peers().values()) {
+      if (progress.state() != PeerProgress.State.REMOVED && progress.acknowledged() < metadata.outbox().last()) {
         return "has "
             + metadata.outbox()
             + ", but a peer has only acknowledged "
@@ -116,7 +141,7 @@ final class SimulatedCluster {
             < invariantChecker.changesOf(simulatedReplica.partition().self()).size()) {
       return "has not trimmed its outbox: " + metadata.outbox();
     }
-    for (SimulatedRegion peer : peersOf(simulatedReplica.partition().region())) {
+    for (SimulatedRegion peer : directory().peersOf(simulatedReplica.partition().region())) {
       for (SimulatedPartition origin : peer.partitions()) {
         if (!hasAll(metadata, origin.self())) {
           return "lacks changes of " + origin.self() + ": " + metadata.tables().cursors();
@@ -133,17 +158,25 @@ final class SimulatedCluster {
         && cursor.frontier().compareTo(invariantChecker.lastWrite(origin)) >= 0;
   }
 
-  /** Returns the first entry of a partition's log. */
-  LogPreamble preamble(SimulatedPartition partition) {
+  /** Returns what a partition's log must contain by a node's directory. */
+  LogPreamble preamble(SimulatedPartition partition, SimulatedDirectory known) {
     return new LogPreamble(
         partition.identity(),
-        peersOf(partition.region()).stream().map(SimulatedRegion::peer).map(Peer::origin).toList(),
+        known.peersOf(partition.region()).stream().map(SimulatedRegion::peer).map(Peer::origin).toList(),
         List.of(
             new ActiveRule(Tables.HOMED, 1, 1, TableLocality.REGIONAL_BY_ROW, Partitioning.HASH, 1),
             new ActiveRule(Tables.BOUND, 1, 1, TableLocality.REGIONAL_BY_ROW, Partitioning.HASH, 1),
             ActiveRule.multiMaster(Tables.LWW, 1, 1, ConflictPolicy.LWW),
-            ActiveRule.multiMaster(Tables.VECTOR, 1, 1, ConflictPolicy.VECTOR)));
-  }
+            ActiveRule.multiMaster(Tables.VECTOR, 1, 1, ConflictPolicy.VECTOR)), /* lastTableId= */ 0, departuresFor(partition.region(), known.departures())); }
+
+List<Departure> departuresFor(SimulatedRegion region, List<Departure> departures) { return departures.stream().map(departure -> mutationPoints.departure(departure, region)).toList(); }
+
+/** Returns the newest directory; nodes may have older ones. */
+SimulatedDirectory directory() { return controller.directory(); }
+
+SimulatedRegion region(Origin origin) { return regions.get(origin.number() - 1); }
+
+Arrivals arrivals() { return arrivals; }
 
   /** Returns the residency rules that all regions apply. */
   Residency residency() {

@@ -1,5 +1,6 @@
 package dev.isochrone.chaos.sim;
 
+import dev.isochrone.zone.partition.DepartureRefusals;
 import dev.isochrone.consensus.MemberId;
 import dev.isochrone.model.Endpoint;
 import dev.isochrone.model.bytes.FormatException;
@@ -97,7 +98,8 @@ record SimulatedDelivery(SimulatedCluster cluster, SimulatedNode node)
       return refused(
           Refusal.of(RefusalCode.NOT_READY, "the partition's log is not initialized yet"));
     }
-    return part.map(
+    if (simulatedReplica.replica().metadata().tables().departures().isSealed(origin.origin())) { return refused(DepartureRefusals.SEALED); }
+return part.map(
             batch ->
                 simulatedReplica
                     .replica()

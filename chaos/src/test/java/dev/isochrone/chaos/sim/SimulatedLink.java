@@ -52,7 +52,7 @@ final class SimulatedLink {
             links.replica(),
             peer.peer(),
             cluster.residency(),
-            (key, writer) -> Optional.of(writer));
+            cluster.mutationPoints().owners((key, writer) -> Optional.of(links.simulatedReplica().node().directory().home(writer))));
     this.helloTemplate = new Hello(links.source(), peer.peer(), 0);
     this.sender =
         new LinkSender(
@@ -202,7 +202,9 @@ final class SimulatedLink {
       links.outbox().onChangesLost(peer.origin(), loss.sequence());
     } else if (action instanceof SenderAction.ReportBehind) {
       links.outbox().onPeerBehind(peer.origin());
-    } else if (action instanceof SenderAction.Close close) {
+    } else if (action instanceof SenderAction.ReportRemoved) {
+cluster.mutationPoints().onRegionRemoved(links.outbox(), links.source());
+} else if (action instanceof SenderAction.Close close) {
       cluster
           .scheduler()
           .trace(links.simulatedReplica() + "->" + peer.peer() + " ends: " + close.why());

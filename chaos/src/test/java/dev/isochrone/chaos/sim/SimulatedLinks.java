@@ -1,5 +1,6 @@
 package dev.isochrone.chaos.sim;
 
+import dev.isochrone.zone.partition.DepartureRelay;
 import dev.isochrone.model.Origin;
 import dev.isochrone.model.row.ChangeBatch;
 import dev.isochrone.replication.FeatureLevels;
@@ -20,6 +21,7 @@ final class SimulatedLinks implements PartitionReplica.Listener {
   private final SimulatedReplica simulatedReplica;
   private final PartitionReplica replica;
   private final LinkedOutbox outbox;
+private final DepartureRelay relay;
   private List<SimulatedLink> running = List.of();
   private CompletableFuture<?> copyStep = CompletableFuture.completedFuture(null);
 
@@ -29,6 +31,7 @@ final class SimulatedLinks implements PartitionReplica.Listener {
     this.simulatedReplica = simulatedReplica;
     this.replica = replica;
     this.outbox = new LinkedOutbox(replica, () -> true);
+this.relay = new DepartureRelay(replica);
   }
 
   @Override
@@ -43,7 +46,7 @@ final class SimulatedLinks implements PartitionReplica.Listener {
     if (isLeader) {
       cluster.scheduler().count("led");
       List<SimulatedLink> started = new ArrayList<>();
-      for (SimulatedRegion peer : cluster.peersOf(simulatedReplica.partition().region())) {
+      for (SimulatedRegion peer : peers()) {
         started.add(
             new SimulatedLink(cluster, this, peer, simulatedReplica.node().clock().now().packed()));
       }
@@ -57,10 +60,12 @@ final class SimulatedLinks implements PartitionReplica.Listener {
    * operator requested.
    */
   void tick() {
+if (replica.isLeader() && !running.stream().map(SimulatedLink::peerRegion).toList().equals(peers())) { onLeadershipChange(true); }
+if (copyStep.isDone()) { cluster.mutationPoints().relay(relay, replica).ifPresent(step -> { cluster.scheduler().count("relayed rows"); copyStep = step; }); }
     for (SimulatedLink link : running) {
       applyPause(link);
       PeerProgress peerProgress = replica.metadata().tables().peers().get(link.peer().origin());
-      if (peerProgress != null && link.acknowledged() > peerProgress.acknowledged()) {
+      if (peerProgress != null && !isSealed(link.peer().origin()) && link.acknowledged() > peerProgress.acknowledged()) {
         replica.recordAck(link.peer().origin(), link.acknowledged());
       }
       if (copyStep.isDone()) {
@@ -75,14 +80,18 @@ final class SimulatedLinks implements PartitionReplica.Listener {
     }
   }
 
-  /** Gives up the changes that a peer lacks, as if they were too many. */
+  private List<SimulatedRegion> peers() { return simulatedReplica.node().directory().peersOf(simulatedReplica.partition().region()); }
+
+private boolean isSealed(Origin peer) { return replica.metadata().tables().departures().isSealed(peer); }
+
+/** Gives up the changes that a peer lacks, as if they were too many. */
   void dropChanges(Origin peer) {
     outbox.dropChanges(peer);
   }
 
   boolean isPaused(Origin peer) {
     PeerProgress peerProgress = replica.metadata().tables().peers().get(peer);
-    return peerProgress != null && peerProgress.paused();
+    return isSealed(peer) || (peerProgress != null && peerProgress.paused());
   }
 
   /** Proposes a change of the operator's pause request. It takes effect once it is in the log. */
@@ -90,7 +99,7 @@ final class SimulatedLinks implements PartitionReplica.Listener {
     Origin peer = link.peer().origin();
     boolean isRequested =
         cluster.wan().isPaused(simulatedReplica.partition().region(), link.peerRegion());
-    if (isPaused(peer) != isRequested) {
+    if (!isSealed(peer) && isPaused(peer) != isRequested) {
       boolean unused = replica.pause(peer, isRequested).isDone();
     }
     link.setPaused(isPaused(peer));

@@ -1,5 +1,8 @@
 package dev.isochrone.chaos.sim;
 
+import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.model.row.ConflictCodec;
+import java.util.TreeMap;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.Origin;
 import dev.isochrone.model.Stamp;
@@ -8,6 +11,7 @@ import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.row.ConflictId;
 import dev.isochrone.model.row.ConflictRecord;
 import dev.isochrone.model.row.RowVersion;
+import com.google.common.collect.Maps;
 import java.util.List;
 import java.util.NavigableSet;
 import java.util.Optional;
@@ -36,17 +40,29 @@ final class SimulatedLossChecker {
   }
 
   void check() {
-    for (SimulatedRegion region : cluster.regions()) {
+    for (SimulatedRegion region : cluster.directory().members()) {
       region.partitions().forEach(this::check);
-    }
+    } checkEqualLogs();
   }
 
-  private void check(SimulatedPartition partition) {
+  /** Checks that all nodes of all regions have the same records, with winners and states. */
+private void checkEqualLogs() {
+List<SimulatedNode> nodes = cluster.directory().members().stream().flatMap(region -> region.nodes().stream()).toList();
+SortedMap<ConflictId, Bytes> first = log(nodes.get(0));
+for (SimulatedNode node : nodes) { SortedMap<ConflictId, Bytes> log = log(node);
+cluster.scheduler().require(log.equals(first), () -> node.id() + " has another conflict log: " + Maps.difference(log, first)); } }
+
+private static SortedMap<ConflictId, Bytes> log(SimulatedNode node) {
+SortedMap<ConflictId, Bytes> log = new TreeMap<>();
+for (SimulatedReplica replica : node.replicas()) { records(replica, Tables.LWW).forEach(record -> log.put(record.id(), ConflictCodec.encode(record))); }
+return log; }
+
+private void check(SimulatedPartition partition) {
     SortedSet<ConflictId> lost = new TreeSet<>();
     changesByKey.forEach(
         (key, all) -> {
           if (key.tableId() == Tables.LWW && partition.holds(key.slot().orElseThrow().number())) {
-            lostStamps(all).forEach(stamp -> lost.add(new ConflictId(key, stamp)));
+            lostStamps(key, all).forEach(stamp -> lost.add(new ConflictId(key, stamp)));
           }
         });
     // A copy lacks versions that were replaced, and with them the proof that a writer had read one.
@@ -54,12 +70,9 @@ final class SimulatedLossChecker {
     for (SimulatedReplica simulatedReplica : partition.replicas()) {
       SortedSet<ConflictId> conflictIds = recordedLosses(simulatedReplica, Tables.LWW);
       SortedSet<ConflictId> siblings = recordedLosses(simulatedReplica, Tables.VECTOR);
-      cluster
-          .scheduler()
-          .require(
-              conflictIds.equals(lost) || (hasCopies && conflictIds.containsAll(lost)),
-              () ->
-                  simulatedReplica + " recorded the losses " + conflictIds + " instead of " + lost);
+      List<ConflictId> missing = lost.stream().filter(id -> !conflictIds.contains(id) && !cluster.directory().isLost(id.origin())).toList();
+List<ConflictId> wrong = conflictIds.stream().filter(id -> !lost.contains(id) && !hasCopies && !mayLackProof(id)).toList();
+cluster.scheduler().require(missing.isEmpty() && wrong.isEmpty(), () -> simulatedReplica + " lacks the losses " + missing + ", and wrongly has " + wrong);
       cluster
           .scheduler()
           .require(
@@ -69,16 +82,20 @@ final class SimulatedLossChecker {
     lost.forEach(conflict -> cluster.scheduler().count("lost"));
   }
 
-  private static SortedSet<Stamp> lostStamps(List<InvariantChecker.WrittenChange> all) {
-    SortedSet<Stamp> lost = new TreeSet<>();
-    NavigableSet<Stamp> replaced = new TreeSet<>();
-    for (InvariantChecker.WrittenChange change : all) {
-      RowVersion row = change.row().orElseThrow();
-      lost.add(row.version().stamp());
-      latestStamp(row.context().upTo()).ifPresent(replaced::add);
-    }
+  /** Returns whether the version, or all that prove that it was read, are of lost regions. */
+private boolean mayLackProof(ConflictId id) {
+List<Stamp> readers = readers(id.key(), id.loser());
+return cluster.directory().isLost(id.origin()) || (!readers.isEmpty() && readers.stream().allMatch(reader -> cluster.directory().isLost(reader.origin()))); }
+
+/** Returns the versions whose writers had read this one. */
+private List<Stamp> readers(StoredKey key, Stamp read) {
+return cluster.invariantChecker().versions(key).stream().filter(row -> latestStamp(row.context().upTo()).equals(Optional.of(read))).map(row -> row.version().stamp()).toList(); }
+
+private SortedSet<Stamp> lostStamps(StoredKey key, List<InvariantChecker.WrittenChange> all) {
+SortedSet<Stamp> lost = new TreeSet<>();
+all.forEach(change -> lost.add(change.row().orElseThrow().version().stamp()));
     lost.remove(lost.last()); // The greatest version is visible.
-    lost.removeAll(replaced);
+    lost.removeIf(stamp -> !readers(key, stamp).isEmpty());
     return lost;
   }
 
@@ -90,19 +107,11 @@ final class SimulatedLossChecker {
 
   private SortedSet<ConflictId> recordedLosses(SimulatedReplica simulatedReplica, int table) {
     SortedSet<ConflictId> ids = new TreeSet<>();
-    Outcome<List<ConflictRecord>> records =
-        simulatedReplica.replica().conflicts(table, Optional.empty(), RECORDS_MAX);
-    if (records instanceof Outcome.Done<List<ConflictRecord>> done) {
-      for (ConflictRecord record : done.value()) {
-        if (record.state() == ConflictRecord.State.RECORDED) {
-          ids.add(record.id());
-        } else {
-          cluster.scheduler().count("withdrawn");
-        }
-      }
-    } else {
-      cluster.scheduler().fail(simulatedReplica + " can't read its conflict log", null);
-    }
-    return ids;
-  }
+    for (ConflictRecord record : records(simulatedReplica, table)) {
+if (record.state() == ConflictRecord.State.RECORDED) { ids.add(record.id()); } else { cluster.scheduler().count("withdrawn"); } }
+return ids; }
+
+private static List<ConflictRecord> records(SimulatedReplica simulatedReplica, int table) {
+if (simulatedReplica.replica().conflicts(table, Optional.empty(), RECORDS_MAX) instanceof Outcome.Done<List<ConflictRecord>> done) { return done.value(); }
+throw new AssertionError(simulatedReplica + " can't read its conflict log"); }
 }

@@ -1,5 +1,7 @@
 package dev.isochrone.chaos.sim;
 
+import org.jspecify.annotations.Nullable;
+import java.util.Objects;
 import dev.isochrone.consensus.MemberId;
 import dev.isochrone.hlc.ClockBound;
 import dev.isochrone.hlc.HlcTimestamp;
@@ -13,7 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A node of a region. Its wall clock, disks and persisted clock bound survive a crash of the
+ * A node of a region. Its wall clock, disks, directory and persisted clock bound survive a crash of the
  * process; everything else is lost. Callbacks from before a crash must be ignored, so they compare
  * the number of the incarnation, which changes with every start and crash.
  */
@@ -32,6 +34,7 @@ final class SimulatedNode {
   private boolean diskFull;
   private int incarnation;
   private ClockBound bound;
+private @Nullable SimulatedDirectory directory;
 
   private static final class SavedBound implements ClockBound.Store {
     private HlcTimestamp value = HlcTimestamp.MIN;
@@ -64,7 +67,15 @@ final class SimulatedNode {
     }
   }
 
-  void start() {
+  /** Follows a directory, unless the node has a newer one. */
+void learn(SimulatedDirectory next) {
+if (directory == null || next.version() > directory.version()) { directory = next;
+if (isUp) { replicas.forEach(SimulatedReplica::followDirectory); } } }
+
+SimulatedDirectory directory() { return Objects.requireNonNull(directory); }
+
+/** Starts the process, unless its region is switched off. */
+void start() { if (!region.isOn()) { return; }
     isUp = true;
     int current = ++incarnation;
     bound = openBound();

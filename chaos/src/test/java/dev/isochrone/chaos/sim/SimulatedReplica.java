@@ -1,5 +1,6 @@
 package dev.isochrone.chaos.sim;
 
+import java.nio.ByteBuffer;
 import dev.isochrone.consensus.Group;
 import dev.isochrone.consensus.LogPosition;
 import dev.isochrone.consensus.Proposal;
@@ -104,7 +105,7 @@ final class SimulatedReplica {
           PartitionReplica.open(
               store,
               clocks,
-              cluster.preamble(partition),
+              cluster.preamble(partition, node.directory()),
               join,
               node::isFull,
               opened -> {
@@ -140,7 +141,9 @@ final class SimulatedReplica {
             });
   }
 
-  void crash() {
+  void followDirectory() { replica().follow(cluster.preamble(partition, node.directory())); }
+
+void crash() {
     partition.group().crash(node.id());
     links().onLeadershipChange(false);
     replica().store().abandon();
@@ -155,10 +158,11 @@ final class SimulatedReplica {
     }
   }
 
-  private void onApplied() {
+  private void onApplied(ByteBuffer entry) {
     PartitionMetadata before = partitionMetadata;
     partitionMetadata = replica().metadata();
     cluster.invariantChecker().onApplied(this, before, partitionMetadata);
+if (cluster.scenario().steps().contains(Scenario.Step.LOSE)) { cluster.arrivals().onApplied(partition.self(), entry, before, partitionMetadata); }
   }
 
   private void onInstalled() {

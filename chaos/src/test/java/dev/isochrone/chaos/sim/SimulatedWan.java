@@ -22,7 +22,8 @@ final class SimulatedWan {
 
   private final SimulationScheduler scheduler;
   private final Set<Direction> cuts = new TreeSet<>();
-  private final Set<Direction> paused = new TreeSet<>();
+  private final Set<Direction> severed = new TreeSet<>();
+private final Set<Direction> paused = new TreeSet<>();
   private final List<SimulatedStream> streams = new ArrayList<>();
   private boolean isUnreliable = true;
 
@@ -43,7 +44,7 @@ final class SimulatedWan {
 
     /** Delivers the message once, twice, late, or not at all. */
     void send(Runnable arrival) {
-      if (closed || cuts.contains(direction)) {
+      if (closed || cuts.contains(direction) || severed.contains(direction)) {
         return;
       }
       long delay = scheduler.between(DELAY_MIN_MILLIS, DELAY_MAX_MILLIS);
@@ -91,7 +92,12 @@ final class SimulatedWan {
     cuts.add(new Direction(from.number(), to.number()));
   }
 
-  void heal() {
+  /** Cuts a direction so that {@link #heal} does not repair it. */
+void sever(SimulatedRegion from, SimulatedRegion to) { scheduler.trace("sever " + from.peer() + " => " + to.peer()); severed.add(new Direction(from.number(), to.number())); }
+
+void reconnect(SimulatedRegion a, SimulatedRegion b) { severed.remove(new Direction(a.number(), b.number())); severed.remove(new Direction(b.number(), a.number())); }
+
+void heal() {
     scheduler.trace("healing the network between regions");
     cuts.clear();
   }

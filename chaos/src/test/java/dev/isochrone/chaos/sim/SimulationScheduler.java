@@ -1,5 +1,6 @@
 package dev.isochrone.chaos.sim;
 
+import java.util.List;
 import dev.isochrone.consensus.simulation.SimulatedScheduler;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -70,7 +71,10 @@ public final class SimulationScheduler implements SimulatedScheduler {
     return random.nextLong(min, max + 1);
   }
 
-  /** Runs the next action. */
+  /** Returns a random element. */
+<T> T oneOf(List<T> choices) { return choices.get(random.nextInt(choices.size())); }
+
+/** Runs the next action. */
   public void step() {
     Pending next = pending.remove();
     nowMillis = next.atMillis();

@@ -1,5 +1,6 @@
 package dev.isochrone.chaos.sim;
 
+import java.util.List;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.core.importer.ClassFileImporter;
@@ -7,6 +8,7 @@ import com.tngtech.archunit.lang.syntax.ArchRuleDefinition;
 import dev.isochrone.testing.ForSeeds;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadLocalRandom;
+import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
 import org.junit.jupiter.api.Test;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -18,6 +20,7 @@ import org.slf4j.LoggerFactory;
 class SimulatorTest {
   private static final Logger LOG = LoggerFactory.getLogger(SimulatorTest.class);
   private static final int SEEDS = 300;
+private static final int SEEDS_WITH_STEPS = 60;
 
   /**
    * Also checks that the simulation reaches the interesting situations, because otherwise it would
@@ -27,11 +30,7 @@ class SimulatorTest {
   void run_withFaults_keepsAllInvariants() {
     long from = Long.getLong("sim.from", 1);
     long seeds = Long.getLong("sim.seeds", ForSeeds.Seeds.countFor(SEEDS));
-    SimulationResult.Tally tally = new SimulationResult.Tally();
-    for (long seed = from; seed < from + seeds; seed++) {
-      tally.add(SimulationResult.run(Scenario.of(seed), seed, MutationPoints.NONE));
-    }
-    LOG.info("{}", tally);
+    SimulationResult.Tally tally = run(from, seeds);
 
     assertThat(tally.operations()).isGreaterThan(50 * seeds);
     if (seeds >= SEEDS) {
@@ -62,7 +61,25 @@ class SimulatorTest {
     }
   }
 
-  @ForSeeds(6)
+  @Test
+@DisabledIfSystemProperty(named = "sim.from", matches = ".+", disabledReason = "other seeds run")
+void run_whileRegionsJoinAndDepart_keepsAllInvariants() {
+long seeds = ForSeeds.Seeds.countFor(SEEDS_WITH_STEPS);
+SimulationResult.Tally tally = run(Scenario.FIRST_SEED_WITH_STEPS, seeds);
+
+assertThat(List.of("regions that JOIN", "regions that LEAVE", "regions that LOSE", "losses during a departure", "controller restarts", "peer refused: REGION_REMOVED", "HOME_MOVING", "writes lost with their region", "writes of heirs"))
+.allSatisfy(event -> assertThat(tally.count(event)).as(event).isPositive()); }
+
+private static SimulationResult.Tally run(long from, long seeds) {
+SimulationResult.Tally tally = new SimulationResult.Tally();
+for (long seed = from; seed < from + seeds; seed++) { tally.add(SimulationResult.run(Scenario.of(seed), seed, MutationPoints.NONE)); }
+LOG.info("{}", tally);
+return tally; }
+
+@Test
+void run_sameSeedWithSteps_hasSameTrace() { run_sameSeed_hasSameTrace(Scenario.FIRST_SEED_WITH_STEPS + 3); }
+
+@ForSeeds(6)
   void run_sameSeed_hasSameTrace(long seed) {
     SimulationResult first = SimulationResult.run(Scenario.of(seed), seed, MutationPoints.NONE);
     SimulationResult second = SimulationResult.run(Scenario.of(seed), seed, MutationPoints.NONE);

@@ -1,0 +1,103 @@
+package dev.isochrone.chaos.sim;
+
+import dev.isochrone.zone.partition.ApplyResult;
+import java.util.concurrent.CompletableFuture;
+import dev.isochrone.placement.Departure;
+import dev.isochrone.zone.partition.DepartureRelay;
+import dev.isochrone.zone.store.record.Departures;
+import org.junit.jupiter.params.provider.EnumSource;
+import dev.isochrone.region.directory.FlushRounds;
+import dev.isochrone.replication.LinkSource;
+import dev.isochrone.zone.partition.LinkedOutbox;
+import java.util.List;
+import java.util.Optional;
+import dev.isochrone.model.Origin;
+import dev.isochrone.model.refusal.Outcome;
+import org.junit.jupiter.params.ParameterizedTest;
+import dev.isochrone.zone.partition.PartitionReplica;
+import dev.isochrone.zone.partition.PeerCopier;
+import dev.isochrone.model.Region;
+import dev.isochrone.zone.partition.RowStep;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.isochrone.zone.partition.Command;
+
+/** Tests that the simulator detects deliberate bugs in the departure of regions. */
+class DepartureMutantsTest {
+  private static final int SEEDS = 200;
+
+  /** Deliberate bugs, each inserted at one mutation point. */
+  enum Mutant implements MutationPoints {
+    /** Survivors don't exchange what they have of a lost region. */
+    NO_RELAY("[LOSE]") {
+      @Override
+      public Optional<CompletableFuture<Outcome<ApplyResult.Acknowledged>>> relay(DepartureRelay relay, PartitionReplica replica) {
+        Departures departures = replica.metadata().tables().departures();
+        return departures.relayed().map(key -> new RowStep(key, key, /* isLast= */ true, List.of()))
+            .map(step -> replica.record(new Command.Relay(departures.seals(), step)));
+      }
+    },
+
+    /** The relay begins a second after the least frontier. */
+    SHORT_RELAY("[LOSE]") {
+      @Override
+      public Departure departure(Departure original, SimulatedRegion region) {
+        return new Departure(original.region(), original.origin(), original.stage(), original.sharedUpTo().plus(1_000L << 16));
+      }
+    },
+
+    /** A leaving region takes writes until it learns of its removal. */
+    NO_FREEZE("[LEAVE]") {
+      @Override
+      public Departure departure(Departure original, SimulatedRegion region) {
+        return original.origin().equals(region.origin()) ? Departure.leaving(new Region("nowhere"), new Origin(99)) : original;
+      }
+    },
+
+    /** A region is removed without waiting for its last changes. */
+    NO_FLUSH("[LEAVE]") {
+      @Override
+      public FlushRounds rounds(FlushRounds original) {
+        return new FlushRounds(original.departures(), original.partitions(), 0, original.waiting());
+      }
+    },
+
+    /** No region copies inherited rows to one that joins. */
+    NO_OWNER("[LOSE, JOIN]") {
+      @Override
+      public PeerCopier.Owners owners(PeerCopier.Owners original) {
+        return (key, writer) -> Optional.of(new Origin(99));
+      }
+    },
+
+    /** A lost region that comes back ignores what its links are told. */
+    IGNORED_REMOVAL("[LOSE]") {
+      @Override
+      public void onRegionRemoved(LinkedOutbox outbox, LinkSource sender) {
+        // The region goes on taking writes.
+      }
+    };
+
+    /** The steps of the scenarios that can show the bug. */
+    private final String steps;
+
+    Mutant(String steps) {
+      this.steps = steps;
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource(Mutant.class)
+  void run_withMutant_fails(Mutant mutant) {
+    assertThatThrownBy(() -> runSeeds(mutant)).hasCauseInstanceOf(AssertionError.class);
+  }
+
+  private static void runSeeds(Mutant mutant) {
+    for (int i = 0; i < SEEDS; i++) {
+      long seed = Scenario.FIRST_SEED_WITH_STEPS + i;
+      if (Scenario.of(seed).steps().toString().equals(mutant.steps)) {
+        SimulationResult unused = SimulationResult.run(Scenario.of(seed), seed, mutant);
+      }
+    }
+  }
+}
