@@ -194,6 +194,9 @@ final class PartitionLinks implements PartitionReplica.Listener, AutoCloseable {
     if (running == null) {
       return;
     }
+    if (context.outboxLimits().get().isPresent()) {
+      relay.prepare();
+    }
     for (LinkStatus status : running.statuses()) {
       PeerProgress peerProgress = replica.metadata().tables().peers().get(status.peer().origin());
       if (peerProgress != null) {

@@ -1,25 +1,25 @@
 package dev.isochrone.chaos.sim;
 
-import java.nio.ByteBuffer;
+import dev.isochrone.model.Origin;
+import dev.isochrone.model.Stamp;
+import dev.isochrone.model.bytes.FormatException;
+import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.model.row.Change;
 import dev.isochrone.model.row.ChangeBatch;
 import dev.isochrone.model.row.ConflictId;
-import dev.isochrone.zone.store.record.Cursor;
-import dev.isochrone.model.bytes.FormatException;
-import java.util.List;
-import dev.isochrone.model.Origin;
 import dev.isochrone.model.row.OriginPartition;
-import dev.isochrone.zone.store.record.PartitionMetadata;
-import java.util.Set;
 import dev.isochrone.model.row.SiblingCodec;
-import java.util.SortedMap;
-import java.util.SortedSet;
-import dev.isochrone.model.Stamp;
-import dev.isochrone.model.key.StoredKey;
-import java.util.TreeMap;
-import java.util.TreeSet;
 import dev.isochrone.zone.partition.Command;
 import dev.isochrone.zone.partition.LogEntryCodec;
+import dev.isochrone.zone.store.record.Cursor;
+import dev.isochrone.zone.store.record.PartitionMetadata;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
 
 /**
  * Observes in the logs which versions each region has received, and so knows which writes of a lost
@@ -33,8 +33,10 @@ final class Arrivals {
   private final SortedMap<Origin, List<SimulatedRegion>> survivors = new TreeMap<>();
 
   /** A replica has applied an entry. */
-  void onApplied(OriginPartition self, ByteBuffer entry, PartitionMetadata before, PartitionMetadata after) {
-    if (after.applied().index() <= observedIndex.getOrDefault(self, 0L) || before.tables().cursors().equals(after.tables().cursors())) {
+  void onApplied(
+      OriginPartition self, ByteBuffer entry, PartitionMetadata before, PartitionMetadata after) {
+    if (after.applied().index() <= observedIndex.getOrDefault(self, 0L)
+        || before.tables().cursors().equals(after.tables().cursors())) {
       return;
     }
     observedIndex.put(self, after.applied().index());
@@ -60,9 +62,10 @@ final class Arrivals {
     for (Change change : batch.changes()) {
       boolean isRow = change.kind() == Change.Kind.ROW || change.kind() == Change.Kind.COPY;
       if (isRow && change.sequence() > after) {
-        Set<Stamp> versions = Tables.isHomed(change.key().tableId())
-            ? Set.of(change.subject().version())
-            : SiblingCodec.decode(change.key(), change.record()).versions().keySet();
+        Set<Stamp> versions =
+            Tables.isHomed(change.key().tableId())
+                ? Set.of(change.subject().version())
+                : SiblingCodec.decode(change.key(), change.record()).versions().keySet();
         versions.forEach(stamp -> receivedBy(receiver).add(new ConflictId(change.key(), stamp)));
       }
     }
@@ -90,6 +93,7 @@ final class Arrivals {
   boolean hasVanished(StoredKey key, Stamp version) {
     ConflictId id = new ConflictId(key, version);
     return survivors.containsKey(version.origin())
-        && survivorsOf(version.origin()).stream().noneMatch(region -> receivedBy(region.origin()).contains(id));
+        && survivorsOf(version.origin()).stream()
+            .noneMatch(region -> receivedBy(region.origin()).contains(id));
   }
 }

@@ -1,26 +1,26 @@
 package dev.isochrone.chaos.sim;
 
-import dev.isochrone.zone.partition.ApplyResult;
-import java.util.concurrent.CompletableFuture;
-import dev.isochrone.placement.Departure;
-import dev.isochrone.zone.partition.DepartureRelay;
-import dev.isochrone.zone.store.record.Departures;
-import org.junit.jupiter.params.provider.EnumSource;
-import dev.isochrone.region.directory.FlushRounds;
-import dev.isochrone.replication.LinkSource;
-import dev.isochrone.zone.partition.LinkedOutbox;
-import java.util.List;
-import java.util.Optional;
-import dev.isochrone.model.Origin;
-import dev.isochrone.model.refusal.Outcome;
-import org.junit.jupiter.params.ParameterizedTest;
-import dev.isochrone.zone.partition.PartitionReplica;
-import dev.isochrone.zone.partition.PeerCopier;
-import dev.isochrone.model.Region;
-import dev.isochrone.zone.partition.RowStep;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.isochrone.model.Origin;
+import dev.isochrone.model.Region;
+import dev.isochrone.model.refusal.Outcome;
+import dev.isochrone.placement.Departure;
+import dev.isochrone.region.directory.FlushRounds;
+import dev.isochrone.replication.LinkSource;
+import dev.isochrone.zone.partition.ApplyResult;
 import dev.isochrone.zone.partition.Command;
+import dev.isochrone.zone.partition.DepartureRelay;
+import dev.isochrone.zone.partition.LinkedOutbox;
+import dev.isochrone.zone.partition.PartitionReplica;
+import dev.isochrone.zone.partition.PeerCopier;
+import dev.isochrone.zone.partition.RowStep;
+import dev.isochrone.zone.store.record.Departures;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests that the simulator detects deliberate bugs in the departure of regions. */
 class DepartureMutantsTest {
@@ -31,9 +31,12 @@ class DepartureMutantsTest {
     /** Survivors don't exchange what they have of a lost region. */
     NO_RELAY("[LOSE]") {
       @Override
-      public Optional<CompletableFuture<Outcome<ApplyResult.Acknowledged>>> relay(DepartureRelay relay, PartitionReplica replica) {
+      public Optional<CompletableFuture<Outcome<ApplyResult.Acknowledged>>> relay(
+          DepartureRelay relay, PartitionReplica replica) {
         Departures departures = replica.metadata().tables().departures();
-        return departures.relayed().map(key -> new RowStep(key, key, /* isLast= */ true, List.of()))
+        return departures
+            .relayed()
+            .map(key -> new RowStep(key, key, /* isLast= */ true, List.of()))
             .map(step -> replica.record(new Command.Relay(departures.seals(), step)));
       }
     },
@@ -42,7 +45,19 @@ class DepartureMutantsTest {
     SHORT_RELAY("[LOSE]") {
       @Override
       public Departure departure(Departure original, SimulatedRegion region) {
-        return new Departure(original.region(), original.origin(), original.stage(), original.sharedUpTo().plus(1_000L << 16));
+        return new Departure(
+            original.region(),
+            original.origin(),
+            original.stage(),
+            original.sharedUpTo().plus(1_000L << 16));
+      }
+    },
+
+    /** Survivors keep no versions that their region has yet to decide about. */
+    NO_UNDECIDED("[LOSE]") {
+      @Override
+      public void prepare(DepartureRelay relay) {
+        // The log never gets the command.
       }
     },
 
@@ -50,7 +65,9 @@ class DepartureMutantsTest {
     NO_FREEZE("[LEAVE]") {
       @Override
       public Departure departure(Departure original, SimulatedRegion region) {
-        return original.origin().equals(region.origin()) ? Departure.leaving(new Region("nowhere"), new Origin(99)) : original;
+        return original.origin().equals(region.origin())
+            ? Departure.leaving(new Region("nowhere"), new Origin(99))
+            : original;
       }
     },
 
@@ -59,6 +76,14 @@ class DepartureMutantsTest {
       @Override
       public FlushRounds rounds(FlushRounds original) {
         return new FlushRounds(original.departures(), original.partitions(), 0, original.waiting());
+      }
+    },
+
+    /** A leaving region is removed before it has decided about its last versions. */
+    ONE_ROUND("[LEAVE]") {
+      @Override
+      public FlushRounds rounds(FlushRounds original) {
+        return new FlushRounds(original.departures(), original.partitions(), 1, original.waiting());
       }
     },
 

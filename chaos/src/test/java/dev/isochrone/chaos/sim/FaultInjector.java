@@ -135,7 +135,9 @@ final class FaultInjector {
   /** A peer needs a copy of all rows, as if it had been away for too long. */
   private void dropChanges(SimulatedReplica leader) {
     List<SimulatedRegion> peers = leader.node().directory().peersOf(leader.partition().region());
-if (peers.isEmpty()) { return; }
+    if (peers.isEmpty()) {
+      return;
+    }
     scheduler.count("dropped changes");
     leader.links().dropChanges(peers.get(scheduler.random().nextInt(peers.size())).peer().origin());
   }
@@ -158,10 +160,16 @@ if (peers.isEmpty()) { return; }
   }
 
   /** Stops the faults, and repairs everything. */
-void stop() { stopped = true; scheduler.trace("faults end"); cluster.wan().stopFaults(); repair(); }
+  void stop() {
+    stopped = true;
+    scheduler.trace("faults end");
+    cluster.wan().stopFaults();
+    repair();
+  }
 
-/** Starts all nodes that are down, and repairs networks, clocks and disks. */
-void repair() { cluster.wan().heal();
+  /** Starts all nodes that are down, and repairs networks, clocks and disks. */
+  void repair() {
+    cluster.wan().heal();
     for (SimulatedRegion region : cluster.regions()) {
       region.lan().setFaultProfile(GOOD_NETWORK);
       region.lan().heal();

@@ -1,6 +1,5 @@
 package dev.isochrone.chaos.sim;
 
-import java.util.function.Consumer;
 import dev.isochrone.consensus.Confirmation;
 import dev.isochrone.consensus.Group;
 import dev.isochrone.consensus.GroupId;
@@ -18,6 +17,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -57,7 +57,7 @@ public record GenericProposal<P extends Proposal>(P proposal, ReplicatedStateMac
     public void apply(
         LogPosition position, ByteBuffer entry, @Nullable GenericProposal<?> proposal) {
       ByteBuffer unread = entry.duplicate();
-if (proposal == null) {
+      if (proposal == null) {
         state.apply(position, entry, null);
       } else {
         proposal.apply(position, entry);

@@ -312,7 +312,8 @@ final class InvariantChecker {
       }
       if (change.row().isPresent()
           && at.compareTo(to) <= 0
-          && receiver.mustHold(change.change().key()) && !mayBeForgotten(receiver, change.change().key(), change.row().get())) {
+          && receiver.mustHold(change.change().key())
+          && !mayBeForgotten(receiver, change.change().key(), change.row().get())) {
         scheduler.require(
             receiver
                 .replica()
@@ -326,11 +327,15 @@ final class InvariantChecker {
   }
 
   /** A region that joins gets nothing of rows whose deletion was forgotten before. */
-private boolean mayBeForgotten(SimulatedReplica receiver, StoredKey key, RowVersion row) {
-return receiver.partition().region().joinsLater() && Tables.isHomed(key.tableId()) && receiver.replica().store().newest(key).isEmpty()
-&& versions(key).stream().anyMatch(later -> later.tombstone() && later.version().compareTo(row.version()) >= 0); }
+  private boolean mayBeForgotten(SimulatedReplica receiver, StoredKey key, RowVersion row) {
+    return receiver.partition().region().joinsLater()
+        && Tables.isHomed(key.tableId())
+        && receiver.replica().store().newest(key).isEmpty()
+        && versions(key).stream()
+            .anyMatch(later -> later.tombstone() && later.version().compareTo(row.version()) >= 0);
+  }
 
-private static HlcTimestamp frontier(SimulatedReplica simulatedReplica, OriginPartition origin) {
+  private static HlcTimestamp frontier(SimulatedReplica simulatedReplica, OriginPartition origin) {
     return simulatedReplica
         .replica()
         .metadata()

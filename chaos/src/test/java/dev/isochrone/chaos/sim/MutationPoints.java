@@ -1,21 +1,21 @@
 package dev.isochrone.chaos.sim;
 
-import dev.isochrone.zone.partition.ApplyResult;
-import java.util.concurrent.CompletableFuture;
+import dev.isochrone.model.refusal.Outcome;
+import dev.isochrone.model.row.CausalContext;
 import dev.isochrone.placement.Departure;
-import dev.isochrone.zone.partition.DepartureRelay;
+import dev.isochrone.placement.Residency;
 import dev.isochrone.region.directory.FlushRounds;
 import dev.isochrone.replication.LinkSource;
-import dev.isochrone.zone.partition.LinkedOutbox;
-import dev.isochrone.model.refusal.Outcome;
-import dev.isochrone.zone.partition.PeerCopier;
-import dev.isochrone.model.row.CausalContext;
-import dev.isochrone.placement.Residency;
 import dev.isochrone.replication.OutboxSlice;
 import dev.isochrone.replication.driver.PartitionDelivery;
+import dev.isochrone.zone.partition.ApplyResult;
+import dev.isochrone.zone.partition.DepartureRelay;
+import dev.isochrone.zone.partition.LinkedOutbox;
 import dev.isochrone.zone.partition.PartitionReplica;
+import dev.isochrone.zone.partition.PeerCopier;
 import dev.isochrone.zone.retention.PartitionSweeper;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * Extension points at which {@link MutantsTest} inserts bugs, so that the product needs no switches
@@ -51,18 +51,34 @@ interface MutationPoints {
     return original;
   }
 
-/** A departure as the partitions of a region learn of it. */
-default Departure departure(Departure original, SimulatedRegion region) { return original; }
+  /** A departure as the partitions of a region learn of it. */
+  default Departure departure(Departure original, SimulatedRegion region) {
+    return original;
+  }
 
-/** The flushes that end departures. */
-default FlushRounds rounds(FlushRounds original) { return original; }
+  /** The flushes that end departures. */
+  default FlushRounds rounds(FlushRounds original) {
+    return original;
+  }
 
-/** A step of the leader's relay. */
-default Optional<CompletableFuture<Outcome<ApplyResult.Acknowledged>>> relay(DepartureRelay relay, PartitionReplica replica) { return relay.next(); }
+  /** A step of the leader's relay. */
+  default Optional<CompletableFuture<Outcome<ApplyResult.Acknowledged>>> relay(
+      DepartureRelay relay, PartitionReplica replica) {
+    return relay.next();
+  }
 
-/** The regions that copy the rows of removed ones. */
-default PeerCopier.Owners owners(PeerCopier.Owners original) { return original; }
+  /** The regions that copy the rows of removed ones. */
+  default PeerCopier.Owners owners(PeerCopier.Owners original) {
+    return original;
+  }
 
-/** A peer has told a link that the sender's region was removed. */
-default void onRegionRemoved(LinkedOutbox outbox, LinkSource sender) { outbox.onRegionRemoved(sender); }
+  /** A peer has told a link that the sender's region was removed. */
+  default void onRegionRemoved(LinkedOutbox outbox, LinkSource sender) {
+    outbox.onRegionRemoved(sender);
+  }
+
+  /** The leader prepares its partition for the loss of a region. */
+  default void prepare(DepartureRelay relay) {
+    relay.prepare();
+  }
 }

@@ -1,6 +1,5 @@
 package dev.isochrone.chaos.sim;
 
-import dev.isochrone.placement.Departure;
 import dev.isochrone.model.Stamp;
 import dev.isochrone.model.Version;
 import dev.isochrone.model.bytes.Bytes;
@@ -12,6 +11,7 @@ import dev.isochrone.model.row.RecordCodec;
 import dev.isochrone.model.row.RowVersion;
 import dev.isochrone.model.row.SiblingCodec;
 import dev.isochrone.model.row.SiblingSet;
+import dev.isochrone.placement.Departure;
 import dev.isochrone.zone.store.memory.StoreSnapshot;
 import dev.isochrone.zone.store.record.Cursor;
 import dev.isochrone.zone.store.record.PartitionMetadata;
@@ -43,7 +43,7 @@ final class OutcomeChecker {
       new TreeMap<>();
   private final SortedMap<StoredKey, NavigableMap<Version, Operation>> writers = new TreeMap<>();
   private final SortedMap<Integer, SortedSet<StoredKey>> changedKeys = new TreeMap<>();
-private final List<InvariantChecker.WrittenChange> vanished = new ArrayList<>();
+  private final List<InvariantChecker.WrittenChange> vanished = new ArrayList<>();
 
   OutcomeChecker(SimulatedCluster cluster) {
     this.cluster = cluster;
@@ -53,37 +53,64 @@ private final List<InvariantChecker.WrittenChange> vanished = new ArrayList<>();
   void check() {
     cluster.clients().operations().forEach(this::register);
     // The former homes of a row come first.
-for (Departure departure : cluster.directory().departures()) { checkChanges(cluster.region(departure.origin())); removeVanished(); }
-cluster.directory().members().forEach(this::checkChanges);
+    for (Departure departure : cluster.directory().departures()) {
+      checkChanges(cluster.region(departure.origin()));
+      removeVanished();
+    }
+    cluster.directory().members().forEach(this::checkChanges);
     cluster.clients().operations().forEach(this::checkEffect);
     writers.values().forEach(this::checkRealTimeOrder);
     cluster.clients().reads().forEach(this::checkStrongRead);
     vanished.forEach(this::checkVanished);
-cluster.directory().members().forEach(region -> region.partitions().forEach(this::checkRows));
+    cluster.directory().members().forEach(region -> region.partitions().forEach(this::checkRows));
     new SimulatedLossChecker(cluster, changesByKey).check();
   }
 
-  private void checkChanges(SimulatedRegion region) { for (SimulatedPartition partition : region.partitions()) {
-cluster.invariantChecker().changesOf(partition.self()).forEach(this::checkChange); } }
+  private void checkChanges(SimulatedRegion region) {
+    for (SimulatedPartition partition : region.partitions()) {
+      cluster.invariantChecker().changesOf(partition.self()).forEach(this::checkChange);
+    }
+  }
 
-/** Takes the writes of a lost region that no survivor has received out of the history. */
-private void removeVanished() {
-changesByKey.forEach((key, all) -> { for (InvariantChecker.WrittenChange change : List.copyOf(all)) {
-if (cluster.arrivals().hasVanished(key, version(change).stamp())) { all.remove(change); vanished.add(change); writers.getOrDefault(key, new TreeMap<>()).remove(version(change)); } } });
-changesByKey.values().removeIf(List::isEmpty); }
+  /** Takes the writes of a lost region that no survivor has received out of the history. */
+  private void removeVanished() {
+    changesByKey.forEach(
+        (key, all) -> {
+          for (InvariantChecker.WrittenChange change : List.copyOf(all)) {
+            if (cluster.arrivals().hasVanished(key, version(change).stamp())) {
+              all.remove(change);
+              vanished.add(change);
+              writers.getOrDefault(key, new TreeMap<>()).remove(version(change));
+            }
+          }
+        });
+    changesByKey.values().removeIf(List::isEmpty);
+  }
 
-/** Checks that a missing write is newer than the frontier of each survivor that may hold its row. A copy of all rows may have skipped it for a later version. */
-private void checkVanished(InvariantChecker.WrittenChange change) {
-StoredKey key = change.change().key();
-Stamp stamp = version(change).stamp();
-scheduler.count("writes lost with their region");
-boolean mayBeSkipped = scheduler.counts().containsKey("copied rows") && changesByKey.getOrDefault(key, List.of()).stream().anyMatch(other -> version(other).compareTo(version(change)) > 0);
-for (SimulatedRegion survivor : cluster.arrivals().survivorsOf(stamp.origin())) {
-for (SimulatedReplica replica : survivor.partition(key.slot().orElseThrow()).replicas()) {
-scheduler.require(mayBeSkipped || !replica.mustHold(key) || stamp.at().isAfter(replica.replica().frontier(stamp.origin()).frontier()),
-() -> stamp + " is missing, but not newer than the frontier of " + replica); } } }
+  /**
+   * Checks that a missing write is newer than the frontier of each survivor that may hold its row.
+   * A copy of all rows may have skipped it for a later version.
+   */
+  private void checkVanished(InvariantChecker.WrittenChange change) {
+    StoredKey key = change.change().key();
+    Stamp stamp = version(change).stamp();
+    scheduler.count("writes lost with their region");
+    boolean mayBeSkipped =
+        scheduler.counts().containsKey("copied rows")
+            && changesByKey.getOrDefault(key, List.of()).stream()
+                .anyMatch(other -> version(other).compareTo(version(change)) > 0);
+    for (SimulatedRegion survivor : cluster.arrivals().survivorsOf(stamp.origin())) {
+      for (SimulatedReplica replica : survivor.partition(key.slot().orElseThrow()).replicas()) {
+        scheduler.require(
+            mayBeSkipped
+                || !replica.mustHold(key)
+                || stamp.at().isAfter(replica.replica().frontier(stamp.origin()).frontier()),
+            () -> stamp + " is missing, but not newer than the frontier of " + replica);
+      }
+    }
+  }
 
-private void register(Operation operation) {
+  private void register(Operation operation) {
     changedKeys.put(operation.id(), new TreeSet<>());
     if (operation.request().document().isPresent()) {
       byDocument.put(operation.request().document().get(), operation);
@@ -120,8 +147,10 @@ private void register(Operation operation) {
         scheduler.require(
             isConditionMet(operation, key, before),
             () -> operation + " took effect although its condition did not hold");
-        if (!cluster.clients().firstHome(key).equals(row.version().stamp().origin())) { scheduler.count("writes of heirs"); }
-writers.computeIfAbsent(key, none -> new TreeMap<>()).put(row.version(), operation);
+        if (!cluster.clients().firstHome(key).equals(row.version().stamp().origin())) {
+          scheduler.count("writes of heirs");
+        }
+        writers.computeIfAbsent(key, none -> new TreeMap<>()).put(row.version(), operation);
       } else {
         scheduler.require(
             hasCorrectContext(operation, change, row),
@@ -159,7 +188,9 @@ writers.computeIfAbsent(key, none -> new TreeMap<>()).put(row.version(), operati
   /** Returns all versions of the row that had arrived where this version was written. */
   private List<RowVersion> arrivedVersions(InvariantChecker.WrittenChange change, RowVersion row) {
     // Any region may have copied the row with the versions of all others.
-    boolean hasCopies = scheduler.counts().containsKey("copied rows") || !cluster.directory().departures().isEmpty();
+    boolean hasCopies =
+        scheduler.counts().containsKey("copied rows")
+            || !cluster.directory().departures().isEmpty();
     List<RowVersion> versions = new ArrayList<>();
     for (SimulatedRegion region : cluster.regions()) {
       for (SimulatedPartition partition : region.partitions()) {

@@ -1,8 +1,8 @@
 package dev.isochrone.chaos.sim;
 
-import dev.isochrone.model.Origin;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.hlc.TimeLimit;
+import dev.isochrone.model.Origin;
 import dev.isochrone.model.Version;
 import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.model.refusal.Outcome;
@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -69,14 +70,19 @@ final class SimulatedClient {
   }
 
   private void send() {
-    SimulatedRegion chosen = scheduler.chance(80)
+    SimulatedRegion chosen =
+        scheduler.chance(80)
             ? home
             : cluster.regions().get(scheduler.random().nextInt(cluster.regionCount()));
     // Some clients have an old directory, and stay with a removed region as long as it runs.
-SimulatedRegion heir = cluster.region(cluster.directory().home(chosen.origin()));
-SimulatedRegion target = heir != chosen && chosen.isOn() && scheduler.chance(50) ? chosen : heir;
-if (!target.isOn()) { sendNext(); return; }
-if (scheduler.chance(30)) {
+    SimulatedRegion heir = cluster.region(cluster.directory().home(chosen.origin()));
+    SimulatedRegion target =
+        heir != chosen && chosen.isOn() && scheduler.chance(50) ? chosen : heir;
+    if (!target.isOn()) {
+      sendNext();
+      return;
+    }
+    if (scheduler.chance(30)) {
       read(
           target,
           scheduler.chance(50) ? clients.randomHomedKey(target) : clients.randomMultiMasterKey());
@@ -123,12 +129,13 @@ if (scheduler.chance(30)) {
       }
       return;
     }
-    // The checkers see writes in the outbox, which the last region of a cluster does not keep.
-if (!isServed(simulatedReplica.node(), operation.request().keys().get(0)) || cluster.directory().peersOf(target).isEmpty()) {
-Refusal moved = Refusal.of(RefusalCode.RULE_CHANGED, "the row has another home");
-scheduler.after(delay(target), () -> onResponse(operation, Outcome.refused(moved), number));
-return; }
-if (opened.equals(HlcTimestamp.MIN)) {
+    if (!isServed(simulatedReplica.node(), operation.request().keys().get(0))
+        || mayLackOutbox(simulatedReplica)) {
+      Refusal moved = Refusal.of(RefusalCode.RULE_CHANGED, "the row has another home");
+      scheduler.after(delay(target), () -> onResponse(operation, Outcome.refused(moved), number));
+      return;
+    }
+    if (opened.equals(HlcTimestamp.MIN)) {
       opened = simulatedReplica.node().clock().now();
     }
     int incarnation = simulatedReplica.node().incarnation();
@@ -149,14 +156,26 @@ if (opened.equals(HlcTimestamp.MIN)) {
   }
 
   /** Returns whether the node's gateway would pass a request on, by the directory that it has. */
-private boolean isServed(SimulatedNode node, StoredKey key) {
-Origin self = node.region().origin();
-return node.directory().home(Tables.isHomed(key.tableId()) ? clients.firstHome(key) : self).equals(self); }
+  private boolean isServed(SimulatedNode node, StoredKey key) {
+    Origin self = node.region().origin();
+    return node.directory()
+        .home(Tables.isHomed(key.tableId()) ? clients.firstHome(key) : self)
+        .equals(self);
+  }
 
-/** One table moves like those with a region column, the other one by a rewritten rule. */
-private int homeEpoch(StoredKey key, SimulatedRegion target) { return key.tableId() == Tables.BOUND && !clients.firstHome(key).equals(target.origin()) ? 2 : 1; }
+  /** The checkers see writes in the outbox, which a log does not keep without peers. */
+  private boolean mayLackOutbox(SimulatedReplica simulatedReplica) {
+    Set<Origin> known = simulatedReplica.replica().metadata().tables().peers().keySet();
+    return cluster.directory().peersOf(simulatedReplica.node().region()).stream()
+        .noneMatch(peer -> known.isEmpty() || known.contains(peer.origin()));
+  }
 
-private void onResponse(Operation operation, Outcome<Version> outcome, int number) {
+  /** One table moves like those with a region column, the other one by a rewritten rule. */
+  private int homeEpoch(StoredKey key, SimulatedRegion target) {
+    return key.tableId() == Tables.BOUND && !clients.firstHome(key).equals(target.origin()) ? 2 : 1;
+  }
+
+  private void onResponse(Operation operation, Outcome<Version> outcome, int number) {
     if (!operation.hasVerdict(Operation.Verdict.OPEN)) {
       return;
     }
@@ -213,8 +232,11 @@ private void onResponse(Operation operation, Outcome<Version> outcome, int numbe
     if (!simulatedReplica.isUp()) {
       return;
     }
-    if (!isServed(simulatedReplica.node(), key)) { scheduler.after(1, end); return; }
-if (!Tables.isHomed(key.tableId())) {
+    if (!isServed(simulatedReplica.node(), key)) {
+      scheduler.after(1, end);
+      return;
+    }
+    if (!Tables.isHomed(key.tableId())) {
       readSiblings(simulatedReplica, key);
       scheduler.after(1, end);
       return;
@@ -230,9 +252,11 @@ if (!Tables.isHomed(key.tableId())) {
                     scheduler.fail("a read failed", failure);
                   } else if (refusal.isEmpty() && simulatedReplica.node().isRunning(incarnation)) {
                     // A lost region that still runs can't know of its heir's writes.
-if (!cluster.directory().isLost(simulatedReplica.node().region().origin())) { clients.addRead(
-                        new SimulatedClients.StrongRead(
-                            key, newest(simulatedReplica, key), began, scheduler.millis())); }
+                    if (!cluster.directory().isLost(simulatedReplica.node().region().origin())) {
+                      clients.addRead(
+                          new SimulatedClients.StrongRead(
+                              key, newest(simulatedReplica, key), began, scheduler.millis()));
+                    }
                     scheduler.after(1, end);
                   }
                 });

@@ -1,6 +1,5 @@
 package dev.isochrone.chaos.sim;
 
-import java.util.Objects;
 import dev.isochrone.model.Origin;
 import dev.isochrone.model.Version;
 import dev.isochrone.model.bytes.Bytes;
@@ -19,6 +18,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -49,7 +49,7 @@ final class SimulatedClients {
   private final SortedMap<StoredKey, Version> knownVersions = new TreeMap<>();
   private final SortedMap<StoredKey, CausalContext> knownContexts = new TreeMap<>();
   private final SortedMap<StoredKey, Origin> firstHomes = new TreeMap<>();
-private boolean open = true;
+  private boolean open = true;
   private int pendingRequests;
 
   SimulatedClients(SimulatedCluster cluster) {
@@ -119,15 +119,24 @@ private boolean open = true;
   }
 
   /** Returns the home that a row had before any region was removed. */
-Origin firstHome(StoredKey key) { return Objects.requireNonNull(firstHomes.get(key)); }
+  Origin firstHome(StoredKey key) {
+    return Objects.requireNonNull(firstHomes.get(key));
+  }
 
-/** Chooses whose rows a region is asked for: its own, or mostly those that it has inherited. */
-private SimulatedRegion randomFirstHome(SimulatedRegion target) {
-SimulatedDirectory directory = cluster.directory();
-List<Origin> inherited = directory.heirs().keySet().stream().filter(removed -> directory.home(removed).equals(target.origin())).toList();
-return inherited.isEmpty() || scheduler.chance(25) ? target : cluster.region(scheduler.oneOf(inherited)); }
+  /** Chooses whose rows a region is asked for: its own, or mostly those that it has inherited. */
+  private SimulatedRegion randomFirstHome(SimulatedRegion target) {
+    SimulatedDirectory directory = cluster.directory();
+    List<Origin> inherited =
+        directory.heirs().keySet().stream()
+            .filter(removed -> directory.home(removed).equals(target.origin()))
+            .toList();
+    return inherited.isEmpty() || scheduler.chance(25)
+        ? target
+        : cluster.region(scheduler.oneOf(inherited));
+  }
 
-StoredKey randomHomedKey(SimulatedRegion target) { SimulatedRegion home = randomFirstHome(target);
+  StoredKey randomHomedKey(SimulatedRegion target) {
+    SimulatedRegion home = randomFirstHome(target);
     return key(home, randomHomedTable(home), scheduler.random().nextInt(KEYS));
   }
 
@@ -163,7 +172,8 @@ StoredKey randomHomedKey(SimulatedRegion target) { SimulatedRegion home = random
         context != null && scheduler.chance(40) ? Optional.of(context) : Optional.empty());
   }
 
-  private Operation.Request homedRequest(SimulatedRegion target) { SimulatedRegion home = randomFirstHome(target);
+  private Operation.Request homedRequest(SimulatedRegion target) {
+    SimulatedRegion home = randomFirstHome(target);
     int number = scheduler.random().nextInt(KEYS);
     int table = randomHomedTable(home);
     StoredKey key = key(home, table, number);
@@ -186,13 +196,17 @@ StoredKey randomHomedKey(SimulatedRegion target) { SimulatedRegion home = random
     return new Operation.Request(keys, document, Condition.None.NONE);
   }
 
-  private StoredKey key(SimulatedRegion home, int table, int number) { StoredKey key = StoredKey.row(
-        table,
-        new Slot(Slot.COUNT / KEYS * number),
-        KeyTuple.encode(
-            Key.of(
-                new KeyPart.Text(home.peer().region().name() + mark(table)),
-                new KeyPart.Int64(number)))); firstHomes.put(key, home.origin()); return key;
+  private StoredKey key(SimulatedRegion home, int table, int number) {
+    StoredKey key =
+        StoredKey.row(
+            table,
+            new Slot(Slot.COUNT / KEYS * number),
+            KeyTuple.encode(
+                Key.of(
+                    new KeyPart.Text(home.peer().region().name() + mark(table)),
+                    new KeyPart.Int64(number))));
+    firstHomes.put(key, home.origin());
+    return key;
   }
 
   private static String mark(int table) {

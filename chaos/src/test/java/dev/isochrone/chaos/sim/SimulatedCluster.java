@@ -1,20 +1,20 @@
 package dev.isochrone.chaos.sim;
 
-import dev.isochrone.placement.Departure;
-import dev.isochrone.zone.store.record.Departures;
-import dev.isochrone.model.Origin;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.ClusterId;
+import dev.isochrone.model.Origin;
 import dev.isochrone.model.row.OriginPartition;
 import dev.isochrone.model.table.ConflictPolicy;
 import dev.isochrone.model.table.DomainName;
 import dev.isochrone.model.table.Partitioning;
 import dev.isochrone.model.table.TableLocality;
+import dev.isochrone.placement.Departure;
 import dev.isochrone.placement.Residency;
 import dev.isochrone.replication.Peer;
 import dev.isochrone.zone.partition.LogPreamble;
 import dev.isochrone.zone.store.record.ActiveRule;
 import dev.isochrone.zone.store.record.Cursor;
+import dev.isochrone.zone.store.record.Departures;
 import dev.isochrone.zone.store.record.PartitionMetadata;
 import dev.isochrone.zone.store.record.PeerProgress;
 import java.util.ArrayList;
@@ -32,8 +32,8 @@ final class SimulatedCluster {
   private static final long START_MILLIS = 2_500;
   private static final long CONVERGENCE_MILLIS_MAX = 60_000;
   private static final long CHECK_INTERVAL_MILLIS = 250;
-private static final long REPAIR_INTERVAL_MILLIS = 3_000;
-private static final long STEPS_MILLIS_MAX = 30_000;
+  private static final long REPAIR_INTERVAL_MILLIS = 3_000;
+  private static final long STEPS_MILLIS_MAX = 30_000;
 
   private final Scenario scenario;
   private final MutationPoints mutationPoints;
@@ -43,9 +43,9 @@ private static final long STEPS_MILLIS_MAX = 30_000;
   private final List<SimulatedRegion> regions = new ArrayList<>();
   private final SimulatedClients clients;
   private final FaultInjector faultInjector;
-private final SimulatedController controller;
-private final SimulatedOperator operator;
-private final Arrivals arrivals = new Arrivals();
+  private final SimulatedController controller;
+  private final SimulatedOperator operator;
+  private final Arrivals arrivals = new Arrivals();
 
   SimulatedCluster(Scenario scenario, long seed, MutationPoints mutationPoints) {
     this.scenario = scenario;
@@ -58,20 +58,22 @@ private final Arrivals arrivals = new Arrivals();
     }
     this.clients = new SimulatedClients(this);
     this.faultInjector = new FaultInjector(this);
-this.controller = new SimulatedController(this);
-this.operator = new SimulatedOperator(this, controller);
+    this.controller = new SimulatedController(this);
+    this.operator = new SimulatedOperator(this, controller);
   }
 
   /** Runs the simulation, and throws the first violation. */
   void run() {
     regions.forEach(region -> region.nodes().forEach(node -> node.learn(directory())));
-directory().members().forEach(SimulatedRegion::switchOn);
+    directory().members().forEach(SimulatedRegion::switchOn);
     scheduler.runUntil(START_MILLIS);
     clients.start();
     faultInjector.start();
     scheduler.runUntil(START_MILLIS + scenario.faultMillis());
-    if (!scenario.steps().isEmpty()) { takeSteps(); }
-clients.stop();
+    if (!scenario.steps().isEmpty()) {
+      takeSteps();
+    }
+    clients.stop();
     faultInjector.stop();
     awaitConvergence();
     new OutcomeChecker(this).check();
@@ -80,14 +82,22 @@ clients.stop();
   }
 
   /** A departure needs all links, so the faults are repaired from time to time while more come. */
-private void takeSteps() {
-controller.tick(); operator.start();
-for (long millis = CHECK_INTERVAL_MILLIS; millis <= STEPS_MILLIS_MAX && !operator.isDone(); millis += CHECK_INTERVAL_MILLIS) {
-scheduler.runUntil(scheduler.millis() + CHECK_INTERVAL_MILLIS);
-if (millis % REPAIR_INTERVAL_MILLIS == 0) { faultInjector.repair(); } }
-scheduler.runUntil(scheduler.millis() + scenario.faultMillis()); }
+  private void takeSteps() {
+    controller.tick();
+    operator.start();
+    for (long millis = CHECK_INTERVAL_MILLIS;
+        millis <= STEPS_MILLIS_MAX && !operator.isDone();
+        millis += CHECK_INTERVAL_MILLIS) {
+      scheduler.runUntil(scheduler.millis() + CHECK_INTERVAL_MILLIS);
+      if (millis % REPAIR_INTERVAL_MILLIS == 0) {
+        faultInjector.repair();
+      }
+    }
+    scheduler.runUntil(
+        scheduler.millis() + SimulatedController.LEARN_MAX_MILLIS + scenario.faultMillis());
+  }
 
-private void awaitConvergence() {
+  private void awaitConvergence() {
     long end = scheduler.millis() + CONVERGENCE_MILLIS_MAX;
     String obstacle = findObstacle();
     while (!obstacle.isEmpty()) {
@@ -105,10 +115,17 @@ private void awaitConvergence() {
     if (!clients.allAnswered()) {
       return "an operation has no outcome";
     }
-    if (!operator.isDone()) { return "departures are pending: " + directory().pending(); }
-for (SimulatedRegion region : operator.returning()) { for (SimulatedPartition partition : region.partitions()) {
-if (partition.leader().filter(leader -> leader.replica().metadata().isFrozen()).isEmpty()) { return partition.self() + " is back, and does not know that it was lost"; } } }
-for (SimulatedRegion region : directory().members()) {
+    if (!operator.isDone()) {
+      return "departures are pending: " + directory().pending();
+    }
+    for (SimulatedRegion region : operator.returning()) {
+      for (SimulatedPartition partition : region.partitions()) {
+        if (partition.leader().filter(leader -> leader.replica().metadata().isFrozen()).isEmpty()) {
+          return partition.self() + " is back, and does not know that it was lost";
+        }
+      }
+    }
+    for (SimulatedRegion region : directory().members()) {
       for (SimulatedPartition partition : region.partitions()) {
         if (partition.leader().isEmpty()) {
           return partition.self() + " has no leader";
@@ -127,9 +144,13 @@ for (SimulatedRegion region : directory().members()) {
   private String findObstacle(SimulatedReplica simulatedReplica) {
     PartitionMetadata metadata = simulatedReplica.replica().metadata();
     Departures departures = metadata.tables().departures();
-if (departures.relayed().isPresent() || !directory().departures().stream().allMatch(departures::hasReached)) { return "has not ended the departures: " + departures; }
-for (PeerProgress progress : metadata.tables().peers().values()) {
-      if (progress.state() != PeerProgress.State.REMOVED && progress.acknowledged() < metadata.outbox().last()) {
+    if (departures.relayed().isPresent()
+        || !directory().departures().stream().allMatch(departures::hasReached)) {
+      return "has not ended the departures: " + departures;
+    }
+    for (PeerProgress progress : metadata.tables().peers().values()) {
+      if (progress.state() != PeerProgress.State.REMOVED
+          && progress.acknowledged() < metadata.outbox().last()) {
         return "has "
             + metadata.outbox()
             + ", but a peer has only acknowledged "
@@ -162,21 +183,37 @@ for (PeerProgress progress : metadata.tables().peers().values()) {
   LogPreamble preamble(SimulatedPartition partition, SimulatedDirectory known) {
     return new LogPreamble(
         partition.identity(),
-        known.peersOf(partition.region()).stream().map(SimulatedRegion::peer).map(Peer::origin).toList(),
+        known.peersOf(partition.region()).stream()
+            .map(SimulatedRegion::peer)
+            .map(Peer::origin)
+            .toList(),
         List.of(
             new ActiveRule(Tables.HOMED, 1, 1, TableLocality.REGIONAL_BY_ROW, Partitioning.HASH, 1),
             new ActiveRule(Tables.BOUND, 1, 1, TableLocality.REGIONAL_BY_ROW, Partitioning.HASH, 1),
             ActiveRule.multiMaster(Tables.LWW, 1, 1, ConflictPolicy.LWW),
-            ActiveRule.multiMaster(Tables.VECTOR, 1, 1, ConflictPolicy.VECTOR)), /* lastTableId= */ 0, departuresFor(partition.region(), known.departures())); }
+            ActiveRule.multiMaster(Tables.VECTOR, 1, 1, ConflictPolicy.VECTOR)),
+        /* lastTableId= */ 0,
+        departuresFor(partition.region(), known.departures()));
+  }
 
-List<Departure> departuresFor(SimulatedRegion region, List<Departure> departures) { return departures.stream().map(departure -> mutationPoints.departure(departure, region)).toList(); }
+  List<Departure> departuresFor(SimulatedRegion region, List<Departure> departures) {
+    return departures.stream()
+        .map(departure -> mutationPoints.departure(departure, region))
+        .toList();
+  }
 
-/** Returns the newest directory; nodes may have older ones. */
-SimulatedDirectory directory() { return controller.directory(); }
+  /** Returns the newest directory; nodes may have older ones. */
+  SimulatedDirectory directory() {
+    return controller.directory();
+  }
 
-SimulatedRegion region(Origin origin) { return regions.get(origin.number() - 1); }
+  SimulatedRegion region(Origin origin) {
+    return regions.get(origin.number() - 1);
+  }
 
-Arrivals arrivals() { return arrivals; }
+  Arrivals arrivals() {
+    return arrivals;
+  }
 
   /** Returns the residency rules that all regions apply. */
   Residency residency() {

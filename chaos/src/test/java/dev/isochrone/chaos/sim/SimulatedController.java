@@ -1,19 +1,19 @@
 package dev.isochrone.chaos.sim;
 
-import java.util.concurrent.CompletableFuture;
+import dev.isochrone.hlc.TimeLimit;
+import dev.isochrone.model.refusal.Refusal;
+import dev.isochrone.model.row.OriginPartition;
 import dev.isochrone.placement.Departure;
+import dev.isochrone.region.directory.FlushRounds;
 import dev.isochrone.zone.partition.DepartureFlush;
 import java.time.Duration;
-import dev.isochrone.region.directory.FlushRounds;
 import java.util.List;
 import java.util.Optional;
-import dev.isochrone.model.row.OriginPartition;
-import dev.isochrone.model.refusal.Refusal;
 import java.util.SortedMap;
 import java.util.SortedSet;
-import dev.isochrone.hlc.TimeLimit;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * The leader of the global directory. It ends departures by the product's {@link FlushRounds}, and
@@ -21,7 +21,7 @@ import java.util.TreeSet;
  */
 final class SimulatedController {
   private static final long TICK_MILLIS = 100;
-  private static final long LEARN_MAX_MILLIS = 1_500;
+  static final long LEARN_MAX_MILLIS = 1_500;
   private static final long SWITCH_OFF_MAX_MILLIS = 2_000;
   private static final Duration FLUSH_TIMEOUT = Duration.ofMillis(800);
 
@@ -37,7 +37,9 @@ final class SimulatedController {
   SimulatedController(SimulatedCluster cluster) {
     this.cluster = cluster;
     this.scheduler = cluster.scheduler();
-    this.directory = SimulatedDirectory.first(cluster.regions().stream().filter(region -> !region.joinsLater()).toList());
+    this.directory =
+        SimulatedDirectory.first(
+            cluster.regions().stream().filter(region -> !region.joinsLater()).toList());
   }
 
   SimulatedDirectory directory() {
@@ -78,8 +80,11 @@ final class SimulatedController {
     SortedSet<OriginPartition> all = new TreeSet<>();
     partitions().forEach(partition -> all.add(partition.self()));
     retryMillis.clear();
-    rounds = directory.pending().isEmpty() ? Optional.empty()
-        : Optional.of(cluster.mutationPoints().rounds(FlushRounds.begin(directory.pending(), all)));
+    rounds =
+        directory.pending().isEmpty()
+            ? Optional.empty()
+            : Optional.of(
+                cluster.mutationPoints().rounds(FlushRounds.begin(directory.pending(), all)));
   }
 
   private List<SimulatedPartition> partitions() {
@@ -92,12 +97,18 @@ final class SimulatedController {
       return;
     }
     for (SimulatedPartition partition : partitions()) {
-      if (current.waiting().contains(partition.self()) && retryMillis.getOrDefault(partition.self(), 0L) <= scheduler.millis()) {
+      if (current.waiting().contains(partition.self())
+          && retryMillis.getOrDefault(partition.self(), 0L) <= scheduler.millis()) {
         retryMillis.put(partition.self(), scheduler.millis() + FLUSH_TIMEOUT.toMillis());
-        DepartureFlush flush = new DepartureFlush(
-            cluster.departuresFor(partition.region(), current.departures()),
-            directory.linked().stream().map(SimulatedRegion::peer).toList());
-        SimulatedReplica asked = partition.leader().filter(leader -> scheduler.chance(85)).orElseGet(() -> scheduler.oneOf(partition.replicas()));
+        DepartureFlush flush =
+            new DepartureFlush(
+                cluster.departuresFor(partition.region(), current.departures()),
+                directory.linked().stream().map(SimulatedRegion::peer).toList());
+        SimulatedReplica asked =
+            partition
+                .leader()
+                .filter(leader -> scheduler.chance(85))
+                .orElseGet(() -> scheduler.oneOf(partition.replicas()));
         send(() -> flush(asked, flush, current));
       }
     }
@@ -108,17 +119,21 @@ final class SimulatedController {
       return;
     }
     int incarnation = asked.node().incarnation();
-    CompletableFuture<?> unused = flush.run(asked.replica(), TimeLimit.in(FLUSH_TIMEOUT, scheduler::nanos))
-        .whenComplete((refusal, failure) -> {
-          if (failure != null) {
-            scheduler.fail("a flush failed", failure);
-          } else if (asked.node().isRunning(incarnation)) {
-            send(() -> onAnswer(asked.partition().self(), refusal, requestedIn));
-          }
-        });
+    CompletableFuture<?> unused =
+        flush
+            .run(asked.replica(), TimeLimit.in(FLUSH_TIMEOUT, scheduler::nanos))
+            .whenComplete(
+                (refusal, failure) -> {
+                  if (failure != null) {
+                    scheduler.fail("a flush failed", failure);
+                  } else if (asked.node().isRunning(incarnation)) {
+                    send(() -> onAnswer(asked.partition().self(), refusal, requestedIn));
+                  }
+                });
   }
 
-  private void onAnswer(OriginPartition partition, Optional<Refusal> refusal, FlushRounds requestedIn) {
+  private void onAnswer(
+      OriginPartition partition, Optional<Refusal> refusal, FlushRounds requestedIn) {
     scheduler.trace("flush of " + partition + ": " + refusal.map(Refusal::message).orElse("done"));
     retryMillis.remove(partition);
     if (refusal.isEmpty()) {
@@ -138,7 +153,9 @@ final class SimulatedController {
       if (departure.wasLost()) {
         cluster.arrivals().onRemoved(departure.origin(), directory.linked());
       } else {
-        scheduler.after(scheduler.chance(50) ? 0 : scheduler.between(0, SWITCH_OFF_MAX_MILLIS), cluster.region(departure.origin())::switchOff);
+        scheduler.after(
+            scheduler.chance(50) ? 0 : scheduler.between(0, SWITCH_OFF_MAX_MILLIS),
+            cluster.region(departure.origin())::switchOff);
       }
     }
     publish(directory.withHeir(scheduler.oneOf(possibleHeirs())));

@@ -1,6 +1,5 @@
 package dev.isochrone.chaos.sim;
 
-import dev.isochrone.zone.partition.DepartureRefusals;
 import dev.isochrone.consensus.MemberId;
 import dev.isochrone.model.Endpoint;
 import dev.isochrone.model.bytes.FormatException;
@@ -12,6 +11,7 @@ import dev.isochrone.model.row.ChangeBatchCodec;
 import dev.isochrone.model.row.OriginPartition;
 import dev.isochrone.replication.Inbox;
 import dev.isochrone.replication.driver.PartitionDelivery;
+import dev.isochrone.zone.partition.DepartureRefusals;
 import dev.isochrone.zone.store.record.Cursor;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -98,8 +98,10 @@ record SimulatedDelivery(SimulatedCluster cluster, SimulatedNode node)
       return refused(
           Refusal.of(RefusalCode.NOT_READY, "the partition's log is not initialized yet"));
     }
-    if (simulatedReplica.replica().metadata().tables().departures().isSealed(origin.origin())) { return refused(DepartureRefusals.SEALED); }
-return part.map(
+    if (simulatedReplica.replica().metadata().tables().departures().isSealed(origin.origin())) {
+      return refused(DepartureRefusals.SEALED);
+    }
+    return part.map(
             batch ->
                 simulatedReplica
                     .replica()

@@ -1,10 +1,10 @@
 package dev.isochrone.chaos.sim;
 
-import java.util.ArrayList;
+import dev.isochrone.model.Origin;
 import dev.isochrone.placement.Departure;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import dev.isochrone.model.Origin;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -16,7 +16,10 @@ import java.util.TreeMap;
  * @param heirs the region that took over the rows of each removed one
  */
 record SimulatedDirectory(
-    int version, List<SimulatedRegion> members, List<Departure> departures, SortedMap<Origin, Origin> heirs) {
+    int version,
+    List<SimulatedRegion> members,
+    List<Departure> departures,
+    SortedMap<Origin, Origin> heirs) {
 
   static SimulatedDirectory first(List<SimulatedRegion> members) {
     return new SimulatedDirectory(1, members, List.of(), new TreeMap<>());
@@ -39,7 +42,8 @@ record SimulatedDirectory(
   SimulatedDirectory withHeir(SimulatedRegion heir) {
     SortedMap<Origin, Origin> next = new TreeMap<>(heirs);
     pending().forEach(departure -> next.put(departure.origin(), heir.origin()));
-    return new SimulatedDirectory(version + 1, staying(), departures.stream().map(Departure::ended).toList(), next);
+    return new SimulatedDirectory(
+        version + 1, staying(), departures.stream().map(Departure::ended).toList(), next);
   }
 
   List<Departure> pending() {

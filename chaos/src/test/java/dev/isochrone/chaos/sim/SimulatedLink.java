@@ -52,7 +52,11 @@ final class SimulatedLink {
             links.replica(),
             peer.peer(),
             cluster.residency(),
-            cluster.mutationPoints().owners((key, writer) -> Optional.of(links.simulatedReplica().node().directory().home(writer))));
+            cluster
+                .mutationPoints()
+                .owners(
+                    (key, writer) ->
+                        Optional.of(links.simulatedReplica().node().directory().home(writer))));
     this.helloTemplate = new Hello(links.source(), peer.peer(), 0);
     this.sender =
         new LinkSender(
@@ -203,8 +207,8 @@ final class SimulatedLink {
     } else if (action instanceof SenderAction.ReportBehind) {
       links.outbox().onPeerBehind(peer.origin());
     } else if (action instanceof SenderAction.ReportRemoved) {
-cluster.mutationPoints().onRegionRemoved(links.outbox(), links.source());
-} else if (action instanceof SenderAction.Close close) {
+      cluster.mutationPoints().onRegionRemoved(links.outbox(), links.source());
+    } else if (action instanceof SenderAction.Close close) {
       cluster
           .scheduler()
           .trace(links.simulatedReplica() + "->" + peer.peer() + " ends: " + close.why());

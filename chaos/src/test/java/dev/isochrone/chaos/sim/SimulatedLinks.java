@@ -1,10 +1,10 @@
 package dev.isochrone.chaos.sim;
 
-import dev.isochrone.zone.partition.DepartureRelay;
 import dev.isochrone.model.Origin;
 import dev.isochrone.model.row.ChangeBatch;
 import dev.isochrone.replication.FeatureLevels;
 import dev.isochrone.replication.LinkSource;
+import dev.isochrone.zone.partition.DepartureRelay;
 import dev.isochrone.zone.partition.LinkedOutbox;
 import dev.isochrone.zone.partition.PartitionReplica;
 import dev.isochrone.zone.store.record.PeerProgress;
@@ -21,7 +21,7 @@ final class SimulatedLinks implements PartitionReplica.Listener {
   private final SimulatedReplica simulatedReplica;
   private final PartitionReplica replica;
   private final LinkedOutbox outbox;
-private final DepartureRelay relay;
+  private final DepartureRelay relay;
   private List<SimulatedLink> running = List.of();
   private CompletableFuture<?> copyStep = CompletableFuture.completedFuture(null);
 
@@ -31,7 +31,7 @@ private final DepartureRelay relay;
     this.simulatedReplica = simulatedReplica;
     this.replica = replica;
     this.outbox = new LinkedOutbox(replica, () -> true);
-this.relay = new DepartureRelay(replica);
+    this.relay = new DepartureRelay(replica);
   }
 
   @Override
@@ -60,12 +60,27 @@ this.relay = new DepartureRelay(replica);
    * operator requested.
    */
   void tick() {
-if (replica.isLeader() && !running.stream().map(SimulatedLink::peerRegion).toList().equals(peers())) { onLeadershipChange(true); }
-if (copyStep.isDone()) { cluster.mutationPoints().relay(relay, replica).ifPresent(step -> { cluster.scheduler().count("relayed rows"); copyStep = step; }); }
+    if (replica.isLeader()
+        && !running.stream().map(SimulatedLink::peerRegion).toList().equals(peers())) {
+      onLeadershipChange(true);
+    }
+    cluster.mutationPoints().prepare(relay);
+    if (copyStep.isDone()) {
+      cluster
+          .mutationPoints()
+          .relay(relay, replica)
+          .ifPresent(
+              step -> {
+                cluster.scheduler().count("relayed rows");
+                copyStep = step;
+              });
+    }
     for (SimulatedLink link : running) {
       applyPause(link);
       PeerProgress peerProgress = replica.metadata().tables().peers().get(link.peer().origin());
-      if (peerProgress != null && !isSealed(link.peer().origin()) && link.acknowledged() > peerProgress.acknowledged()) {
+      if (peerProgress != null
+          && !isSealed(link.peer().origin())
+          && link.acknowledged() > peerProgress.acknowledged()) {
         replica.recordAck(link.peer().origin(), link.acknowledged());
       }
       if (copyStep.isDone()) {
@@ -80,11 +95,15 @@ if (copyStep.isDone()) { cluster.mutationPoints().relay(relay, replica).ifPresen
     }
   }
 
-  private List<SimulatedRegion> peers() { return simulatedReplica.node().directory().peersOf(simulatedReplica.partition().region()); }
+  private List<SimulatedRegion> peers() {
+    return simulatedReplica.node().directory().peersOf(simulatedReplica.partition().region());
+  }
 
-private boolean isSealed(Origin peer) { return replica.metadata().tables().departures().isSealed(peer); }
+  private boolean isSealed(Origin peer) {
+    return replica.metadata().tables().departures().isSealed(peer);
+  }
 
-/** Gives up the changes that a peer lacks, as if they were too many. */
+  /** Gives up the changes that a peer lacks, as if they were too many. */
   void dropChanges(Origin peer) {
     outbox.dropChanges(peer);
   }

@@ -1,22 +1,20 @@
 package dev.isochrone.chaos.sim;
 
-import dev.isochrone.model.bytes.Bytes;
-import dev.isochrone.model.row.ConflictCodec;
-import java.util.TreeMap;
+import com.google.common.collect.Maps;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.Origin;
 import dev.isochrone.model.Stamp;
+import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.model.refusal.Outcome;
+import dev.isochrone.model.row.ConflictCodec;
 import dev.isochrone.model.row.ConflictId;
 import dev.isochrone.model.row.ConflictRecord;
-import dev.isochrone.model.row.RowVersion;
-import com.google.common.collect.Maps;
 import java.util.List;
-import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
@@ -42,22 +40,35 @@ final class SimulatedLossChecker {
   void check() {
     for (SimulatedRegion region : cluster.directory().members()) {
       region.partitions().forEach(this::check);
-    } checkEqualLogs();
+    }
+    checkEqualLogs();
   }
 
   /** Checks that all nodes of all regions have the same records, with winners and states. */
-private void checkEqualLogs() {
-List<SimulatedNode> nodes = cluster.directory().members().stream().flatMap(region -> region.nodes().stream()).toList();
-SortedMap<ConflictId, Bytes> first = log(nodes.get(0));
-for (SimulatedNode node : nodes) { SortedMap<ConflictId, Bytes> log = log(node);
-cluster.scheduler().require(log.equals(first), () -> node.id() + " has another conflict log: " + Maps.difference(log, first)); } }
+  private void checkEqualLogs() {
+    List<SimulatedNode> nodes =
+        cluster.directory().members().stream().flatMap(region -> region.nodes().stream()).toList();
+    SortedMap<ConflictId, Bytes> first = log(nodes.get(0));
+    for (SimulatedNode node : nodes) {
+      SortedMap<ConflictId, Bytes> log = log(node);
+      cluster
+          .scheduler()
+          .require(
+              log.equals(first),
+              () -> node.id() + " has another conflict log: " + Maps.difference(log, first));
+    }
+  }
 
-private static SortedMap<ConflictId, Bytes> log(SimulatedNode node) {
-SortedMap<ConflictId, Bytes> log = new TreeMap<>();
-for (SimulatedReplica replica : node.replicas()) { records(replica, Tables.LWW).forEach(record -> log.put(record.id(), ConflictCodec.encode(record))); }
-return log; }
+  private static SortedMap<ConflictId, Bytes> log(SimulatedNode node) {
+    SortedMap<ConflictId, Bytes> log = new TreeMap<>();
+    for (SimulatedReplica replica : node.replicas()) {
+      records(replica, Tables.LWW)
+          .forEach(record -> log.put(record.id(), ConflictCodec.encode(record)));
+    }
+    return log;
+  }
 
-private void check(SimulatedPartition partition) {
+  private void check(SimulatedPartition partition) {
     SortedSet<ConflictId> lost = new TreeSet<>();
     changesByKey.forEach(
         (key, all) -> {
@@ -70,30 +81,54 @@ private void check(SimulatedPartition partition) {
     for (SimulatedReplica simulatedReplica : partition.replicas()) {
       SortedSet<ConflictId> conflictIds = recordedLosses(simulatedReplica, Tables.LWW);
       SortedSet<ConflictId> siblings = recordedLosses(simulatedReplica, Tables.VECTOR);
-      List<ConflictId> missing = lost.stream().filter(id -> !conflictIds.contains(id) && !cluster.directory().isLost(id.origin())).toList();
-List<ConflictId> wrong = conflictIds.stream().filter(id -> !lost.contains(id) && !hasCopies && !mayLackProof(id)).toList();
-cluster.scheduler().require(missing.isEmpty() && wrong.isEmpty(), () -> simulatedReplica + " lacks the losses " + missing + ", and wrongly has " + wrong);
+      List<ConflictId> missing = lost.stream().filter(id -> !conflictIds.contains(id)).toList();
+      List<ConflictId> wrong =
+          conflictIds.stream()
+              .filter(id -> !lost.contains(id) && !hasCopies && !mayLackProof(id))
+              .toList();
+      cluster
+          .scheduler()
+          .require(
+              missing.isEmpty() && wrong.isEmpty(),
+              () ->
+                  simulatedReplica + " lacks the losses " + missing + ", and wrongly has " + wrong);
       cluster
           .scheduler()
           .require(
               siblings.isEmpty(),
               () -> simulatedReplica + " recorded siblings as lost: " + siblings);
     }
+    SimulatedReplica any = partition.replicas().get(0);
+    records(any, Tables.LWW).stream()
+        .filter(
+            record ->
+                record.state() == ConflictRecord.State.RECORDED && !lost.contains(record.id()))
+        .forEach(record -> cluster.scheduler().count("reported beyond the model"));
+    any.replica().store().conflicts().list(Tables.LWW, Optional.empty(), RECORDS_MAX).stream()
+        .filter(stored -> ConflictCodec.isUndecided(stored.record()))
+        .forEach(stored -> cluster.scheduler().count("left undecided"));
     lost.forEach(conflict -> cluster.scheduler().count("lost"));
   }
 
   /** Returns whether the version, or all that prove that it was read, are of lost regions. */
-private boolean mayLackProof(ConflictId id) {
-List<Stamp> readers = readers(id.key(), id.loser());
-return cluster.directory().isLost(id.origin()) || (!readers.isEmpty() && readers.stream().allMatch(reader -> cluster.directory().isLost(reader.origin()))); }
+  private boolean mayLackProof(ConflictId id) {
+    List<Stamp> readers = readers(id.key(), id.loser());
+    return cluster.directory().isLost(id.origin())
+        || (!readers.isEmpty()
+            && readers.stream().allMatch(reader -> cluster.directory().isLost(reader.origin())));
+  }
 
-/** Returns the versions whose writers had read this one. */
-private List<Stamp> readers(StoredKey key, Stamp read) {
-return cluster.invariantChecker().versions(key).stream().filter(row -> latestStamp(row.context().upTo()).equals(Optional.of(read))).map(row -> row.version().stamp()).toList(); }
+  /** Returns the versions whose writers had read this one. */
+  private List<Stamp> readers(StoredKey key, Stamp read) {
+    return cluster.invariantChecker().versions(key).stream()
+        .filter(row -> latestStamp(row.context().upTo()).equals(Optional.of(read)))
+        .map(row -> row.version().stamp())
+        .toList();
+  }
 
-private SortedSet<Stamp> lostStamps(StoredKey key, List<InvariantChecker.WrittenChange> all) {
-SortedSet<Stamp> lost = new TreeSet<>();
-all.forEach(change -> lost.add(change.row().orElseThrow().version().stamp()));
+  private SortedSet<Stamp> lostStamps(StoredKey key, List<InvariantChecker.WrittenChange> all) {
+    SortedSet<Stamp> lost = new TreeSet<>();
+    all.forEach(change -> lost.add(change.row().orElseThrow().version().stamp()));
     lost.remove(lost.last()); // The greatest version is visible.
     lost.removeIf(stamp -> !readers(key, stamp).isEmpty());
     return lost;
@@ -108,10 +143,20 @@ all.forEach(change -> lost.add(change.row().orElseThrow().version().stamp()));
   private SortedSet<ConflictId> recordedLosses(SimulatedReplica simulatedReplica, int table) {
     SortedSet<ConflictId> ids = new TreeSet<>();
     for (ConflictRecord record : records(simulatedReplica, table)) {
-if (record.state() == ConflictRecord.State.RECORDED) { ids.add(record.id()); } else { cluster.scheduler().count("withdrawn"); } }
-return ids; }
+      if (record.state() == ConflictRecord.State.RECORDED) {
+        ids.add(record.id());
+      } else {
+        cluster.scheduler().count("withdrawn");
+      }
+    }
+    return ids;
+  }
 
-private static List<ConflictRecord> records(SimulatedReplica simulatedReplica, int table) {
-if (simulatedReplica.replica().conflicts(table, Optional.empty(), RECORDS_MAX) instanceof Outcome.Done<List<ConflictRecord>> done) { return done.value(); }
-throw new AssertionError(simulatedReplica + " can't read its conflict log"); }
+  private static List<ConflictRecord> records(SimulatedReplica simulatedReplica, int table) {
+    if (simulatedReplica.replica().conflicts(table, Optional.empty(), RECORDS_MAX)
+        instanceof Outcome.Done<List<ConflictRecord>> done) {
+      return done.value();
+    }
+    throw new AssertionError(simulatedReplica + " can't read its conflict log");
+  }
 }

@@ -1,7 +1,5 @@
 package dev.isochrone.chaos.sim;
 
-import org.jspecify.annotations.Nullable;
-import java.util.Objects;
 import dev.isochrone.consensus.MemberId;
 import dev.isochrone.hlc.ClockBound;
 import dev.isochrone.hlc.HlcTimestamp;
@@ -13,11 +11,13 @@ import dev.isochrone.zone.partition.ResponseBatch;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
- * A node of a region. Its wall clock, disks, directory and persisted clock bound survive a crash of the
- * process; everything else is lost. Callbacks from before a crash must be ignored, so they compare
- * the number of the incarnation, which changes with every start and crash.
+ * A node of a region. Its wall clock, disks, directory and persisted clock bound survive a crash of
+ * the process; everything else is lost. Callbacks from before a crash must be ignored, so they
+ * compare the number of the incarnation, which changes with every start and crash.
  */
 final class SimulatedNode {
   private static final long TICK_MILLIS = 100;
@@ -34,7 +34,7 @@ final class SimulatedNode {
   private boolean diskFull;
   private int incarnation;
   private ClockBound bound;
-private @Nullable SimulatedDirectory directory;
+  private @Nullable SimulatedDirectory directory;
 
   private static final class SavedBound implements ClockBound.Store {
     private HlcTimestamp value = HlcTimestamp.MIN;
@@ -68,14 +68,24 @@ private @Nullable SimulatedDirectory directory;
   }
 
   /** Follows a directory, unless the node has a newer one. */
-void learn(SimulatedDirectory next) {
-if (directory == null || next.version() > directory.version()) { directory = next;
-if (isUp) { replicas.forEach(SimulatedReplica::followDirectory); } } }
+  void learn(SimulatedDirectory next) {
+    if (directory == null || next.version() > directory.version()) {
+      directory = next;
+      if (isUp) {
+        replicas.forEach(SimulatedReplica::followDirectory);
+      }
+    }
+  }
 
-SimulatedDirectory directory() { return Objects.requireNonNull(directory); }
+  SimulatedDirectory directory() {
+    return Objects.requireNonNull(directory);
+  }
 
-/** Starts the process, unless its region is switched off. */
-void start() { if (!region.isOn()) { return; }
+  /** Starts the process, unless its region is switched off. */
+  void start() {
+    if (!region.isOn()) {
+      return;
+    }
     isUp = true;
     int current = ++incarnation;
     bound = openBound();

@@ -1,11 +1,11 @@
 package dev.isochrone.chaos.sim;
 
+import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.placement.Departure;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
-import dev.isochrone.placement.Departure;
 import java.util.Deque;
-import dev.isochrone.hlc.HlcTimestamp;
 import java.util.List;
 
 /** Adds, removes and loses the regions of a scenario, one step after the other. */
@@ -66,8 +66,12 @@ final class SimulatedOperator {
 
   /** Chooses a region without which one of the first regions still has all tables. */
   private SimulatedRegion dispensableRegion() {
-    List<SimulatedRegion> heirs = controller.possibleHeirs().stream().filter(region -> !region.joinsLater()).toList();
-    return scheduler.oneOf(cluster.directory().linked().stream().filter(region -> !heirs.equals(List.of(region))).toList());
+    List<SimulatedRegion> heirs =
+        controller.possibleHeirs().stream().filter(region -> !region.joinsLater()).toList();
+    return scheduler.oneOf(
+        cluster.directory().linked().stream()
+            .filter(region -> !heirs.equals(List.of(region)))
+            .toList());
   }
 
   private void join(SimulatedRegion region) {
@@ -83,8 +87,10 @@ final class SimulatedOperator {
   /** The region's links end at different times, so each survivor has another part of its tail. */
   private void lose(SimulatedRegion region) {
     for (SimulatedRegion other : cluster.regions()) {
-      scheduler.after(scheduler.between(0, TAIL_MAX_MILLIS), () -> cluster.wan().sever(region, other));
-      scheduler.after(scheduler.between(0, TAIL_MAX_MILLIS), () -> cluster.wan().sever(other, region));
+      scheduler.after(
+          scheduler.between(0, TAIL_MAX_MILLIS), () -> cluster.wan().sever(region, other));
+      scheduler.after(
+          scheduler.between(0, TAIL_MAX_MILLIS), () -> cluster.wan().sever(other, region));
     }
     scheduler.after(TAIL_MAX_MILLIS, () -> declareLost(region));
   }
@@ -106,7 +112,13 @@ final class SimulatedOperator {
       returning.add(region);
       scheduler.after(scheduler.between(0, 2 * PAUSE_MAX_MILLIS), () -> bringBack(region));
     }
-    endStep(directory.with(new Departure(region.peer().region(), region.origin(), Departure.Stage.LOST, leastFrontier(region))));
+    endStep(
+        directory.with(
+            new Departure(
+                region.peer().region(),
+                region.origin(),
+                Departure.Stage.LOST,
+                leastFrontier(region))));
   }
 
   /** The region learns of its loss from a link, or first from the directory. */

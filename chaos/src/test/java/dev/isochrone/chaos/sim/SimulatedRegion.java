@@ -22,18 +22,20 @@ final class SimulatedRegion {
   private final int number;
   private final boolean isInDomain;
   private final boolean joinsLater;
-private final Peer peer;
+  private final Peer peer;
   private final SimulatedNetwork lan;
   private final List<SimulatedNode> nodes = new ArrayList<>();
   private final Optional<SimulatedSharedLog> sharedLog;
   private final List<SimulatedPartition> partitions = new ArrayList<>();
-private boolean isOn;
+  private boolean isOn;
 
   SimulatedRegion(SimulatedCluster cluster, int number) {
     this.number = number;
     this.isInDomain = number < cluster.scenario().domainRegions();
-    this.joinsLater = cluster.scenario().steps().contains(Scenario.Step.JOIN) && number == cluster.scenario().partitions().size() - 1;
-this.peer = new Peer(new Region("region-" + (char) ('a' + number)), new Origin(number + 1));
+    this.joinsLater =
+        cluster.scenario().steps().contains(Scenario.Step.JOIN)
+            && number == cluster.scenario().partitions().size() - 1;
+    this.peer = new Peer(new Region("region-" + (char) ('a' + number)), new Origin(number + 1));
     this.lan =
         new SimulatedNetwork(
             cluster.scheduler(),
@@ -61,16 +63,26 @@ this.peer = new Peer(new Region("region-" + (char) ('a' + number)), new Origin(n
   }
 
   /** Starts all nodes that are down. */
-void switchOn() { isOn = true; nodes.stream().filter(node -> !node.isUp()).forEach(SimulatedNode::start); }
+  void switchOn() {
+    isOn = true;
+    nodes.stream().filter(node -> !node.isUp()).forEach(SimulatedNode::start);
+  }
 
-/** Crashes all nodes, and keeps them down. */
-void switchOff() { isOn = false; nodes.stream().filter(SimulatedNode::isUp).forEach(SimulatedNode::crash); }
+  /** Crashes all nodes, and keeps them down. */
+  void switchOff() {
+    isOn = false;
+    nodes.stream().filter(SimulatedNode::isUp).forEach(SimulatedNode::crash);
+  }
 
-boolean isOn() { return isOn; }
+  boolean isOn() {
+    return isOn;
+  }
 
-boolean joinsLater() { return joinsLater; }
+  boolean joinsLater() {
+    return joinsLater;
+  }
 
-/** Returns the assignment of slots to partitions. */
+  /** Returns the assignment of slots to partitions. */
   Layout layout() {
     List<NodeId> nodeIds = nodes.stream().map(node -> node.endpoint().node()).toList();
     return new Layout(

@@ -1,6 +1,5 @@
 package dev.isochrone.chaos.sim;
 
-import java.nio.ByteBuffer;
 import dev.isochrone.consensus.Group;
 import dev.isochrone.consensus.LogPosition;
 import dev.isochrone.consensus.Proposal;
@@ -16,6 +15,7 @@ import dev.isochrone.zone.store.StoreConfig;
 import dev.isochrone.zone.store.kv.MemoryEngine;
 import dev.isochrone.zone.store.record.PartitionMetadata;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -141,9 +141,11 @@ final class SimulatedReplica {
             });
   }
 
-  void followDirectory() { replica().follow(cluster.preamble(partition, node.directory())); }
+  void followDirectory() {
+    replica().follow(cluster.preamble(partition, node.directory()));
+  }
 
-void crash() {
+  void crash() {
     partition.group().crash(node.id());
     links().onLeadershipChange(false);
     replica().store().abandon();
@@ -162,7 +164,9 @@ void crash() {
     PartitionMetadata before = partitionMetadata;
     partitionMetadata = replica().metadata();
     cluster.invariantChecker().onApplied(this, before, partitionMetadata);
-if (cluster.scenario().steps().contains(Scenario.Step.LOSE)) { cluster.arrivals().onApplied(partition.self(), entry, before, partitionMetadata); }
+    if (cluster.scenario().steps().contains(Scenario.Step.LOSE)) {
+      cluster.arrivals().onApplied(partition.self(), entry, before, partitionMetadata);
+    }
   }
 
   private void onInstalled() {

@@ -23,7 +23,7 @@ final class SimulatedWan {
   private final SimulationScheduler scheduler;
   private final Set<Direction> cuts = new TreeSet<>();
   private final Set<Direction> severed = new TreeSet<>();
-private final Set<Direction> paused = new TreeSet<>();
+  private final Set<Direction> paused = new TreeSet<>();
   private final List<SimulatedStream> streams = new ArrayList<>();
   private boolean isUnreliable = true;
 
@@ -93,11 +93,17 @@ private final Set<Direction> paused = new TreeSet<>();
   }
 
   /** Cuts a direction so that {@link #heal} does not repair it. */
-void sever(SimulatedRegion from, SimulatedRegion to) { scheduler.trace("sever " + from.peer() + " => " + to.peer()); severed.add(new Direction(from.number(), to.number())); }
+  void sever(SimulatedRegion from, SimulatedRegion to) {
+    scheduler.trace("sever " + from.peer() + " => " + to.peer());
+    severed.add(new Direction(from.number(), to.number()));
+  }
 
-void reconnect(SimulatedRegion a, SimulatedRegion b) { severed.remove(new Direction(a.number(), b.number())); severed.remove(new Direction(b.number(), a.number())); }
+  void reconnect(SimulatedRegion a, SimulatedRegion b) {
+    severed.remove(new Direction(a.number(), b.number()));
+    severed.remove(new Direction(b.number(), a.number()));
+  }
 
-void heal() {
+  void heal() {
     scheduler.trace("healing the network between regions");
     cuts.clear();
   }

@@ -1,9 +1,9 @@
 package dev.isochrone.chaos.sim;
 
-import java.util.List;
 import dev.isochrone.consensus.simulation.SimulatedScheduler;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.List;
 import java.util.PriorityQueue;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -72,9 +72,11 @@ public final class SimulationScheduler implements SimulatedScheduler {
   }
 
   /** Returns a random element. */
-<T> T oneOf(List<T> choices) { return choices.get(random.nextInt(choices.size())); }
+  <T> T oneOf(List<T> choices) {
+    return choices.get(random.nextInt(choices.size()));
+  }
 
-/** Runs the next action. */
+  /** Runs the next action. */
   public void step() {
     Pending next = pending.remove();
     nowMillis = next.atMillis();

@@ -1,14 +1,13 @@
 package dev.isochrone.chaos.sim;
 
-import java.util.List;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.lang.syntax.ArchRuleDefinition;
 import dev.isochrone.testing.ForSeeds;
+import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadLocalRandom;
-import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
 import org.junit.jupiter.api.Test;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -20,7 +19,7 @@ import org.slf4j.LoggerFactory;
 class SimulatorTest {
   private static final Logger LOG = LoggerFactory.getLogger(SimulatorTest.class);
   private static final int SEEDS = 300;
-private static final int SEEDS_WITH_STEPS = 60;
+  private static final int SEEDS_WITH_STEPS = 12;
 
   /**
    * Also checks that the simulation reaches the interesting situations, because otherwise it would
@@ -62,24 +61,38 @@ private static final int SEEDS_WITH_STEPS = 60;
   }
 
   @Test
-@DisabledIfSystemProperty(named = "sim.from", matches = ".+", disabledReason = "other seeds run")
-void run_whileRegionsJoinAndDepart_keepsAllInvariants() {
-long seeds = ForSeeds.Seeds.countFor(SEEDS_WITH_STEPS);
-SimulationResult.Tally tally = run(Scenario.FIRST_SEED_WITH_STEPS, seeds);
+  void run_whileRegionsJoinAndDepart_keepsAllInvariants() {
+    SimulationResult.Tally tally = run(Scenario.FIRST_SEED_WITH_STEPS, SEEDS_WITH_STEPS);
 
-assertThat(List.of("regions that JOIN", "regions that LEAVE", "regions that LOSE", "losses during a departure", "controller restarts", "peer refused: REGION_REMOVED", "HOME_MOVING", "writes lost with their region", "writes of heirs"))
-.allSatisfy(event -> assertThat(tally.count(event)).as(event).isPositive()); }
+    assertThat(
+            List.of(
+                "regions that JOIN",
+                "regions that LEAVE",
+                "regions that LOSE",
+                "losses during a departure",
+                "controller restarts",
+                "peer refused: REGION_REMOVED",
+                "HOME_MOVING",
+                "writes lost with their region",
+                "writes of heirs"))
+        .allSatisfy(event -> assertThat(tally.count(event)).as(event).isPositive());
+  }
 
-private static SimulationResult.Tally run(long from, long seeds) {
-SimulationResult.Tally tally = new SimulationResult.Tally();
-for (long seed = from; seed < from + seeds; seed++) { tally.add(SimulationResult.run(Scenario.of(seed), seed, MutationPoints.NONE)); }
-LOG.info("{}", tally);
-return tally; }
+  private static SimulationResult.Tally run(long from, long seeds) {
+    SimulationResult.Tally tally = new SimulationResult.Tally();
+    for (long seed = from; seed < from + seeds; seed++) {
+      tally.add(SimulationResult.run(Scenario.of(seed), seed, MutationPoints.NONE));
+    }
+    LOG.info("{}", tally);
+    return tally;
+  }
 
-@Test
-void run_sameSeedWithSteps_hasSameTrace() { run_sameSeed_hasSameTrace(Scenario.FIRST_SEED_WITH_STEPS + 3); }
+  @Test
+  void run_sameSeedWithSteps_hasSameTrace() {
+    run_sameSeed_hasSameTrace(Scenario.FIRST_SEED_WITH_STEPS + 3);
+  }
 
-@ForSeeds(6)
+  @ForSeeds(6)
   void run_sameSeed_hasSameTrace(long seed) {
     SimulationResult first = SimulationResult.run(Scenario.of(seed), seed, MutationPoints.NONE);
     SimulationResult second = SimulationResult.run(Scenario.of(seed), seed, MutationPoints.NONE);

@@ -105,4 +105,9 @@ final class CommandNames implements Command.Cases<String> {
   public String resend(Command.Resend resend) {
     return "resend";
   }
+
+  @Override
+  public String keepUndecided(Command.KeepUndecided keep) {
+    return "keep_undecided";
+  }
 }

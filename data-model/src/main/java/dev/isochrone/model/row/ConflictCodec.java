@@ -48,6 +48,11 @@ public final class ConflictCodec {
     }
   }
 
+  /** Whether an encoded record is undecided; it is not verified. */
+  public static boolean isUndecided(Bytes bytes) {
+    return bytes.length() > 1 && bytes.shared()[1] == ConflictRecord.State.UNDECIDED.number();
+  }
+
   private static ConflictPolicy policy(int number) throws FormatException {
     return ConflictPolicy.numbered(number)
         .orElseThrow(

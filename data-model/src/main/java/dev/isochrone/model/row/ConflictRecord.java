@@ -29,7 +29,12 @@ public record ConflictRecord(
     /** The version is lost, as far as its region knows. */
     RECORDED(1),
     /** The version was not lost: a writer in another region had read it before replacing it. */
-    WITHDRAWN(2);
+    WITHDRAWN(2),
+    /**
+     * The version's region has not decided yet. The record stays in the region that made it,
+     * hidden, and becomes a loss if the version's region is lost. It precedes the other states.
+     */
+    UNDECIDED(3);
 
     private final int number;
 
@@ -54,6 +59,11 @@ public record ConflictRecord(
     return new ConflictId(key, loser.version().stamp());
   }
 
+  /** Whether the record belongs to the conflict log, which all regions share. */
+  public boolean isDecided() {
+    return state != State.UNDECIDED;
+  }
+
   /** A copy with this state. */
   public ConflictRecord in(State state) {
     return new ConflictRecord(key, loser, winner, policy, policyVersion, state);
@@ -61,8 +71,12 @@ public record ConflictRecord(
 
   /**
    * Joins two records of one loser, in any order: the least winner counts, and a withdrawal stays.
+   * A decided record replaces an undecided one.
    */
   public ConflictRecord merged(ConflictRecord other) {
+    if (isDecided() != other.isDecided()) {
+      return isDecided() ? this : other;
+    }
     ConflictRecord least = winner.compareTo(other.winner) <= 0 ? this : other;
     return least.in(state == State.WITHDRAWN ? state : other.state);
   }

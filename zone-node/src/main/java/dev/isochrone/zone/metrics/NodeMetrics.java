@@ -412,7 +412,8 @@ public final class NodeMetrics {
   }
 
   private void registerConflicts(int partition) {
-    for (ConflictRecord.State state : ConflictRecord.State.values()) {
+    for (ConflictRecord.State state :
+        List.of(ConflictRecord.State.RECORDED, ConflictRecord.State.WITHDRAWN)) {
       counter(
           "isochrone_conflicts",
           "Writes of this region that lost against a concurrent write, and losses that were withdrawn",

@@ -54,6 +54,8 @@ public sealed interface Command {
     R relay(Relay relay);
 
     R resend(Resend resend);
+
+    R keepUndecided(KeepUndecided keep);
   }
 
   /**
@@ -288,6 +290,17 @@ public sealed interface Command {
     @Override
     public <R> R fold(Cases<R> cases) {
       return cases.resend(this);
+    }
+  }
+
+  /**
+   * From here on the partition keeps undecided conflict records, which servers of the first release
+   * can't read.
+   */
+  record KeepUndecided() implements Command {
+    @Override
+    public <R> R fold(Cases<R> cases) {
+      return cases.keepUndecided(this);
     }
   }
 }

@@ -38,6 +38,7 @@ final class CommandCodec {
   private static final int DEPART = 26;
   private static final int RELAY = 27;
   private static final int RESEND = 28;
+  private static final int KEEP_UNDECIDED = 29;
 
   private static final Encoder ENCODER = new Encoder();
 
@@ -76,6 +77,7 @@ final class CommandCodec {
             case DEPART -> new Command.Depart(DepartureCodec.read(body));
             case RELAY -> new Command.Relay(body.nonNegativeInt("seals"), step(body));
             case RESEND -> new Command.Resend(StoredKey.decode(body.bytes()));
+            case KEEP_UNDECIDED -> new Command.KeepUndecided();
             default -> throw new FormatException(Problem.NEWER_FORMAT, "command of kind " + kind);
           };
       body.checkEnd("command");
@@ -260,6 +262,11 @@ final class CommandCodec {
     @Override
     public Bytes resend(Command.Resend resend) {
       return framed(RESEND, new ByteWriter().bytes(resend.key().bytes()));
+    }
+
+    @Override
+    public Bytes keepUndecided(Command.KeepUndecided keep) {
+      return framed(KEEP_UNDECIDED, new ByteWriter());
     }
 
     private static ByteWriter withStep(ByteWriter out, RowStep step) {

@@ -23,6 +23,17 @@ public final class DepartureRelay {
     this.pass = new RowPass(replica, DepartureRelay::mayNeedRelay);
   }
 
+  /**
+   * Makes a partition with peers keep undecided conflict records, which the relay needs after a
+   * loss. Call it regularly once no server of the first release has to read the log. Thread-safe.
+   */
+  public void prepare() {
+    PartitionMetadata.Tables tables = replica.metadata().tables();
+    if (!tables.departures().keepsUndecided() && !tables.peers().isEmpty() && replica.isLeader()) {
+      replica.note(new Command.KeepUndecided());
+    }
+  }
+
   /** Proposes the next rows for the outbox, like {@link PeerCopier#next}. */
   public Optional<CompletableFuture<Outcome<ApplyResult.Acknowledged>>> next() {
     PartitionMetadata metadata = replica.metadata();

@@ -157,7 +157,12 @@ public final class LinkedOutbox implements PeerAckListener {
     public OutboxSlice read(long from, int bytesMax) {
       PartitionMetadata metadata = replica.metadata();
       PeerProgress progress = metadata.tables().peers().get(peer);
-      if (progress != null && progress.state() == PeerProgress.State.NEEDS_BOOTSTRAP) {
+      // A link to a new region can open before the log knows that the region needs a copy.
+      boolean needsCopy =
+          progress == null
+              ? metadata.identity().isPresent()
+              : progress.state() == PeerProgress.State.NEEDS_BOOTSTRAP;
+      if (needsCopy) {
         return new OutboxSlice(from + 1, from + 1, false, HlcTimestamp.MIN, List.of());
       }
       Lineage lineage = metadata.lineage();

@@ -54,15 +54,15 @@ public record MultiMasterRows(Origin self, SiblingLimits limits, Departures depa
       StoredKey key,
       NewVersion newVersion,
       Optional<StoredRow> newest) {
-    LocalWriteResult result =
-        VersionMerger.mergeLocal(policy(rule), decodeVersions(key, newest), newVersion, limits);
+    Optional<SiblingSet> stored = decodeVersions(key, newest);
+    LocalWriteResult result = VersionMerger.mergeLocal(policy(rule), stored, newVersion, limits);
     if (result instanceof MergedRow merged) {
       changes.putLocalVersion(key, row(key, merged.row()), newest);
       updateConflicts(
           changes,
           rule,
           key,
-          newest,
+          stored,
           merged,
           List.of(findVersion(merged.row(), newVersion.stamp())));
       return Optional.empty();
@@ -161,7 +161,7 @@ public record MultiMasterRows(Origin self, SiblingLimits limits, Departures depa
     if (!stored.equals(Optional.of(merged.row()))) {
       changes.replace(key, row(key, merged.row()), newest);
     }
-    updateConflicts(changes, rule, key, newest, merged, remote.versions().values());
+    updateConflicts(changes, rule, key, stored, merged, remote.versions().values());
     return Optional.empty();
   }
 
@@ -179,6 +179,7 @@ public record MultiMasterRows(Origin self, SiblingLimits limits, Departures depa
   private static void applyWithdrawal(RowChangeSet changes, ConflictId id) {
     changes
         .conflict(id) // Empty if it was removed here, or a copy of all rows will bring it.
+        .filter(ConflictRecord::isDecided)
         .ifPresent(conflict -> changes.putConflict(conflict.in(ConflictRecord.State.WITHDRAWN)));
   }
 
@@ -192,21 +193,52 @@ public record MultiMasterRows(Origin self, SiblingLimits limits, Departures depa
       RowChangeSet changes,
       ActiveRule rule,
       StoredKey key,
-      Optional<StoredRow> before,
+      Optional<SiblingSet> before,
       MergedRow merged,
       Collection<RowVersion> newVersions) {
     for (RowVersion lost : merged.lostVersions(self)) {
       changes.recordConflict(conflict(rule, key, lost, merged));
     }
-    for (RowVersion displaced : merged.displaced()) {
-      // A version that loses as it arrives may have been replaced knowingly before.
-      boolean wasRow = before.isPresent() && before.get().version().equals(displaced.version());
-      if (wasRow && hasDeparted(displaced.version().stamp().origin())) {
-        changes.decideForDeparted(conflict(rule, key, displaced, merged));
-      }
+    if (policy(rule) != ConflictPolicy.LWW) {
+      return; // VECTOR tables never lose versions.
     }
-    if (policy(rule) == ConflictPolicy.LWW) { // VECTOR tables never lose versions.
-      newVersions.forEach(version -> withdrawIfRead(changes, key, version));
+    Optional<RowVersion> replaced = before.map(SiblingSet::newest);
+    if (replaced.isPresent() && mayBeLost(replaced.get(), merged)) {
+      keep(
+          changes,
+          conflict(rule, key, replaced.get(), merged),
+          merged.displaced().contains(replaced.get()));
+    }
+    for (RowVersion version : newVersions) {
+      if (mayBeLost(version, merged)) {
+        keep(changes, conflict(rule, key, version, merged), /* isDisplacedRow= */ false);
+      }
+      withdrawIfRead(changes, key, version);
+    }
+  }
+
+  /** Whether another region's version is not the row, and the row does not prove it was read. */
+  private boolean mayBeLost(RowVersion version, MergedRow merged) {
+    Stamp stamp = version.version().stamp();
+    RowVersion winner = merged.row().newest();
+    return !stamp.origin().equals(self)
+        && !stamp.equals(winner.version().stamp())
+        && !winner.context().endsWith(stamp);
+  }
+
+  /**
+   * Keeps another region's version that may be lost: in the conflict log if that region may never
+   * decide, else until it has.
+   *
+   * @param isDisplacedRow whether it was the row here, and the winner's writer had not seen it. A
+   *     version that loses as it arrives may have been replaced knowingly before
+   */
+  private void keep(RowChangeSet changes, ConflictRecord conflict, boolean isDisplacedRow) {
+    Origin origin = conflict.id().origin();
+    if (departures.wasLost(origin) || (isDisplacedRow && departures.contains(origin))) {
+      changes.decideForDeparted(conflict);
+    } else if (departures.keepsUndecided() && !departures.isSealed(origin)) {
+      changes.putConflict(conflict.in(ConflictRecord.State.UNDECIDED));
     }
   }
 
@@ -220,22 +252,25 @@ public record MultiMasterRows(Origin self, SiblingLimits limits, Departures depa
         .upTo()
         .forEach(
             (origin, read) -> {
-              if (origin.equals(self)) {
-                recorded(changes, key, new Stamp(read, origin))
-                    .ifPresent(changes::withdrawConflict);
-              } else if (hasDeparted(origin)) {
-                recorded(changes, key, new Stamp(read, origin))
-                    .map(conflict -> conflict.in(ConflictRecord.State.WITHDRAWN))
-                    .ifPresent(changes::decideForDeparted);
+              if (origin.equals(self)
+                  || departures.contains(origin)
+                  || departures.keepsUndecided()) {
+                changes
+                    .conflict(new ConflictId(key, new Stamp(read, origin)))
+                    .ifPresent(conflict -> withdraw(changes, conflict));
               }
             });
   }
 
-  private static Optional<ConflictRecord> recorded(
-      RowChangeSet changes, StoredKey key, Stamp loser) {
-    return changes
-        .conflict(new ConflictId(key, loser))
-        .filter(conflict -> conflict.state() == ConflictRecord.State.RECORDED);
+  private void withdraw(RowChangeSet changes, ConflictRecord conflict) {
+    boolean isRecorded = conflict.state() == ConflictRecord.State.RECORDED;
+    if (!conflict.isDecided()) {
+      changes.removeConflict(conflict.id());
+    } else if (isRecorded && conflict.id().origin().equals(self)) {
+      changes.withdrawConflict(conflict);
+    } else if (isRecorded && departures.contains(conflict.id().origin())) {
+      changes.decideForDeparted(conflict.in(ConflictRecord.State.WITHDRAWN));
+    }
   }
 
   private static ConflictRecord conflict(
@@ -247,10 +282,6 @@ public record MultiMasterRows(Origin self, SiblingLimits limits, Departures depa
         policy(rule),
         rule.policyVersion(),
         ConflictRecord.State.RECORDED);
-  }
-
-  private boolean hasDeparted(Origin origin) {
-    return !origin.equals(self) && departures.contains(origin);
   }
 
   private static ConflictPolicy policy(ActiveRule rule) {

@@ -396,7 +396,8 @@ public final class PartitionState {
         peers.replace(command.departure().origin(), PeerProgress.ofRemovedRegion());
         trimOutbox();
       }
-      if (!routingRules().hasPeers() || departures.isSealed(identity.get().self().origin())) {
+      boolean needsRelay = routingRules().hasPeers() || departures.keepsUndecided();
+      if (!needsRelay || departures.isSealed(identity.get().self().origin())) {
         departures = departures.relayedUpTo(Optional.empty()); // No region would take it.
       }
       return ApplyResult.Acknowledged.NOTED;
@@ -419,6 +420,12 @@ public final class PartitionState {
         return refused(RefusalCode.NOT_READY, "the partition is new, or its region is leaving");
       }
       rows.copier(routingRules()).resend(command.key());
+      return ApplyResult.Acknowledged.NOTED;
+    }
+
+    @Override
+    public ApplyResult keepUndecided(Command.KeepUndecided keep) {
+      departures = departures.keepingUndecided();
       return ApplyResult.Acknowledged.NOTED;
     }
 

@@ -51,11 +51,22 @@ record RecordReader(PartitionStore store) {
     }
   }
 
+  /** Skips undecided records. */
   Outcome<List<ConflictRecord>> conflicts(int tableId, Optional<ConflictId> after, int max) {
     List<ConflictRecord> records = new ArrayList<>();
     try {
-      for (StoredConflict conflict : store.conflicts().list(tableId, after, max)) {
-        records.add(ConflictCodec.decode(conflict.id().key(), conflict.record()));
+      Optional<ConflictId> from = after;
+      while (records.size() < max) {
+        List<StoredConflict> page = store.conflicts().list(tableId, from, max);
+        for (StoredConflict conflict : page) {
+          from = Optional.of(conflict.id());
+          if (records.size() < max && !ConflictCodec.isUndecided(conflict.record())) {
+            records.add(ConflictCodec.decode(conflict.id().key(), conflict.record()));
+          }
+        }
+        if (page.size() < max) {
+          break;
+        }
       }
       return Outcome.done(records);
     } catch (FormatException e) {
@@ -69,7 +80,8 @@ record RecordReader(PartitionStore store) {
       return Outcome.done(
           stored.isEmpty()
               ? Optional.empty()
-              : Optional.of(ConflictCodec.decode(id.key(), stored.get().record())));
+              : Optional.of(ConflictCodec.decode(id.key(), stored.get().record()))
+                  .filter(ConflictRecord::isDecided));
     } catch (FormatException e) {
       return Outcome.refused(CORRUPT);
     }

@@ -24,7 +24,10 @@ public final class RowChangeSet {
   private final OutboxAppender outbox;
   private final boolean hasPeers;
   private final Map<StoredKey, RowChange> rowChanges = new LinkedHashMap<>(2);
-  private final Map<ConflictId, ConflictRecord> conflicts = new LinkedHashMap<>(2);
+
+  /** Empty for a record that is removed. */
+  private final Map<ConflictId, Optional<ConflictRecord>> conflicts = new LinkedHashMap<>(2);
+
   private final List<LongFunction<Change>> outboxChanges = new ArrayList<>(2);
 
   /**
@@ -62,8 +65,7 @@ public final class RowChangeSet {
 
   /** The conflict record of a version, including the collected changes. */
   Optional<ConflictRecord> conflict(ConflictId id) {
-    ConflictRecord changed = conflicts.get(id);
-    return changed == null ? rows.conflict(id) : Optional.of(changed);
+    return conflicts.containsKey(id) ? conflicts.get(id) : rows.conflict(id);
   }
 
   /** Records that a version of this region was lost in a conflict. Peers receive the record. */
@@ -90,7 +92,13 @@ public final class RowChangeSet {
 
   /** Merges a conflict record with the stored one, without sending it to peers. */
   void putConflict(ConflictRecord conflict) {
-    conflicts.put(conflict.id(), conflict(conflict.id()).map(conflict::merged).orElse(conflict));
+    conflicts.put(
+        conflict.id(), Optional.of(conflict(conflict.id()).map(conflict::merged).orElse(conflict)));
+  }
+
+  /** Removes an undecided record. */
+  void removeConflict(ConflictId id) {
+    conflicts.put(id, Optional.empty());
   }
 
   private void appendToOutbox(LongFunction<Change> change) {
@@ -103,7 +111,9 @@ public final class RowChangeSet {
   public void apply() {
     rowChanges.forEach(
         (key, rowChange) -> rows.replace(key, rowChange.row(), rowChange.replaced()));
-    conflicts.values().forEach(rows::putConflict);
+    conflicts.forEach(
+        (id, conflict) ->
+            conflict.ifPresentOrElse(rows::putConflict, () -> rows.removeConflict(id)));
     outboxChanges.forEach(outbox::append);
   }
 }

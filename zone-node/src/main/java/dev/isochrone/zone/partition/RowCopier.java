@@ -33,12 +33,20 @@ record RowCopier(PartitionRows rows, OutboxAppender outbox, RoutingRules rules) 
 
   /**
    * Appends for all peers what departed regions wrote to a row, as far as peers may lack it.
+   * Versions that a lost region left undecided count as lost from now on.
    *
    * @return the number of bytes that were appended
    */
   long relay(StoredKey key) {
+    for (ConflictRecord conflict : conflicts(key)) {
+      if (!conflict.isDecided() && rules.departures().wasLost(conflict.id().origin())) {
+        rows.putConflict(conflict.in(ConflictRecord.State.RECORDED));
+      }
+    }
     List<Change> changes = newest(key).map(row -> relayed(key, row)).orElse(List.of());
-    changes.forEach(change -> outbox.append(change::withSequence));
+    if (rules.hasPeers()) {
+      changes.forEach(change -> outbox.append(change::withSequence));
+    }
     return bytes(changes);
   }
 
@@ -58,7 +66,7 @@ record RowCopier(PartitionRows rows, OutboxAppender outbox, RoutingRules rules) 
       changes.add(new Change(1, key, row.record()));
     }
     for (ConflictRecord conflict : conflicts(key)) {
-      if (hasDeparted(conflict.id().origin())) {
+      if (conflict.isDecided() && hasDeparted(conflict.id().origin())) {
         changes.add(Change.conflictCopy(1, conflict));
       } else if (isOwn(conflict.id().origin())) {
         // A peer may know the conflict, but not yet that it was withdrawn.
@@ -81,7 +89,7 @@ record RowCopier(PartitionRows rows, OutboxAppender outbox, RoutingRules rules) 
       changes.add(Change.copy(1, key, row.record()));
     }
     for (ConflictRecord conflict : conflicts(key)) {
-      if (hasDeparted(conflict.id().origin())) {
+      if (conflict.isDecided() && hasDeparted(conflict.id().origin())) {
         changes.add(Change.conflictCopy(1, conflict));
       }
     }

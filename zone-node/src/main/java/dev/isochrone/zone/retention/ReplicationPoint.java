@@ -2,6 +2,7 @@ package dev.isochrone.zone.retention;
 
 import dev.isochrone.model.Origin;
 import dev.isochrone.model.row.OriginPartition;
+import dev.isochrone.placement.Departure;
 import dev.isochrone.zone.store.record.Cursor;
 import dev.isochrone.zone.store.record.PartitionMetadata;
 import dev.isochrone.zone.store.record.PeerProgress;
@@ -32,6 +33,10 @@ record ReplicationPoint(long written, SortedMap<OriginPartition, Long> received)
    * @param metadata the partition's metadata now
    */
   boolean isAppliedByAll(PartitionMetadata metadata) {
+    if (metadata.tables().departures().byOrigin().values().stream()
+        .anyMatch(Departure::isPending)) {
+      return false; // Any region may be relaying an older version of a deleted row.
+    }
     SortedMap<Origin, PeerProgress> peers = metadata.tables().peers();
     for (PeerProgress peer : peers.values()) {
       boolean hasApplied =

@@ -121,6 +121,13 @@ class LogEntryGoldenTest {
         return new LogEntry(at(1), at(1), List.of(init));
       }
     },
+    KEEP_UNDECIDED(
+        "keep-undecided", "4914179c90432d44cc399e41239b2e7f4d41bbded2f6336433f7cf8225a41f73") {
+      @Override
+      LogEntry entry() {
+        return new LogEntry(at(42), at(42), List.of(new Command.KeepUndecided()));
+      }
+    },
     PAUSE("pause", "ea1a2ad8e614c66c7edb0eadc0606333864e059321b5b3dea42988edf51bd931") {
       @Override
       LogEntry entry() {

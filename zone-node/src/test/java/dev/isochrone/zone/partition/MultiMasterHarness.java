@@ -164,7 +164,7 @@ public final class MultiMasterHarness implements AutoCloseable {
         closed);
   }
 
-  private boolean deliver(Member from, Member to) {
+  boolean deliver(Member from, Member to) {
     if (from == to) {
       return false;
     }

@@ -10,6 +10,7 @@ import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.row.OriginPartition;
 import dev.isochrone.placement.Residency;
 import dev.isochrone.replication.HistoryCheck;
+import dev.isochrone.replication.Outbox;
 import dev.isochrone.replication.Peer;
 import dev.isochrone.zone.store.record.Cursor;
 import dev.isochrone.zone.store.record.PeerProgress;
@@ -62,6 +63,16 @@ class RegionCopyTest {
     regions.write(6, 7);
 
     assertThat(trimmed()).isEqualTo(6);
+  }
+
+  /** An open link with nothing more to read would never begin the copy. */
+  @Test
+  void link_regionThatLogDoesNotKnowYet_doesNotOpen() throws IOException {
+    regions.home = regions.open(Entries.LOCAL, OTHER);
+    Outbox outbox = new LinkedOutbox(regions.home, () -> true).forPeer(PEER);
+
+    assertThat(HistoryCheck.compare(outbox, 0, HlcTimestamp.MIN, 1))
+        .isEqualTo(HistoryCheck.PEER_LOST_CHANGES);
   }
 
   @Test

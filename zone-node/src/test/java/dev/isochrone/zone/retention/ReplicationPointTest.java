@@ -2,10 +2,14 @@ package dev.isochrone.zone.retention;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.Origin;
+import dev.isochrone.model.Region;
 import dev.isochrone.model.row.OriginPartition;
+import dev.isochrone.placement.Departure;
 import dev.isochrone.testing.ForSeeds;
 import dev.isochrone.zone.store.record.Cursor;
+import dev.isochrone.zone.store.record.Departures;
 import dev.isochrone.zone.store.record.PartitionMetadata;
 import dev.isochrone.zone.store.record.PeerProgress;
 import dev.isochrone.zone.store.record.PeerProgress.State;
@@ -85,6 +89,32 @@ class ReplicationPointTest {
     assertThat(
             LongStream.range(0, 100).map(seed -> forgottenBy(seed, UnaryOperator.identity())).sum())
         .isGreaterThan(500);
+  }
+
+  @Test
+  void isAppliedByAll_duringDeparture_waitsForItsEnd() {
+    Departure lost =
+        new Departure(new Region("lost"), new Origin(9), Departure.Stage.LOST, HlcTimestamp.MIN);
+    ReplicationPoint point = ReplicationPoint.of(PartitionMetadata.EMPTY);
+
+    assertThat(point.isAppliedByAll(emptyWith(lost))).isFalse();
+    assertThat(point.isAppliedByAll(emptyWith(lost.ended()))).isTrue();
+  }
+
+  private static PartitionMetadata emptyWith(Departure departure) {
+    PartitionMetadata empty = PartitionMetadata.EMPTY;
+    return new PartitionMetadata(
+        empty.applied(),
+        empty.identity(),
+        empty.time(),
+        empty.outbox(),
+        empty.digest(),
+        new PartitionMetadata.Tables(
+            new TreeMap<>(),
+            new TreeMap<>(),
+            new TreeMap<>(),
+            new TreeMap<>(),
+            Departures.NONE.with(departure)));
   }
 
   @ParameterizedTest

@@ -17,13 +17,27 @@ import java.util.TreeMap;
  *
  * @param relayed the stored key up to which the relay has come, which has no bytes at first; empty
  *     if no relay is under way
+ * @param keepsUndecided whether the partition is prepared for the loss of a region: it keeps
+ *     replaced versions of other regions until they have decided about them
  */
-public record Departures(SortedMap<Origin, Departure> byOrigin, Optional<Bytes> relayed) {
+public record Departures(
+    SortedMap<Origin, Departure> byOrigin, Optional<Bytes> relayed, boolean keepsUndecided) {
 
   public static final Departures NONE = new Departures(new TreeMap<>(), Optional.empty());
 
   public Departures {
     byOrigin = Collections.unmodifiableSortedMap(new TreeMap<>(byOrigin));
+  }
+
+  /** The departures of a partition that keeps no undecided versions. */
+  public Departures(SortedMap<Origin, Departure> byOrigin, Optional<Bytes> relayed) {
+    this(byOrigin, relayed, /* keepsUndecided= */ false);
+  }
+
+  /** Whether the region was declared lost, so that some of its verdicts may never arrive. */
+  public boolean wasLost(Origin origin) {
+    Departure known = byOrigin.get(origin);
+    return known != null && known.wasLost();
   }
 
   /** Whether the region has begun to depart. */
@@ -78,11 +92,16 @@ public record Departures(SortedMap<Origin, Departure> byOrigin, Optional<Bytes> 
     SortedMap<Origin, Departure> next = new TreeMap<>(byOrigin);
     next.put(departure.origin(), departure);
     boolean isNewSeal = departure.isSealed() && !isSealed(departure.origin());
-    return new Departures(next, isNewSeal ? Optional.of(Bytes.EMPTY) : relayed);
+    return new Departures(next, isNewSeal ? Optional.of(Bytes.EMPTY) : relayed, keepsUndecided);
   }
 
   /** Returns a copy whose relay has come to this key; empty if it is complete. */
   public Departures relayedUpTo(Optional<Bytes> key) {
-    return new Departures(byOrigin, key);
+    return new Departures(byOrigin, key, keepsUndecided);
+  }
+
+  /** Returns a copy that keeps undecided versions. */
+  public Departures keepingUndecided() {
+    return new Departures(byOrigin, relayed, /* keepsUndecided= */ true);
   }
 }

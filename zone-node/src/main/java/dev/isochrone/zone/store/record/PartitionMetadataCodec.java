@@ -28,6 +28,7 @@ public final class PartitionMetadataCodec {
   private static final Bytes INSTALLING = Bytes.wrap(new byte[] {1});
   private static final Bytes LINEAGE = Bytes.wrap(new byte[] {2});
   private static final Bytes DEPARTURES = Bytes.wrap(new byte[] {3});
+  private static final Bytes KEEPS_UNDECIDED = Bytes.wrap(new byte[] {4});
 
   private PartitionMetadataCodec() {}
 
@@ -42,10 +43,12 @@ public final class PartitionMetadataCodec {
     if (!to.lineage().equals(from.lineage())) { // Absent as long as the partition is intact.
       changes.add(metaPut(LINEAGE, lineage(to.lineage())));
     }
-    if (!to.tables()
-        .departures()
-        .equals(from.tables().departures())) { // Absent until the first one.
-      changes.add(metaPut(DEPARTURES, DepartureCodec.encodeAll(to.tables().departures())));
+    Departures departures = to.tables().departures();
+    if (!departures.equals(from.tables().departures())) { // Absent until the first change.
+      changes.add(metaPut(DEPARTURES, DepartureCodec.encodeAll(departures)));
+      if (departures.keepsUndecided()) {
+        changes.add(metaPut(KEEPS_UNDECIDED, Bytes.EMPTY));
+      }
     }
     return changes;
   }
@@ -113,7 +116,7 @@ public final class PartitionMetadataCodec {
     Iterator<KvEntry> entries = snapshot.from(ColumnFamily.META, Bytes.EMPTY);
     while (entries.hasNext()) {
       Bytes key = entries.next().key();
-      if (!key.equals(CHECKPOINT) && !key.equals(LINEAGE) && !key.equals(DEPARTURES)) {
+      if (!List.of(CHECKPOINT, LINEAGE, DEPARTURES, KEEPS_UNDECIDED).contains(key)) {
         throw new StoreException(
             StoreException.Problem.NEWER_FORMAT, "store meta has an unknown key");
       }
@@ -133,10 +136,14 @@ public final class PartitionMetadataCodec {
 
   private static Departures departures(KvSnapshot snapshot) throws FormatException {
     Optional<Bytes> stored = snapshot.get(ColumnFamily.META, DEPARTURES);
-    return stored.isEmpty()
-        ? Departures.NONE
-        : DepartureCodec.readAll(
-            Envelope.open(ColumnFamily.META, new KvEntry(DEPARTURES, stored.get())));
+    Departures departures =
+        stored.isEmpty()
+            ? Departures.NONE
+            : DepartureCodec.readAll(
+                Envelope.open(ColumnFamily.META, new KvEntry(DEPARTURES, stored.get())));
+    return snapshot.get(ColumnFamily.META, KEEPS_UNDECIDED).isPresent()
+        ? departures.keepingUndecided()
+        : departures;
   }
 
   private static Bytes lineage(Lineage lineage) {

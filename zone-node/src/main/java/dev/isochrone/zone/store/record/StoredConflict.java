@@ -1,6 +1,7 @@
 package dev.isochrone.zone.store.record;
 
 import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.model.row.ConflictCodec;
 import dev.isochrone.model.row.ConflictId;
 
 /**
@@ -19,8 +20,8 @@ public record StoredConflict(ConflictId id, Bytes record) {
     return record.isEmpty();
   }
 
-  /** The record's contribution to its partition's digest. */
+  /** The record's contribution to its partition's digest; none if other regions don't have it. */
   public Digest digest() {
-    return Digest.of(id.encode(), record);
+    return ConflictCodec.isUndecided(record) ? Digest.ZERO : Digest.of(id.encode(), record);
   }
 }
