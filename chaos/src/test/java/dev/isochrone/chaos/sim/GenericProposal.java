@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,7 +46,7 @@ public record GenericProposal<P extends Proposal>(P proposal, ReplicatedStateMac
    * @param onInstalled called after a state was installed
    */
   public record GenericStateMachine<P extends Proposal>(
-      ReplicatedStateMachine<P> state, Runnable onApplied, Runnable onInstalled)
+      ReplicatedStateMachine<P> state, Consumer<ByteBuffer> onApplied, Runnable onInstalled)
       implements ReplicatedStateMachine<GenericProposal<?>> {
     @Override
     public void onAppend(GenericProposal<?> proposal) {
@@ -55,12 +56,13 @@ public record GenericProposal<P extends Proposal>(P proposal, ReplicatedStateMac
     @Override
     public void apply(
         LogPosition position, ByteBuffer entry, @Nullable GenericProposal<?> proposal) {
+      ByteBuffer unread = entry.duplicate();
       if (proposal == null) {
         state.apply(position, entry, null);
       } else {
         proposal.apply(position, entry);
       }
-      onApplied.run();
+      onApplied.accept(unread);
     }
 
     @Override

@@ -11,6 +11,7 @@ import dev.isochrone.model.row.ChangeBatchCodec;
 import dev.isochrone.model.row.OriginPartition;
 import dev.isochrone.replication.Inbox;
 import dev.isochrone.replication.driver.PartitionDelivery;
+import dev.isochrone.zone.partition.DepartureRefusals;
 import dev.isochrone.zone.store.record.Cursor;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -96,6 +97,9 @@ record SimulatedDelivery(SimulatedCluster cluster, SimulatedNode node)
     if (!simulatedReplica.replica().isReadyForWrites()) {
       return refused(
           Refusal.of(RefusalCode.NOT_READY, "the partition's log is not initialized yet"));
+    }
+    if (simulatedReplica.replica().metadata().tables().departures().isSealed(origin.origin())) {
+      return refused(DepartureRefusals.SEALED);
     }
     return part.map(
             batch ->

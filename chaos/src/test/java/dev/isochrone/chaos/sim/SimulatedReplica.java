@@ -15,6 +15,7 @@ import dev.isochrone.zone.store.StoreConfig;
 import dev.isochrone.zone.store.kv.MemoryEngine;
 import dev.isochrone.zone.store.record.PartitionMetadata;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -104,7 +105,7 @@ final class SimulatedReplica {
           PartitionReplica.open(
               store,
               clocks,
-              cluster.preamble(partition),
+              cluster.preamble(partition, node.directory()),
               join,
               node::isFull,
               opened -> {
@@ -140,6 +141,10 @@ final class SimulatedReplica {
             });
   }
 
+  void followDirectory() {
+    replica().follow(cluster.preamble(partition, node.directory()));
+  }
+
   void crash() {
     partition.group().crash(node.id());
     links().onLeadershipChange(false);
@@ -155,10 +160,13 @@ final class SimulatedReplica {
     }
   }
 
-  private void onApplied() {
+  private void onApplied(ByteBuffer entry) {
     PartitionMetadata before = partitionMetadata;
     partitionMetadata = replica().metadata();
     cluster.invariantChecker().onApplied(this, before, partitionMetadata);
+    if (cluster.scenario().steps().contains(Scenario.Step.LOSE)) {
+      cluster.arrivals().onApplied(partition.self(), entry, before, partitionMetadata);
+    }
   }
 
   private void onInstalled() {

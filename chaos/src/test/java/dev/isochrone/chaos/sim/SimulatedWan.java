@@ -22,6 +22,7 @@ final class SimulatedWan {
 
   private final SimulationScheduler scheduler;
   private final Set<Direction> cuts = new TreeSet<>();
+  private final Set<Direction> severed = new TreeSet<>();
   private final Set<Direction> paused = new TreeSet<>();
   private final List<SimulatedStream> streams = new ArrayList<>();
   private boolean isUnreliable = true;
@@ -43,7 +44,7 @@ final class SimulatedWan {
 
     /** Delivers the message once, twice, late, or not at all. */
     void send(Runnable arrival) {
-      if (closed || cuts.contains(direction)) {
+      if (closed || cuts.contains(direction) || severed.contains(direction)) {
         return;
       }
       long delay = scheduler.between(DELAY_MIN_MILLIS, DELAY_MAX_MILLIS);
@@ -89,6 +90,17 @@ final class SimulatedWan {
   void cut(SimulatedRegion from, SimulatedRegion to) {
     scheduler.trace("cut " + from.peer() + " => " + to.peer());
     cuts.add(new Direction(from.number(), to.number()));
+  }
+
+  /** Cuts a direction so that {@link #heal} does not repair it. */
+  void sever(SimulatedRegion from, SimulatedRegion to) {
+    scheduler.trace("sever " + from.peer() + " => " + to.peer());
+    severed.add(new Direction(from.number(), to.number()));
+  }
+
+  void reconnect(SimulatedRegion a, SimulatedRegion b) {
+    severed.remove(new Direction(a.number(), b.number()));
+    severed.remove(new Direction(b.number(), a.number()));
   }
 
   void heal() {

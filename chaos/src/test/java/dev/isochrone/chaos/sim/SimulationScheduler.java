@@ -3,6 +3,7 @@ package dev.isochrone.chaos.sim;
 import dev.isochrone.consensus.simulation.SimulatedScheduler;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.List;
 import java.util.PriorityQueue;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -68,6 +69,11 @@ public final class SimulationScheduler implements SimulatedScheduler {
   /** Returns a random number from min to max, both inclusive. */
   public long between(long min, long max) {
     return random.nextLong(min, max + 1);
+  }
+
+  /** Returns a random element. */
+  <T> T oneOf(List<T> choices) {
+    return choices.get(random.nextInt(choices.size()));
   }
 
   /** Runs the next action. */

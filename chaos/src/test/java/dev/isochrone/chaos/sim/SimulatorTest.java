@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.lang.syntax.ArchRuleDefinition;
 import dev.isochrone.testing.ForSeeds;
+import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadLocalRandom;
 import org.junit.jupiter.api.Test;
@@ -18,6 +19,7 @@ import org.slf4j.LoggerFactory;
 class SimulatorTest {
   private static final Logger LOG = LoggerFactory.getLogger(SimulatorTest.class);
   private static final int SEEDS = 300;
+  private static final int SEEDS_WITH_STEPS = 12;
 
   /**
    * Also checks that the simulation reaches the interesting situations, because otherwise it would
@@ -27,11 +29,7 @@ class SimulatorTest {
   void run_withFaults_keepsAllInvariants() {
     long from = Long.getLong("sim.from", 1);
     long seeds = Long.getLong("sim.seeds", ForSeeds.Seeds.countFor(SEEDS));
-    SimulationResult.Tally tally = new SimulationResult.Tally();
-    for (long seed = from; seed < from + seeds; seed++) {
-      tally.add(SimulationResult.run(Scenario.of(seed), seed, MutationPoints.NONE));
-    }
-    LOG.info("{}", tally);
+    SimulationResult.Tally tally = run(from, seeds);
 
     assertThat(tally.operations()).isGreaterThan(50 * seeds);
     if (seeds >= SEEDS) {
@@ -60,6 +58,38 @@ class SimulatorTest {
           .as("streams that ended with queued batches")
           .isGreaterThan(100);
     }
+  }
+
+  @Test
+  void run_whileRegionsJoinAndDepart_keepsAllInvariants() {
+    SimulationResult.Tally tally = run(Scenario.FIRST_SEED_WITH_STEPS, SEEDS_WITH_STEPS);
+
+    assertThat(
+            List.of(
+                "regions that JOIN",
+                "regions that LEAVE",
+                "regions that LOSE",
+                "losses during a departure",
+                "controller restarts",
+                "peer refused: REGION_REMOVED",
+                "HOME_MOVING",
+                "writes lost with their region",
+                "writes of heirs"))
+        .allSatisfy(event -> assertThat(tally.count(event)).as(event).isPositive());
+  }
+
+  private static SimulationResult.Tally run(long from, long seeds) {
+    SimulationResult.Tally tally = new SimulationResult.Tally();
+    for (long seed = from; seed < from + seeds; seed++) {
+      tally.add(SimulationResult.run(Scenario.of(seed), seed, MutationPoints.NONE));
+    }
+    LOG.info("{}", tally);
+    return tally;
+  }
+
+  @Test
+  void run_sameSeedWithSteps_hasSameTrace() {
+    run_sameSeed_hasSameTrace(Scenario.FIRST_SEED_WITH_STEPS + 3);
   }
 
   @ForSeeds(6)
