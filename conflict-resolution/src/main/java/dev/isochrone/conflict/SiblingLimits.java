@@ -1,14 +1,15 @@
 package dev.isochrone.conflict;
 
 import dev.isochrone.model.document.DocumentCodec;
+import dev.isochrone.model.row.RecordCodec;
 import dev.isochrone.model.row.SiblingSet;
 
 /**
  * Limits how many siblings, and how many bytes of them, one region may add to a row under VECTOR.
  *
- * <p>The limits of all regions together fit into one record, so an arriving version never has to be
- * refused. This holds because the versions of one region in a row were all in that region's own row
- * at the same time.
+ * <p>The limits of all regions together fit into one record, so an arriving version need not be
+ * refused while the regions stay the same. This holds because the versions of one region in a row
+ * were all in that region's own row at the same time.
  *
  * @param versionsMax maximum number of siblings per region, at least 1
  * @param bytesMax maximum size of the region's records in bytes, at least 1
@@ -22,6 +23,16 @@ public record SiblingLimits(int versionsMax, long bytesMax) {
       throw new IllegalArgumentException(
           "limits must be positive: versionsMax " + versionsMax + ", bytesMax " + bytesMax);
     }
+  }
+
+  /**
+   * Whether the row fits into a record. It may not if regions have joined since its older siblings
+   * were written, because the shares were greater then.
+   */
+  public static boolean fitsInRecord(SiblingSet row) {
+    return row.isSingle()
+        || row.versions().values().stream().mapToLong(RecordCodec::encodedBytes).sum()
+            <= DocumentCodec.BYTES_MAX;
   }
 
   /** Divides the capacity of a record evenly among the regions. */

@@ -118,7 +118,9 @@ public final class VersionMerger {
     if (versions.size() == 1 && bytes > limits.bytesMax()) {
       return new LocalWriteResult.TooLarge(limits.bytesMax());
     }
-    return versions.size() > limits.versionsMax() || bytes > limits.bytesMax()
+    return versions.size() > limits.versionsMax()
+            || bytes > limits.bytesMax()
+            || !SiblingLimits.fitsInRecord(merged.row())
         ? LocalWriteResult.ReadRequired.TOO_MANY
         : merged;
   }

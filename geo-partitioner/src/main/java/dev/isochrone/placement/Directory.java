@@ -48,7 +48,8 @@ public record Directory(
     SortedMap<DomainName, ResidencyDomain> domains,
     HomeOverrides overrides,
     int lastTableId,
-    List<Departure> departures, Set<Region> joinedLater) {
+    List<Departure> departures,
+    Set<Region> joinedLater) {
 
   /** The id of the cluster, and its name for people. */
   public record Cluster(ClusterId id, String name) {}
@@ -82,7 +83,7 @@ public record Directory(
     tables = Collections.unmodifiableSortedMap(new TreeMap<>(tables));
     domains = Collections.unmodifiableSortedMap(new TreeMap<>(domains));
     departures = List.copyOf(departures);
-joinedLater = Collections.unmodifiableSortedSet(new TreeSet<>(joinedLater));
+    joinedLater = Collections.unmodifiableSortedSet(new TreeSet<>(joinedLater));
     if (version < 1) {
       throw new IllegalArgumentException("directory version " + version);
     }

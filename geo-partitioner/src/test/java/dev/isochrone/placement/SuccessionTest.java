@@ -1,6 +1,5 @@
 package dev.isochrone.placement;
 
-import java.util.Set;
 import static dev.isochrone.placement.DirectoryFixture.AP_SOUTH;
 import static dev.isochrone.placement.DirectoryFixture.EU_WEST;
 import static dev.isochrone.placement.DirectoryFixture.column;
@@ -22,6 +21,7 @@ import dev.isochrone.model.table.TableSpec;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -128,6 +128,7 @@ class SuccessionTest {
         new TreeMap<>(),
         overrides,
         table.id(),
-        List.of(departure), Set.of());
+        List.of(departure),
+        Set.of());
   }
 }

@@ -1,6 +1,5 @@
 package dev.isochrone.wire.cluster;
 
-import java.util.stream.Collectors;
 import dev.isochrone.model.ClusterId;
 import dev.isochrone.model.Coordinates;
 import dev.isochrone.model.Endpoint;
@@ -33,6 +32,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 
 /**
  * Converts the cluster directory to and from protobuf. The Raft addresses of nodes are omitted,
@@ -52,7 +52,7 @@ public final class DirectoryWire {
     directory.tables().values().forEach(table -> proto.addTable(TableWire.toProto(table)));
     directory.domains().values().forEach(domain -> proto.addDomain(toProto(domain)));
     overrides(directory.overrides(), proto);
-directory.joinedLater().forEach(region -> proto.addJoinedLater(region.name()));
+    directory.joinedLater().forEach(region -> proto.addJoinedLater(region.name()));
     directory
         .departures()
         .forEach(departure -> proto.addDeparture(DepartureWire.toProto(departure)));
@@ -124,7 +124,10 @@ directory.joinedLater().forEach(region -> proto.addJoinedLater(region.name()));
                 domains,
                 overrides,
                 directory.getLastTableId(),
-                departures, directory.getJoinedLaterList().stream().map(Region::new).collect(Collectors.toSet())));
+                departures,
+                directory.getJoinedLaterList().stream()
+                    .map(Region::new)
+                    .collect(Collectors.toSet())));
   }
 
   private static HomeOverrides overrides(dev.isochrone.api.v1.Directory directory, FieldPath path)

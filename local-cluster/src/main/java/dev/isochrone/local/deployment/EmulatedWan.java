@@ -114,7 +114,8 @@ public final class EmulatedWan implements AutoCloseable {
         directory.domains(),
         directory.overrides(),
         directory.lastTableId(),
-        directory.departures(), directory.joinedLater());
+        directory.departures(),
+        directory.joinedLater());
   }
 
   private NodeEntry behindProxy(NodeId from, NodeEntry to) {

@@ -1,6 +1,5 @@
 package dev.isochrone.region.directory;
 
-import java.util.stream.Collectors;
 import dev.isochrone.model.FormatLevel;
 import dev.isochrone.model.NodeId;
 import dev.isochrone.model.Origin;
@@ -19,6 +18,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
 /**
  * The global directory: the cluster, its regions, tables and residency domains. Immutable.
@@ -135,7 +135,11 @@ public record GlobalDirectoryState(
         domains,
         departures.overrides(cluster.orElseThrow().id(), tables.values()),
         numbers.table() - 1,
-        departures.all(), regions.values().stream().filter(RegionRecord::joinedLater).map(joined -> joined.spec().region()).collect(Collectors.toSet()));
+        departures.all(),
+        regions.values().stream()
+            .filter(RegionRecord::joinedLater)
+            .map(joined -> joined.spec().region())
+            .collect(Collectors.toSet()));
   }
 
   /** The state for a controller that lost its disk, and registers its new one. */

@@ -1,6 +1,5 @@
 package dev.isochrone.region.control;
 
-import java.util.Set;
 import static dev.isochrone.region.directory.Places.ASIA;
 import static dev.isochrone.region.directory.Places.EU;
 import static dev.isochrone.region.directory.Places.US;
@@ -27,6 +26,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -84,7 +84,8 @@ class RemovalSurveyTest {
             new TreeMap<>(),
             HomeOverrides.NONE,
             table.id(),
-            List.of(new Departure(ASIA, LOST.origin(), Departure.Stage.LOST, HlcTimestamp.MIN)), Set.of()),
+            List.of(new Departure(ASIA, LOST.origin(), Departure.Stage.LOST, HlcTimestamp.MIN)),
+            Set.of()),
         LOST,
         List.of(nodes));
   }

@@ -140,6 +140,7 @@ public final class FetchedDirectoryWire {
         directory.domains(),
         directory.overrides(),
         directory.lastTableId(),
-        directory.departures(), directory.joinedLater());
+        directory.departures(),
+        directory.joinedLater());
   }
 }

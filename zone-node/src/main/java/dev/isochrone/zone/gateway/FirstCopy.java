@@ -1,14 +1,14 @@
 package dev.isochrone.zone.gateway;
 
-import java.util.concurrent.ConcurrentHashMap;
-import dev.isochrone.placement.Directory;
-import java.time.Duration;
-import java.util.Optional;
-import dev.isochrone.zone.partition.PartitionReplica;
+import dev.isochrone.model.Region;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
-import dev.isochrone.model.Region;
+import dev.isochrone.placement.Directory;
+import dev.isochrone.zone.partition.PartitionReplica;
+import java.time.Duration;
+import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
 /**
@@ -17,39 +17,45 @@ import java.util.function.Supplier;
  */
 final class FirstCopy {
 
-private static final Refusal INCOMPLETE = Refusal.later(RefusalCode.NOT_READY,
-"this region is new, and still copies the rows of the others; ask another region, or see 'isochrone replication status'", Duration.ofMillis(200));
+  private static final Refusal INCOMPLETE =
+      Refusal.later(
+          RefusalCode.NOT_READY,
+          "this region is new, and still copies the rows of the others; ask another region, or see 'isochrone replication status'",
+          Duration.ofMillis(200));
 
-private final Region region;
-private final Supplier<Directory> directory;
-private final ReplicaStaleness staleness;
+  private final Region region;
+  private final Supplier<Directory> directory;
+  private final ReplicaStaleness staleness;
 
-/** Partitions whose log has all copies. That spares each write the look at all frontiers. */
-private final Set<Integer> complete = ConcurrentHashMap.newKeySet();
+  /** Partitions whose log has all copies. That spares each write the look at all frontiers. */
+  private final Set<Integer> complete = ConcurrentHashMap.newKeySet();
 
-FirstCopy(Region region, Supplier<Directory> directory, ReplicaStaleness staleness) {
-this.region = region;
-this.directory = directory;
-this.staleness = staleness;
-}
+  FirstCopy(Region region, Supplier<Directory> directory, ReplicaStaleness staleness) {
+    this.region = region;
+    this.directory = directory;
+    this.staleness = staleness;
+  }
 
-/** Refuses a read until the replica has the rows of the regions that write this one. */
-Optional<Refusal> checkRead(LocatedRow row, PartitionReplica replica) {
-return !hasJoinedLater() || staleness.hasCopy(staleness.writersOf(row.table(), row.home()), replica) ? Optional.empty() : Optional.of(INCOMPLETE);
-}
+  /** Refuses a read until the replica has the rows of the regions that write this one. */
+  Optional<Refusal> checkRead(LocatedRow row, PartitionReplica replica) {
+    return !hasJoinedLater()
+            || staleness.hasCopy(staleness.writersOf(row.table(), row.home()), replica)
+        ? Optional.empty()
+        : Optional.of(INCOMPLETE);
+  }
 
-/** Refuses a write until the partition has the rows of all regions. */
-Optional<Refusal> checkWrite(LocatedRow row, PartitionReplica leader) {
-if (hasJoinedLater() && !complete.contains(row.partition().id())) {
-if (!staleness.hasCopy(directory.get().regions().keySet(), leader)) {
-return Optional.of(INCOMPLETE);
-}
-complete.add(row.partition().id());
-}
-return Optional.empty();
-}
+  /** Refuses a write until the partition has the rows of all regions. */
+  Optional<Refusal> checkWrite(LocatedRow row, PartitionReplica leader) {
+    if (hasJoinedLater() && !complete.contains(row.partition().id())) {
+      if (!staleness.hasCopy(directory.get().regions().keySet(), leader)) {
+        return Optional.of(INCOMPLETE);
+      }
+      complete.add(row.partition().id());
+    }
+    return Optional.empty();
+  }
 
-private boolean hasJoinedLater() {
-return directory.get().joinedLater().contains(region);
-}
+  private boolean hasJoinedLater() {
+    return directory.get().joinedLater().contains(region);
+  }
 }

@@ -54,7 +54,7 @@ public final class Gateway {
   private final AnswerHeader.Served served;
   private final ReplicaStaleness replicaStaleness;
   private final FollowerReads followerReads;
-private final FirstCopy firstCopy;
+  private final FirstCopy firstCopy;
   private final LongSupplier sessionIds;
   private final RowLocator locator;
   private final ReplicatedWrites writes;
@@ -105,7 +105,7 @@ private final FirstCopy firstCopy;
     this.replicaStaleness =
         new ReplicaStaleness(localNode.region().region(), directory, clocks.clock());
     this.firstCopy = new FirstCopy(localNode.region().region(), directory, replicaStaleness);
-this.followerReads =
+    this.followerReads =
         new FollowerReads(localNode.region().region(), directory, replicas, replicaStaleness);
   }
 
@@ -298,10 +298,10 @@ this.followerReads =
           : forwarder.write(locator.target(first, servingRegion), request, deadline);
     }
     refusal = firstCopy.checkWrite(first, replica.get());
-if (refusal.isPresent()) {
-return completed(Outcome.refused(refusal.get()));
-}
-return WriteCommandBuilder.build(first.table(), places, request)
+    if (refusal.isPresent()) {
+      return completed(Outcome.refused(refusal.get()));
+    }
+    return WriteCommandBuilder.build(first.table(), places, request)
         .fold(
             write ->
                 writes
@@ -411,10 +411,10 @@ return WriteCommandBuilder.build(first.table(), places, request)
   private Outcome<ReadAnswer> read(
       LocatedRow row, ReadRequest request, PartitionReplica replica, boolean confirmed) {
     Optional<Refusal> incomplete = firstCopy.checkRead(row, replica);
-if (incomplete.isPresent()) {
-return Outcome.refused(incomplete.get());
-}
-// Computed before the read: changes that arrive in between only make the row fresher than
+    if (incomplete.isPresent()) {
+      return Outcome.refused(incomplete.get());
+    }
+    // Computed before the read: changes that arrive in between only make the row fresher than
     // reported.
     Optional<Duration> staleness =
         replicaStaleness.staleness(

@@ -158,6 +158,14 @@ public record MultiMasterRows(Origin self, SiblingLimits limits, Departures depa
       return refused("a version of " + collision.stamp().origin() + " differs from the stored one");
     }
     MergedRow merged = (MergedRow) result;
+    if (!SiblingLimits.fitsInRecord(merged.row())) {
+      return Optional.of(
+          Refusal.of(
+              RefusalCode.NOT_READY,
+              "a row of table "
+                  + key.tableId()
+                  + " has no room for another sibling; write its largest rows in this region again, smaller"));
+    }
     if (!stored.equals(Optional.of(merged.row()))) {
       changes.replace(key, row(key, merged.row()), newest);
     }

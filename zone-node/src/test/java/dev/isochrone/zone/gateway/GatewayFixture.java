@@ -1,15 +1,12 @@
 package dev.isochrone.zone.gateway;
 
-import dev.isochrone.model.Region;
-import java.util.Set;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.hlc.HybridClock;
 import dev.isochrone.hlc.TimeLimit;
 import dev.isochrone.model.Origin;
+import dev.isochrone.model.Region;
 import dev.isochrone.model.document.Document;
 import dev.isochrone.model.document.Value;
 import dev.isochrone.model.document.ValueType;
@@ -52,6 +49,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -95,13 +95,25 @@ final class GatewayFixture implements AutoCloseable {
   }
 
   /** Lets the node's region be one that joined after Asia. */
-void joinLater() {
-SortedMap<Region, RegionEntry> regions = new TreeMap<>(directory.regions());
-regions.computeIfPresent(TwoRegions.EU, (name, own) -> new RegionEntry(name, new Origin(3), own.layout(), own.nodes()));
-directory = new Directory(directory.version() + 1, directory.cluster(), regions, directory.tables(), directory.domains(), directory.overrides(), directory.lastTableId(), List.of(), Set.of(TwoRegions.EU));
-}
+  void joinLater() {
+    SortedMap<Region, RegionEntry> regions = new TreeMap<>(directory.regions());
+    regions.computeIfPresent(
+        TwoRegions.EU,
+        (name, own) -> new RegionEntry(name, new Origin(3), own.layout(), own.nodes()));
+    directory =
+        new Directory(
+            directory.version() + 1,
+            directory.cluster(),
+            regions,
+            directory.tables(),
+            directory.domains(),
+            directory.overrides(),
+            directory.lastTableId(),
+            List.of(),
+            Set.of(TwoRegions.EU));
+  }
 
-HybridClock clock() {
+  HybridClock clock() {
     return clock;
   }
 

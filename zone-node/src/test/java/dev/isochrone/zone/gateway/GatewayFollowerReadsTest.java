@@ -111,18 +111,19 @@ class GatewayFollowerReadsTest {
   }
 
   @Test
-void regionJoinedLater_servesNothingBeforeItsFirstCopy() {
-node.joinLater();
+  void regionJoinedLater_servesNothingBeforeItsFirstCopy() {
+    node.joinLater();
 
-assertThat(refusal(node.read(DELHI, Consistency.EVENTUAL, header())).message()).contains("still copies");
-assertThat(refusal(node.write(LYON, header())).message()).contains("still copies");
-node.replica.receive(closedIn(ASIA_ORIGIN, node.wallMillis)).join();
+    assertThat(refusal(node.read(DELHI, Consistency.EVENTUAL, header())).message())
+        .contains("still copies");
+    assertThat(refusal(node.write(LYON, header())).message()).contains("still copies");
+    node.replica.receive(closedIn(ASIA_ORIGIN, node.wallMillis)).join();
 
-done(node.read(DELHI, Consistency.EVENTUAL, header()));
-done(node.write(LYON, header()));
-}
+    done(node.read(DELHI, Consistency.EVENTUAL, header()));
+    done(node.write(LYON, header()));
+  }
 
-@Test
+  @Test
   void read_unknownStaleness_isRefused() {
     assertThat(refusal(readWithin(1_000_000_000, DELHI, header().withoutForwarding())).code())
         .isEqualTo(RefusalCode.NOT_CAUGHT_UP);

@@ -9,8 +9,10 @@ import static dev.isochrone.zone.partition.Entries.entry;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.isochrone.consensus.LogPosition;
+import dev.isochrone.model.Origin;
 import dev.isochrone.model.Stamp;
 import dev.isochrone.model.Version;
+import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.model.refusal.RefusalCode;
@@ -92,6 +94,34 @@ class MultiMasterStateTest {
     assertThat(outboxAfter(1)).containsExactly(Change.conflict(2, lost));
     assertThat(state.metadata().time().announced().sequence()).isEqualTo(2);
     assertThat(state.metadata().time().announced().closed()).isEqualTo(at(20));
+  }
+
+  /** Each of them was within its share while there were two regions. */
+  @Test
+  void vector_siblingsExceedRecord_areRefusedInsteadOfStoppingTheReplica() {
+    apply(entry(20, largeSibling(REMOTE), largeSibling(Entries.REMOTE_2)));
+
+    List<ApplyResult> results =
+        state.apply(new LogPosition(2, 100), entry(30, largeSibling(new Origin(4))));
+
+    assertThat(results.get(0))
+        .isInstanceOfSatisfying(
+            ApplyResult.Refused.class,
+            refused ->
+                assertThat(refused.refusal().message()).contains("no room for another sibling"));
+  }
+
+  private static Command.Remote largeSibling(Origin origin) {
+    RowVersion version =
+        new RowVersion(
+            new Version(0, new Stamp(at(15), origin)),
+            /* tombstone= */ false,
+            new RowVersion.WrittenBy(1, 1),
+            RowVersion.CauseOf.WRITE,
+            CausalContext.EMPTY,
+            Bytes.wrap(new byte[500_000]));
+    return Entries.from(
+        origin, 0, 15, new Change(1, VECTOR_ROW, RecordCodec.encode(VECTOR_ROW, version)));
   }
 
   @Test
