@@ -151,11 +151,7 @@ record PeerLagReport(PartitionReplica replica, HybridClock clock, Ticker ticker,
     if (acknowledged >= last) {
       return false;
     }
-    HlcTimestamp oldest = replica.store().outbox(acknowledged, 1).closed();
-    Duration age =
-        oldest.equals(HlcTimestamp.MIN) // A large entry, of which one change was read.
-            ? Duration.ZERO
-            : Duration.ofMillis(Math.max(0, clock.now().millis() - oldest.millis()));
+    Duration age = lag(replica.store().outbox().oldestTime(acknowledged)).orElse(Duration.ZERO);
     return limits.isExceeded(unacknowledgedBytes(acknowledged, last), age);
   }
 

@@ -187,4 +187,12 @@ class RegionCopyTest {
         .getOrDefault(HOME_PARTITION, Cursor.NONE)
         .frontier();
   }
+
+@Test
+void oldestTime_entryWithSeveralChanges_isItsTime() {
+long before = regions.home.metadata().outbox().last();
+regions.home.write(Entries.write(Entries.put(1, 1), Entries.put(2, 2)), LinkedRegions.NO_DEADLINE).join();
+
+assertThat(regions.home.store().outbox().oldestTime(before).millis()).isEqualTo(regions.wallMillis);
+}
 }

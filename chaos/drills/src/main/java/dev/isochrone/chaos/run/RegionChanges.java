@@ -1,5 +1,6 @@
 package dev.isochrone.chaos.run;
 
+import java.util.function.Function;
 import dev.isochrone.chaos.check.Figures;
 import dev.isochrone.chaos.check.Finding;
 import dev.isochrone.chaos.check.Verdict;
@@ -62,24 +63,23 @@ record RegionChanges(
     long beginNanos = ticker.nanos();
     deployment.addRegion(joined, zones);
     deployment.up(START_MAX, waitedFor -> {});
-    return () -> check("has all rows", joined, beginNanos, RegionChanges::hasAllRows);
+    return () -> checkAllRows(joined, beginNanos);
   }
 
   /**
-   * Kills a region, and waits until the others keep no more changes for it.
+   * Kills a region until the others keep no more changes for it. Returns when it runs again and its copy has begun.
    *
-   * @return starts it again, and checks that it gets copies of all rows
+   * @return checks that it gets copies of all rows
    */
   Nemesis.FaultRemoval outlast(Region region, SortedSet<String> servers)
       throws IOException, InterruptedException {
     deployment.kill(servers);
     limitOutboxes(region);
-    check("is given up", region, ticker.nanos(), link -> link.why().contains("too many changes"));
-    return () -> {
-      long beginNanos = ticker.nanos();
-      deployment.start(servers);
-      check("has all rows", region, beginNanos, RegionChanges::hasAllRows);
-    };
+    check("is given up", region, ticker.nanos(), nodes -> wrongLink(nodes, region, RegionChanges::isGivenUp));
+long beginNanos = ticker.nanos();
+deployment.start(servers);
+check("is back", region, beginNanos, nodes -> wrongLink(nodes, region, link -> !isGivenUp(link)));
+return () -> checkAllRows(region, beginNanos);
   }
 
   /** Restarts the nodes of the other regions with the limit, unless they have it. */
@@ -98,18 +98,24 @@ record RegionChanges(
     deployment.start(changed);
   }
 
-  private static boolean hasAllRows(ReplicaStatus.Link link) {
+  private static boolean isGivenUp(ReplicaStatus.Link link) {
+return link.why().contains("too many changes");
+}
+
+private static boolean hasAllRows(ReplicaStatus.Link link) {
     return link.state() == ReplicaStatus.LinkState.STREAMING
         && !link.why().contains("copy")
         && link.behind().lag().isPresent();
   }
 
-  /** Waits until all links to the region are as they shall be. */
-  private void check(
-      String question, Region region, long beginNanos, Predicate<ReplicaStatus.Link> condition)
-      throws IOException {
+  private void checkAllRows(Region region, long beginNanos) throws IOException {
+check("has all rows", region, beginNanos, nodes -> missingRows(nodes, region).or(() -> wrongLink(nodes, region, RegionChanges::hasAllRows)));
+}
+
+/** Waits until the status of the nodes shows no problem. */
+private void check(String question, Region region, long beginNanos, Function<List<NodeStatus>, Optional<String>> finder) throws IOException {
     TimeLimit deadline = TimeLimit.in(ADAPT_MAX, ticker);
-    Optional<String> problem = problem(region, condition);
+    Optional<String> problem = problem(finder);
     while (problem.isPresent() && !deadline.isExpired() && !stopSignal.isRequested()) {
       try {
         stopSignal.sleep(RETRY_INTERVAL);
@@ -117,7 +123,7 @@ record RegionChanges(
         Thread.currentThread().interrupt();
         throw new IOException("interrupted while " + region + " changed", e);
       }
-      problem = problem(region, condition);
+      problem = problem(finder);
     }
     Figures figures =
         Figures.NONE.with("change_ms", Duration.ofNanos(ticker.nanos() - beginNanos).toMillis());
@@ -150,16 +156,19 @@ record RegionChanges(
         : Optional.empty();
   }
 
-  private Optional<String> problem(Region region, Predicate<ReplicaStatus.Link> condition) {
+  private Optional<String> problem(Function<List<NodeStatus>, Optional<String>> finder) {
     try (IsochroneClient client = IsochroneClient.connect(deployment.clientConfig())) {
       List<NodeStatus> nodes =
           client.status().values().stream()
               .flatMap(outcome -> outcome.fold(List::of, refusal -> List.<NodeStatus>of()).stream())
               .toList();
-      Optional<String> missing = missingRows(nodes, region);
-      if (missing.isPresent()) {
-        return missing;
-      }
+      return finder.apply(nodes);
+} catch (RefusedException e) {
+return Optional.of(String.valueOf(e.getMessage()));
+}
+}
+
+private static Optional<String> wrongLink(List<NodeStatus> nodes, Region region, Predicate<ReplicaStatus.Link> condition) {
       List<ReplicaStatus.Link> links =
           nodes.stream()
               .flatMap(node -> node.replicas().stream())
@@ -172,8 +181,5 @@ record RegionChanges(
               .filter(condition.negate())
               .findFirst()
               .map(link -> "a link to " + region + " is " + link.state() + ": " + link.why());
-    } catch (RefusedException e) {
-      return Optional.of(String.valueOf(e.getMessage()));
-    }
   }
 }
