@@ -105,7 +105,7 @@ final class MultiMasterModel {
         return Optional.of(RefusalCode.INVALID_REQUEST);
       }
       switch (change.kind()) {
-        case ROW, COPY ->
+        case ROW, COPY, CONFLICT_COPY ->
             merge(
                 change.key(),
                 rule,

@@ -188,11 +188,15 @@ class RegionCopyTest {
         .frontier();
   }
 
-@Test
-void oldestTime_entryWithSeveralChanges_isItsTime() {
-long before = regions.home.metadata().outbox().last();
-regions.home.write(Entries.write(Entries.put(1, 1), Entries.put(2, 2)), LinkedRegions.NO_DEADLINE).join();
+  @Test
+  void oldestTime_entryWithSeveralChanges_isItsTime() {
+    long before = regions.home.metadata().outbox().last();
+    regions
+        .home
+        .write(Entries.write(Entries.put(1, 1), Entries.put(2, 2)), LinkedRegions.NO_DEADLINE)
+        .join();
 
-assertThat(regions.home.store().outbox().oldestTime(before).millis()).isEqualTo(regions.wallMillis);
-}
+    assertThat(regions.home.store().outbox().oldestTime(before).millis())
+        .isEqualTo(regions.wallMillis);
+  }
 }

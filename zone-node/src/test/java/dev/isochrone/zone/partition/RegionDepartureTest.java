@@ -5,7 +5,6 @@ import static dev.isochrone.zone.partition.Entries.REMOTE;
 import static dev.isochrone.zone.partition.Entries.REMOTE_2;
 import static dev.isochrone.zone.partition.Entries.at;
 import static dev.isochrone.zone.partition.Entries.change;
-import static dev.isochrone.zone.partition.Entries.from;
 import static dev.isochrone.zone.partition.Entries.version;
 import static dev.isochrone.zone.partition.LinkedRegions.NO_DEADLINE;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -43,7 +42,7 @@ class RegionDepartureTest {
     regions
         .home
         .receive(
-            from(
+            Entries.from(
                     REMOTE_2,
                     0,
                     20,
@@ -79,7 +78,8 @@ class RegionDepartureTest {
     assertThat(
             regions
                 .home
-                .receive(from(REMOTE_2, 2, 30, change(3, 3, version(30, REMOTE_2), 3)).batch())
+                .receive(
+                    Entries.from(REMOTE_2, 2, 30, change(3, 3, version(30, REMOTE_2), 3)).batch())
                 .join())
         .isEqualTo(Outcome.refused(DepartureRefusals.SEALED));
     assertThat(regions.home.store().newest(Entries.key(3))).isEmpty();

@@ -1,6 +1,5 @@
 package dev.isochrone.chaos.run;
 
-import java.util.function.Function;
 import dev.isochrone.chaos.check.Figures;
 import dev.isochrone.chaos.check.Finding;
 import dev.isochrone.chaos.check.Verdict;
@@ -27,6 +26,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
@@ -67,7 +67,8 @@ record RegionChanges(
   }
 
   /**
-   * Kills a region until the others keep no more changes for it. Returns when it runs again and its copy has begun.
+   * Kills a region until the others keep no more changes for it. Returns when it runs again and its
+   * copy has begun.
    *
    * @return checks that it gets copies of all rows
    */
@@ -75,11 +76,16 @@ record RegionChanges(
       throws IOException, InterruptedException {
     deployment.kill(servers);
     limitOutboxes(region);
-    check("is given up", region, ticker.nanos(), nodes -> wrongLink(nodes, region, RegionChanges::isGivenUp));
-long beginNanos = ticker.nanos();
-deployment.start(servers);
-check("is back", region, beginNanos, nodes -> wrongLink(nodes, region, link -> !isGivenUp(link)));
-return () -> checkAllRows(region, beginNanos);
+    check(
+        "is given up",
+        region,
+        ticker.nanos(),
+        nodes -> wrongLink(nodes, region, RegionChanges::isGivenUp));
+    long beginNanos = ticker.nanos();
+    deployment.start(servers);
+    check(
+        "is back", region, beginNanos, nodes -> wrongLink(nodes, region, link -> !isGivenUp(link)));
+    return () -> checkAllRows(region, beginNanos);
   }
 
   /** Restarts the nodes of the other regions with the limit, unless they have it. */
@@ -99,21 +105,32 @@ return () -> checkAllRows(region, beginNanos);
   }
 
   private static boolean isGivenUp(ReplicaStatus.Link link) {
-return link.why().contains("too many changes");
-}
+    return link.why().contains("too many changes");
+  }
 
-private static boolean hasAllRows(ReplicaStatus.Link link) {
+  private static boolean hasAllRows(ReplicaStatus.Link link) {
     return link.state() == ReplicaStatus.LinkState.STREAMING
         && !link.why().contains("copy")
         && link.behind().lag().isPresent();
   }
 
   private void checkAllRows(Region region, long beginNanos) throws IOException {
-check("has all rows", region, beginNanos, nodes -> missingRows(nodes, region).or(() -> wrongLink(nodes, region, RegionChanges::hasAllRows)));
-}
+    check(
+        "has all rows",
+        region,
+        beginNanos,
+        nodes ->
+            missingRows(nodes, region)
+                .or(() -> wrongLink(nodes, region, RegionChanges::hasAllRows)));
+  }
 
-/** Waits until the status of the nodes shows no problem. */
-private void check(String question, Region region, long beginNanos, Function<List<NodeStatus>, Optional<String>> finder) throws IOException {
+  /** Waits until the status of the nodes shows no problem. */
+  private void check(
+      String question,
+      Region region,
+      long beginNanos,
+      Function<List<NodeStatus>, Optional<String>> finder)
+      throws IOException {
     TimeLimit deadline = TimeLimit.in(ADAPT_MAX, ticker);
     Optional<String> problem = problem(finder);
     while (problem.isPresent() && !deadline.isExpired() && !stopSignal.isRequested()) {
@@ -163,23 +180,24 @@ private void check(String question, Region region, long beginNanos, Function<Lis
               .flatMap(outcome -> outcome.fold(List::of, refusal -> List.<NodeStatus>of()).stream())
               .toList();
       return finder.apply(nodes);
-} catch (RefusedException e) {
-return Optional.of(String.valueOf(e.getMessage()));
-}
-}
+    } catch (RefusedException e) {
+      return Optional.of(String.valueOf(e.getMessage()));
+    }
+  }
 
-private static Optional<String> wrongLink(List<NodeStatus> nodes, Region region, Predicate<ReplicaStatus.Link> condition) {
-      List<ReplicaStatus.Link> links =
-          nodes.stream()
-              .flatMap(node -> node.replicas().stream())
-              .flatMap(replica -> replica.outbox().links().stream())
-              .filter(link -> link.peer().equals(region))
-              .toList();
-      return links.isEmpty()
-          ? Optional.of("no link to " + region)
-          : links.stream()
-              .filter(condition.negate())
-              .findFirst()
-              .map(link -> "a link to " + region + " is " + link.state() + ": " + link.why());
+  private static Optional<String> wrongLink(
+      List<NodeStatus> nodes, Region region, Predicate<ReplicaStatus.Link> condition) {
+    List<ReplicaStatus.Link> links =
+        nodes.stream()
+            .flatMap(node -> node.replicas().stream())
+            .flatMap(replica -> replica.outbox().links().stream())
+            .filter(link -> link.peer().equals(region))
+            .toList();
+    return links.isEmpty()
+        ? Optional.of("no link to " + region)
+        : links.stream()
+            .filter(condition.negate())
+            .findFirst()
+            .map(link -> "a link to " + region + " is " + link.state() + ": " + link.why());
   }
 }

@@ -117,14 +117,17 @@ public final class OutboxStore {
         view, source, new OutboxReader.Range(from, lastComplete, bytesMax, withCopies));
   }
 
-/** The time of the first change after this sequence, or of a slightly later one; {@link HlcTimestamp#MIN} if there is none. */
-public HlcTimestamp oldestTime(long from) {
-// Only a slice with a whole log entry has a time.
-for (int bytesMax = 1; ; bytesMax *= 2) {
-OutboxSlice first = slice(from, bytesMax, /* withCopies= */ false);
-if (!first.endsInsideEntry() || bytesMax > Integer.MAX_VALUE / 2) {
-return first.closed();
-}
-}
-}
+  /**
+   * The time of the first change after this sequence, or of a slightly later one; {@link
+   * HlcTimestamp#MIN} if there is none.
+   */
+  public HlcTimestamp oldestTime(long from) {
+    // Only a slice with a whole log entry has a time.
+    for (int bytesMax = 1; ; bytesMax *= 2) {
+      OutboxSlice first = slice(from, bytesMax, /* withCopies= */ false);
+      if (!first.endsInsideEntry() || bytesMax > Integer.MAX_VALUE / 2) {
+        return first.closed();
+      }
+    }
+  }
 }
