@@ -73,7 +73,7 @@ class RegionAwayTest {
       Table table = cluster.client(EU_WEST).table("letters");
       table.put("FR/9999", text("old"));
       table.put("FR/0", text("old"));
-      cluster.awaitConverged(US_EAST);
+      cluster.awaitConverged(EU_WEST);
       List<NodeId> away = cluster.nodes(US_EAST).stream().map(NodeEntry::id).toList();
       away.forEach(cluster.cluster::kill);
 
@@ -96,7 +96,7 @@ class RegionAwayTest {
       }
 
       ThreeRegionCluster.await()
-          .until(() -> peer(cluster).copy().isEmpty() && peer(cluster).acknowledged() > ROWS);
+          .until(() -> peer(cluster), peer -> peer.copy().isEmpty() && peer.acknowledged() > ROWS);
       Table copy = cluster.client(US_EAST).table("letters");
       for (int id = 0; id < ROWS; id++) {
         assertThat(copy.get("FR/" + id, Consistency.EVENTUAL).document())

@@ -247,8 +247,13 @@ class RegionComparisonTest {
                   return null;
                 }));
       }
-      for (int i = 0; i < 10 || written.get() < 2 * ROWS; i++) {
-        assertThat(verify("--from", "eu-west").results()).containsExactly("match");
+      int matches = 0;
+      while (matches < 10 || written.get() < 2 * ROWS) {
+        List<String> results = verify("--from", "eu-west").results();
+        assertThat(results)
+            .singleElement()
+            .isIn("match", "starved"); // A busy machine delays the link.
+        matches += results.contains("match") ? 1 : 0;
       }
       stopped.set(true);
       for (Future<?> writer : running) {

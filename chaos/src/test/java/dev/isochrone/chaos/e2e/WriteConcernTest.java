@@ -71,7 +71,7 @@ class WriteConcernTest {
 
   @Test
   void put_allRegions_canBeReadEverywhereAtOnce() throws Exception {
-    Table letters = client.table("letters").with(WriteConcern.ALL);
+    Table letters = cluster.client(EU_WEST).table("letters").with(WriteConcern.ALL);
 
     for (int i = 0; i < 50; i++) {
       Document document = text("letter " + i);
@@ -85,8 +85,9 @@ class WriteConcernTest {
 
   @Test
   void put_regionAway_succeedsInTheOthersAndArrivesLater() throws Exception {
-    Table letters = client.table("letters");
+    Table letters = cluster.client(EU_WEST).table("letters");
     letters.with(WriteConcern.ALL).put(KEY, text("before"));
+    Table impatient = client.table("letters");
     NodeId away = cluster.leader(AP_SOUTH);
     cluster.cluster.kill(away);
 
@@ -94,7 +95,7 @@ class WriteConcernTest {
     assertThat(read(US_EAST)).isEqualTo(text("two"));
     RefusedException tooFew =
         catchThrowableOfType(
-            RefusedException.class, () -> letters.with(WriteConcern.ALL).put(KEY, text("three")));
+            RefusedException.class, () -> impatient.with(WriteConcern.ALL).put(KEY, text("three")));
     assertThat(tooFew.refusal().code()).isEqualTo(RefusalCode.TOO_FEW_REGIONS);
     assertThat(tooFew.refusal().message())
         .contains("is in " + EU_WEST + ", " + US_EAST, "reach " + AP_SOUTH);
@@ -110,7 +111,7 @@ class WriteConcernTest {
   /** Of three regions, two have the write and two answer, so one of those has it. */
   @Test
   void get_severalRegions_returnsAcknowledgedWriteWithoutItsHome() throws Exception {
-    Table letters = client.table("letters");
+    Table letters = cluster.client(EU_WEST).table("letters");
     letters.with(WriteConcern.ALL).put(KEY, text("before"));
     client.setLinkPaused(new LinkOrder(EU_WEST, AP_SOUTH, true));
     letters.with(TWO).put(KEY, text("two"));

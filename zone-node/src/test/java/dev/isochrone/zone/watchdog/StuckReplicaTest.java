@@ -84,6 +84,12 @@ class StuckReplicaTest {
     var unused =
         scheduler.scheduleWithFixedDelay(
             () -> nodes.forEach(node -> node.replica.tick()), 50, 50, TimeUnit.MILLISECONDS);
+    var unusedClosing =
+        scheduler.scheduleWithFixedDelay(
+            () -> nodes.forEach(node -> node.replica.closeTimestamp()),
+            500,
+            500,
+            TimeUnit.MILLISECONDS);
     await().atMost(TIMEOUT).until(() -> nodes.stream().anyMatch(n -> n.replica.isReadyForWrites()));
   }
 
