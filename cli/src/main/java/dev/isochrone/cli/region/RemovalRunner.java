@@ -17,6 +17,7 @@ import dev.isochrone.wire.cluster.RemovalPreview;
 import dev.isochrone.wire.cluster.RemovalPreview.TableChange;
 import java.io.Console;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -187,7 +188,11 @@ final class RemovalRunner {
                 table ->
                     table
                         .lostAfter()
-                        .map(at -> at.equals(HlcTimestamp.MIN) ? "any time" : at.toString()))
+                        .map(
+                            at ->
+                                at.equals(HlcTimestamp.MIN)
+                                    ? "any time"
+                                    : Instant.ofEpochMilli(at.millis()).toString()))
             .json("lost_after", TableChange::lostAfter)
         : columns;
   }

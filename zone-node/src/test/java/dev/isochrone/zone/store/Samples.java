@@ -165,7 +165,7 @@ public final class Samples {
                   oneOf(Departure.Stage.values(), random),
                   HlcTimestamp.of(random.nextLong(99), 0)));
     }
-    return departures;
+    return random.nextBoolean() ? departures.keepingUndecided() : departures;
   }
 
   private static <T> T oneOf(T[] values, RandomGenerator random) {

@@ -182,7 +182,8 @@ public final class DrillRun {
                 workloads,
                 params.ticker(),
                 params.stopSignal(),
-                this::addCheckResult))) {
+                this::addCheckResult),
+            params.stopSignal())) {
       for (int round = 0; round < drill.rounds() && !params.stopSignal().isRequested(); round++) {
         if (round > 0) {
           awaitKilledServers();

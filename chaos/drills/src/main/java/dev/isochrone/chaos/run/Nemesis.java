@@ -37,6 +37,7 @@ final class Nemesis implements AutoCloseable {
   private final RunEvents events;
   private final DiskFaults diskFaults;
   private final ClusterChanges changes;
+  private final StopSignal stopSignal;
   private final TreeMap<Integer, ActiveFault> activeFaults = new TreeMap<>();
 
   /**
@@ -53,7 +54,8 @@ final class Nemesis implements AutoCloseable {
       IntConsumer setIntensity,
       RunEvents events,
       DiskFaults diskFaults,
-      ClusterChanges changes) {
+      ClusterChanges changes,
+      StopSignal stopSignal) {
     this.deployment = deployment;
     this.roles = roles;
     this.recorder = recorder;
@@ -61,6 +63,7 @@ final class Nemesis implements AutoCloseable {
     this.events = events;
     this.diskFaults = diskFaults;
     this.changes = changes;
+    this.stopSignal = stopSignal;
   }
 
   /** Prepares the faults of a round. */
@@ -156,9 +159,12 @@ final class Nemesis implements AutoCloseable {
     throw new AssertionError(fault);
   }
 
-  /** Restarts no more servers after one that does not serve again. */
+  /** Restarts no more servers after one that does not serve again, or after a stop signal. */
   private void restartInTurn(SortedSet<String> servers) throws IOException, InterruptedException {
     for (String server : servers) {
+      if (stopSignal.isRequested()) {
+        return;
+      }
       deployment.kill(List.of(server));
       deployment.start(List.of(server));
       try {

@@ -44,11 +44,15 @@ public final class PartitionMetadataCodec {
       changes.add(metaPut(LINEAGE, lineage(to.lineage())));
     }
     Departures departures = to.tables().departures();
-    if (!departures.equals(from.tables().departures())) { // Absent until the first change.
-      changes.add(metaPut(DEPARTURES, DepartureCodec.encodeAll(departures)));
-      if (departures.keepsUndecided()) {
-        changes.add(metaPut(KEEPS_UNDECIDED, Bytes.EMPTY));
-      }
+    if (!departures.equals(from.tables().departures())) { // The first release knows neither key.
+      changes.add(
+          departures.byOrigin().isEmpty()
+              ? new KvChange.Delete(ColumnFamily.META, DEPARTURES)
+              : metaPut(DEPARTURES, DepartureCodec.encodeAll(departures)));
+      changes.add(
+          departures.keepsUndecided()
+              ? metaPut(KEEPS_UNDECIDED, Bytes.EMPTY)
+              : new KvChange.Delete(ColumnFamily.META, KEEPS_UNDECIDED));
     }
     return changes;
   }
