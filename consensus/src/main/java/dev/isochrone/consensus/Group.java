@@ -46,6 +46,7 @@ public interface Group<P extends Proposal> extends AutoCloseable {
    * Checks the leader's lease, which its followers' answers renew. This is cheaper than {@link
    * #confirmLeadership}, but relies on the members' clocks: the answer can be wrong if one runs
    * more than 10 % faster than another, or if the process is paused between the answer and its use.
+   * A leader without a lease may ask a majority instead.
    */
   CompletableFuture<Confirmation> confirmLease();
 

@@ -274,25 +274,9 @@ final class RatisGroup<P extends Proposal> implements Group<P> {
 
   @Override
   public CompletableFuture<Confirmation> confirmLease() {
-    if (!stateMachine.isServing()) {
-      return notConfirmed();
-    }
-    RaftClientRequest request =
-        RaftClientRequest.newBuilder()
-            .setClientId(pendingProposals.client())
-            .setServerId(server.getId())
-            .setGroupId(raftId)
-            .setCallId(adminCalls.incrementAndGet())
-            .setMessage(Message.EMPTY)
-            .setType(RaftClientRequest.readRequestType())
-            .setTimeoutMs(config.confirmTimeout().toMillis())
-            .build();
-    return submit(request)
-        .handle(
-            (reply, error) ->
-                error == null && reply.isSuccess() && stateMachine.isServing()
-                    ? Confirmation.CONFIRMED
-                    : Confirmation.NOT_CONFIRMED);
+    return stateMachine.isServing() && RatisLease.isHeld(division())
+        ? CompletableFuture.completedFuture(Confirmation.CONFIRMED)
+        : confirmLeadership();
   }
 
   @Override

@@ -139,15 +139,6 @@ final class RatisStateMachine<P extends Proposal> extends BaseStateMachine {
     return transaction;
   }
 
-  /**
-   * Ratis is only asked for its lease, not for data. It calls this only if the lease is valid, so
-   * an empty answer is sufficient.
-   */
-  @Override
-  public CompletableFuture<Message> query(Message request) {
-    return NO_REPLY;
-  }
-
   // Apply (on every member)
 
   @Override

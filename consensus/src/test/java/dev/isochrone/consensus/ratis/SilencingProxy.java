@@ -8,6 +8,7 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
@@ -19,6 +20,7 @@ final class SilencingProxy implements AutoCloseable {
   private final int target;
   private final Set<Connection> connections = ConcurrentHashMap.newKeySet();
   private volatile boolean isCut;
+  private volatile CompletableFuture<Void> released = CompletableFuture.completedFuture(null);
 
   SilencingProxy(int target) throws IOException {
     this.target = target;
@@ -48,6 +50,15 @@ final class SilencingProxy implements AutoCloseable {
   /** New connections work again. */
   void mend() {
     isCut = false;
+  }
+
+  /** Delays all bytes until {@link #release}. */
+  void hold() {
+    released = new CompletableFuture<>();
+  }
+
+  void release() {
+    released.complete(null);
   }
 
   private void accept() throws IOException {
@@ -83,6 +94,7 @@ final class SilencingProxy implements AutoCloseable {
 
   @Override
   public void close() {
+    release();
     try {
       listener.close();
       for (Connection connection : connections) {
@@ -93,7 +105,7 @@ final class SilencingProxy implements AutoCloseable {
     }
   }
 
-  private static final class Connection {
+  private final class Connection {
     private final Socket client;
     private final Socket server;
     private volatile boolean isSilent;
@@ -110,6 +122,7 @@ final class SilencingProxy implements AutoCloseable {
       byte[] buffer = new byte[16 * 1024];
       try {
         for (int read = in.read(buffer); read >= 0; read = in.read(buffer)) {
+          released.join();
           if (!isSilent) {
             out.write(buffer, 0, read);
           }

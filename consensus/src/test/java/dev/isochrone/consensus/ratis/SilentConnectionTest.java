@@ -3,6 +3,7 @@ package dev.isochrone.consensus.ratis;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.isochrone.consensus.Confirmation;
 import dev.isochrone.consensus.Group;
 import dev.isochrone.consensus.GroupContext;
 import dev.isochrone.consensus.GroupId;
@@ -21,6 +22,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -48,13 +50,18 @@ class SilentConnectionTest {
   private final Map<MemberId, Map<MemberId, SilencingProxy>> proxies = new TreeMap<>();
 
   private RatisNodes nodes;
+  private volatile boolean isHeld;
 
   @BeforeEach
   void start(@TempDir Path directory) throws IOException {
     nodes = new RatisNodes(3, directory, RatisGroupContractTest.QUICK, config -> config);
     GroupContext context =
         new GroupContext(
-            (member, answer) -> answer.accept(group(member).term()),
+            (member, answer) -> {
+              if (!isHeld) {
+                answer.accept(group(member).term());
+              }
+            },
             member -> {
               throw new IOException("nothing is purged");
             },
@@ -145,6 +152,36 @@ class SilentConnectionTest {
               var unused = group(leader).propose(new TestProposal("load"));
               return !group(leader).isLeader();
             });
+  }
+
+  /** Once Ratis had confirmed a read by heartbeats, it confirmed all until the next commit. */
+  @Test
+  void confirmLease_expiresASecondTimeWithoutWrites_isNotConfirmed() {
+    CompletableFuture<Confirmation> first = askAfterLease();
+    hold(false);
+    await("an answer").atMost(PATIENCE).until(first::isDone);
+
+    assertThat(askAfterLease().join()).isEqualTo(Confirmation.NOT_CONFIRMED);
+  }
+
+  /** Holds all traffic, and asks the leader for its lease once that must have ended. */
+  private CompletableFuture<Confirmation> askAfterLease() {
+    Group<TestProposal> leader = group(leader());
+    hold(true);
+    long endNanos = System.nanoTime() + RatisGroupContractTest.QUICK.electionTimeoutMin().toNanos();
+    await("the end of the lease")
+        .pollInterval(Duration.ofMillis(5))
+        .until(() -> System.nanoTime() - endNanos > 0);
+    return leader.confirmLease();
+  }
+
+  /** Delays or releases all traffic between the members. */
+  private void hold(boolean isHeld) {
+    this.isHeld = isHeld;
+    proxies
+        .values()
+        .forEach(
+            to -> to.values().forEach(isHeld ? SilencingProxy::hold : SilencingProxy::release));
   }
 
   private void isolate(MemberId member) {

@@ -1,0 +1,41 @@
+package dev.isochrone.consensus.ratis;
+
+import java.lang.reflect.Method;
+import java.util.Optional;
+import org.apache.ratis.server.RaftServer;
+
+/**
+ * Tells whether a leader holds its lease. Ratis 3.3.0 keeps that to itself, so this class uses
+ * reflection.
+ *
+ * <p>A read request would not do. Without a lease, Ratis confirms a read by heartbeats, and then
+ * every later read until the commit index changes, without asking again ({@code
+ * ReadIndexHeartbeats}). So an idle leader would confirm reads after another one was elected.
+ */
+final class RatisLease {
+  private static final Method ROLE = method("RaftServerImpl", "getRole");
+  private static final Method LEADER_STATE = method("RoleInfo", "getLeaderState");
+  private static final Method HAS_LEASE = method("LeaderStateImpl", "hasLease");
+
+  private RatisLease() {}
+
+  /** Whether the member leads and its lease is valid. */
+  static boolean isHeld(RaftServer.Division member) {
+    try {
+      Optional<?> leader = (Optional<?>) LEADER_STATE.invoke(ROLE.invoke(member));
+      return leader.isPresent() && (Boolean) HAS_LEASE.invoke(leader.get());
+    } catch (ReflectiveOperationException e) {
+      return false; // The caller asks a majority instead.
+    }
+  }
+
+  private static Method method(String type, String name) {
+    try {
+      Method method = Class.forName("org.apache.ratis.server.impl." + type).getDeclaredMethod(name);
+      method.setAccessible(true);
+      return method;
+    } catch (ReflectiveOperationException e) {
+      throw new LinkageError("this version of Ratis has no " + type + "." + name, e);
+    }
+  }
+}
