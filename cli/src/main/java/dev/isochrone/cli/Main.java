@@ -24,8 +24,15 @@ import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.request.Consistency;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.DirectoryNotEmptyException;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.FileSystemException;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.NotDirectoryException;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.UnaryOperator;
@@ -86,6 +93,14 @@ import picocli.CommandLine.Spec;
     })
 public final class Main implements Runnable {
   private static final Logger LOG = LoggerFactory.getLogger(Main.class);
+
+  private static final Map<Class<?>, String> FILE_ERRORS =
+      Map.of(
+          NoSuchFileException.class, "no such file or directory",
+          AccessDeniedException.class, "permission denied",
+          FileAlreadyExistsException.class, "it already exists",
+          NotDirectoryException.class, "not a directory",
+          DirectoryNotEmptyException.class, "the directory is not empty");
 
   private static final Set<Class<?>> NEED_ALL_COMMANDS =
       Set.of(CommandLine.HelpCommand.class, CompletionCommand.class);
@@ -190,11 +205,20 @@ public final class Main implements Runnable {
       return ExitCode.of(refused.refusal().kind()).number();
     }
     if (failure instanceof InputException || failure instanceof IOException) {
-      err.println("isochrone: " + failure.getMessage());
+      err.println("isochrone: " + describe(failure));
       return ExitCode.INPUT.number();
     }
     LOG.error("{} failed", command.getCommandName(), failure);
     err.println("isochrone: internal error: " + failure);
     return ExitCode.DEFECT.number();
+  }
+
+  /** The message of a failure. For the most common errors of files, the JDK's is only the path. */
+  static String describe(Exception failure) {
+    if (failure instanceof FileSystemException file && file.getReason() == null) {
+      String reason = FILE_ERRORS.getOrDefault(file.getClass(), file.getClass().getSimpleName());
+      return file.getMessage() + ": " + reason;
+    }
+    return String.valueOf(failure.getMessage());
   }
 }

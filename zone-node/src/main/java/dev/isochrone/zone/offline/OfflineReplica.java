@@ -4,11 +4,13 @@ import dev.isochrone.consensus.LogPosition;
 import dev.isochrone.consensus.ratis.OfflineLog;
 import dev.isochrone.consensus.shared.SharedEntryCodec;
 import dev.isochrone.model.row.OriginPartition;
+import dev.isochrone.server.directory.DirectoryCache;
 import dev.isochrone.zone.disk.DataDirectory;
 import dev.isochrone.zone.disk.LogGroup;
 import dev.isochrone.zone.partition.Command;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -32,23 +34,41 @@ public final class OfflineReplica {
   }
 
   /**
-   * The replicas of a node in ascending order of partitions. Replicas with an empty log are
-   * omitted.
+   * The replicas of a node in ascending order of partitions. In a cluster without controllers,
+   * those whose log is empty or purged are omitted.
    *
    * @throws IOException the node has no logs, or one is damaged
    */
   public static List<OfflineReplica> of(DataDirectory node) throws IOException {
     List<OfflineReplica> replicas = new ArrayList<>();
+    List<OriginPartition> noted = notedPartitions(node);
     for (OfflineLog log : OfflineLog.list(node.raft())) {
-      for (OriginPartition self : partitions(log)) {
-        if (!isFollowing(node, self, log)) {
-          continue; // It has left this log, and the next one repeats its entries.
+      // A log lacks its first commands if it was purged, or began with a fetched state.
+      Set<OriginPartition> candidates = partitions(log);
+      candidates.addAll(noted);
+      for (OriginPartition self : candidates) {
+        // A divided log still has the entries of partitions that have left it, or this node.
+        Path files = node.partition(self.partition());
+        if (isFollowing(node, self, log) && Files.exists(files)) {
+          replicas.add(new OfflineReplica(self, log, files));
         }
-        replicas.add(new OfflineReplica(self, log, node.partition(self.partition())));
       }
     }
     replicas.sort(Comparator.comparing(OfflineReplica::self));
     return replicas;
+  }
+
+  /** The partitions of the node's region for which it has noted a log. */
+  private static List<OriginPartition> notedPartitions(DataDirectory node) throws IOException {
+    return DirectoryCache.readSaved(node.fetchedDirectoryFile())
+        .flatMap(saved -> saved.directory().region(node.region()))
+        .stream()
+        .flatMap(
+            region ->
+                region.layout().partitions().stream()
+                    .map(partition -> new OriginPartition(region.origin(), partition.id())))
+        .filter(self -> node.logNotes().log(self.partition()).isPresent())
+        .toList();
   }
 
   private static boolean isFollowing(DataDirectory node, OriginPartition self, OfflineLog log) {

@@ -98,6 +98,10 @@ class OfflineReplicaTest {
     assertThat(readOffline(/* rows= */ 2 * ROWS, /* isWhole= */ true)).isGreaterThan(killed);
 
     DataDirectory data = DataDirectory.openOffline(dir);
+    Path moved = Files.move(data.partition(SELF.partition()), dir.resolve("moved"));
+    assertThat(OfflineReplica.of(data)).as("it has left this node").isEmpty();
+    Files.move(moved, data.partition(SELF.partition()));
+
     data.bind(new ClusterId("0123456789abcdef0123456789abcdef"));
     data.logNotes().follow(List.of(SELF.partition()), /* log= */ 2);
     assertThat(OfflineReplica.of(data)).as("it follows another log").isEmpty();

@@ -8,6 +8,7 @@ import dev.isochrone.chaos.result.CheckResult;
 import dev.isochrone.local.deployment.LocalDeployment;
 import dev.isochrone.model.Region;
 import dev.isochrone.placement.Directory;
+import dev.isochrone.placement.RegionEntry;
 import dev.isochrone.server.directory.DirectoryCache;
 import dev.isochrone.server.directory.FetchedDirectory;
 import dev.isochrone.zone.disk.DataDirectory;
@@ -51,17 +52,21 @@ public final class DiskChecker {
    * Reads the disks of all nodes without changing them.
    *
    * @param scratch a directory with room for a copy of the largest replica's state
-   * @throws IOException if a server is still running or a disk can't be read
+   * @throws IOException if a server is still running, or a disk can't be read or lacks a replica
    */
   public static DiskChecker of(LocalDeployment deployment, Path scratch) throws IOException {
     try {
       SortedMap<Region, SortedMap<String, DataDirectory>> disks = disks(deployment);
-      CheckerModel model = new CheckerModel(directory(disks.values()));
+      Directory directory = directory(disks.values());
+      CheckerModel model = new CheckerModel(directory);
       List<PartitionLog> logs = new ArrayList<>();
       SortedMap<Region, List<RegionDump>> copies = new TreeMap<>();
       for (Region region : disks.keySet()) {
         RegionDiskReader reader = new RegionDiskReader(region, model, scratch);
         reader.read(disks.get(region));
+        for (RegionEntry entry : directory.region(region).stream().toList()) {
+          reader.requireAll(entry.layout(), disks.get(region));
+        }
         logs.addAll(reader.logs());
         copies.put(region, reader.copies());
       }

@@ -4,6 +4,8 @@ import dev.isochrone.chaos.check.PartitionLog;
 import dev.isochrone.chaos.check.ReplicaDump;
 import dev.isochrone.consensus.LogPosition;
 import dev.isochrone.model.Region;
+import dev.isochrone.placement.Layout;
+import dev.isochrone.placement.PartitionEntry;
 import dev.isochrone.zone.disk.DataDirectory;
 import dev.isochrone.zone.offline.OfflineReplica;
 import dev.isochrone.zone.offline.OfflineState;
@@ -55,6 +57,21 @@ final class RegionDiskReader {
       OfflineReplica longest = longest(replicas);
       for (String node : replicas.keySet()) {
         read(node, replicas.get(node), longest);
+      }
+    }
+  }
+
+  /** Fails if a replica was not read although the layout has it on one of these nodes. */
+  void requireAll(Layout layout, SortedMap<String, DataDirectory> nodes) throws IOException {
+    for (PartitionEntry partition : layout.partitions()) {
+      for (Map.Entry<String, DataDirectory> node : nodes.entrySet()) {
+        boolean wasRead =
+            rows.containsKey(partition.id()) && rows.get(partition.id()).containsKey(node.getKey());
+        if (!wasRead && partition.replicas().contains(node.getValue().node())) {
+          throw new IOException(
+              "the disk of %s has no replica of partition %d"
+                  .formatted(node.getKey(), partition.id()));
+        }
       }
     }
   }
