@@ -20,7 +20,8 @@ group:
   confirm-timeout: 2s
   entry-max: 2MiB
   kept-entries: 262144 # log entries kept for a node that is down; a node that lacks more fetches the complete state
-  close-interval: 600ms # how often a leader announces that nothing new was written
+  close-interval: 600ms # how often a leader without writes closes a timestamp in its log
+  idle-notice-interval: 100ms # how often it tells all nodes that nothing new was written
 disk: # usage limits of the data directory's disk
   warn: 85% # logs a warning from here on
   refuse: 92% # refuses writes with DISK_FULL from here on; the rest of the disk is for writes that were already accepted

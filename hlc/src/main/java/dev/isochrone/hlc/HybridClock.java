@@ -123,6 +123,11 @@ public final class HybridClock {
     advanceTo(fromOwnLog);
   }
 
+  /** How far the clocks of servers may differ. */
+  public Duration offsetMax() {
+    return Duration.ofMillis(offsetMaxMillis);
+  }
+
   /** The greatest timestamp issued or observed so far. */
   public HlcTimestamp latest() {
     return new HlcTimestamp(latest.get());

@@ -75,6 +75,8 @@ record NodeServices(
     ScanManager scans,
     ComparisonServices comparisons,
     ReplicationService replication,
+    IdleServices idle,
+    TermsService terms,
     OperationStreams streams,
     ClusterView clusterView,
     NodeStats stats,
@@ -105,6 +107,8 @@ record NodeServices(
   void close() {
     closeReaders(); // First: closing a server waits for its calls, and a scan can take long.
     replication.close();
+    idle.forNodes().close();
+    terms.close();
     streams.close();
     servers.forEach(RpcServer::close);
     diagnostics.close();
@@ -128,21 +132,10 @@ record NodeServices(
       CloseOnFailure cleanup)
       throws IOException {
     HybridClock clock = clocks.clock();
-    Supplier<Directory> directory = params.nodeContext().directory();
-    RegionEntry region = params.region();
-    NodeEntry self = params.nodeContext().self();
-    LocalNode localNode =
-        new LocalNode(self.id(), () -> directory.get().region(region.region()).orElse(region));
+    LocalNode localNode = localNode(params);
     Gateway gateway = gateway(params, clocks, resources, replicas, localNode);
     NodeStats stats = resources.stats();
-    OperationStreams.Context context =
-        new OperationStreams.Context(
-            gateway,
-            new RequestIdGenerator(self.id().name(), clock.now().packed()),
-            clocks.responseBatch(),
-            clocks.ticker(),
-            stats,
-            slowRequestLog(params, clocks));
+    OperationStreams.Context context = streamContext(params, clocks, gateway, stats);
     OperationStreams streams = new OperationStreams(context);
     ComparisonServices comparisons =
         ComparisonServices.create(localNode, gateway, replicas, resources.channels(), params);
@@ -163,9 +156,13 @@ record NodeServices(
     resources.tls().ifPresent(tls -> CertificateMeter.bind(metrics.registry(), tls));
     ServersService diagnostics = diagnostics(params, view, metrics);
     cleanup.add(diagnostics);
+    IdleServices idle =
+        IdleServices.create(params, clock, gateway.replicaStaleness(), resources.channels());
+    TermsService terms = new TermsService(groupMembers(params, replicas));
+    List<BindableService> forNodes =
+        List.of(replication, comparisons.forNodes(), idle.forNodes(), terms);
     RpcServer internal =
-        internalServer(
-            params, clocks, resources, replicas, gateway, streams, replication, comparisons, view);
+        internalServer(params, clocks, resources, replicas, gateway, streams, view, forNodes);
     cleanup.add(internal);
     RpcServer client =
         clientServer(
@@ -184,12 +181,39 @@ record NodeServices(
         scans,
         comparisons,
         replication,
+        idle,
+        terms,
         streams,
         view,
         stats,
         metrics,
         diagnostics,
         List.of(client, internal));
+  }
+
+  private static LocalNode localNode(Params params) {
+    Supplier<Directory> directory = params.nodeContext().directory();
+    RegionEntry region = params.region();
+    return new LocalNode(
+        params.nodeContext().self().id(),
+        () -> directory.get().region(region.region()).orElse(region));
+  }
+
+  private static GroupMembers groupMembers(Params params, ReplicaManager replicas) {
+    NodeContext node = params.nodeContext();
+    return new GroupMembers(node.directory().get().cluster().id(), node.self().id(), replicas);
+  }
+
+  private static OperationStreams.Context streamContext(
+      Params params, Gateway.Clocks clocks, Gateway gateway, NodeStats stats) {
+    return new OperationStreams.Context(
+        gateway,
+        new RequestIdGenerator(
+            params.nodeContext().self().id().name(), clocks.clock().now().packed()),
+        clocks.responseBatch(),
+        clocks.ticker(),
+        stats,
+        slowRequestLog(params, clocks));
   }
 
   private static Gateway gateway(
@@ -236,23 +260,19 @@ record NodeServices(
       ReplicaManager replicas,
       Gateway gateway,
       OperationStreams streams,
-      ReplicationService replication,
-      ComparisonServices comparisons,
-      ClusterView view)
+      ClusterView view,
+      List<BindableService> others)
       throws IOException {
     ClusterId cluster = params.nodeContext().directory().get().cluster().id();
     NodeId self = params.nodeContext().self().id();
-    GroupMembers members = new GroupMembers(cluster, self, replicas);
     List<BindableService> services =
         new ArrayList<>(
             List.of(
                 new ForwardingService(gateway, streams),
-                new TermsService(members),
-                new StatesService(members),
+                new StatesService(groupMembers(params, replicas)),
                 new ClocksService(cluster, self, params.physicalClock(), clocks.ticker()),
-                new DeparturesService(params.region(), gateway, replicas, view),
-                comparisons.forNodes(),
-                replication));
+                new DeparturesService(params.region(), gateway, replicas, view)));
+    services.addAll(others);
     services.add(
         params
             .nodeContext()

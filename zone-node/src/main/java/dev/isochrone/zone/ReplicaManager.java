@@ -144,6 +144,10 @@ final class ReplicaManager implements Gateway.Replicas {
     return Optional.ofNullable(openReplicas.get(partition)).map(OpenReplica::replica);
   }
 
+  List<PartitionReplica> all() {
+    return openReplicas.values().stream().map(OpenReplica::replica).toList();
+  }
+
   /** This node's region as the newest directory has it. Its origin and slots never change. */
   RegionEntry region() {
     RegionEntry newest =

@@ -49,7 +49,6 @@ import dev.isochrone.zone.watchdog.Watchdog;
 import dev.isochrone.zone.watchdog.WatchdogConfig;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.List;
 import java.util.Optional;
@@ -136,7 +135,7 @@ public final class ZoneNode implements AutoCloseable {
     WriteLimits.DEFAULT.requireWithin(
         config.group(), ListenConfig.Limits.DEFAULT.messageBytesMax());
     WriteLimits.DEFAULT.requireWithin(config.group(), ChannelConfig.DEFAULT.messageBytesMax());
-    warnIfTemporary(config);
+    config.warnIfTemporary();
     nodeContext.directory().get().warnings().forEach(warning -> LOG.warn("{}", warning));
     RegionEntry region = nodeContext.region(config);
     DataDirectory data = nodeContext.data();
@@ -191,7 +190,7 @@ public final class ZoneNode implements AutoCloseable {
       mover.ifPresent(cleanup::add);
       ZoneNode node = new ZoneNode(resources, replicas, watchdog, services, clockGuard, mover);
       node.startPeriodicTasks(nodeContext, onFailure);
-      node.schedule(config.closeInterval().toMillis(), onFailure, replicas::closeTimestamps);
+      node.startAnnouncements(config.intervals(), onFailure);
       services.servers().forEach(RpcServer::announceServing);
       cleanup.release();
       return node;
@@ -370,6 +369,15 @@ public final class ZoneNode implements AutoCloseable {
                     () -> controllers.reports().accept(replicas.report())));
   }
 
+  private void startAnnouncements(
+      ZoneNodeConfig.Intervals intervals, Consumer<Throwable> onFailure) {
+    schedule(intervals.close().toMillis(), onFailure, replicas::closeTimestamps);
+    if (!intervals.idleNotice().isZero()) {
+      Runnable announce = () -> services.idle().announcer().announce(replicas.all());
+      schedule(intervals.idleNotice().toMillis(), onFailure, announce);
+    }
+  }
+
   /**
    * Corrects the clock, and extends its bound once the time was compared with other nodes. If the
    * bound can't be extended, the clock stalls by itself.
@@ -481,20 +489,5 @@ public final class ZoneNode implements AutoCloseable {
         onFailure.accept(cause);
       }
     };
-  }
-
-  /**
-   * Warns if the data directory is below the system's temporary directory, which a reboot may
-   * empty.
-   */
-  private static void warnIfTemporary(ZoneNodeConfig config) {
-    Path temporary = Path.of(System.getProperty("java.io.tmpdir")).toAbsolutePath();
-    if (!config.engine().allowRamDisk()
-        && config.dataDir().toAbsolutePath().normalize().startsWith(temporary)) {
-      LOG.warn(
-          "the data directory {} is temporary and may be deleted at any time; configure another"
-              + " one",
-          config.dataDir());
-    }
   }
 }

@@ -14,14 +14,14 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The configuration of a zone node. The addresses it binds are in {@link NodeContext}.
  *
  * @param dataDir used by this node only; contains its identity, clock bound, logs and stores
  * @param offsetMax the maximum clock offset between servers
- * @param closeInterval how often a leader closes a timestamp; without writes, this determines the
- *     staleness that reads state
  * @param tls for all ports and calls; if empty, the node uses plaintext and binds loopback only
  * @param observability settings for slow-request logging and diagnostics
  */
@@ -30,7 +30,7 @@ public record ZoneNodeConfig(
     Region region,
     Path dataDir,
     Duration offsetMax,
-    Duration closeInterval,
+    Intervals intervals,
     GroupConfig group,
     StoreConfig store,
     EngineConfig engine,
@@ -38,8 +38,18 @@ public record ZoneNodeConfig(
     RetentionConfig retention,
     Optional<TlsConfig> tls,
     Observability observability) {
-  /** The default of {@link #closeInterval}; ADR 0031 says why it is not shorter. */
-  public static final Duration CLOSE_INTERVAL = Duration.ofMillis(600);
+  private static final Logger LOG = LoggerFactory.getLogger(ZoneNodeConfig.class);
+
+  /**
+   * How often a leader tells replicas and copies that nothing new was written.
+   *
+   * @param close by a closed timestamp in the log; this determines the lag of idle links
+   * @param idleNotice by a message; this determines the staleness that reads state. Zero: never
+   */
+  public record Intervals(Duration close, Duration idleNotice) {
+    public static final Intervals DEFAULT =
+        new Intervals(Duration.ofMillis(600), Duration.ofMillis(100));
+  }
 
   /**
    * The storage engine of the node's partitions.
@@ -82,7 +92,7 @@ public record ZoneNodeConfig(
         region,
         dataDir,
         HybridClock.OFFSET_MAX,
-        CLOSE_INTERVAL,
+        Intervals.DEFAULT,
         GroupConfig.DEFAULT,
         StoreConfig.DEFAULT,
         EngineConfig.DEFAULT,
@@ -110,6 +120,20 @@ public record ZoneNodeConfig(
     }
   }
 
+  /**
+   * Warns if the data directory is below the system's temporary directory, which a reboot may
+   * empty.
+   */
+  void warnIfTemporary() {
+    Path temporary = Path.of(System.getProperty("java.io.tmpdir")).toAbsolutePath();
+    if (!engine.allowRamDisk() && dataDir.toAbsolutePath().normalize().startsWith(temporary)) {
+      LOG.warn(
+          "the data directory {} is temporary and may be deleted at any time; configure another"
+              + " one",
+          dataDir);
+    }
+  }
+
   /** The same for another node. */
   public ZoneNodeConfig named(NodeId id) {
     return new ZoneNodeConfig(
@@ -117,7 +141,7 @@ public record ZoneNodeConfig(
         region,
         dataDir,
         offsetMax,
-        closeInterval,
+        intervals,
         group,
         store,
         engine,
@@ -134,7 +158,7 @@ public record ZoneNodeConfig(
         region,
         dataDir,
         offsetMax,
-        closeInterval,
+        intervals,
         group,
         store,
         engine,
@@ -151,7 +175,7 @@ public record ZoneNodeConfig(
         region,
         dataDir,
         offsetMax,
-        closeInterval,
+        intervals,
         group,
         store,
         engine,
@@ -168,7 +192,7 @@ public record ZoneNodeConfig(
         region,
         dataDir,
         offsetMax,
-        closeInterval,
+        intervals,
         group,
         store,
         engine,

@@ -80,6 +80,7 @@ class ArchitectureTest {
           .layer("gateway")
           .definedBy(
               "dev.isochrone.zone.gateway..",
+              "dev.isochrone.zone.idle..",
               "dev.isochrone.zone.scan..",
               "dev.isochrone.zone.comparison..")
           .layer("partition")

@@ -72,7 +72,7 @@ class LongOutageTest {
               config.region(),
               config.dataDir(),
               config.offsetMax(),
-              config.closeInterval(),
+              config.intervals(),
               new GroupConfig(
                   group.electionTimeoutMin(),
                   group.electionTimeoutMax(),

@@ -14,6 +14,7 @@ import dev.isochrone.client.ScanOptions;
 import dev.isochrone.client.Session;
 import dev.isochrone.client.Table;
 import dev.isochrone.local.InProcessClusterConfig.RegionSettings;
+import dev.isochrone.model.Origin;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.Zone;
 import dev.isochrone.model.document.Document;
@@ -37,6 +38,7 @@ import dev.isochrone.model.table.TableLocality;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.wire.cluster.LinkOrder;
+import dev.isochrone.zone.partition.PartitionReplica;
 import io.grpc.ManagedChannel;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -159,6 +161,40 @@ class NearbyReadsTest {
     assertThat(servedNearby).containsKeys(Consistency.SESSION, Consistency.BOUNDED_STALENESS);
     assertThat(servedAtHome).containsKeys(Consistency.SESSION, Consistency.BOUNDED_STALENESS);
     assertThat(scans).containsOnlyKeys(EU_WEST, US_EAST);
+  }
+
+  @Test
+  void eventualRead_homeIsIdle_statesLessThanItsFrontierButHidesNoWrite() throws Exception {
+    Table europe = clientInEurope().table("pages");
+    Table america = clientInAmerica().table("pages");
+    PartitionReplica copy = cluster().replica(cluster().leader(US_EAST));
+    write(europe);
+    Origin home = europe.get(KEY).header().version().orElseThrow().stamp().origin();
+
+    ThreeRegionCluster.await()
+        .alias("a read that is fresher than the frontier")
+        .until(
+            () -> {
+              long before = System.currentTimeMillis();
+              Optional<Duration> stated =
+                  america.get(KEY, Consistency.EVENTUAL).header().staleness();
+              long frontier = copy.frontier(home).frontier().millis();
+              return stated.filter(age -> before - age.toMillis() > frontier).isPresent();
+            });
+
+    pause(true);
+    write(europe);
+    long written = System.nanoTime();
+    Duration someNotices = Duration.ofMillis(600);
+    ThreeRegionCluster.await()
+        .until(
+            () -> {
+              Duration missedFor = Duration.ofNanos(System.nanoTime() - written);
+              ReadAnswer read = america.get(KEY, Consistency.EVENTUAL);
+              assertThat(withRounding(read.header().staleness().orElseThrow()))
+                  .isGreaterThanOrEqualTo(missedFor.toNanos());
+              return missedFor.compareTo(someNotices) > 0;
+            });
   }
 
   /** Staleness and bounds are rounded to milliseconds. */

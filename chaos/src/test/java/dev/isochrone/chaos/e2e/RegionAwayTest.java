@@ -49,7 +49,7 @@ class RegionAwayTest {
               config.region(),
               config.dataDir(),
               config.offsetMax(),
-              config.closeInterval(),
+              config.intervals(),
               config.group(),
               config.store(),
               config.engine(),

@@ -117,7 +117,7 @@ final class UnevenCluster implements AutoCloseable {
         config.region(),
         config.dataDir(),
         config.offsetMax(),
-        config.closeInterval(),
+        config.intervals(),
         config.group(),
         config.store(),
         config.engine(),

@@ -148,29 +148,30 @@ public record NodeFile(
     }
   }
 
-  /** See {@link GroupConfig} and {@link ZoneNodeConfig#closeInterval}. */
+  /** See {@link GroupConfig} and {@link ZoneNodeConfig.Intervals}. */
   public record Group(
       @Nullable Duration electionTimeoutMin,
       @Nullable Duration electionTimeoutMax,
       @Nullable Duration confirmTimeout,
       @Nullable ByteSize entryMax,
       @Nullable Integer keptEntries,
-      @Nullable Duration closeInterval) {
+      @Nullable Duration closeInterval,
+      @Nullable Duration idleNoticeInterval) {
     private static final long ENTRY_BYTES_MIN = GroupConfig.DEFAULT.entryBytesMax();
     private static final long ENTRY_BYTES_MAX = 64L << 20;
 
     /** Ratis never purges fewer entries at once. */
     private static final int KEPT_ENTRIES_MIN = 1_024;
 
-    private static final long CLOSE_MILLIS_MIN = 10;
-    private static final long CLOSE_MILLIS_MAX = 1_000;
+    private static final long INTERVAL_MILLIS_MIN = 10;
+    private static final long INTERVAL_MILLIS_MAX = 1_000;
 
     public Group {
-      long closeMillis = or(closeInterval, ZoneNodeConfig.CLOSE_INTERVAL).toMillis();
-      if (closeMillis < CLOSE_MILLIS_MIN || closeMillis > CLOSE_MILLIS_MAX) {
-        throw new IllegalArgumentException(
-            "'close-interval' is %dms, and must be from %dms to %dms"
-                .formatted(closeMillis, CLOSE_MILLIS_MIN, CLOSE_MILLIS_MAX));
+      if (closeInterval != null) {
+        requireInterval(closeInterval, "close-interval");
+      }
+      if (idleNoticeInterval != null && !idleNoticeInterval.isZero()) {
+        requireInterval(idleNoticeInterval, "idle-notice-interval");
       }
       requirePositive(electionTimeoutMin, "election-timeout-min");
       requirePositive(electionTimeoutMax, "election-timeout-max");
@@ -188,6 +189,21 @@ public record NodeFile(
       }
       GroupConfig unused =
           config(electionTimeoutMin, electionTimeoutMax, confirmTimeout, entryMax, keptEntries);
+    }
+
+    private static void requireInterval(Duration interval, String key) {
+      long millis = interval.toMillis();
+      if (millis < INTERVAL_MILLIS_MIN || millis > INTERVAL_MILLIS_MAX) {
+        throw new IllegalArgumentException(
+            "'%s' is %dms, and must be from %dms to %dms"
+                .formatted(key, millis, INTERVAL_MILLIS_MIN, INTERVAL_MILLIS_MAX));
+      }
+    }
+
+    ZoneNodeConfig.Intervals intervals() {
+      ZoneNodeConfig.Intervals defaults = ZoneNodeConfig.Intervals.DEFAULT;
+      return new ZoneNodeConfig.Intervals(
+          or(closeInterval, defaults.close()), or(idleNoticeInterval, defaults.idleNotice()));
     }
 
     GroupConfig config() {
@@ -409,7 +425,7 @@ public record NodeFile(
         new Region(region),
         file.resolveSibling(dataDir),
         or(offsetMax, HybridClock.OFFSET_MAX),
-        or(group == null ? null : group.closeInterval, ZoneNodeConfig.CLOSE_INTERVAL),
+        group == null ? ZoneNodeConfig.Intervals.DEFAULT : group.intervals(),
         group == null ? GroupConfig.DEFAULT : group.config(),
         store == null ? StoreConfig.DEFAULT : store.config(),
         engine == null ? ZoneNodeConfig.EngineConfig.DEFAULT : engine.config(),

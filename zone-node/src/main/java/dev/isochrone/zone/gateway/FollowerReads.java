@@ -16,8 +16,9 @@ import java.util.function.Supplier;
 
 /**
  * Serves reads from a local replica if it is fresh enough for the requested staleness or session.
- * Freshness is derived from closed timestamps alone. They arrive after the changes that they close,
- * so a replica may have more changes than they show, but never fewer. Thread-safe; never blocks.
+ * Freshness is derived from closed timestamps and idle notices. Both count only after the changes
+ * before them, so a replica may have more changes than they show, but never fewer. Thread-safe;
+ * never blocks.
  */
 final class FollowerReads {
   private static final Duration RETRY_DELAY = Duration.ofMillis(100);

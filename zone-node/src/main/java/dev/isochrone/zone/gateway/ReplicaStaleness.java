@@ -16,8 +16,12 @@ import dev.isochrone.placement.Departure;
 import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.Home;
 import dev.isochrone.placement.RegionEntry;
+import dev.isochrone.zone.idle.IdleNotice;
+import dev.isochrone.zone.idle.IdlePeriods;
+import dev.isochrone.zone.partition.OriginFrontier;
 import dev.isochrone.zone.partition.PartitionReplica;
 import dev.isochrone.zone.store.record.Cursor;
+import dev.isochrone.zone.store.record.PartitionMetadata;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -31,11 +35,26 @@ public final class ReplicaStaleness {
   private final Region localRegion;
   private final Supplier<Directory> directory;
   private final HybridClock clock;
+  private final IdlePeriods idlePeriods = new IdlePeriods();
 
   ReplicaStaleness(Region localRegion, Supplier<Directory> directory, HybridClock clock) {
     this.localRegion = localRegion;
     this.directory = directory;
     this.clock = clock;
+  }
+
+  /**
+   * Records that partitions got no writes. Ignores regions that depart, because other regions take
+   * over their rows, unknown ones, and senders whose clock is too far ahead.
+   */
+  public void onIdleNotice(IdleNotice notice) {
+    Directory current = directory.get();
+    HlcTimestamp now = clock.now();
+    if (current.origin(notice.origin()).isPresent()
+        && current.departure(notice.origin()).isEmpty()
+        && notice.until().millis() - now.millis() <= clock.offsetMax().toMillis()) {
+      idlePeriods.add(notice, now);
+    }
   }
 
   /**
@@ -55,8 +74,9 @@ public final class ReplicaStaleness {
   }
 
   /**
-   * The maximum staleness of a replica for the writes of these regions. The region with the oldest
-   * closed timestamp determines it. Empty if nothing has arrived from one of them yet.
+   * The maximum staleness of a replica for the writes of these regions. The partition with the
+   * oldest closed timestamp or idle notice determines it. Empty if nothing has arrived from one of
+   * them yet.
    *
    * @param confirmed the replica is the confirmed leader, so it has all writes of its own region
    */
@@ -65,7 +85,7 @@ public final class ReplicaStaleness {
     HlcTimestamp oldest = null;
     for (Region writer : writers) {
       if (!confirmed || !writer.equals(localRegion)) {
-        HlcTimestamp upTo = completeUpTo(writer, replica);
+        HlcTimestamp upTo = freshUpTo(writer, replica);
         oldest = oldest == null || upTo.compareTo(oldest) < 0 ? upTo : oldest;
       }
     }
@@ -156,6 +176,22 @@ public final class ReplicaStaleness {
             .map(Departure::origin)
             .filter(origin -> !replica.metadata().tables().departures().isRemoved(origin))
             .toList();
+  }
+
+  /**
+   * The time before which the replica has all acknowledged writes of the region. A write that was
+   * under way then may have an earlier timestamp, so sessions can't use it.
+   */
+  private HlcTimestamp freshUpTo(Region writer, PartitionReplica replica) {
+    PartitionMetadata metadata = replica.metadata();
+    Optional<Origin> origin = directory.get().region(writer).map(RegionEntry::origin);
+    if (origin.isEmpty() || metadata.tables().departures().contains(origin.get())) {
+      return completeUpTo(writer, replica);
+    } else if (writer.equals(localRegion)) {
+      HlcTimestamp closed = metadata.time().closed();
+      return metadata.identity().map(own -> idlePeriods.extend(own.self(), closed)).orElse(closed);
+    }
+    return OriginFrontier.extended(metadata, origin.get(), idlePeriods::extend);
   }
 
   /** The timestamp up to which the replica has all writes of the region. */

@@ -17,17 +17,20 @@ import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
  * {@code isochrone.internal.v1.Terms}: reports this node's current term to other members of a Raft
  * group.
  */
-public final class TermsService extends TermsGrpc.TermsImplBase {
+public final class TermsService extends TermsGrpc.TermsImplBase implements AutoCloseable {
   private static final Refusal CLOSED =
       Refusal.of(RefusalCode.NOT_READY, "this node has closed its replica");
 
   private final GroupMembers members;
+  private final Set<TermQueries> open = ConcurrentHashMap.newKeySet();
+  private volatile boolean isClosed;
 
   public TermsService(GroupMembers members) {
     this.members = members;
@@ -37,7 +40,19 @@ public final class TermsService extends TermsGrpc.TermsImplBase {
   public StreamObserver<CurrentTermRequest> currentTerm(
       StreamObserver<CurrentTermAnswer> observer) {
     ((ServerCallStreamObserver<CurrentTermAnswer>) observer).setOnCancelHandler(() -> {});
-    return new TermQueries(observer);
+    TermQueries queries = new TermQueries(observer);
+    open.add(queries);
+    if (isClosed) {
+      queries.onCompleted();
+    }
+    return queries;
+  }
+
+  /** Ends all streams. A server that closes would wait for them. */
+  @Override
+  public void close() {
+    isClosed = true;
+    open.forEach(TermQueries::onCompleted);
   }
 
   @Override
@@ -71,7 +86,7 @@ public final class TermsService extends TermsGrpc.TermsImplBase {
             confirmation -> confirmation == Confirmation.CONFIRMED ? members : Set.<MemberId>of());
   }
 
-  /** The queries of one stream; all messages arrive on the connection's event loop. */
+  /** The queries of one stream. They arrive on the connection's event loop; any thread ends it. */
   private final class TermQueries implements StreamObserver<CurrentTermRequest> {
     private final StreamObserver<CurrentTermAnswer> asker;
     private @Nullable PartitionReplica replica;
@@ -82,13 +97,16 @@ public final class TermsService extends TermsGrpc.TermsImplBase {
     }
 
     @Override
-    public void onNext(CurrentTermRequest query) {
+    public synchronized void onNext(CurrentTermRequest query) {
+      if (!open.contains(this)) {
+        return;
+      }
       CurrentTermAnswer.Builder answer =
           CurrentTermAnswer.newBuilder().setNumber(query.getNumber());
       if (replica == null) {
         Outcome<PartitionReplica> found = members.findReplica(query.getSubject());
         if (found instanceof Outcome.Refused<PartitionReplica> refused) {
-          asker.onError(GrpcRefusals.toStatus(refused.refusal(), /* requestId= */ ""));
+          refuse(refused.refusal());
           return;
         }
         replica = ((Outcome.Done<PartitionReplica>) found).value();
@@ -97,18 +115,27 @@ public final class TermsService extends TermsGrpc.TermsImplBase {
       }
       if (members.replicas().find(partition).filter(replica::equals).isEmpty()) {
         // It was closed. Its last term would confirm a leader that has been replaced since.
-        asker.onError(GrpcRefusals.toStatus(CLOSED, /* requestId= */ ""));
+        refuse(CLOSED);
         return;
       }
       asker.onNext(answer.setTerm(replica.term()).build());
     }
 
-    @Override
-    public void onError(Throwable exception) {}
+    private void refuse(Refusal refusal) {
+      open.remove(this);
+      asker.onError(GrpcRefusals.toStatus(refusal, /* requestId= */ ""));
+    }
 
     @Override
-    public void onCompleted() {
-      asker.onCompleted();
+    public void onError(Throwable exception) {
+      open.remove(this);
+    }
+
+    @Override
+    public synchronized void onCompleted() {
+      if (open.remove(this)) {
+        asker.onCompleted();
+      }
     }
   }
 }

@@ -1,9 +1,12 @@
 package dev.isochrone.zone.partition;
 
+import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.hlc.HybridClock;
 import dev.isochrone.hlc.TickResult;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
 import java.time.Duration;
+import java.util.Optional;
 
 /** Refuses requests because the node's clock issues no timestamps. */
 public final class ClockRefusal {
@@ -37,5 +40,15 @@ public final class ClockRefusal {
       return duration.toMinutes() + " min " + duration.toSecondsPart() + " s";
     }
     return duration.toSeconds() > 0 ? duration.toSeconds() + " s" : duration.toMillis() + " ms";
+  }
+
+  /**
+   * Refuses a write whose client has seen a timestamp later than this node's clock. Later stamps
+   * are above the value that is read here, even if wall time goes back.
+   */
+  static Optional<Refusal> checkSeen(HybridClock clock, Command.Write write) {
+    HlcTimestamp latest = clock.latest();
+    HlcTimestamp seen = write.latestSeen();
+    return seen.isAfter(latest) ? Optional.of(Refusal.clockBehind(latest, seen)) : Optional.empty();
   }
 }

@@ -43,6 +43,14 @@ public record LogEntry(HlcTimestamp at, HlcTimestamp closed, List<Command> comma
   }
 
   static boolean isAnnounced(List<Command> commands) {
-    return commands.isEmpty() || commands.stream().anyMatch(Command.Write.class::isInstance);
+    return commands.isEmpty() || hasWrites(commands);
+  }
+
+  boolean hasWrites() {
+    return hasWrites(commands);
+  }
+
+  private static boolean hasWrites(List<Command> commands) {
+    return commands.stream().anyMatch(Command.Write.class::isInstance);
   }
 }

@@ -1,5 +1,6 @@
 package dev.isochrone.zone.partition;
 
+import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.Origin;
 import dev.isochrone.model.row.OriginPartition;
 import dev.isochrone.zone.store.record.Cursor;
@@ -7,6 +8,7 @@ import dev.isochrone.zone.store.record.PartitionMetadata;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiFunction;
 
 /** Computes the frontier of an origin region from those of its partitions. */
 public final class OriginFrontier {
@@ -26,5 +28,27 @@ public final class OriginFrontier {
     return partitions == 0 || cursors.size() < partitions
         ? Cursor.NONE
         : cursors.stream().min(Comparator.comparing(Cursor::frontier)).orElse(Cursor.NONE);
+  }
+
+  /**
+   * The least frontier of the origin's partitions after each was extended; MIN until this partition
+   * has received a batch from each of them.
+   */
+  public static HlcTimestamp extended(
+      PartitionMetadata metadata,
+      Origin origin,
+      BiFunction<OriginPartition, HlcTimestamp, HlcTimestamp> extend) {
+    HlcTimestamp least = HlcTimestamp.MAX;
+    int heard = 0;
+    int partitions = 0;
+    for (Map.Entry<OriginPartition, Cursor> entry : metadata.tables().cursors().entrySet()) {
+      if (entry.getKey().origin().equals(origin)) {
+        HlcTimestamp upTo = extend.apply(entry.getKey(), entry.getValue().frontier());
+        least = least.isAfter(upTo) ? upTo : least;
+        partitions = Math.max(partitions, entry.getValue().partitions());
+        heard++;
+      }
+    }
+    return partitions == 0 || heard < partitions ? HlcTimestamp.MIN : least;
   }
 }

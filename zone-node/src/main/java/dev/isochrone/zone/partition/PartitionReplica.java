@@ -140,6 +140,14 @@ public final class PartitionReplica implements AutoCloseable {
     return stateMachine.metadata();
   }
 
+  /**
+   * A closed timestamp that covers all applied writes of this region and the whole outbox. It does
+   * not advance while there are no new ones.
+   */
+  public HlcTimestamp lastChange() {
+    return stateMachine.lastChange();
+  }
+
   public PartitionStore store() {
     return store;
   }
@@ -229,7 +237,8 @@ public final class PartitionReplica implements AutoCloseable {
    *     proposed
    */
   public CompletableFuture<Outcome<Version>> write(Command.Write write, TimeLimit deadline) {
-    Optional<Refusal> refusal = checkWritable().or(() -> checkSeenTimestamp(write));
+    Optional<Refusal> refusal =
+        checkWritable().or(() -> ClockRefusal.checkSeen(context.clock(), write));
     if (refusal.isPresent()) {
       return CompletableFuture.completedFuture(Outcome.refused(refusal.get()));
     }
@@ -476,16 +485,6 @@ public final class PartitionReplica implements AutoCloseable {
         ? Optional.of(
             Refusal.later(RefusalCode.OVERLOADED, "writes are faster than the disk", RETRY_AFTER))
         : Optional.empty();
-  }
-
-  /**
-   * Refuses a write whose client has seen a timestamp later than this node's clock. Later stamps
-   * are above the value that is read here, even if wall time goes back.
-   */
-  private Optional<Refusal> checkSeenTimestamp(Command.Write write) {
-    HlcTimestamp clock = context.clock().latest();
-    HlcTimestamp seen = write.latestSeen();
-    return seen.isAfter(clock) ? Optional.of(Refusal.clockBehind(clock, seen)) : Optional.empty();
   }
 
   private Optional<Refusal> checkClock() {

@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The replicated state machine of a partition: assigns timestamps to entries as the leader appends
  * them, applies entries in order, completes the callers' futures and notifies one listener. Only
- * the log's threads may call it, except for {@link #setListener}, {@link #metadata} and {@link
- * #peerWaits}.
+ * the log's threads may call it, except for {@link #setListener}, {@link #metadata}, {@link
+ * #lastChange} and {@link #peerWaits}.
  */
 final class PartitionStateMachine implements ReplicatedStateMachine<ProposalBatch> {
   private static final int ENTRIES_OF_OTHERS_MAX = 16_384;
@@ -38,10 +38,13 @@ final class PartitionStateMachine implements ReplicatedStateMachine<ProposalBatc
 
   private volatile boolean isFarBehindLog;
   private volatile boolean hasLeft;
+  private volatile HlcTimestamp lastChange;
 
-  @GuardedBy("this") private PartitionReplica.@Nullable Listener listener;
+  @GuardedBy("this")
+  private PartitionReplica.@Nullable Listener listener;
 
-  @GuardedBy("this") private boolean isLeader;
+  @GuardedBy("this")
+  private boolean isLeader;
 
   PartitionStateMachine(PartitionStore store, PartitionReplica.Context context) {
     this.store = store;
@@ -49,6 +52,7 @@ final class PartitionStateMachine implements ReplicatedStateMachine<ProposalBatc
     this.context = context;
     this.clock = context.clock();
     this.timestampAssigner = new TimestampAssigner(clock, () -> state.metadata().time().last());
+    this.lastChange = state.metadata().time().announced().closed();
     clock.ratchet(state.metadata().time().last());
   }
 
@@ -62,6 +66,10 @@ final class PartitionStateMachine implements ReplicatedStateMachine<ProposalBatc
 
   PartitionMetadata metadata() {
     return state.metadata();
+  }
+
+  HlcTimestamp lastChange() {
+    return lastChange;
   }
 
   /** The writes that wait for peer regions. Thread-safe. */
@@ -79,11 +87,14 @@ final class PartitionStateMachine implements ReplicatedStateMachine<ProposalBatc
     OutboxWatermark before = state.metadata().time().announced();
     store.addLoggedBytes(entry.remaining());
     bytesSinceApplied = 0;
-    List<ApplyResult> results =
-        state.apply(position, batch == null ? decode(entry) : batch.logEntry());
+    LogEntry decoded = batch == null ? decode(entry) : batch.logEntry();
+    List<ApplyResult> results = state.apply(position, decoded);
     store.conflicts().counters().endEntry(/* proposedHere= */ batch != null);
     PartitionMetadata.Time time = state.metadata().time();
     clock.ratchet(time.last());
+    if (decoded.hasWrites() || time.announced().sequence() != before.sequence()) {
+      lastChange = time.announced().closed(); // Before the writers get their answers.
+    }
     context
         .responseBatch()
         .run(
@@ -166,6 +177,7 @@ final class PartitionStateMachine implements ReplicatedStateMachine<ProposalBatc
     try (InputStream in = source.open()) {
       state.restart(store.install(in));
     }
+    lastChange = state.metadata().time().announced().closed();
     clock.ratchet(state.metadata().time().last());
   }
 

@@ -247,6 +247,7 @@ class NodeFileTest {
     "'offset-max: 0ms',node.yaml:1: 'offset-max' must be above 0",
     "'group: {entry-max: 1MiB}',node.yaml:5: 'entry-max' is 1MiB and must be from 2MiB to 64MiB",
     "'group: {close-interval: 0s}',node.yaml:5: 'close-interval' is 0ms and must be from 10ms to 1000ms",
+    "'group: {idle-notice-interval: 2s}',node.yaml:5: 'idle-notice-interval' is 2000ms and must be from 10ms to 1000ms",
     "'group: {kept-entries: 9}',node.yaml:5: 'kept-entries' is 9 and must be 1024 or more",
     "'group: {election-timeout-min: 0ms}',node.yaml:5: 'election-timeout-min' must be above 0",
     "'group: {election-timeout-max: 9ms}',node.yaml:5: electionTimeoutMax",
