@@ -15,11 +15,7 @@ output "servers" {
 
 output "certificates" {
   description = "Input of certify.sh, one line per server: region, name, path in the parameter store, encryption key, hosts of the certificate."
-  value = join("", flatten([
-    for region, it in module.region : [
-      for name, of in it.certificates : "${join(" ", concat([region, name, of.parameters, of.key], of.hosts))}\n"
-    ]
-  ]))
+  value       = join("", flatten([for lines in local.certificates : [for line in lines : "${line}\n"]]))
 }
 
 output "outdated" {

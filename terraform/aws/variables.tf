@@ -102,6 +102,19 @@ variable "release" {
   }
 }
 
+variable "ca_directory" {
+  description = "The directory that `isochrone cert ca` created on this machine. With it, apply certifies new servers, and needs `isochrone` and `aws` on the PATH. Null: servers wait until you run certify.sh."
+  type        = string
+  default     = null
+
+  validation {
+    condition = var.ca_directory == null ? true : alltrue([
+      for file in ["ca.crt", "ca.key", "client-ca.crt"] : try(fileexists("${abspath(pathexpand(var.ca_directory))}/${file}"), false)
+    ])
+    error_message = "ca_directory must be a directory with ca.crt, ca.key and client-ca.crt. For a new cluster, create it with `isochrone cert ca --out DIRECTORY`; for an existing cluster, name the one that certified its servers."
+  }
+}
+
 variable "image" {
   description = "The machine image. It must contain systemd, the AWS CLI and the SSM agent, like Amazon Linux 2023. Default: the newest Amazon Linux 2023 at the launch of each instance."
   type        = string

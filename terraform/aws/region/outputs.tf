@@ -34,3 +34,8 @@ output "certificates" {
     }
   }
 }
+
+output "key_id" {
+  description = "The ID of the key that encrypts the region's volumes and certificates."
+  value       = aws_kms_alias.region.target_key_id
+}

@@ -69,6 +69,14 @@ run "one_bucket_for_all_regions" {
   expect_failures = [var.release]
 }
 
+run "a_directory_without_an_authority" {
+  command = plan
+  variables {
+    ca_directory = "tests"
+  }
+  expect_failures = [var.ca_directory]
+}
+
 run "a_release_without_a_sum" {
   command = plan
   variables {

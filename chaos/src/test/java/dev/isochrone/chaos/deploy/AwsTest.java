@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.isochrone.chaos.deploy.MockedPlan.Resource;
+import dev.isochrone.cli.Main;
 import dev.isochrone.region.config.ControllerFile;
 import dev.isochrone.zone.config.NodeFile;
 import java.io.IOException;
@@ -25,6 +26,36 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("ci")
 class AwsTest {
   private static final Duration TIMEOUT = Duration.ofMinutes(5);
+
+  /** A directory name that a shell would split and expand. */
+  private static final String CA = "it's $HOME; *";
+
+  /**
+   * Creates a cluster with an authority, and adds a node. It is not among the module's own tests,
+   * because it calls the program {@code aws} of the PATH.
+   */
+  private static final String GROWTH =
+      """
+      mock_provider "aws" {
+        source = "./tests/mocks"
+      }
+      variables {
+        release = { bucket = "releases", key = "isochrone.tar.gz", sha256 = format("%064d", 0) }
+        regions = { eu-west-1 = { cidr = "10.1.0.0/16", zones = ["a"], replicas = 1, partitions = 4 } }
+      }
+      run "created" {}
+      run "new_balancer" {
+        command = plan
+        plan_options {
+          replace = [module.region["eu-west-1"].aws_lb.region["nodes"]]
+        }
+      }
+      run "grown" {
+        variables {
+          regions = { eu-west-1 = { cidr = "10.1.0.0/16", zones = ["a"], replicas = 1, partitions = 4, nodes_per_zone = 2 } }
+        }
+      }
+      """;
 
   @TempDir private static Path moduleCopy;
 
@@ -187,6 +218,71 @@ class AwsTest {
 
     assertThat(instance.boot().text()).contains("FAILED");
     assertThat(instance.file("opt")).isEmptyDirectory();
+  }
+
+  @Test
+  void apply_withAuthority_certifiesOnlyNewAndChangedServers(@TempDir Path scratch)
+      throws Exception {
+    Instance instance = certifiedController(scratch);
+    int earlierCalls = instance.calls().size();
+    Path root = copy(scratch.resolve("module"));
+    Files.move(instance.file("ca"), root.resolve(CA));
+    Files.writeString(root.resolve("tests/growth.tftest.hcl"), GROWTH);
+    Tool terraform =
+        MockAwsProvider.find()
+            .with(
+                Map.of(
+                    "CHECKPOINT_DISABLE", "1", "PATH", path(instance), "TF_VAR_ca_directory", CA));
+
+    MockedPlan growth = runTests(terraform, root, "-filter=tests/growth.tftest.hcl");
+
+    assertThat(growth.summary()).as("%s", growth.diagnostics()).startsWith("Success!");
+    assertThat(instance.calls().stream().skip(earlierCalls))
+        .filteredOn(call -> call.contains("/node.key "))
+        .map(call -> call.replaceAll(".* --name /isochrone/isochrone/([^/]+)/.*", "$1"))
+        .containsExactlyInAnyOrder("eu-west-1-ctl-0", "eu-west-1-a-0", "eu-west-1-a-1");
+    assertThat(growth.changes("new_balancer"))
+        .filteredOn(change -> change.contains(".certificate["))
+        .containsExactly("delete+create terraform_data.certificate[\"eu-west-1-a-0\"]");
+    assertThat(growth.runs().toString()).doesNotContain("-----BEGIN");
+  }
+
+  @Test
+  void certify_otherAuthorityThanRunningServers_storesNothing(@TempDir Path root) throws Exception {
+    Instance instance = certifiedController(root);
+    assertThat(Main.run("cert", "ca", "--out", root.resolve("other").toString())).isZero();
+    Tool certify =
+        new Tool(
+            Sources.root().resolve("terraform/aws/certify.sh"),
+            Map.of(
+                "PATH", path(instance),
+                "CERTIFY_SERVER", certificate("eu-west-1-a-0").strip(),
+                "CERTIFY_LIKE", "/isochrone/isochrone/eu-west-1-ctl-0"));
+
+    Tool.Result result = certify.tryRun(root, TIMEOUT, "other");
+
+    assertThat(result.status()).isNotZero();
+    assertThat(result.text()).contains("trust another authority");
+    assertThat(instance.file("store/isochrone/isochrone/eu-west-1-a-0")).doesNotExist();
+  }
+
+  @Test
+  void plan_withoutAuthority_certifiesNothing() {
+    assertThat(mockedPlan.resources("three"))
+        .noneMatch(resource -> resource.address().startsWith("terraform_data.certificate"));
+  }
+
+  /** Returns an instance that certify.sh has certified with the authority in {@code ca}. */
+  private static Instance certifiedController(Path root) throws Exception {
+    Instance instance = Instance.of(template("eu-west-1-ctl-0"), root);
+    instance.createCertificates(certificate("eu-west-1-ctl-0"));
+    Files.delete(instance.file("operator/terraform"));
+    return instance;
+  }
+
+  /** Returns a PATH with this build's {@code isochrone} and the instance's fake {@code aws}. */
+  private static String path(Instance instance) {
+    return instance.file("operator") + ":" + instance.file("bin") + ":" + System.getenv("PATH");
   }
 
   /** Returns the server's line of the output that certify.sh reads. */
