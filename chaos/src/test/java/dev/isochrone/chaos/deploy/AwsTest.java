@@ -50,6 +50,12 @@ class AwsTest {
           replace = [module.region["eu-west-1"].aws_lb.region["nodes"]]
         }
       }
+      run "new_key" {
+        command = plan
+        plan_options {
+          replace = [module.region["eu-west-1"].aws_kms_key.region]
+        }
+      }
       run "grown" {
         variables {
           regions = { eu-west-1 = { cidr = "10.1.0.0/16", zones = ["a"], replicas = 1, partitions = 4, nodes_per_zone = 2 } }
@@ -244,6 +250,9 @@ class AwsTest {
     assertThat(growth.changes("new_balancer"))
         .filteredOn(change -> change.contains(".certificate["))
         .containsExactly("delete+create terraform_data.certificate[\"eu-west-1-a-0\"]");
+    assertThat(growth.changes("new_key"))
+        .filteredOn(change -> change.contains(".certificate["))
+        .hasSize(2);
     assertThat(growth.runs().toString()).doesNotContain("-----BEGIN");
   }
 
