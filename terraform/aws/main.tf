@@ -39,11 +39,6 @@ locals {
 
   servers = { for region in keys(var.regions) : region => { for name, it in module.topology.servers : name => it if it.region == region } }
 
-  short_of_partitions = [
-    for name, region in local.founding.regions : name
-    if try(region.nodes / length(var.regions[name].zones) > max(1, region.partitions / 2), false) # a witness has neither
-  ]
-
   pairs = {
     for pair in setproduct(keys(var.regions), keys(var.regions)) : join("/", pair) => pair
     if index(keys(var.regions), pair[0]) < index(keys(var.regions), pair[1])
@@ -67,7 +62,7 @@ resource "terraform_data" "founding" {
       error_message = "These regions differ from those that the cluster was created with: ${join(", ", [
         for region in setunion(keys(self.output.fixed), keys(local.fixed)) : region
         if lookup(self.output.fixed, region, "") != lookup(local.fixed, region, "")
-      ])}. Regions and their partitions, replicas, controllers, addresses and locations are fixed when the cluster is created. The section 'Change regions' of terraform/aws/README.md says what you can do."
+      ])}. This module can't add or remove regions, or change their partitions, replicas, controllers, addresses and locations. The section 'Change regions' of terraform/aws/README.md says what you can do."
     }
 
     postcondition {
@@ -80,8 +75,8 @@ resource "terraform_data" "founding" {
 # A warning, not an error: nodes without partitions still take over from lost ones.
 check "partitions" {
   assert {
-    condition     = length(local.short_of_partitions) == 0
-    error_message = "Some nodes of ${join(", ", local.short_of_partitions)} may get no rows: a region needs two partitions for each node of a zone, and their number is fixed when the cluster is created. See docs/operating/sizing.md."
+    condition     = length(module.topology.short_of_partitions) == 0
+    error_message = "Some nodes of ${join(", ", module.topology.short_of_partitions)} may get no rows: a region needs two partitions for each node of a zone, and their number is fixed when the cluster is created. See docs/operating/sizing.md."
   }
 }
 

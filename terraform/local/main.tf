@@ -26,6 +26,14 @@ locals {
   }
 }
 
+# A warning, not an error: nodes without partitions still take over from lost ones.
+check "partitions" {
+  assert {
+    condition     = length(module.topology.short_of_partitions) == 0
+    error_message = "Some nodes of ${join(", ", module.topology.short_of_partitions)} may get no rows: a region needs two partitions for each node of a zone, and their number is fixed when the cluster is created. See docs/operating/sizing.md."
+  }
+}
+
 # The cluster's directory, which is fixed once it exists. All other resources use this value, even if var.directory has changed.
 resource "terraform_data" "directory" {
   input = local.directory

@@ -11,6 +11,7 @@ variable "regions" {
     joined_later   = optional(bool, false)
     location       = optional(object({ latitude = number, longitude = number }))
   }))
+  # Existing clusters depend on this default of one partition. For a cluster that can grow, copy example.tfvars.
   default = {
     ap-south = { cidr = "127.30.1.0/24", location = { latitude = 19.08, longitude = 72.88 } }
     eu-west  = { cidr = "127.30.2.0/24", location = { latitude = 53.35, longitude = -6.26 } }

@@ -49,3 +49,8 @@ output "residency_domains" {
   description = "The regions of each residency domain, for `isochrone residency create`."
   value       = { for name, regions in var.residency_domains : name => sort(regions) }
 }
+
+output "short_of_partitions" {
+  description = "Regions in which some nodes may get no rows, because they have fewer than two partitions for each node of a zone."
+  value       = [for region, it in var.regions : region if !it.witness && it.nodes_per_zone > max(1, it.partitions / 2)]
+}

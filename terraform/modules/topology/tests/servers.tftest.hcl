@@ -114,3 +114,21 @@ run "a_region_more" {
     error_message = "The servers of existing regions should keep their configuration."
   }
 }
+
+run "short_of_partitions" {
+  command = plan
+  variables {
+    regions = {
+      single  = { cidr = "127.20.1.0/24", zones = ["a", "b", "c"] }
+      enough  = { cidr = "127.20.2.0/24", zones = ["a", "b", "c"], nodes_per_zone = 2, partitions = 4 }
+      short   = { cidr = "127.20.3.0/24", zones = ["a", "b", "c"], nodes_per_zone = 2, partitions = 3 }
+      omitted = { cidr = "127.20.4.0/24", zones = ["a", "b", "c"], nodes_per_zone = 2 }
+      witness = { cidr = "127.20.5.0/24", zones = ["a"], nodes_per_zone = 2, witness = true }
+    }
+  }
+
+  assert {
+    condition     = output.short_of_partitions == ["omitted", "short"]
+    error_message = "A region with several nodes per zone should need two partitions for each."
+  }
+}
