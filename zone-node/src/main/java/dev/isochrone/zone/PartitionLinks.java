@@ -6,6 +6,7 @@ import dev.isochrone.hlc.Ticker;
 import dev.isochrone.hlc.TimeLimit;
 import dev.isochrone.model.Origin;
 import dev.isochrone.model.refusal.Outcome;
+import dev.isochrone.model.row.OriginPartition;
 import dev.isochrone.placement.Residency;
 import dev.isochrone.replication.LinkConfig;
 import dev.isochrone.replication.LinkSource;
@@ -74,17 +75,23 @@ final class PartitionLinks implements PartitionReplica.Listener, AutoCloseable {
   /** Used by the thread that copies rows. */
   private final Map<Origin, PeerCopier> copiers = new HashMap<>();
 
+  /** The state whose steps are logged. Used by the thread that copies rows. */
+  private PartitionMetadata.Tables logged;
+
   private final DepartureRelay relay;
   private final CopyRates rates = new CopyRates();
 
   /** Used by the thread that calls {@link #tick}. */
   private long limitsCheckedNanos;
 
-  @GuardedBy("this") private @Nullable LinkSet links;
+  @GuardedBy("this")
+  private @Nullable LinkSet links;
 
-  @GuardedBy("this") private List<Peer> linked = List.of();
+  @GuardedBy("this")
+  private List<Peer> linked = List.of();
 
-  @GuardedBy("this") private boolean closed;
+  @GuardedBy("this")
+  private boolean closed;
 
   /**
    * Creates the links of a partition.
@@ -97,6 +104,7 @@ final class PartitionLinks implements PartitionReplica.Listener, AutoCloseable {
     this.outbox = new LinkedOutbox(replica, () -> context.outboxLimits().get().isPresent());
     this.limitsCheckedNanos = context.ticker().nanos();
     this.relay = new DepartureRelay(replica);
+    this.logged = replica.metadata().tables();
     this.source = source;
     this.peers = peers;
     this.context = context;
@@ -110,7 +118,14 @@ final class PartitionLinks implements PartitionReplica.Listener, AutoCloseable {
   }
 
   @Override
-  public synchronized void onLeadershipChange(boolean isLeader) {
+  public void onLeadershipChange(boolean isLeader) {
+    if (isLeader) {
+      LOG.info("partition {}: this node leads", source.source().origin().partition());
+    }
+    restartLinks(isLeader);
+  }
+
+  private synchronized void restartLinks(boolean isLeader) {
     if (links != null) {
       links.stop();
       links = null;
@@ -187,7 +202,7 @@ final class PartitionLinks implements PartitionReplica.Listener, AutoCloseable {
    */
   void tick() {
     if (hasMissingLinks()) {
-      onLeadershipChange(replica.isLeader());
+      restartLinks(replica.isLeader());
     }
     applyPauses();
     @Nullable LinkSet running = runningLinks();
@@ -278,12 +293,24 @@ final class PartitionLinks implements PartitionReplica.Listener, AutoCloseable {
     try {
       boolean isAdvancing = true;
       while (isAdvancing && !turn.isExpired()) {
+        logSteps();
         isAdvancing =
             steps.get().filter(step -> step.join() instanceof Outcome.Done<?>).isPresent();
       }
     } catch (RuntimeException e) {
       LOG.warn(
           "partition {} could not {}; trying again", source.source().origin().partition(), task, e);
+    }
+  }
+
+  /** Only the leader logs, so that a step appears once in each region. */
+  private void logSteps() {
+    PartitionMetadata.Tables before = logged;
+    logged = replica.metadata().tables();
+    if (LOG.isInfoEnabled() && replica.isLeader()) {
+      OriginPartition self = source.source().origin();
+      PartitionEvents.between(before, logged, self.origin(), peers.get())
+          .forEach(event -> LOG.info("partition {}: {}", self.partition(), event));
     }
   }
 

@@ -43,6 +43,9 @@ final class DepartureDriver {
   /** Accessed by {@link #thread} only. Answers to an earlier run are ignored. */
   private @Nullable Run current;
 
+  /** The departures that were pending at the last look. Accessed by {@link #thread} only. */
+  private List<Departure> lastPending = List.of();
+
   /** Creates a driver that does its work on this single thread. */
   DepartureDriver(
       ControlPlane controlPlane, DepartureCalls calls, ScheduledExecutorService thread) {
@@ -65,6 +68,11 @@ final class DepartureDriver {
   private void follow() {
     GlobalDirectoryState state = controlPlane.global();
     List<Departure> pending = state.departures().pending();
+    lastPending.stream()
+        .map(Departure::region)
+        .filter(state.departures()::isRemoved)
+        .forEach(region -> LOG.info("region {} is removed; its rows have new homes", region));
+    lastPending = pending;
     if (pending.isEmpty() || !controlPlane.isGlobalLeader()) {
       current = null;
       waitsFor = "";
@@ -102,6 +110,7 @@ final class DepartureDriver {
     private final NavigableMap<OriginPartition, String> problems = new TreeMap<>();
     private Directory directory;
     private FlushRounds rounds;
+    private int completeRounds;
 
     Run(List<Departure> pending, Directory directory) {
       SortedSet<OriginPartition> partitions = new TreeSet<>();
@@ -145,6 +154,11 @@ final class DepartureDriver {
         rounds = rounds.flushed(partition, rounds);
       }
       if (rounds.roundsLeft() < roundsLeft) {
+        completeRounds++;
+        LOG.info(
+            "regions {} depart; round {} of flushes is complete",
+            rounds.departures().stream().map(Departure::region).toList(),
+            completeRounds);
         beginRound();
       } else {
         describe();
@@ -160,6 +174,8 @@ final class DepartureDriver {
                   outcome -> {
                     if (outcome instanceof Outcome.Refused<GlobalDirectoryState>) {
                       resume(RETRY_MILLIS_MAX, this::end);
+                    } else {
+                      advance();
                     }
                   });
     }
