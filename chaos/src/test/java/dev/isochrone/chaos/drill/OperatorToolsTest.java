@@ -85,7 +85,7 @@ class OperatorToolsTest {
 
   private static void changeLevels(LocalDeployment deployment, String endpoint) throws IOException {
     JsonNode node = runJson(0, endpoint, "log", "level", NODE, "debug", "-o", "json");
-    assertThat(node.path("before").asText()).isEqualTo("warn");
+    assertThat(node.path("before").asText()).isEqualTo("info");
     assertThat(node.path("level").asText()).isEqualTo("debug");
     JsonNode controller =
         runJson(

@@ -22,13 +22,11 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SortedMap;
 import java.util.TreeSet;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -41,7 +39,8 @@ import java.util.stream.Stream;
  * when this process ends. The cluster's directory contains {@code cluster.yaml} and for each server
  * {@code SERVER/server.yaml}, {@code SERVER/data}, {@code SERVER/log} and {@code SERVER/pid}, and
  * {@code SERVER/hosts} if servers address each other by name, and {@code SERVER/clock} if drills
- * can set its clock. Not thread-safe; only one process may control a cluster at a time.
+ * can set its clock. Only one process may control a cluster at a time, and only one thread, except
+ * that others may list, kill and start servers.
  */
 public final class LocalDeployment {
   private static final String CLUSTER = "cluster.yaml";
@@ -58,7 +57,7 @@ public final class LocalDeployment {
   private final NodeCommandLine baseCommandLine;
   private final Optional<ProxyNetwork> network;
   private final Ticker ticker;
-  private LocalDeploymentFile file;
+  private volatile LocalDeploymentFile file;
   private Optional<LocalCertificates> certificates;
 
   private LocalDeployment(
@@ -164,7 +163,7 @@ public final class LocalDeployment {
   }
 
   /** Returns all servers with their processes. */
-  public List<ServerState> serverStates() throws IOException {
+  public synchronized List<ServerState> serverStates() throws IOException {
     List<ServerState> serverStates = new ArrayList<>();
     for (Server server : servers()) {
       serverStates.add(
@@ -260,7 +259,7 @@ public final class LocalDeployment {
     change(new DeploymentChanges(file).withoutNode(node.region(), node.name()));
   }
 
-  private void change(LocalDeploymentFile changed) throws IOException {
+  private synchronized void change(LocalDeploymentFile changed) throws IOException {
     YamlFile.write(dir.resolve(CLUSTER), changed);
     file = changed;
     certificates = certificates(dir, changed);
@@ -280,7 +279,7 @@ public final class LocalDeployment {
   }
 
   /** Ends the servers of regions that were removed from the cluster, for good. Their files stay. */
-  public void dropRemovedRegions() throws IOException, InterruptedException {
+  public synchronized void dropRemovedRegions() throws IOException, InterruptedException {
     Set<Region> removed = new TreeSet<>();
     for (String node : nodes().values()) {
       removed.addAll(disk(node).removedRegions());
@@ -307,21 +306,18 @@ public final class LocalDeployment {
   }
 
   /** Starts the given servers unless they are running. */
-  public void start(Collection<String> names) throws IOException {
+  public synchronized void start(Collection<String> names) throws IOException {
     YamlFile.write(dir.resolve(FOUNDING), file.toFoundingFile());
-    for (Map.Entry<String, HostsFile> view : hostsFiles().entrySet()) {
-      setHosts(view.getKey(), view.getValue());
+    if (network.isPresent()) {
+      for (Map.Entry<String, HostsFile> view : network.get().plan().hostsFiles().entrySet()) {
+        setHosts(view.getKey(), view.getValue());
+      }
     }
     for (Server server : servers()) {
       if (names.contains(server.name())) {
         ServerProcess process = process(server.name());
-        Files.createDirectories(process.dir());
         if (process.running().isEmpty()) {
-          Path config = process.dir().resolve(SERVER);
-          if (!Files.exists(config)) { // It may have been edited.
-            YamlFile.write(
-                config, new ServerFiles(file, certificates, baseCommandLine.engine()).of(server));
-          }
+          Path config = config(server);
           String command = server.kind() == Kind.NODE ? "node" : "controller";
           process.launch(
               commandLine(server.name())
@@ -330,6 +326,16 @@ public final class LocalDeployment {
         }
       }
     }
+  }
+
+  /** Returns a server's configuration file. Writes it only if it is missing: it may be edited. */
+  public Path config(Server server) throws IOException {
+    Path config = Files.createDirectories(process(server.name()).dir()).resolve(SERVER);
+    if (!Files.exists(config)) {
+      YamlFile.write(
+          config, new ServerFiles(file, certificates, baseCommandLine.engine()).of(server));
+    }
+    return config;
   }
 
   /** Returns the proxies between the servers; empty if the cluster was created without them. */
@@ -379,12 +385,6 @@ public final class LocalDeployment {
     for (String name : names) {
       process(name).signal(signal);
     }
-  }
-
-  private SortedMap<String, HostsFile> hostsFiles() {
-    return network
-        .map(between -> between.plan().hostsFiles())
-        .orElseGet(Collections::emptySortedMap);
   }
 
   /** Kills servers (SIGKILL) and waits until they have ended. */

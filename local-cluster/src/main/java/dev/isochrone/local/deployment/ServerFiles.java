@@ -35,6 +35,9 @@ record ServerFiles(
           null,
           null);
 
+  /** Drills find the steps of protocols in lines of this level. */
+  private static final LogPart LOG = new LogPart("json", "info");
+
   /** Returns the file of a server. */
   Object of(LocalDeployment.Server server) {
     LocalDeploymentFile.RegionPart region = part(server.region());
@@ -55,7 +58,7 @@ record ServerFiles(
         /* replaceAfter= */ null,
         /* engine= */ null, // LocalDeployment sets its variable, also for files of older releases.
         at.http() == null ? null : new ControllerFile.Http(at.http()),
-        LogPart.json(),
+        LOG,
         part(server.name()).orElse(null));
   }
 
@@ -81,7 +84,7 @@ record ServerFiles(
             join,
             engine,
             new NodeFile.Http(at.http()))
-        .withPorts(bound, ports, STORE, LogPart.json())
+        .withPorts(bound, ports, STORE, LOG)
         .with(part(server.name()));
   }
 

@@ -23,11 +23,6 @@ public record LogPart(@Nullable String format, @Nullable String level) {
     }
   }
 
-  /** JSON format with the default level. */
-  public static LogPart json() {
-    return new LogPart("json", null);
-  }
-
   /** The settings of the file, with defaults for absent values. */
   public static LogConfig config(@Nullable LogPart part) {
     if (part == null) {
