@@ -7,6 +7,7 @@ import dev.isochrone.chaos.report.Report;
 import dev.isochrone.chaos.result.CheckResult;
 import dev.isochrone.chaos.run.DrillRun;
 import dev.isochrone.chaos.run.RunEvents;
+import dev.isochrone.chaos.run.SmallOutboxes;
 import dev.isochrone.chaos.run.StopSignal;
 import dev.isochrone.chaos.scenario.Drill;
 import dev.isochrone.hlc.Ticker;
@@ -32,10 +33,10 @@ record DrillTestCluster(LocalDeployment deployment) implements AutoCloseable {
   private static final Duration TIMEOUT = Duration.ofMinutes(4);
 
   /**
-   * Starts a cluster. Without Toxiproxy, the test is skipped, or fails if {@code chaos.required} is
-   * set.
+   * Starts a cluster for a first drill. Without Toxiproxy, the test is skipped, or fails if {@code
+   * chaos.required} is set.
    */
-  static DrillTestCluster start(Path dir, NodeCommandLine program, String... regions)
+  static DrillTestCluster start(Path dir, NodeCommandLine program, Drill first, String... regions)
       throws Exception {
     boolean hasToxiproxy = ToxiproxyProgram.find(System.getenv()).isPresent();
     if (!hasToxiproxy && Boolean.getBoolean("chaos.required")) {
@@ -57,6 +58,7 @@ record DrillTestCluster(LocalDeployment deployment) implements AutoCloseable {
                     .with(new LocalDeploymentFile.ProxyPart(between, /* wan= */ null)),
                 program));
     try {
+      SmallOutboxes.prepare(cluster.deployment(), first);
       cluster.deployment().up(TIMEOUT, waitedFor -> {});
       return cluster;
     } catch (Exception e) {

@@ -38,7 +38,12 @@ class DrillsTest {
   void start(@TempDir Path dir) throws Exception {
     cluster =
         DrillTestCluster.start(
-            dir.resolve("world"), InstalledServers.program(), "ap-south", "eu-west", "us-east");
+            dir.resolve("world"),
+            InstalledServers.program(),
+            DrillCatalogue.find("region-isolation").orElseThrow(),
+            "ap-south",
+            "eu-west",
+            "us-east");
   }
 
   /** Checks logs and rows on the disks after all drills. */

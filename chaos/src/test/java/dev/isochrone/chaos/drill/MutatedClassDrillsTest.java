@@ -69,7 +69,7 @@ class MutatedClassDrillsTest {
             .limit(Math.max(2, chosen.requiredRegions()))
             .toArray(String[]::new);
     try (DrillTestCluster cluster =
-        DrillTestCluster.start(dir.resolve("world"), mutated, regions)) {
+        DrillTestCluster.start(dir.resolve("world"), mutated, chosen, regions)) {
       DrillRun.DrillResult result = cluster.run(chosen, drill + "-" + mutant);
 
       assertThat(DrillTestCluster.failed(result.record().checkResults())).contains(checkName);

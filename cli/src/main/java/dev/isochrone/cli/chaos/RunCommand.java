@@ -1,6 +1,7 @@
 package dev.isochrone.cli.chaos;
 
 import dev.isochrone.chaos.result.RunRecord;
+import dev.isochrone.chaos.run.SmallOutboxes;
 import dev.isochrone.chaos.scenario.Drill;
 import dev.isochrone.chaos.scenario.DrillCatalogue;
 import dev.isochrone.cli.InputException;
@@ -62,6 +63,9 @@ final class RunCommand implements Callable<Integer> {
           List<Drill> drills = all ? runnable(requested, drillCluster, view) : requested;
           for (Drill drill : drills) {
             drillCluster.checkCanRun(drill);
+          }
+          if (drillCluster.isOwn()) {
+            SmallOutboxes.prepare(drillCluster.deployment(), drills.get(0));
           }
           drillCluster.start(view);
           int worst = 0;

@@ -56,6 +56,7 @@ final class ClusterChanges {
       LocalDeployment deployment,
       ClusterObserver observer,
       WorkloadGroup workloads,
+      StepKills stepKills,
       Ticker ticker,
       StopSignal stopSignal,
       Consumer<CheckResult> checkResults) {
@@ -64,7 +65,7 @@ final class ClusterChanges {
     this.ticker = ticker;
     this.stopSignal = stopSignal;
     this.checkResults = checkResults;
-    this.regions = new RegionChanges(deployment, ticker, stopSignal, checkResults);
+    this.regions = new RegionChanges(deployment, stepKills, ticker, stopSignal, checkResults);
     this.departures = new RegionDepartures(deployment, observer, workloads, checkResults);
   }
 

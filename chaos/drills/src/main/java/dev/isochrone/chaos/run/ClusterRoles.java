@@ -10,11 +10,13 @@ import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.wire.cluster.NodeStatus;
 import dev.isochrone.wire.cluster.ReplicaStatus;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Predicate;
@@ -55,7 +57,17 @@ final class ClusterRoles implements RoleResolver {
    */
   void nextRound() {
     leaders.clear();
-    regions.forEach(region -> findLeader(region).ifPresent(node -> leaders.put(region, node)));
+    Collection<Outcome<NodeStatus>> nodes = observer.status().values();
+    regions.forEach(
+        region -> findLeader(region, nodes).ifPresent(node -> leaders.put(region, node)));
+  }
+
+  /** Returns the nodes that lead their regions now. Their roles stay as they are. */
+  Set<String> currentLeaders() {
+    Collection<Outcome<NodeStatus>> nodes = observer.status().values();
+    return regions.stream()
+        .flatMap(region -> findLeader(region, nodes).stream())
+        .collect(Collectors.toSet());
   }
 
   /** Replaces the letters in a text with the names of this cluster's regions. */
@@ -116,7 +128,7 @@ final class ClusterRoles implements RoleResolver {
     TimeLimit deadline = TimeLimit.in(ELECTION_MAX, ticker);
     StopSignal sleeper = new StopSignal();
     while (true) {
-      Optional<String> leader = findLeader(region);
+      Optional<String> leader = findLeader(region, observer.status().values());
       if (leader.isPresent()) {
         return leader.get();
       }
@@ -136,9 +148,9 @@ final class ClusterRoles implements RoleResolver {
    * Returns the node that claims to lead partition 0; if there are several, that of the latest
    * term.
    */
-  private Optional<String> findLeader(Region region) {
+  private static Optional<String> findLeader(Region region, Collection<Outcome<NodeStatus>> nodes) {
     record ObservedLeader(String node, long term) {}
-    return observer.status().values().stream()
+    return nodes.stream()
         .flatMap(outcome -> statusOf(outcome).stream())
         .filter(node -> node.region().equals(region))
         .flatMap(

@@ -168,6 +168,7 @@ public final class DrillRun {
     long from = enterPhase(Phase.Kind.FAULTS, drill.roundDuration().multipliedBy(drill.rounds()));
     ClusterRoles roles = new ClusterRoles(params.deployment(), regions, observer, params.ticker());
     Schedule schedule = Schedule.of(drill.faults());
+    StepKills stepKills = new StepKills(params, recorder, provenance.seed(), this::addCheckResult);
     try (Nemesis nemesis =
         new Nemesis(
             params.deployment(),
@@ -180,9 +181,11 @@ public final class DrillRun {
                 params.deployment(),
                 observer,
                 workloads,
+                stepKills,
                 params.ticker(),
                 params.stopSignal(),
                 this::addCheckResult),
+            stepKills,
             params.stopSignal())) {
       for (int round = 0; round < drill.rounds() && !params.stopSignal().isRequested(); round++) {
         if (round > 0) {

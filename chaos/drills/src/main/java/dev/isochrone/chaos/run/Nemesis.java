@@ -37,6 +37,7 @@ final class Nemesis implements AutoCloseable {
   private final RunEvents events;
   private final DiskFaults diskFaults;
   private final ClusterChanges changes;
+  private final StepKills stepKills;
   private final StopSignal stopSignal;
   private final TreeMap<Integer, ActiveFault> activeFaults = new TreeMap<>();
 
@@ -55,6 +56,7 @@ final class Nemesis implements AutoCloseable {
       RunEvents events,
       DiskFaults diskFaults,
       ClusterChanges changes,
+      StepKills stepKills,
       StopSignal stopSignal) {
     this.deployment = deployment;
     this.roles = roles;
@@ -63,6 +65,7 @@ final class Nemesis implements AutoCloseable {
     this.events = events;
     this.diskFaults = diskFaults;
     this.changes = changes;
+    this.stepKills = stepKills;
     this.stopSignal = stopSignal;
   }
 
@@ -113,6 +116,8 @@ final class Nemesis implements AutoCloseable {
       SortedSet<String> servers = kill.targets().resolve(roles);
       deployment.kill(servers);
       return () -> deployment.start(servers);
+    } else if (fault instanceof Fault.KillAtSteps killAtSteps) {
+      return stepKills.begin(killAtSteps.protocol(), roles.currentLeaders());
     } else if (fault instanceof Fault.LosePower losePower) {
       SortedSet<String> servers = losePower.targets().resolve(roles);
       deployment.kill(servers);

@@ -15,16 +15,15 @@ import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.wire.cluster.NodeStatus;
 import dev.isochrone.wire.cluster.ReplicaStatus;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.time.Duration;
-import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -35,17 +34,19 @@ import java.util.function.Predicate;
  */
 record RegionChanges(
     LocalDeployment deployment,
+    StepKills stepKills,
     Ticker ticker,
     StopSignal stopSignal,
     Consumer<CheckResult> checkResults) {
   private static final Duration START_MAX = Duration.ofMinutes(3);
   private static final Duration ADAPT_MAX = Duration.ofMinutes(3);
-  private static final Duration RETRY_INTERVAL = Duration.ofMillis(200);
+  private static final Duration RETRY_INTERVAL = Duration.ofMillis(500);
+  private static final Duration STATUS_MAX = Duration.ofSeconds(2);
   private static final String CLUSTER = "cluster";
   private static final double ROWS_MIN = 0.9;
 
-  /** Longer than a killed leader needs to be replaced. */
-  private static final String SMALL_OUTBOX = "disk: {outbox-age: 20s}\n";
+  /** The links say that all rows have arrived, so only the latest writes may be missing. */
+  private static final Duration ROWS_MAX = Duration.ofSeconds(15);
 
   /**
    * Adds a region.
@@ -62,8 +63,24 @@ record RegionChanges(
             .toList();
     long beginNanos = ticker.nanos();
     deployment.addRegion(joined, zones);
-    deployment.up(START_MAX, waitedFor -> {});
+    startServers();
     return () -> checkAllRows(joined, beginNanos);
+  }
+
+  /** Repeats {@code local up} if it fails while the drill kills a server. */
+  private void startServers() throws IOException, InterruptedException {
+    while (true) {
+      int kills = stepKills.count();
+      stepKills.awaitRestarts();
+      try {
+        deployment.up(START_MAX, waitedFor -> {});
+        return;
+      } catch (IOException e) {
+        if (stepKills.count() == kills) {
+          throw e;
+        }
+      }
+    }
   }
 
   /**
@@ -75,33 +92,12 @@ record RegionChanges(
   Nemesis.FaultRemoval outlast(Region region, SortedSet<String> servers)
       throws IOException, InterruptedException {
     deployment.kill(servers);
-    limitOutboxes(region);
-    check(
-        "is given up",
-        region,
-        ticker.nanos(),
-        nodes -> wrongLink(nodes, region, RegionChanges::isGivenUp));
+    SmallOutboxes.limitOthers(deployment, region);
+    check("is given up", region, ticker.nanos(), awaitLinks(region, RegionChanges::isGivenUp));
     long beginNanos = ticker.nanos();
     deployment.start(servers);
-    check(
-        "is back", region, beginNanos, nodes -> wrongLink(nodes, region, link -> !isGivenUp(link)));
+    check("is back", region, beginNanos, awaitLinks(region, link -> !isGivenUp(link)));
     return () -> checkAllRows(region, beginNanos);
-  }
-
-  /** Restarts the nodes of the other regions with the limit, unless they have it. */
-  private void limitOutboxes(Region away) throws IOException, InterruptedException {
-    List<String> changed = new ArrayList<>();
-    for (LocalDeployment.Server server : deployment.servers()) {
-      Path config = deployment.data(server.name()).resolveSibling("server.yaml");
-      if (server.kind() == LocalDeployment.Kind.NODE
-          && !server.region().equals(away)
-          && !Files.readString(config).contains(SMALL_OUTBOX)) {
-        Files.writeString(config, SMALL_OUTBOX, StandardOpenOption.APPEND);
-        changed.add(server.name());
-      }
-    }
-    deployment.stop(changed);
-    deployment.start(changed);
   }
 
   private static boolean isGivenUp(ReplicaStatus.Link link) {
@@ -115,33 +111,36 @@ record RegionChanges(
   }
 
   private void checkAllRows(Region region, long beginNanos) throws IOException {
-    check(
-        "has all rows",
-        region,
-        beginNanos,
-        nodes ->
-            missingRows(nodes, region)
-                .or(() -> wrongLink(nodes, region, RegionChanges::hasAllRows)));
+    Optional<String> problem = awaitLinks(region, RegionChanges::hasAllRows);
+    if (problem.isEmpty()) {
+      problem = await(ROWS_MAX, nodes -> missingRows(nodes, region));
+    }
+    check("has all rows", region, beginNanos, problem);
   }
 
-  /** Waits until the status of the nodes shows no problem. */
-  private void check(
-      String question,
-      Region region,
-      long beginNanos,
-      Function<List<NodeStatus>, Optional<String>> finder)
+  private Optional<String> awaitLinks(Region region, Predicate<ReplicaStatus.Link> condition)
       throws IOException {
-    TimeLimit deadline = TimeLimit.in(ADAPT_MAX, ticker);
+    return await(ADAPT_MAX, nodes -> wrongLink(nodes, region, condition));
+  }
+
+  /** Waits until the status of the nodes shows no problem. Returns the one that remains. */
+  private Optional<String> await(
+      Duration timeout, Function<List<NodeStatus>, Optional<String>> finder) throws IOException {
+    TimeLimit deadline = TimeLimit.in(timeout, ticker);
     Optional<String> problem = problem(finder);
     while (problem.isPresent() && !deadline.isExpired() && !stopSignal.isRequested()) {
       try {
         stopSignal.sleep(RETRY_INTERVAL);
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
-        throw new IOException("interrupted while " + region + " changed", e);
+        throw new IOException("interrupted while the regions changed", e);
       }
       problem = problem(finder);
     }
+    return problem;
+  }
+
+  private void check(String question, Region region, long beginNanos, Optional<String> problem) {
     Figures figures =
         Figures.NONE.with("change_ms", Duration.ofNanos(ticker.nanos() - beginNanos).toMillis());
     checkResults.accept(
@@ -167,14 +166,15 @@ record RegionChanges(
           .forEach(count -> rows.merge(node.region(), count.live(), Long::sum));
     }
     long most = rows.values().stream().mapToLong(Long::longValue).max().orElse(0);
-    Long own = rows.get(region);
-    return own != null && own < most * ROWS_MIN
+    long own = rows.getOrDefault(region, 0L);
+    return own < most * ROWS_MIN
         ? Optional.of(region + " has " + own + " rows, and others have " + most)
         : Optional.empty();
   }
 
   private Optional<String> problem(Function<List<NodeStatus>, Optional<String>> finder) {
-    try (IsochroneClient client = IsochroneClient.connect(deployment.clientConfig())) {
+    try (IsochroneClient client =
+        IsochroneClient.connect(deployment.clientConfig().withTimeout(STATUS_MAX))) {
       List<NodeStatus> nodes =
           client.status().values().stream()
               .flatMap(outcome -> outcome.fold(List::of, refusal -> List.<NodeStatus>of()).stream())
@@ -185,19 +185,34 @@ record RegionChanges(
     }
   }
 
-  private static Optional<String> wrongLink(
+  /** Every partition of the other regions must have a link; one without a leader has none. */
+  private Optional<String> wrongLink(
       List<NodeStatus> nodes, Region region, Predicate<ReplicaStatus.Link> condition) {
-    List<ReplicaStatus.Link> links =
-        nodes.stream()
-            .flatMap(node -> node.replicas().stream())
-            .flatMap(replica -> replica.outbox().links().stream())
-            .filter(link -> link.peer().equals(region))
-            .toList();
-    return links.isEmpty()
-        ? Optional.of("no link to " + region)
-        : links.stream()
-            .filter(condition.negate())
-            .findFirst()
-            .map(link -> "a link to " + region + " is " + link.state() + ": " + link.why());
+    SortedSet<String> unlinked = new TreeSet<>();
+    deployment.servers().stream()
+        .filter(server -> server.kind() == LocalDeployment.Kind.NODE)
+        .filter(server -> !server.region().equals(region))
+        .forEach(server -> unlinked.add(server.region() + "/0"));
+    Set<String> linked = new HashSet<>();
+    for (NodeStatus node : nodes) {
+      for (ReplicaStatus replica : node.replicas()) {
+        String partition = node.region() + "/" + replica.partition();
+        if (!node.region().equals(region)) {
+          unlinked.add(partition);
+        }
+        for (ReplicaStatus.Link link : replica.outbox().links()) {
+          if (link.peer().equals(region)) {
+            if (!condition.test(link)) {
+              return Optional.of("a link to " + region + " is " + link.state() + ": " + link.why());
+            }
+            linked.add(partition);
+          }
+        }
+      }
+    }
+    unlinked.removeAll(linked);
+    return unlinked.isEmpty()
+        ? Optional.empty()
+        : Optional.of("partitions " + unlinked + " have no link to " + region);
   }
 }

@@ -35,10 +35,10 @@ record RegionDepartures(
     WorkloadGroup workloads,
     Consumer<CheckResult> checkResults) {
 
-  /** The controllers may have to elect a leader first. */
-  private static final Duration BEGIN_MAX = Duration.ofMinutes(1);
+  /** The controllers may have to elect a leader first, or to start again. */
+  private static final Duration BEGIN_MAX = Duration.ofMinutes(2);
 
-  private static final Duration END_MAX = Duration.ofMinutes(2);
+  private static final Duration END_MAX = Duration.ofMinutes(3);
   private static final String CLUSTER = "cluster";
 
   /**
@@ -51,8 +51,15 @@ record RegionDepartures(
         IsochroneClient.connect(deployment.clientConfig().withTimeout(BEGIN_MAX))) {
       RegionEntry region = client.directory().region(order.region()).orElseThrow();
       Map<TableName, HlcTimestamp> lostAfter = new TreeMap<>();
-      for (RemovalPreview.TableChange table : client.removals().begin(order).tables()) {
-        table.lostAfter().ifPresent(time -> lostAfter.put(table.table(), time));
+      // If a kill hides the answer, the client repeats the order. The region may be removed by
+      // then, so that only the dry run names the lost writes.
+      for (RemovalPreview preview :
+          List.of(client.removals().preview(order), client.removals().begin(order))) {
+        for (RemovalPreview.TableChange table : preview.tables()) {
+          table
+              .lostAfter()
+              .ifPresent(time -> lostAfter.merge(table.table(), time, HlcTimestamp::max));
+        }
       }
       workloads.onRemoved(region, lostAfter);
     } catch (RefusedException e) {

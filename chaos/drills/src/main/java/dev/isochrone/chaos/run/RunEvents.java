@@ -7,7 +7,7 @@ import java.time.Duration;
 
 /**
  * Receives the events of a run. The thread that runs the drill calls all methods except {@link
- * #onProgress}.
+ * #onProgress} and, for kills at steps, {@link #onFault}.
  */
 public interface RunEvents {
   /** Ignores all events. */

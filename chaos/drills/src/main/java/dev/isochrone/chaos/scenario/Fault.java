@@ -11,6 +11,18 @@ public sealed interface Fault {
   record Kill(ServerSelector targets) implements Fault {}
 
   /**
+   * A server is killed at each step of a protocol, and started again soon. Ends when no step is
+   * left, or none follows.
+   */
+  record KillAtSteps(Protocol protocol) implements Fault {
+    /** With fewer regions, steps would find no region that can spare a node. */
+    @Override
+    public int requiredRegions() {
+      return 3;
+    }
+  }
+
+  /**
    * Machines lose their power: processes are killed, and started again at the end without trust in
    * files that may not have been synced.
    */
@@ -156,7 +168,10 @@ public sealed interface Fault {
 
   /** Returns whether servers are started at the end of the fault. */
   default boolean restartsServers() {
-    return this instanceof Kill || this instanceof LosePower || this instanceof ReplaceDisk;
+    return this instanceof Kill
+        || this instanceof KillAtSteps
+        || this instanceof LosePower
+        || this instanceof ReplaceDisk;
   }
 
   /**
@@ -164,7 +179,9 @@ public sealed interface Fault {
    * stands still meanwhile.
    */
   default boolean waitsForCluster() {
-    return this instanceof ChangeCluster || this instanceof RestartInTurn;
+    return this instanceof ChangeCluster
+        || this instanceof RestartInTurn
+        || this instanceof KillAtSteps;
   }
 
   /** Returns whether all regions take writes while the cluster changes. */

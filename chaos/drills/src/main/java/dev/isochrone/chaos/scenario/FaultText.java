@@ -24,6 +24,9 @@ final class FaultText {
   private static final List<Syntax> SYNTAXES =
       List.of(
           new Syntax(
+              "kill at every step of (.+)",
+              matcher -> new Fault.KillAtSteps(Protocol.parse(matcher.group(1)))),
+          new Syntax(
               "kill (.+)", matcher -> new Fault.Kill(ServerSelector.parse(matcher.group(1)))),
           new Syntax(
               "unplug (.+)",
@@ -87,7 +90,7 @@ final class FaultText {
     throw new IllegalArgumentException(
         "'"
             + text
-            + "' is not a fault; use 'kill leader of A', 'unplug leader of A', 'pause leader of A', 'empty"
+            + "' is not a fault; use 'kill leader of A', 'kill at every step of a copy', 'unplug leader of A', 'pause leader of A', 'empty"
             + " disk of follower of A', 'lose logs of follower of A', 'revert disk of follower of A', 'replace"
             + " follower of A', 'drain follower of A', 'double follower of A', 'lose disk of"
             + " controllers of A', 'join region like A', 'outlast A', 'remove region A', 'lose region A', 'restart nodes of A in turn', 'move clock of leader of A 1h ahead', 'press 3 times', 'refuse A from others', 'cut A from others', 'slow A from B by 150ms~20ms', 'narrow A from"
@@ -98,6 +101,8 @@ final class FaultText {
   static String of(Fault fault) {
     if (fault instanceof Fault.Kill kill) {
       return "kill " + kill.targets();
+    } else if (fault instanceof Fault.KillAtSteps killAtSteps) {
+      return "kill at every step of " + killAtSteps.protocol().text();
     } else if (fault instanceof Fault.LosePower losePower) {
       return "unplug " + losePower.targets();
     } else if (fault instanceof Fault.ReplaceDisk replaceDisk) {

@@ -1,7 +1,8 @@
 drill: region-add
 about: >-
-  A region joins the cluster while clients write, and gets copies of all rows. A leader is killed while it copies. No acknowledged write is lost, and the new region ends up with the same rows.
+  A region joins the cluster while clients write, and gets copies of all rows. A leader is killed at every step of the copy. No acknowledged write is lost, and the new region ends up with the same rows.
 loads: [registers, documents, inserts]
+calibrate: 5s
 faults:
-  - for 15s, join region like A
-  - after 1s, for 4s, kill leader of B
+  - for 200ms, kill at every step of a copy
+  - for 100ms, join region like A

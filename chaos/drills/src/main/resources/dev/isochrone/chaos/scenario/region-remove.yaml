@@ -1,10 +1,9 @@
 drill: region-remove
 about: >-
-  A distant region leaves the cluster while clients write, and leaders and a controller are killed. Its rows get a new home. No acknowledged write is lost, and reads stay linearizable.
+  A distant region leaves the cluster while clients write, and a leader or a controller is killed at every step. Its rows get a new home. No acknowledged write is lost, and reads stay linearizable.
 loads: [registers, documents, inserts]
+calibrate: 3s
 faults:
-  - for 12s, slow nodes of A from nodes of B by 400ms
-  - after 2s, for 14s, remove region A
-  - after 3s, for 3s, kill leader of A
-  - after 5s, for 3s, kill leader of B
-  - after 8s, for 2s, kill controllers of C
+  - for 2200ms, slow nodes of A from nodes of B by 400ms
+  - after 2s, for 300ms, kill at every step of a removal
+  - after 2s, for 100ms, remove region A

@@ -1,9 +1,9 @@
 drill: region-returns-late
 about: >-
-  A region is away until the others no longer keep the changes that it lacks. It returns while clients write, and gets copies of all rows. Leaders on both sides are killed while it copies.
+  A region is away until the others no longer keep the changes that it lacks. It returns while clients write, and gets copies of all rows. A leader on either side is killed at every step of the copy.
 loads: [registers, inserts]
+calibrate: 3s
 faults:
-  - for 6s, slow nodes of A from nodes of B by 1s
-  - for 8s, outlast A
-  - for 3s, kill leader of B
-  - after 3s, for 3s, kill leader of A
+  - for 200ms, slow nodes of A from nodes of B by 400ms
+  - for 300ms, kill at every step of a copy
+  - for 100ms, outlast A

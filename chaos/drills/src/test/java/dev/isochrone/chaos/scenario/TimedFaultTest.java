@@ -16,6 +16,7 @@ class TimedFaultTest {
   @ValueSource(
       strings = {
         "for 8s, kill leader of A",
+        "for 1s, kill at every step of a copy",
         "for 8s, unplug second follower of A",
         "for 8s, move clock of leader of A 1h ahead",
         "for 8s, move clock of nodes of A 90s behind",
@@ -59,6 +60,7 @@ class TimedFaultTest {
         "kill leader of A",
         "for 0s, kill leader of A",
         "for 8s, kill",
+        "for 8s, kill at every step of a dance",
         "for 8s, empty disk",
         "for 8s, move clock of A 1h",
         "for 8s, move clock of A 0s ahead",

@@ -1,0 +1,124 @@
+package dev.isochrone.chaos.run;
+
+import dev.isochrone.chaos.check.Figures;
+import dev.isochrone.chaos.check.Verdict;
+import dev.isochrone.chaos.scenario.Protocol;
+import dev.isochrone.local.deployment.LocalDeployment.Kind;
+import dev.isochrone.local.deployment.LocalDeployment.Server;
+import dev.isochrone.model.Region;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.random.RandomGenerator;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Decides from the lines of the servers' logs which server to kill, once for each step of a
+ * protocol. A node is spared until the node that was killed before in its region serves again,
+ * because the region would lose its majority. If no server can be killed for a step, the step waits
+ * for its next line. Pure; not thread-safe.
+ */
+final class KillPlanner {
+  static final Pattern LEADS = Pattern.compile("partition \\d+: this node leads");
+  static final Pattern SERVES = Pattern.compile(" serves (clients|servers) at ");
+
+  /** A server to kill now. */
+  record Kill(Server server, Protocol.Step step) {}
+
+  private final Protocol protocol;
+  private final Predicate<Server> isRunning;
+
+  /** The steps without a kill, and whether their counterpart is the first choice. */
+  private final Map<Protocol.Step, Boolean> open = new LinkedHashMap<>();
+
+  private final SortedMap<Region, Server> leaders = new TreeMap<>();
+  private final Set<Server> away = new HashSet<>();
+
+  KillPlanner(Protocol protocol, RandomGenerator random, Predicate<Server> isRunning) {
+    this.protocol = protocol;
+    this.isRunning = isRunning;
+    protocol.steps().forEach(step -> open.put(step, random.nextBoolean()));
+  }
+
+  /** Notes that a node leads, as the cluster said before the first line. */
+  void onLeader(Server node) {
+    leaders.put(node.region(), node);
+  }
+
+  /** Takes the next line of a server's log. */
+  Optional<Kill> onLine(Server server, String line) {
+    if (LEADS.matcher(line).find()) {
+      onLeader(server);
+    } else if (SERVES.matcher(line).find()) {
+      away.remove(server);
+    }
+    for (Protocol.Step step : protocol.steps()) {
+      Matcher matcher = step.line().matcher(line);
+      if (open.containsKey(step) && matcher.find()) {
+        Optional<Server> victim =
+            candidates(step, server, matcher.group(1)).stream().filter(this::canKill).findFirst();
+        if (victim.isPresent()) {
+          open.remove(step);
+          away.add(victim.get());
+        }
+        return victim.map(chosen -> new Kill(chosen, step));
+      }
+    }
+    return Optional.empty();
+  }
+
+  private List<Server> candidates(Protocol.Step step, Server actor, String namedRegion) {
+    List<Server> candidates = new ArrayList<>(List.of(actor));
+    for (Server leader : leaders.values()) {
+      boolean isNamed = leader.region().name().equals(namedRegion);
+      boolean isCounterpart =
+          switch (step.counterpart()) {
+            case NONE -> false;
+            case NAMED_REGION -> isNamed;
+            case THIRD_REGION -> !isNamed;
+          };
+      if (isCounterpart && !leader.equals(actor)) {
+        candidates.add(leader);
+      }
+    }
+    if (open.getOrDefault(step, false)) {
+      Collections.reverse(candidates);
+    }
+    return candidates;
+  }
+
+  private boolean canKill(Server server) {
+    boolean isSpared =
+        server.kind() == Kind.NODE
+            && away.stream()
+                .anyMatch(
+                    other -> other.kind() == Kind.NODE && other.region().equals(server.region()));
+    return !isSpared && !away.contains(server) && isRunning.test(server);
+  }
+
+  /** Returns whether every step had its kill. */
+  boolean isComplete() {
+    return open.isEmpty();
+  }
+
+  /** Passes only if every step had its kill. */
+  Verdict verdict() {
+    int steps = protocol.steps().size();
+    Figures figures = Figures.NONE.with("steps", steps).with("step_kills", steps - open.size());
+    return isComplete()
+        ? new Verdict.Passed(figures)
+        : new Verdict.Inconclusive(
+            "no server was killed at %s: none logged it at level info, or those that did were spared"
+                .formatted(open.keySet().stream().map(Protocol.Step::name).toList()),
+            figures);
+  }
+}

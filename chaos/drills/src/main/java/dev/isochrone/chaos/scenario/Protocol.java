@@ -1,0 +1,117 @@
+package dev.isochrone.chaos.scenario;
+
+import static dev.isochrone.chaos.scenario.Protocol.Counterpart.NAMED_REGION;
+import static dev.isochrone.chaos.scenario.Protocol.Counterpart.NONE;
+import static dev.isochrone.chaos.scenario.Protocol.Counterpart.THIRD_REGION;
+
+import java.util.Arrays;
+import java.util.List;
+import java.util.regex.Pattern;
+
+/**
+ * A protocol at whose steps a drill kills servers. A step is known by the line that a server logs
+ * after it.
+ *
+ * <p>A region never loses two nodes at once. So the counterparts are chosen such that, of three
+ * regions, one that logs the next step still has all its nodes.
+ */
+public enum Protocol {
+  /** A region gets a copy of all rows: docs/adr/0026. */
+  COPY(
+      "a copy",
+      step("copy is needed", "partition \\d+: REGION needs a copy of all rows", NONE),
+      step("copy begins", "the copy for REGION begins", NAMED_REGION),
+      step("copy is under way", "the copy for REGION is under way", NAMED_REGION),
+      step("copy ends", "the copy for REGION has arrived", NAMED_REGION)),
+
+  /** A region leaves as planned: docs/adr/0030. */
+  REMOVAL(
+      "a removal",
+      recorded(),
+      step("freeze", "frozen, because its region REGION departs", NONE),
+      round(1, NAMED_REGION),
+      round(2, NAMED_REGION),
+      round(3, NAMED_REGION),
+      removed(),
+      relay()),
+
+  /** A lost region is forgotten: docs/adr/0030. */
+  LOSS(
+      "a loss",
+      recorded(),
+      step("seal", "sealed REGION, and takes nothing more", THIRD_REGION),
+      relay(),
+      round(1, THIRD_REGION),
+      removed());
+
+  /**
+   * One step.
+   *
+   * @param line finds the step in a log; its first group is a region
+   */
+  public record Step(String name, Pattern line, Counterpart counterpart) {}
+
+  /** The partition leader that may be killed instead of the server that took a step. */
+  public enum Counterpart {
+    NONE,
+    /** That of the region that the line names. */
+    NAMED_REGION,
+    /** That of a region that the line does not name. */
+    THIRD_REGION
+  }
+
+  private final String text;
+
+  // List.of returns an immutable list.
+  @SuppressWarnings("ImmutableEnumChecker")
+  private final List<Step> steps;
+
+  Protocol(String text, Step... steps) {
+    this.text = text;
+    this.steps = List.of(steps);
+  }
+
+  /** Returns the steps in their usual order. */
+  public List<Step> steps() {
+    return steps;
+  }
+
+  /** The name in the text of a fault. */
+  public String text() {
+    return text;
+  }
+
+  static Protocol parse(String text) {
+    return Arrays.stream(values())
+        .filter(protocol -> protocol.text.equals(text))
+        .findAny()
+        .orElseThrow(
+            () ->
+                new IllegalArgumentException(
+                    "'%s' has no steps; use one of %s"
+                        .formatted(text, Arrays.stream(values()).map(Protocol::text).toList())));
+  }
+
+  private static Step recorded() {
+    return step("departure is recorded", "regions \\[REGION.*] depart; flushing", NONE);
+  }
+
+  private static Step relay() {
+    return step("relay", "relays what other regions may lack of REGION", THIRD_REGION);
+  }
+
+  private static Step round(int number, Counterpart counterpart) {
+    return step(
+        "flush round " + number,
+        "regions \\[REGION.*] depart; round " + number + " of flushes is complete",
+        counterpart);
+  }
+
+  private static Step removed() {
+    return step("removal", "region REGION is removed;", THIRD_REGION);
+  }
+
+  private static Step step(String name, String line, Counterpart counterpart) {
+    return new Step(name, Pattern.compile(line.replace("REGION", "\\b([\\w-]+)")), counterpart);
+  }
+}

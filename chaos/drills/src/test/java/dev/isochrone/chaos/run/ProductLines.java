@@ -1,0 +1,70 @@
+package dev.isochrone.chaos.run;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+/** Lines of the servers' logs. Each is made from a text that the product's source must contain. */
+final class ProductLines {
+  private static final String NODE = "zone-node/src/main/java/dev/isochrone/zone/";
+  private static final String COMMANDS = "cli/src/main/java/dev/isochrone/cli/server/";
+  private static final String DRIVER =
+      "region-controller/src/main/java/dev/isochrone/region/control/DepartureDriver.java";
+
+  private ProductLines() {}
+
+  /** The line of a step that concerns this region. */
+  static String step(String name, String region) {
+    String regions = "[" + region + "]";
+    return switch (name) {
+      case "copy is needed" -> partition("%s needs a copy of all rows", region);
+      case "copy begins" -> partition("the copy for %s begins", region);
+      case "copy is under way" ->
+          partition("the copy for %s is under way, with %s rows", region, 7);
+      case "copy ends" -> partition("the copy for %s has arrived completely", region);
+      case "freeze" -> partition("frozen, because its region %s departs", region);
+      case "seal" -> partition("sealed %s, and takes nothing more from it", region);
+      case "relay" -> partition("relays what other regions may lack of %s", region);
+      case "departure is recorded" ->
+          line(DRIVER, "regions {} depart; flushing all partitions", regions);
+      case "flush round 1", "flush round 2", "flush round 3" ->
+          line(
+              DRIVER,
+              "regions {} depart; round {} of flushes is complete",
+              regions,
+              name.charAt(name.length() - 1));
+      case "removal" -> line(DRIVER, "region {} is removed; its rows have new homes", region);
+      default -> throw new AssertionError("no line for the step " + name);
+    };
+  }
+
+  static String leads() {
+    return line(NODE + "PartitionLinks.java", "partition {}: this node leads", 0);
+  }
+
+  static String nodeServes() {
+    return line(COMMANDS + "NodeCommand.java", " serves clients at ");
+  }
+
+  static String controllerServes() {
+    return line(COMMANDS + "ControllerCommand.java", " serves servers at ");
+  }
+
+  private static String partition(String format, Object... values) {
+    String event = line(NODE + "PartitionEvents.java", format, values);
+    return line(NODE + "PartitionLinks.java", "partition {}: {}", 0, event);
+  }
+
+  private static String line(String source, String format, Object... values) {
+    try {
+      boolean isInSource = Files.readString(Path.of("../..", source)).contains('"' + format + '"');
+      assertThat(isInSource).as("%s contains \"%s\"", source, format).isTrue();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    return format.replace("{}", "%s").formatted(values);
+  }
+}
