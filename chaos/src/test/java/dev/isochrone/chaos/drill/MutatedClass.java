@@ -84,11 +84,11 @@ enum MutatedClass {
       "version.at().isAfter(sharedUpTo())",
       "false"),
 
-  /** A region that leaves goes on taking writes. */
-  NEVER_FROZEN(
+  /** The heir of a departed region refuses writes to the rows that it inherits. */
+  INHERITANCE_REFUSED(
       "zone-node/src/main/java/dev/isochrone/zone/partition/RoutingRules.java",
-      "departures.contains(identity.self().origin())",
-      "false"),
+      "&& !departures.byOrigin().isEmpty());",
+      "&& false);"),
   /** Each region keeps the version it received first. */
   FIRST_ONE_WINS(
       "conflict-resolution/src/main/java/dev/isochrone/conflict/VersionMerger.java",

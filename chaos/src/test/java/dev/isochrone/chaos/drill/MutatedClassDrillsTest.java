@@ -40,7 +40,7 @@ class MutatedClassDrillsTest {
     "region-add, ROWS_NOT_COPIED, cluster: has all rows",
     "region-returns-late, ROWS_NOT_COPIED, inserts: regions are identical",
     "region-lost, NOTHING_RELAYED, inserts: regions are identical",
-    "region-remove, NEVER_FROZEN, registers: linearizable",
+    "region-remove, INHERITANCE_REFUSED, inserts: rows have one new home",
     "region-isolation, FIRST_ONE_WINS, documents: regions are identical",
     "region-isolation, LOSSES_UNRECORDED, documents: no write is lost silently",
     "bad-wan, STALENESS_DENIED, registers: reads are as fresh as reported",
