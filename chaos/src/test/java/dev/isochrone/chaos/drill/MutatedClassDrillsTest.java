@@ -40,7 +40,7 @@ class MutatedClassDrillsTest {
     "region-add, ROWS_NOT_COPIED, cluster: has all rows",
     "region-returns-late, ROWS_NOT_COPIED, inserts: regions are identical",
     "region-lost, NOTHING_RELAYED, inserts: regions are identical",
-    "region-remove, NEVER_FROZEN, registers: linearizable",
+    "region-remove, INHERITANCE_REFUSED, inserts: rows have one new home",
     "region-isolation, FIRST_ONE_WINS, documents: regions are identical",
     "region-isolation, LOSSES_UNRECORDED, documents: no write is lost silently",
     "bad-wan, STALENESS_DENIED, registers: reads are as fresh as reported",
@@ -69,7 +69,7 @@ class MutatedClassDrillsTest {
             .limit(Math.max(2, chosen.requiredRegions()))
             .toArray(String[]::new);
     try (DrillTestCluster cluster =
-        DrillTestCluster.start(dir.resolve("world"), mutated, regions)) {
+        DrillTestCluster.start(dir.resolve("world"), mutated, chosen, regions)) {
       DrillRun.DrillResult result = cluster.run(chosen, drill + "-" + mutant);
 
       assertThat(DrillTestCluster.failed(result.record().checkResults())).contains(checkName);
