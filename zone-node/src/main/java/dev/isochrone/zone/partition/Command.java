@@ -238,8 +238,8 @@ public sealed interface Command {
   }
 
   /**
-   * Removes what no region needs any more, without a trace. The leader chose it by its clock and
-   * configuration, which apply must not use.
+   * Removes what no region needs any more. The leader chose it by its clock and configuration,
+   * which apply must not use.
    *
    * @param rows deleted rows and rows of dropped tables, each by its newest version
    */

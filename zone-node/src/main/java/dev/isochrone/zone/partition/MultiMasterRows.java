@@ -1,5 +1,6 @@
 package dev.isochrone.zone.partition;
 
+import dev.isochrone.conflict.ForgottenDeletions;
 import dev.isochrone.conflict.LocalWriteResult;
 import dev.isochrone.conflict.MergedRow;
 import dev.isochrone.conflict.NewVersion;
@@ -40,8 +41,10 @@ import java.util.Optional;
  * @param self the origin of versions that this partition creates
  * @param limits limits for versions that this region adds to a row
  * @param departures regions that can't decide any more which of their versions were lost
+ * @param forgotten deletions that this partition removed from {@code vector} tables
  */
-public record MultiMasterRows(Origin self, SiblingLimits limits, Departures departures) {
+public record MultiMasterRows(
+    Origin self, SiblingLimits limits, Departures departures, ForgottenDeletions forgotten) {
   /**
    * Adds a local write to the change set.
    *
@@ -55,7 +58,9 @@ public record MultiMasterRows(Origin self, SiblingLimits limits, Departures depa
       NewVersion newVersion,
       Optional<StoredRow> newest) {
     Optional<SiblingSet> stored = decodeVersions(key, newest);
-    LocalWriteResult result = VersionMerger.mergeLocal(policy(rule), stored, newVersion, limits);
+    NewVersion written =
+        policy(rule) == ConflictPolicy.VECTOR ? forgotten.addTo(newVersion, stored) : newVersion;
+    LocalWriteResult result = VersionMerger.mergeLocal(policy(rule), stored, written, limits);
     if (result instanceof MergedRow merged) {
       changes.putLocalVersion(key, row(key, merged.row()), newest);
       updateConflicts(
@@ -125,8 +130,12 @@ public record MultiMasterRows(Origin self, SiblingLimits limits, Departures depa
   private Optional<Refusal> copy(RowChangeSet changes, ActiveRule rule, Change change)
       throws FormatException {
     Optional<SiblingSet> stored = decodeVersions(change.key(), changes.newest(change.key()));
+    SiblingSet copied = SiblingCodec.decode(change.key(), change.record());
+    if (policy(rule) == ConflictPolicy.VECTOR && forgotten.isRestoredBy(copied, stored)) {
+      return Optional.empty();
+    }
     List<RowVersion> taken =
-        SiblingCodec.decode(change.key(), change.record()).versions().values().stream()
+        copied.versions().values().stream()
             .filter(version -> isTaken(version, stored, policy(rule)))
             .toList();
     return taken.isEmpty()

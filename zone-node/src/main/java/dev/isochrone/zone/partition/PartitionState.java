@@ -24,8 +24,10 @@ import dev.isochrone.zone.store.record.PeerProgress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /**
  * The state of a partition. Applying an entry depends only on the previous state, the log position
@@ -175,7 +177,8 @@ public final class PartitionState {
         lineage,
         rows.digest(),
         sessions.digest(),
-        new PartitionMetadata.Tables(cursors, peers, rules, rows.rowCounts(), departures));
+        new PartitionMetadata.Tables(
+            cursors, peers, rules, rows.rowCounts(), departures, rows.forgotten()));
   }
 
   /** Applies the commands of one entry, in order. */
@@ -382,7 +385,9 @@ public final class PartitionState {
 
     @Override
     public ApplyResult remove(Command.Remove command) {
-      rows.remove(command, rules);
+      Set<Origin> regions = new TreeSet<>(peers.keySet());
+      identity.ifPresent(own -> regions.add(own.self().origin()));
+      rows.remove(command, rules, regions);
       return ApplyResult.Acknowledged.NOTED;
     }
 

@@ -1,5 +1,6 @@
 package dev.isochrone.zone.partition;
 
+import dev.isochrone.conflict.ForgottenDeletions;
 import dev.isochrone.conflict.SiblingLimits;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.Stamp;
@@ -44,9 +45,12 @@ record RoutingRules(
   }
 
   /** Merges writes to multi-master tables. */
-  MultiMasterRows multiMaster() {
+  MultiMasterRows multiMaster(ForgottenDeletions forgotten) {
     return new MultiMasterRows(
-        identity.self().origin(), SiblingLimits.forRegions(peers.size() + 1), departures);
+        identity.self().origin(),
+        SiblingLimits.forRegions(peers.size() + 1),
+        departures,
+        forgotten);
   }
 
   /** Refuses a mutation that was routed by an outdated rule or belongs to another partition. */

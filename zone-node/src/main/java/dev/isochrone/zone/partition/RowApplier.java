@@ -1,8 +1,10 @@
 package dev.isochrone.zone.partition;
 
+import dev.isochrone.conflict.ForgottenDeletions;
 import dev.isochrone.conflict.HomedVersionOrder;
 import dev.isochrone.conflict.NewVersion;
 import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.Origin;
 import dev.isochrone.model.Version;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.bytes.FormatException;
@@ -16,6 +18,7 @@ import dev.isochrone.model.row.ChangeBatch;
 import dev.isochrone.model.row.RecordCodec;
 import dev.isochrone.model.row.RowKey;
 import dev.isochrone.model.row.RowVersion;
+import dev.isochrone.model.table.ConflictPolicy;
 import dev.isochrone.zone.store.PartitionStore;
 import dev.isochrone.zone.store.record.ActiveRule;
 import dev.isochrone.zone.store.record.Digest;
@@ -24,7 +27,9 @@ import dev.isochrone.zone.store.record.RowCountKey;
 import dev.isochrone.zone.store.record.StoredRow;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Applies the row changes of writes and of replicated batches, each as a whole. {@code
@@ -35,10 +40,12 @@ final class RowApplier {
 
   private final PartitionRows rows;
   private final OutboxAppender outbox;
+  private ForgottenDeletions forgotten;
 
   RowApplier(PartitionStore store, PartitionMetadata metadata) {
     this.rows = new PartitionRows(store, metadata);
     this.outbox = new OutboxAppender(store, metadata.outbox().last());
+    this.forgotten = metadata.tables().forgotten();
   }
 
   long outboxLast() {
@@ -51,6 +58,10 @@ final class RowApplier {
 
   SortedMap<RowCountKey, Long> rowCounts() {
     return rows.rowCounts();
+  }
+
+  ForgottenDeletions forgotten() {
+    return forgotten;
   }
 
   /** Begins an entry with this closed timestamp. */
@@ -108,7 +119,7 @@ final class RowApplier {
         new NewVersion(
             version.stamp(), mutation.document(), mutation.writtenBy(), mutation.context());
     return rules
-        .multiMaster()
+        .multiMaster(forgotten)
         .write(changes, rule, key, newVersion, newest)
         .map(ApplyResult.Refused::new);
   }
@@ -152,7 +163,7 @@ final class RowApplier {
     return new RowCopier(rows, outbox, rules);
   }
 
-  private static Optional<Refusal> addRemoteChange(
+  private Optional<Refusal> addRemoteChange(
       RowChangeSet changes, ChangeBatch batch, Change change, RoutingRules rules)
       throws FormatException {
     Optional<ActiveRule> rule = rules.forRow(change.key());
@@ -167,7 +178,7 @@ final class RowApplier {
     }
     return rule.get().policy().isPresent()
         ? rules
-            .multiMaster()
+            .multiMaster(forgotten)
             .mergeRemote(changes, rule.get(), batch.source().origin().origin(), change)
         : addHomedChange(changes, change);
   }
@@ -195,17 +206,30 @@ final class RowApplier {
   /**
    * Removes rows and conflict records that no region needs any more. Keeps a row that has changed
    * since the leader chose it, or that is live in a table that still exists.
+   *
+   * @param regions the origins of this region and its peers
    */
-  void remove(Command.Remove command, SortedMap<Integer, ActiveRule> rules) {
+  void remove(Command.Remove command, SortedMap<Integer, ActiveRule> rules, Set<Origin> regions) {
     for (RowKey chosen : command.rows()) {
       ActiveRule rule = rules.get(chosen.key().tableId());
       boolean isDropped = rule != null && rule.isDropped();
       rows.newest(chosen.key())
           .filter(row -> row.version().equals(chosen.version()))
           .filter(row -> isDropped || RecordCodec.isTombstone(row.record()))
-          .ifPresent(row -> rows.remove(chosen.key(), row));
+          .ifPresent(row -> remove(chosen.key(), row, rule, regions));
     }
     command.conflicts().forEach(rows::removeConflict);
+  }
+
+  private void remove(
+      StoredKey key, StoredRow row, @Nullable ActiveRule rule, Set<Origin> regions) {
+    // Rows of dropped tables go before the horizon, so their stamps could cover live versions.
+    if (rule != null
+        && !rule.isDropped()
+        && rule.policy().equals(Optional.of(ConflictPolicy.VECTOR))) {
+      forgotten = forgotten.with(MultiMasterRows.decode(key, row), regions);
+    }
+    rows.remove(key, row);
   }
 
   private static Optional<Refusal> invalid(String message) {

@@ -1,5 +1,6 @@
 package dev.isochrone.zone.comparison;
 
+import dev.isochrone.conflict.ForgottenDeletions;
 import dev.isochrone.consensus.LogPosition;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.Origin;
@@ -90,7 +91,12 @@ final class RegionRows implements AutoCloseable {
         PartitionMetadata.OutboxMarks.EMPTY,
         Digest.ZERO,
         new PartitionMetadata.Tables(
-            cursors, new TreeMap<>(), new TreeMap<>(), new TreeMap<>(), departures));
+            cursors,
+            new TreeMap<>(),
+            new TreeMap<>(),
+            new TreeMap<>(),
+            departures,
+            ForgottenDeletions.NONE));
   }
 
   @Override

@@ -4,6 +4,7 @@ import dev.isochrone.consensus.LogPosition;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.Origin;
 import dev.isochrone.model.Stamp;
+import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.model.request.Condition;
@@ -13,6 +14,7 @@ import dev.isochrone.model.row.ChangeBatch;
 import dev.isochrone.model.row.ConflictCodec;
 import dev.isochrone.model.row.ConflictRecord;
 import dev.isochrone.model.row.OriginPartition;
+import dev.isochrone.model.row.RowKey;
 import dev.isochrone.model.row.RowVersion;
 import dev.isochrone.model.row.SiblingCodec;
 import dev.isochrone.model.row.SiblingSet;
@@ -128,14 +130,45 @@ public final class MultiMasterHarness implements AutoCloseable {
     return all;
   }
 
+  /** Reads the row and deletes it. */
+  public void delete(Member region, StoredKey key) {
+    write(
+        region,
+        key,
+        region.row(key).map(row -> new Read(key, row.context(), seenBy(row))),
+        Optional.empty());
+  }
+
+  /** Writes the row with a context that covers nothing. */
+  public void putUnread(Member region, StoredKey key) {
+    write(
+        region,
+        key,
+        Optional.of(new Read(key, CausalContext.EMPTY, Set.of())),
+        Optional.of(Entries.document(2)));
+  }
+
+  /** Writes the row without a context. */
+  public void put(Member region, StoredKey key) {
+    write(region, key, Optional.empty(), Optional.of(Entries.document(1)));
+  }
+
   private void write(Member region, StoredKey key, Optional<Read> read) {
+    write(
+        region,
+        key,
+        read,
+        random.nextInt(5) == 0
+            ? Optional.empty()
+            : Optional.of(Entries.document(random.nextInt(1 << 16))));
+  }
+
+  private void write(Member region, StoredKey key, Optional<Read> read, Optional<Bytes> document) {
     Set<Stamp> seenHere = region.row(key).map(this::seenBy).orElse(Set.of());
     Mutation mutation =
         new Mutation(
             key,
-            random.nextInt(5) == 0
-                ? Optional.empty()
-                : Optional.of(Entries.document(random.nextInt(1 << 16))),
+            document,
             Condition.None.NONE,
             new Mutation.RoutedBy(1, 0),
             new RowVersion.WrittenBy(1, 1),
@@ -261,12 +294,27 @@ public final class MultiMasterHarness implements AutoCloseable {
       return last;
     }
 
+    /** Removes the row if it is deleted. */
+    public void forget(StoredKey key) {
+      row(key)
+          .ifPresent(
+              row ->
+                  apply(
+                      new Command.Remove(
+                          List.of(new RowKey(key, row.newest().version())), List.of()),
+                      HlcTimestamp.MIN));
+    }
+
     /** Flushes the store, or crashes it and replays the log. */
     void disrupt() {
       if (random.nextBoolean()) {
         store.flush().join();
-        return;
+      } else {
+        crash();
       }
+    }
+
+    void crash() {
       store.abandon();
       disk = disk.reopened();
       store = open(disk);

@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 
 /**
  * A simple reference model of multi-master rows: a list of versions, from which the conflict policy
@@ -40,10 +41,14 @@ final class MultiMasterModel {
   /** The changes that a command creates for peers, in order and without real sequences. */
   final List<Change> outboxChanges = new ArrayList<>();
 
+  /** Covers the deletions that were removed from {@code vector} tables. */
+  CausalContext forgotten = CausalContext.EMPTY;
+
   MultiMasterModel copy() {
     MultiMasterModel copy = new MultiMasterModel();
     rows.forEach((key, versions) -> copy.rows.put(key, new ArrayList<>(versions)));
     copy.conflicts.putAll(conflicts);
+    copy.forgotten = forgotten;
     return copy;
   }
 
@@ -53,6 +58,22 @@ final class MultiMasterModel {
 
   SortedMap<ConflictId, ConflictRecord> conflicts() {
     return conflicts;
+  }
+
+  void remove(StoredKey key, ActiveRule rule, Predicate<Origin> isKnown) {
+    if (!rule.isDropped() && rule.policy().equals(Optional.of(ConflictPolicy.VECTOR))) {
+      for (RowVersion deletion : rows.getOrDefault(key, List.of())) {
+        forgotten = forgotten.with(deletion.version().stamp());
+        deletion
+            .context()
+            .upTo()
+            .forEach(
+                (origin, at) ->
+                    forgotten =
+                        isKnown.test(origin) ? forgotten.with(new Stamp(at, origin)) : forgotten);
+      }
+    }
+    rows.remove(key);
   }
 
   Optional<SiblingSet> row(StoredKey key) {
@@ -74,6 +95,9 @@ final class MultiMasterModel {
     }
     CausalContext causalContext =
         mutation.context().orElse(current.map(SiblingSet::context).orElse(CausalContext.EMPTY));
+    if (current.isEmpty() && rule.policy().equals(Optional.of(ConflictPolicy.VECTOR))) {
+      causalContext = causalContext.join(forgotten);
+    }
     if (causalContext.upTo().values().stream().anyMatch(at -> at.compareTo(stamp.at()) >= 0)) {
       return Optional.of(RefusalCode.UNREAD);
     }

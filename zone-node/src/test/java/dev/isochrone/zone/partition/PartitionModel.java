@@ -1,6 +1,7 @@
 package dev.isochrone.zone.partition;
 
 import com.google.common.hash.Hashing;
+import dev.isochrone.conflict.ForgottenDeletions;
 import dev.isochrone.consensus.LogPosition;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.Origin;
@@ -23,6 +24,7 @@ import dev.isochrone.model.row.RowVersion;
 import dev.isochrone.replication.OutboxWatermark;
 import dev.isochrone.zone.store.record.ActiveRule;
 import dev.isochrone.zone.store.record.Cursor;
+import dev.isochrone.zone.store.record.Departures;
 import dev.isochrone.zone.store.record.Digest;
 import dev.isochrone.zone.store.record.OutboxRecord;
 import dev.isochrone.zone.store.record.PartitionMetadata;
@@ -145,8 +147,14 @@ final class PartitionModel {
         .ifPresent(
             row -> {
               versions.remove(chosen.key());
-              multiMaster.rows().remove(chosen.key());
+              rule(chosen.key().tableId())
+                  .ifPresent(rule -> multiMaster.remove(chosen.key(), rule, this::isKnown));
             });
+  }
+
+  private boolean isKnown(Origin origin) {
+    return acknowledged.containsKey(origin)
+        || init.orElseThrow().identity().self().origin().equals(origin);
   }
 
   private Result rule(ActiveRule rule) {
@@ -374,7 +382,13 @@ final class PartitionModel {
         time,
         new PartitionMetadata.OutboxMarks(outbox.size(), trimmed),
         new Digest(digest.shiftRight(64).longValue(), digest.longValue()),
-        new PartitionMetadata.Tables(cursors, peers, rules, counts));
+        new PartitionMetadata.Tables(
+            cursors,
+            peers,
+            rules,
+            counts,
+            Departures.NONE,
+            new ForgottenDeletions(multiMaster.forgotten)));
   }
 
   /** The digest of docs/formats.md, section 11, computed with unbounded integers. */

@@ -2,6 +2,7 @@ package dev.isochrone.zone.retention;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.isochrone.conflict.ForgottenDeletions;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.Origin;
 import dev.isochrone.model.Region;
@@ -114,7 +115,8 @@ class ReplicationPointTest {
             new TreeMap<>(),
             new TreeMap<>(),
             new TreeMap<>(),
-            Departures.NONE.with(departure)));
+            Departures.NONE.with(departure),
+            ForgottenDeletions.NONE));
   }
 
   @ParameterizedTest

@@ -1,5 +1,6 @@
 package dev.isochrone.zone.store;
 
+import dev.isochrone.conflict.ForgottenDeletions;
 import dev.isochrone.consensus.LogPosition;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.Origin;
@@ -151,7 +152,16 @@ public final class Samples {
                   : Optional.of(oneOf(ConflictPolicy.values(), random))));
       counts.put(new RowCountKey(table, origin(random)), random.nextLong(1L << 62));
     }
-    return new PartitionMetadata.Tables(cursors, peers, rules, counts, departures(random));
+    return new PartitionMetadata.Tables(
+        cursors, peers, rules, counts, departures(random), forgotten(random));
+  }
+
+  private static ForgottenDeletions forgotten(RandomGenerator random) {
+    CausalContext context = CausalContext.EMPTY;
+    for (int i = random.nextInt(3); i > 0; i--) {
+      context = context.with(new Stamp(hlc(random), origin(random)));
+    }
+    return new ForgottenDeletions(context);
   }
 
   private static Departures departures(RandomGenerator random) {

@@ -1,5 +1,6 @@
 package dev.isochrone.zone.store.record;
 
+import dev.isochrone.conflict.ForgottenDeletions;
 import dev.isochrone.consensus.LogPosition;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.Origin;
@@ -89,13 +90,15 @@ public record PartitionMetadata(
    * @param rules routing rules by table id
    * @param rowCounts number of live rows
    * @param departures regions that leave or have left
+   * @param forgotten deletions that were removed from {@code vector} tables
    */
   public record Tables(
       SortedMap<OriginPartition, Cursor> cursors,
       SortedMap<Origin, PeerProgress> peers,
       SortedMap<Integer, ActiveRule> rules,
       SortedMap<RowCountKey, Long> rowCounts,
-      Departures departures) {
+      Departures departures,
+      ForgottenDeletions forgotten) {
     public static final Tables EMPTY =
         new Tables(new TreeMap<>(), new TreeMap<>(), new TreeMap<>(), new TreeMap<>());
 
@@ -106,13 +109,13 @@ public record PartitionMetadata(
       rowCounts = Collections.unmodifiableSortedMap(new TreeMap<>(rowCounts));
     }
 
-    /** The tables of a cluster that no region has left. */
+    /** The tables of a partition without departed regions and forgotten deletions. */
     public Tables(
         SortedMap<OriginPartition, Cursor> cursors,
         SortedMap<Origin, PeerProgress> peers,
         SortedMap<Integer, ActiveRule> rules,
         SortedMap<RowCountKey, Long> rowCounts) {
-      this(cursors, peers, rules, rowCounts, Departures.NONE);
+      this(cursors, peers, rules, rowCounts, Departures.NONE, ForgottenDeletions.NONE);
     }
   }
 

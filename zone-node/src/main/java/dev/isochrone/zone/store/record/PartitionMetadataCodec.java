@@ -1,5 +1,6 @@
 package dev.isochrone.zone.store.record;
 
+import dev.isochrone.conflict.ForgottenDeletions;
 import dev.isochrone.consensus.LogPosition;
 import dev.isochrone.model.Origin;
 import dev.isochrone.model.bytes.ByteReader;
@@ -7,6 +8,7 @@ import dev.isochrone.model.bytes.ByteWriter;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.model.row.OriginPartition;
+import dev.isochrone.model.row.RecordCodec;
 import dev.isochrone.placement.SlotRange;
 import dev.isochrone.replication.OutboxWatermark;
 import dev.isochrone.zone.store.kv.ColumnFamily;
@@ -29,6 +31,7 @@ public final class PartitionMetadataCodec {
   private static final Bytes LINEAGE = Bytes.wrap(new byte[] {2});
   private static final Bytes DEPARTURES = Bytes.wrap(new byte[] {3});
   private static final Bytes KEEPS_UNDECIDED = Bytes.wrap(new byte[] {4});
+  private static final Bytes FORGOTTEN = Bytes.wrap(new byte[] {5});
 
   private PartitionMetadataCodec() {}
 
@@ -54,6 +57,13 @@ public final class PartitionMetadataCodec {
               ? metaPut(KEEPS_UNDECIDED, Bytes.EMPTY)
               : new KvChange.Delete(ColumnFamily.META, KEEPS_UNDECIDED));
     }
+    ForgottenDeletions forgotten = to.tables().forgotten();
+    if (!forgotten.equals(from.tables().forgotten())) { // Nor does it know this one.
+      changes.add(
+          forgotten.equals(ForgottenDeletions.NONE)
+              ? new KvChange.Delete(ColumnFamily.META, FORGOTTEN)
+              : metaPut(FORGOTTEN, forgotten(forgotten)));
+    }
     return changes;
   }
 
@@ -78,7 +88,8 @@ public final class PartitionMetadataCodec {
               MapStore.PEERS.read(snapshot),
               MapStore.RULES.read(snapshot),
               MapStore.COUNTS.read(snapshot),
-              departures(snapshot));
+              departures(snapshot),
+              forgotten(snapshot));
       Optional<Bytes> lineage = snapshot.get(ColumnFamily.META, LINEAGE);
       return checkpoint(
           new KvEntry(CHECKPOINT, checkpoint.get()),
@@ -120,7 +131,7 @@ public final class PartitionMetadataCodec {
     Iterator<KvEntry> entries = snapshot.from(ColumnFamily.META, Bytes.EMPTY);
     while (entries.hasNext()) {
       Bytes key = entries.next().key();
-      if (!List.of(CHECKPOINT, LINEAGE, DEPARTURES, KEEPS_UNDECIDED).contains(key)) {
+      if (!List.of(CHECKPOINT, LINEAGE, DEPARTURES, KEEPS_UNDECIDED, FORGOTTEN).contains(key)) {
         throw new StoreException(
             StoreException.Problem.NEWER_FORMAT, "store meta has an unknown key");
       }
@@ -148,6 +159,23 @@ public final class PartitionMetadataCodec {
     return snapshot.get(ColumnFamily.META, KEEPS_UNDECIDED).isPresent()
         ? departures.keepingUndecided()
         : departures;
+  }
+
+  private static Bytes forgotten(ForgottenDeletions forgotten) {
+    ByteWriter out = new ByteWriter(64);
+    RecordCodec.context(out, forgotten.context());
+    return out.toBytes();
+  }
+
+  private static ForgottenDeletions forgotten(KvSnapshot snapshot) throws FormatException {
+    Optional<Bytes> stored = snapshot.get(ColumnFamily.META, FORGOTTEN);
+    if (stored.isEmpty()) {
+      return ForgottenDeletions.NONE;
+    }
+    ByteReader in = Envelope.open(ColumnFamily.META, new KvEntry(FORGOTTEN, stored.get()));
+    ForgottenDeletions forgotten = new ForgottenDeletions(RecordCodec.context(in));
+    in.checkEnd("forgotten deletions");
+    return forgotten;
   }
 
   private static Bytes lineage(Lineage lineage) {

@@ -3,11 +3,14 @@ package dev.isochrone.zone.store.record;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.isochrone.conflict.ForgottenDeletions;
 import dev.isochrone.consensus.LogPosition;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.Origin;
+import dev.isochrone.model.Stamp;
 import dev.isochrone.model.bytes.ByteWriter;
 import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.model.row.CausalContext;
 import dev.isochrone.model.row.OriginPartition;
 import dev.isochrone.model.table.Partitioning;
 import dev.isochrone.model.table.TableLocality;
@@ -133,6 +136,31 @@ class PartitionMetadataCodecTest {
                 + "000000010000010000000000000000070000000000000005"
                 + "0000000c0000000100000200");
     assertThat(read(engineWith(lost))).isEqualTo(lost);
+  }
+
+  /** The bytes were computed from docs/formats.md by hand, the checksum by another program. */
+  @Test
+  void encode_forgottenDeletions_haveOwnKey() {
+    Stamp deletion = new Stamp(new HlcTimestamp(0x0180_0000_0000_0001L), new Origin(0x0C));
+    PartitionMetadata.Tables tables = GOLDEN.tables();
+    PartitionMetadata swept =
+        new PartitionMetadata(
+            GOLDEN.applied(),
+            GOLDEN.identity(),
+            GOLDEN.time(),
+            GOLDEN.outbox(),
+            GOLDEN.digest(),
+            new PartitionMetadata.Tables(
+                tables.cursors(),
+                tables.peers(),
+                tables.rules(),
+                tables.rowCounts(),
+                Departures.NONE,
+                new ForgottenDeletions(CausalContext.EMPTY.with(deletion))));
+
+    assertThat(lines(engineWith(swept)))
+        .contains("meta 05 0179ebdf58" + "010000000c0180000000000001");
+    assertThat(read(engineWith(swept))).isEqualTo(swept);
   }
 
   @Test

@@ -23,16 +23,38 @@ import java.util.stream.IntStream;
  * Like {@link RetentionModel}, for rows that all regions write and send: as changes, in copies of
  * all rows, and again as in a relay or repair. The last region joins later, and the others learn of
  * it one by one. Only {@link DeletionHorizon} and {@link PartitionProgress} are the product's.
+ *
+ * @param <R> a row as it is sent
  */
-final class LwwRetentionModel {
-  private static final int REGIONS = 4;
-  private static final int ROWS = 4;
+final class MultiMasterRetentionModel<R> {
+  static final int REGIONS = 4;
+  static final int ROWS = 4;
   private static final int ALL = -1;
 
-  private record Write(int row, long stamp, boolean deleted) {}
+  /** The rows of all regions under one policy. Throws {@link AssertionError} if they are wrong. */
+  interface Rows<R> {
+    /**
+     * Writes a row, and returns it unless the write is refused.
+     *
+     * @param hasAllRows false while the region joins
+     */
+    Optional<R> write(int region, long time, boolean hasAllRows);
+
+    Optional<R> find(int region, int row);
+
+    List<R> all(int region);
+
+    void receive(int region, R row, boolean isCopy);
+
+    /** Removes deleted rows, and returns their number. */
+    int forget(int region, long horizon);
+
+    /** Checks the rows after all changes have arrived. */
+    void checkSettled();
+  }
 
   /** A change in an outbox, for one peer or for {@link #ALL}. */
-  private record Sent(Write write, int to) {}
+  private record Sent<R>(R row, int to, boolean isCopy) {}
 
   private static final class Link {
     private int applied;
@@ -42,11 +64,9 @@ final class LwwRetentionModel {
     private boolean isCut;
   }
 
-  private static final class Member {
+  private final class Member {
     private final int number;
-    private final SortedMap<Integer, Write> rows = new TreeMap<>();
-    private final SortedMap<Integer, Long> newestSeen = new TreeMap<>();
-    private final List<Sent> outbox = new ArrayList<>();
+    private final List<Sent<R>> outbox = new ArrayList<>();
     private final SortedMap<Integer, Link> links = new TreeMap<>();
     private final DeletionHorizon horizon = new DeletionHorizon();
     private final List<PartitionProgress> answers = new ArrayList<>();
@@ -56,19 +76,12 @@ final class LwwRetentionModel {
     Member(int number) {
       this.number = number;
     }
-
-    void apply(Write write) {
-      Write row = rows.merge(write.row(), write, (a, b) -> a.stamp() > b.stamp() ? a : b);
-      if (newestSeen.merge(row.row(), row.stamp(), Math::max) > row.stamp() && !row.deleted()) {
-        throw new AssertionError("region " + number + " has " + row + " again");
-      }
-    }
   }
 
   private final RandomGenerator random;
   private final BinaryOperator<PartitionProgress> mistake;
   private final List<Member> members = IntStream.range(0, REGIONS).mapToObj(Member::new).toList();
-  private final SortedMap<Integer, Write> newest = new TreeMap<>();
+  private final Rows<R> rows;
   private long time;
   private long joinTime;
   private int forgotten;
@@ -78,8 +91,10 @@ final class LwwRetentionModel {
    *
    * @param mistake changes an answer to a survey, given the asker's progress and the answer
    */
-  LwwRetentionModel(RandomGenerator random, BinaryOperator<PartitionProgress> mistake) {
+  MultiMasterRetentionModel(
+      RandomGenerator random, Rows<R> rows, BinaryOperator<PartitionProgress> mistake) {
     this.random = random;
+    this.rows = rows;
     this.mistake = mistake;
     for (Member member : members) {
       IntStream.range(0, REGIONS - 1)
@@ -96,19 +111,10 @@ final class LwwRetentionModel {
           members.stream().anyMatch(member -> member.links.containsKey(REGIONS - 1));
       step(members.get(random.nextInt(hasJoined ? REGIONS : REGIONS - 1)));
     }
-    members.forEach(LwwRetentionModel::learnOfNewRegion);
+    members.forEach(this::learnOfNewRegion);
     members.forEach(from -> from.links.forEach((to, link) -> deliver(from, to, link, steps)));
-    for (Member member : members) {
-      if (!live(member.rows).equals(live(newest))) {
-        throw new AssertionError(
-            "region " + member.number + " has " + member.rows + ", not " + newest);
-      }
-    }
+    rows.checkSettled();
     return forgotten;
-  }
-
-  private static List<Write> live(SortedMap<Integer, Write> rows) {
-    return rows.values().stream().filter(row -> !row.deleted()).toList();
   }
 
   private void step(Member from) {
@@ -117,8 +123,8 @@ final class LwwRetentionModel {
     switch (random.nextInt(20)) {
       case 0 -> write(from);
       case 1 ->
-          Optional.ofNullable(from.rows.get(random.nextInt(2 * ROWS)))
-              .ifPresent(row -> from.outbox.add(new Sent(row, ALL)));
+          rows.find(from.number, random.nextInt(2 * ROWS))
+              .ifPresent(row -> from.outbox.add(new Sent<>(row, ALL, /* isCopy= */ true)));
       case 2 -> any.isCut = random.nextInt(8) == 0;
       case 3 -> disrupt(from, any);
       case 4 ->
@@ -152,7 +158,7 @@ final class LwwRetentionModel {
     }
   }
 
-  private static void learnOfNewRegion(Member member) {
+  private void learnOfNewRegion(Member member) {
     if (member.number != REGIONS - 1) {
       Link link = new Link();
       link.needsCopy = true;
@@ -161,25 +167,25 @@ final class LwwRetentionModel {
   }
 
   private void write(Member member) {
-    Write write = new Write(random.nextInt(ROWS), time, random.nextBoolean());
-    newest.put(write.row(), write);
-    member.apply(write);
-    member.outbox.add(new Sent(write, ALL));
+    boolean hasAllRows = PartitionProgress.of(metadata(member)).complete().packed() > 0;
+    rows.write(member.number, time, hasAllRows)
+        .ifPresent(row -> member.outbox.add(new Sent<>(row, ALL, /* isCopy= */ false)));
   }
 
   private void deliver(Member from, int to, Link link, int changesMax) {
     if (link.needsCopy) {
       link.needsCopy = false;
       link.applied = from.outbox.size();
-      from.rows.values().forEach(row -> from.outbox.add(new Sent(row, to)));
+      rows.all(from.number)
+          .forEach(row -> from.outbox.add(new Sent<>(row, to, /* isCopy= */ true)));
     } else if (link.offset != from.offset) {
       link.applied = from.trimmed;
     }
     link.offset = from.offset;
     for (int i = 0; i < changesMax && link.applied < from.outbox.size(); i++) {
-      Sent sent = from.outbox.get(link.applied++);
+      Sent<R> sent = from.outbox.get(link.applied++);
       if (sent.to() == ALL || sent.to() == to) {
-        members.get(to).apply(sent.write());
+        rows.receive(to, sent.row(), sent.isCopy());
       }
     }
     if (link.applied == from.outbox.size()) {
@@ -196,10 +202,7 @@ final class LwwRetentionModel {
     if (asker.answers.size() == asker.links.size()) {
       asker.horizon.onSurvey(own, asker.answers);
       asker.answers.clear();
-      long horizon = asker.horizon.current(own).packed();
-      int before = asker.rows.size();
-      asker.rows.values().removeIf(row -> row.deleted() && row.stamp() <= horizon);
-      forgotten += before - asker.rows.size();
+      forgotten += rows.forget(asker.number, asker.horizon.current(own).packed());
     }
   }
 

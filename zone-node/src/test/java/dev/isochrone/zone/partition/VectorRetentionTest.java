@@ -1,0 +1,104 @@
+package dev.isochrone.zone.partition;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.key.StoredKey;
+import dev.isochrone.model.row.RowVersion;
+import dev.isochrone.zone.partition.MultiMasterHarness.Member;
+import java.util.List;
+import java.util.random.RandomGeneratorFactory;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** One region has removed a deleted row of a {@code vector} table, and the other still has it. */
+class VectorRetentionTest {
+  private static final StoredKey KEY = Entries.key(MultiMasterHarness.VECTOR, 0);
+  private static final StoredKey OLDER = Entries.key(MultiMasterHarness.VECTOR, 1);
+
+  private final MultiMasterHarness world =
+      new MultiMasterHarness(RandomGeneratorFactory.of("L64X128MixRandom").create(1), 2);
+  private final Member forgets = world.regions.get(0);
+  private final Member keeps = world.regions.get(1);
+
+  @BeforeEach
+  void deleteInBothRegionsAndForget() {
+    world.put(keeps, OLDER);
+    world.delete(keeps, KEY);
+    world.delete(forgets, KEY);
+    world.deliverAll();
+    forgets.forget(KEY);
+    assertThat(forgets.row(KEY)).isEmpty();
+  }
+
+  @AfterEach
+  void close() {
+    world.close();
+  }
+
+  @Test
+  void write_afterRestart_replacesDeletionsEverywhere() {
+    forgets.store().flush().join();
+    forgets.crash();
+
+    world.put(forgets, KEY);
+
+    assertThat(settledTombstones(KEY)).containsExactly(false);
+  }
+
+  @Test
+  void write_withOldContext_replacesDeletionsEverywhere() {
+    world.putUnread(forgets, KEY);
+
+    assertThat(settledTombstones(KEY)).containsExactly(false);
+  }
+
+  @Test
+  void write_withOldContextWhereDeletionsAreKept_isTheirSiblingEverywhere() {
+    world.putUnread(keeps, KEY);
+
+    assertThat(settledTombstones(KEY)).containsExactlyInAnyOrder(true, true, false);
+  }
+
+  @Test
+  void write_unreadRowIsOlderThanForgottenDeletion_keepsItsVersion() {
+    world.putUnread(forgets, OLDER);
+
+    assertThat(settledTombstones(OLDER)).containsExactly(false, false);
+  }
+
+  @Test
+  void write_concurrentWithNewDeletion_isItsSibling() {
+    world.delete(keeps, KEY);
+    world.put(forgets, KEY);
+
+    assertThat(settledTombstones(KEY)).containsExactlyInAnyOrder(true, false);
+  }
+
+  @Test
+  void resend_forgottenDeletions_doNotComeBack() {
+    keeps.apply(new Command.Resend(KEY), HlcTimestamp.MIN);
+    world.deliverAll();
+
+    assertThat(forgets.row(KEY)).isEmpty();
+  }
+
+  @Test
+  void resend_newerDeletion_isStored() {
+    world.delete(keeps, KEY);
+    world.lose(keeps, forgets);
+    keeps.apply(new Command.Resend(KEY), HlcTimestamp.MIN);
+
+    assertThat(settledTombstones(KEY)).containsExactly(true);
+  }
+
+  /** For each version of the row, which must be equal in both regions, whether it is a deletion. */
+  private List<Boolean> settledTombstones(StoredKey key) {
+    world.deliverAll();
+    assertThat(forgets.row(key)).isEqualTo(keeps.row(key));
+    return keeps.row(key).orElseThrow().versions().values().stream()
+        .map(RowVersion::tombstone)
+        .toList();
+  }
+}
