@@ -175,12 +175,10 @@ final class CopyComparison {
   }
 
   private void add(RowSummary atHome, RowSummary atCopy, RowList homes, RowList copies) {
-    boolean hasHome = atHome.siblings().isEmpty() && atCopy.siblings().isEmpty();
-    if (atHome.isDeleted()
-        && atCopy.isDeleted()
-        && (hasHome || atHome.siblings().isLastWriteWins())) {
+    if (atHome.isDeleted() && atCopy.isDeleted()) {
       return; // Regions may forget deleted rows at different times.
     }
+    boolean hasHome = atHome.siblings().isEmpty() && atCopy.siblings().isEmpty();
     Optional<Kind> difference =
         hasHome
             ? difference(atHome, atCopy, homes.frontier(), copies.frontier())

@@ -64,6 +64,9 @@ public record SiblingSummary(
    * @param frontiers for each origin, the time up to which the other region has all versions
    */
   Optional<Kind> difference(SiblingSummary copy, CausalContext frontiers) {
+    if (copy.isEmpty() && !hashes.keySet().stream().allMatch(frontiers::covers)) {
+      return Optional.empty(); // The versions that had arrived may be forgotten deletions.
+    }
     boolean isLacking = false;
     for (Map.Entry<Stamp, Long> version : hashes.entrySet()) {
       Long copied = copy.hashes.get(version.getKey());

@@ -9,7 +9,6 @@ import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.row.CausalContext;
 import dev.isochrone.model.row.OriginPartition;
 import dev.isochrone.model.row.RecordCodec;
-import dev.isochrone.model.table.ConflictPolicy;
 import dev.isochrone.placement.Departure;
 import dev.isochrone.zone.partition.OriginFrontier;
 import dev.isochrone.zone.scan.Scan;
@@ -23,7 +22,6 @@ import dev.isochrone.zone.store.record.PartitionMetadata;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
@@ -75,7 +73,7 @@ public final class StoredRows implements RowSource {
               examined++;
               if (scope.contains(row, snapshot.metadata())
                   && !row.row().version().stamp().at().isAfter(newest)
-                  && !canBeForgotten(row, snapshot.metadata())) {
+                  && !canBeForgotten(row)) {
                 digest.add(row);
               }
             }
@@ -109,10 +107,9 @@ public final class StoredRows implements RowSource {
         });
   }
 
-  /** Regions forget deletions at different times, but never those that can become siblings. */
-  private static boolean canBeForgotten(KeyedRow row, PartitionMetadata metadata) {
-    return RecordCodec.isTombstone(row.row().record())
-        && !RowScope.policy(row, metadata).equals(Optional.of(ConflictPolicy.VECTOR));
+  /** Regions forget deleted rows at different times. */
+  private static boolean canBeForgotten(KeyedRow row) {
+    return RecordCodec.isTombstone(row.row().record());
   }
 
   /** For each origin, the time up to which the store has all versions of the compared rows. */

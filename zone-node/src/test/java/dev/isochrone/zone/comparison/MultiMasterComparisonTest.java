@@ -21,7 +21,9 @@ import dev.isochrone.zone.partition.Mutation;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.random.RandomGenerator;
 import java.util.random.RandomGeneratorFactory;
+import org.junit.jupiter.api.Test;
 
 /** Compares and repairs the multi-master rows of three regions with real partition states. */
 class MultiMasterComparisonTest {
@@ -74,6 +76,48 @@ class MultiMasterComparisonTest {
     }
   }
 
+  @ForSeeds(30)
+  void compare_someRegionsForgotDeletions_findsNothingAndRowsConverge(long seed)
+      throws RefusedException {
+    RandomGenerator random = RandomGeneratorFactory.of("L64X128MixRandom").create(seed);
+    try (MultiMasterHarness world = new MultiMasterHarness(random, 3)) {
+      for (int round = 0; round < 4; round++) {
+        for (StoredKey key : MultiMasterHarness.keys()) {
+          world.delete(world.regions.get(random.nextInt(3)), key);
+          world.delete(world.regions.get(random.nextInt(3)), key);
+          settle(world);
+          world.regions.stream().filter(it -> random.nextBoolean()).forEach(it -> it.forget(key));
+        }
+        for (int i = 0; i < 3; i++) {
+          assertThat(repairAll(world)).isZero();
+          step(world, 6);
+        }
+        settle(world);
+        List<Optional<SiblingSet>> first = rows(world.regions.get(0));
+        world.regions.forEach(region -> assertThat(rows(region)).isEqualTo(first));
+      }
+    }
+  }
+
+  @Test
+  void compare_siblingOfForgottenDeletionIsOnItsWay_findsNothing() throws RefusedException {
+    try (MultiMasterHarness world = world(1)) {
+      StoredKey key = MultiMasterHarness.keys().get(1);
+      assertThat(key.tableId()).isEqualTo(MultiMasterHarness.VECTOR);
+      world.delete(world.regions.get(0), key);
+      settle(world);
+      world.regions.get(1).forget(key);
+      world.putUnread(world.regions.get(0), key);
+
+      assertThat(repairAll(world)).isZero();
+
+      world.lose(world.regions.get(0), world.regions.get(1));
+      assertThat(repairAll(world)).isOne();
+      settle(world);
+      assertThat(world.regions.get(1).row(key)).isEqualTo(world.regions.get(0).row(key));
+    }
+  }
+
   private static Command delete(StoredKey key, Optional<CausalContext> context) {
     return new Command.Write(
         List.of(
@@ -96,14 +140,10 @@ class MultiMasterComparisonTest {
     }
   }
 
-  /** The rows of a region; a deletion that may be forgotten is as good as absent. */
+  /** The rows of a region; a deleted row is as good as absent. */
   private static List<Optional<SiblingSet>> rows(Member region) {
     return MultiMasterHarness.keys().stream()
-        .map(
-            key ->
-                region
-                    .row(key)
-                    .filter(row -> key.tableId() != MultiMasterHarness.LWW || !row.isTombstone()))
+        .map(key -> region.row(key).filter(row -> !row.isTombstone()))
         .toList();
   }
 
