@@ -13,7 +13,8 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * The time up to which a partition may forget deletions in {@code lww} tables: docs/adr/0027.
+ * The time up to which a partition may forget deletions in multi-master tables: docs/adr/0027 and
+ * 0033.
  *
  * <p>Every region sends these rows, with versions of all regions. A first survey shows that all
  * regions have the deletions up to some time, so none puts an older version into its outbox any

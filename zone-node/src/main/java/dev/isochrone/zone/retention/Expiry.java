@@ -15,20 +15,19 @@ import dev.isochrone.zone.store.record.ActiveRule;
 import dev.isochrone.zone.store.record.StoredConflict;
 import dev.isochrone.zone.store.record.StoredRow;
 import java.time.Duration;
-import java.util.Optional;
 
 /**
  * What is old enough to be removed.
  *
  * @param rows deleted rows whose deletion is not after this time
  * @param conflicts conflict records whose later write is not after this time
- * @param ownLww like {@code rows}, for this region's deletions in {@code lww} tables
- * @param otherLww the same for those of other regions. They stay twice as long, so that their
- *     writer forgets them first: it would report a conflict with a write that found no trace of the
- *     row
+ * @param multiMaster like {@code rows}, for multi-master tables
+ * @param otherLww the same for deletions of other regions in {@code lww} tables. They stay twice as
+ *     long, so that their writer forgets them first: it would report a conflict with a write that
+ *     found no trace of the row
  */
 record Expiry(
-    HlcTimestamp rows, HlcTimestamp conflicts, HlcTimestamp ownLww, HlcTimestamp otherLww) {
+    HlcTimestamp rows, HlcTimestamp conflicts, HlcTimestamp multiMaster, HlcTimestamp otherLww) {
   static Expiry at(HlcTimestamp now, RetentionConfig config, HlcTimestamp horizon) {
     HlcTimestamp rows = before(now, config.deletedRows());
     return new Expiry(
@@ -46,21 +45,20 @@ record Expiry(
   }
 
   /**
-   * Whether the row can be removed. Everything in a dropped table has expired. Deletions in {@code
-   * vector} tables never do: any later write can become their sibling.
+   * Whether the row can be removed. Everything in a dropped table has expired. A row with siblings
+   * is deleted only if all of them are deletions.
    */
   boolean hasExpired(ActiveRule rule, StoredRow row, Origin self) {
     Stamp stamp = row.version().stamp();
-    HlcTimestamp lww = stamp.origin().equals(self) ? ownLww : otherLww;
-    HlcTimestamp newest = rule.policy().isEmpty() ? rows : lww;
     return rule.isDropped()
-        || (forgetsDeletions(rule)
-            && RecordCodec.isTombstone(row.record())
-            && !stamp.at().isAfter(newest));
+        || (RecordCodec.isTombstone(row.record())
+            && !stamp.at().isAfter(newestExpired(rule, stamp.origin().equals(self))));
   }
 
-  static boolean forgetsDeletions(ActiveRule rule) {
-    return !rule.policy().equals(Optional.of(ConflictPolicy.VECTOR));
+  private HlcTimestamp newestExpired(ActiveRule rule, boolean isOwn) {
+    return rule.policy()
+        .map(policy -> policy == ConflictPolicy.LWW && !isOwn ? otherLww : multiMaster)
+        .orElse(rows);
   }
 
   /**

@@ -2,7 +2,6 @@ package dev.isochrone.zone.retention;
 
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.hlc.Ticker;
-import dev.isochrone.model.table.ConflictPolicy;
 import dev.isochrone.zone.partition.PartitionReplica;
 import dev.isochrone.zone.store.record.ActiveRule;
 import dev.isochrone.zone.store.record.PartitionMetadata;
@@ -63,7 +62,7 @@ public final class PartitionSweeper {
 
   private static boolean canExpire(ActiveRule rule, RetentionConfig config) {
     return !rule.isDropped()
-        && ((Expiry.forgetsDeletions(rule) && !config.deletedRows().isZero())
+        && (!config.deletedRows().isZero()
             || (rule.policy().isPresent() && !config.conflicts().isZero()));
   }
 
@@ -103,7 +102,6 @@ public final class PartitionSweeper {
   private boolean needsHorizon(PartitionMetadata metadata) {
     return !config.deletedRows().isZero()
         && metadata.tables().rules().values().stream()
-            .anyMatch(
-                rule -> !rule.isDropped() && rule.policy().equals(Optional.of(ConflictPolicy.LWW)));
+            .anyMatch(rule -> !rule.isDropped() && rule.policy().isPresent());
   }
 }

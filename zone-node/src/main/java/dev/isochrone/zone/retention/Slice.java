@@ -42,13 +42,8 @@ record Slice(
    * @param conflict the last conflict record that was read
    */
   record Place(ActiveRule rule, Optional<StoredKeyRange> rows, Optional<ConflictId> conflict) {
-    /** Only conflict records expire in a {@code vector} table that still exists. */
     static Place beginOf(ActiveRule rule) {
-      boolean hasExpiringRows = rule.isDropped() || Expiry.forgetsDeletions(rule);
-      return new Place(
-          rule,
-          hasExpiringRows ? Optional.of(StoredKeyRange.ofTable(rule.tableId())) : Optional.empty(),
-          Optional.empty());
+      return new Place(rule, Optional.of(StoredKeyRange.ofTable(rule.tableId())), Optional.empty());
     }
 
     Place after(StoredKey row) {

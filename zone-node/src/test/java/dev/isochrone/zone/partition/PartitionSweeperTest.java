@@ -2,6 +2,7 @@ package dev.isochrone.zone.partition;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.isochrone.conflict.ForgottenDeletions;
 import dev.isochrone.consensus.Group;
 import dev.isochrone.consensus.MemberId;
 import dev.isochrone.consensus.Proposal;
@@ -142,6 +143,20 @@ class PartitionSweeperTest {
     assertThat(removed.sum()).isEqualTo(600 + 1 + 1); // Rows of both tables, and a conflict.
   }
 
+  /**
+   * Its rows go before the horizon, so their stamps must not enter the contexts of other tables.
+   */
+  @Test
+  void step_vectorTableWasDropped_remembersNoDeletion() {
+    write(blind(Entries.key(VECTOR, 1), Optional.empty()));
+
+    drop();
+    sweep();
+
+    assertThat(storedKeys(ColumnFamily.ROWS)).isZero();
+    assertThat(replica.metadata().tables().forgotten()).isEqualTo(ForgottenDeletions.NONE);
+  }
+
   /** A region that learned of the drop later has sent changes until then. */
   @Test
   void step_droppedTableGetsLateChange_removesItToo() {
@@ -229,28 +244,53 @@ class PartitionSweeperTest {
   }
 
   @Test
-  void step_multiMasterDeletions_goFromLwwTablesAfterPeerAndConflicts() {
+  void step_multiMasterDeletions_goAfterPeerAndConflicts() {
     StoredKey withConflict = Entries.key(LWW, 1);
     StoredKey plain = Entries.key(LWW, 2);
     StoredKey vector = Entries.key(VECTOR, 2);
+    StoredKey withSibling = Entries.key(VECTOR, 3);
     write(blindPut(1));
-    List.of(withConflict, plain, vector).forEach(key -> write(blind(key, Optional.empty())));
+    write(blind(withSibling, Optional.of(Entries.document(1))));
+    List.of(withConflict, plain, vector, withSibling)
+        .forEach(key -> write(blind(key, Optional.empty())));
     wallMillis += HOUR_MILLIS;
     receive(Entries.change(1, 3, Entries.version(wallMillis, PEER), 3), /* settled= */ 1);
     replica.recordAck(PEER, replica.metadata().outbox().last());
     sweepForHalfAnHour();
     assertThat(replica.store().newest(plain)).isPresent();
+    assertThat(replica.store().newest(vector)).isPresent();
 
     peerComplete = HlcTimestamp.of(wallMillis, 0);
     sweepForHalfAnHour();
     assertThat(replica.store().newest(plain)).isEmpty();
+    assertThat(replica.store().newest(vector)).isEmpty();
     assertThat(replica.store().newest(withConflict)).isPresent();
 
     wallMillis += HOUR_MILLIS;
     sweepForHalfAnHour();
     assertThat(replica.store().newest(withConflict)).isEmpty();
-    assertThat(replica.store().newest(vector)).isPresent();
+    assertThat(replica.store().newest(withSibling)).isPresent();
     assertThat(storedKeys(ColumnFamily.ROWS)).isEqualTo(2);
+  }
+
+  @Test
+  void step_onlyVectorTable_asksPeerAndKeepsDeletionUntilItIsOld() {
+    replica.follow(
+        new LogPreamble(Entries.IDENTITY, List.of(PEER), List.of(RULES.get(2)), VECTOR, List.of()));
+    replica.tick();
+    StoredKey key = Entries.key(VECTOR, 1);
+    write(blind(key, Optional.empty()));
+    wallMillis++;
+    receive(Entries.change(1, 3, Entries.version(wallMillis, PEER), 3), /* settled= */ 1);
+    replica.recordAck(PEER, replica.metadata().outbox().last());
+    peerComplete = HlcTimestamp.of(wallMillis, 0);
+    sweepForHalfAnHour();
+    assertThat(replica.store().newest(key)).isPresent();
+
+    wallMillis += HOUR_MILLIS;
+    sweep();
+
+    assertThat(replica.store().newest(key)).isEmpty();
   }
 
   private void sweepForHalfAnHour() {
