@@ -57,6 +57,13 @@ public record OutboxSlice(
       int table = change.key().tableId();
       switch (permissions.computeIfAbsent(table, id -> residency.of(id, region).permission())) {
         case MAY_HOLD -> allowed.add(change);
+        case SOME_ROWS -> {
+          if (residency.isRecipient(change.key(), region)) {
+            allowed.add(change);
+          } else {
+            heldBack.add(change.sequence());
+          }
+        }
         case MUST_NOT_HOLD, DROPPED_TABLE -> heldBack.add(change.sequence());
         case UNKNOWN_TABLE -> unknown = OptionalInt.of(table);
       }

@@ -39,6 +39,7 @@ import java.util.stream.Collectors;
  * @param joinedLater regions that began without the rows that the others had
  * @param departures regions that leave or have left; those that were removed are not among the
  *     regions
+ * @param copyPlan where copies are, if a table has a number of them and regions have changed
  */
 public record Directory(
     long version,
@@ -49,7 +50,8 @@ public record Directory(
     HomeOverrides overrides,
     int lastTableId,
     List<Departure> departures,
-    Set<Region> joinedLater) {
+    Set<Region> joinedLater,
+    CopyPlan copyPlan) {
 
   /** The id of the cluster, and its name for people. */
   public record Cluster(ClusterId id, String name) {}
@@ -122,7 +124,17 @@ public record Directory(
       SortedMap<DomainName, ResidencyDomain> domains,
       HomeOverrides overrides,
       int lastTableId) {
-    this(version, cluster, regions, tables, domains, overrides, lastTableId, List.of(), Set.of());
+    this(
+        version,
+        cluster,
+        regions,
+        tables,
+        domains,
+        overrides,
+        lastTableId,
+        List.of(),
+        Set.of(),
+        CopyPlan.NONE);
   }
 
   /** A directory in which no table with the greatest id was dropped. */
@@ -173,8 +185,9 @@ public record Directory(
 
   /**
    * Whether the region stores a copy of the table's rows with this home. It does if it may, and if
-   * it is among the regions chosen for copies. These are the regions nearest to the home; ties, and
-   * regions without coordinates, are ordered by name.
+   * it is among the regions chosen for copies. At first these are the regions nearest to the home;
+   * ties, and regions without coordinates, are ordered by name. After a change of regions, {@link
+   * CopyPlan} names them.
    *
    * @param home the home region of the rows; any region for multi-master tables
    */
@@ -185,11 +198,11 @@ public record Directory(
     } else if (copies.isAll() || region.equals(home)) {
       return true;
     }
-    return nearestHolders(table, home).stream().limit(copies.elsewhere()).anyMatch(region::equals);
+    return regions.containsKey(home) && CopyPlan.holders(this, table, home).contains(region);
   }
 
   /** The other regions that may store the table's rows, the nearest to the home first. */
-  List<Region> nearestHolders(TableSpec table, Region home) {
+  List<Region> nearestCandidates(TableSpec table, Region home) {
     return regions.values().stream()
         .filter(entry -> !entry.region().equals(home) && mayHold(table, entry.region()))
         .sorted(

@@ -1,6 +1,7 @@
 package dev.isochrone.placement;
 
 import dev.isochrone.model.Region;
+import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.table.DomainName;
@@ -21,9 +22,11 @@ public interface Residency {
      * The region must not store the rows: they are bound to a residency domain of other regions.
      */
     MUST_NOT_HOLD,
+    /** The region gets the rows of some homes: {@link #isRecipient} decides for each row. */
+    SOME_ROWS,
     /** The table was dropped. Its rows are no longer needed anywhere. */
     DROPPED_TABLE,
-    /** This directory does not know the table yet, so no decision is possible. */
+    /** This directory does not know the table yet, or where its rows go, so the link must wait. */
     UNKNOWN_TABLE
   }
 
@@ -47,6 +50,11 @@ public interface Residency {
   /** Decides for a table and a region. */
   Decision of(int tableId, Region region);
 
+  /** Decides for a row of a table with the permission {@link Permission#SOME_ROWS}. */
+  default boolean isRecipient(StoredKey key, Region region) {
+    return of(key.tableId(), region).permission() == Permission.MAY_HOLD;
+  }
+
   /**
    * The rules for rows that their home region sends to others. If the table has fewer copies than
    * regions, only the regions chosen for copies may receive the rows.
@@ -54,18 +62,7 @@ public interface Residency {
    * @param home the sending region
    */
   static Residency of(Supplier<Directory> directory, Region home) {
-    Residency anyHome = of(directory);
-    return (tableId, region) -> {
-      Decision decision = anyHome.of(tableId, region);
-      boolean hasNoCopy =
-          decision.permission() == Permission.MAY_HOLD
-              && directory
-                  .get()
-                  .table(tableId)
-                  .filter(table -> !directory.get().holds(table, home, region))
-                  .isPresent();
-      return hasNoCopy ? new Decision(Permission.MUST_NOT_HOLD, decision.domain()) : decision;
-    };
+    return new Recipients(directory, home);
   }
 
   /** The rules of the directory that is current at the time of each call. */

@@ -8,10 +8,15 @@ import dev.isochrone.model.key.KeyTuple;
 import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.model.table.HomeRule;
 import dev.isochrone.model.table.TableSpec;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
 /**
@@ -26,7 +31,8 @@ public final class Succession {
 
   /**
    * The region that takes over a table's rows: the preferred one if it may store them, else the
-   * nearest one that may. Regions that depart themselves don't count.
+   * nearest one with a copy, else the nearest one that may store them. Regions that depart
+   * themselves don't count.
    *
    * @param directory still contains the region
    * @return empty if no other region may store the rows
@@ -34,10 +40,53 @@ public final class Succession {
   public static Optional<Region> heir(
       Directory directory, TableSpec table, Region region, Optional<Region> preferred) {
     List<Region> candidates =
-        directory.nearestHolders(table, region).stream()
+        directory.nearestCandidates(table, region).stream()
             .filter(other -> directory.departure(other).isEmpty())
+            .sorted(Comparator.comparing(other -> !directory.holds(table, region, other)))
             .toList();
     return preferred.filter(candidates::contains).or(() -> candidates.stream().findFirst());
+  }
+
+  /**
+   * The homes of a home's rows after the pending departures: itself if it stays.
+   *
+   * @param preferredHeirs the operator's choice for each departing region
+   */
+  public static SortedSet<Region> newHomes(
+      Directory directory,
+      TableSpec table,
+      Region home,
+      Function<Region, Optional<Region>> preferredHeirs) {
+    if (directory.departure(home).isEmpty()) {
+      return new TreeSet<>(Set.of(home));
+    } else if (spreads(directory, table)) {
+      return directory.homes(staying(directory, table));
+    }
+    // Departures end in the order of names, so the last home of such a rule has all rows.
+    Region last = isSpreading(table.placement().rule()) ? directory.homes(table).last() : home;
+    return new TreeSet<>(
+        heir(directory, table, last, preferredHeirs.apply(last)).stream().toList());
+  }
+
+  /** Whether homes of the table depart, and its rule spreads their rows over homes that stay. */
+  static boolean spreads(Directory directory, TableSpec table) {
+    HomeRule rule = table.placement().rule();
+    return isSpreading(rule)
+        && rule.homes().stream().anyMatch(home -> directory.departure(home).isPresent())
+        && rule.homes().stream().anyMatch(home -> directory.departure(home).isEmpty());
+  }
+
+  private static boolean isSpreading(HomeRule rule) {
+    return rule instanceof HomeRule.ByHash || rule instanceof HomeRule.ByLocation;
+  }
+
+  /** The table after the pending departures. Its rule {@link #spreads}, so it needs no heir. */
+  static TableSpec staying(Directory directory, TableSpec table) {
+    TableSpec next = table;
+    for (Departure departure : directory.departures()) {
+      next = without(next, departure.region(), /* heir= */ departure.region());
+    }
+    return next;
   }
 
   /**
@@ -87,7 +136,8 @@ public final class Succession {
         .map(RegionEntry::origin);
   }
 
-  private static Optional<Region> home(Directory directory, TableSpec table, StoredKey key) {
+  /** The home of a stored row; empty if the table's rule gives it none. */
+  public static Optional<Region> home(Directory directory, TableSpec table, StoredKey key) {
     try {
       return HomeResolver.resolve(directory, table, KeyTuple.decode(key.tuple()), Optional.empty())
           .fold(home -> Optional.of(home.region()), refusal -> Optional.empty());

@@ -129,6 +129,7 @@ class SuccessionTest {
         overrides,
         table.id(),
         List.of(departure),
-        Set.of());
+        Set.of(),
+        CopyPlan.NONE);
   }
 }

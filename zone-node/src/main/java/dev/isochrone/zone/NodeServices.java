@@ -250,7 +250,8 @@ record NodeServices(
                 new TermsService(members),
                 new StatesService(members),
                 new ClocksService(cluster, self, params.physicalClock(), clocks.ticker()),
-                new DeparturesService(params.region(), gateway, replicas, view),
+                new DeparturesService(
+                    params.region(), gateway, replicas, replicas::hasHandedOver, view),
                 comparisons.forNodes(),
                 replication));
     services.add(

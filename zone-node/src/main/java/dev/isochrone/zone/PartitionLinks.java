@@ -6,6 +6,8 @@ import dev.isochrone.hlc.Ticker;
 import dev.isochrone.hlc.TimeLimit;
 import dev.isochrone.model.Origin;
 import dev.isochrone.model.refusal.Outcome;
+import dev.isochrone.placement.Departure;
+import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.Residency;
 import dev.isochrone.replication.LinkConfig;
 import dev.isochrone.replication.LinkSource;
@@ -22,6 +24,7 @@ import dev.isochrone.zone.partition.DepartureRelay;
 import dev.isochrone.zone.partition.LinkedOutbox;
 import dev.isochrone.zone.partition.PartitionReplica;
 import dev.isochrone.zone.partition.PeerCopier;
+import dev.isochrone.zone.partition.RowHandOver;
 import dev.isochrone.zone.store.kv.StoreException;
 import dev.isochrone.zone.store.record.PartitionMetadata;
 import dev.isochrone.zone.store.record.PeerProgress;
@@ -75,16 +78,21 @@ final class PartitionLinks implements PartitionReplica.Listener, AutoCloseable {
   private final Map<Origin, PeerCopier> copiers = new HashMap<>();
 
   private final DepartureRelay relay;
+  private final RowHandOver handOver;
+  private final Residency residency;
   private final CopyRates rates = new CopyRates();
 
   /** Used by the thread that calls {@link #tick}. */
   private long limitsCheckedNanos;
 
-  @GuardedBy("this") private @Nullable LinkSet links;
+  @GuardedBy("this")
+  private @Nullable LinkSet links;
 
-  @GuardedBy("this") private List<Peer> linked = List.of();
+  @GuardedBy("this")
+  private List<Peer> linked = List.of();
 
-  @GuardedBy("this") private boolean closed;
+  @GuardedBy("this")
+  private boolean closed;
 
   /**
    * Creates the links of a partition.
@@ -92,11 +100,17 @@ final class PartitionLinks implements PartitionReplica.Listener, AutoCloseable {
    * @param peers the other regions; they can join and leave
    */
   PartitionLinks(
-      PartitionReplica replica, LinkSource source, Supplier<List<Peer>> peers, Context context) {
+      PartitionReplica replica,
+      LinkSource source,
+      Supplier<List<Peer>> peers,
+      Supplier<Directory> directory,
+      Context context) {
     this.replica = replica;
     this.outbox = new LinkedOutbox(replica, () -> context.outboxLimits().get().isPresent());
     this.limitsCheckedNanos = context.ticker().nanos();
     this.relay = new DepartureRelay(replica);
+    this.handOver = new RowHandOver(replica, directory, source.region());
+    this.residency = handOver.waitingForDirectory(context.residency());
     this.source = source;
     this.peers = peers;
     this.context = context;
@@ -121,7 +135,7 @@ final class PartitionLinks implements PartitionReplica.Listener, AutoCloseable {
           new LinkDependencies(
               outbox::forPeer,
               outbox,
-              context.residency(),
+              residency,
               context.transport(),
               context.ticker(),
               context.listener());
@@ -263,13 +277,18 @@ final class PartitionLinks implements PartitionReplica.Listener, AutoCloseable {
    */
   void copyRows() {
     takeTurn("relay rows of departed regions", relay::next);
+    takeTurn("hand over rows", handOver::next);
     for (Peer peer : peers.get()) {
       PeerCopier copier =
           copiers.computeIfAbsent(
-              peer.origin(),
-              origin -> new PeerCopier(replica, peer, context.residency(), context.owners()));
+              peer.origin(), origin -> new PeerCopier(replica, peer, residency, context.owners()));
       takeTurn("copy rows to another region", copier::next);
     }
+  }
+
+  /** Whether the outbox has got the rows that learners need for these departures. */
+  boolean hasHandedOver(List<Departure> departures) {
+    return handOver.isComplete(departures);
   }
 
   private void takeTurn(

@@ -8,6 +8,7 @@ import dev.isochrone.consensus.ratis.RatisNode;
 import dev.isochrone.model.NodeId;
 import dev.isochrone.model.row.ChangeBatch;
 import dev.isochrone.model.row.OriginPartition;
+import dev.isochrone.placement.Departure;
 import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.PartitionEntry;
 import dev.isochrone.placement.RegionEntry;
@@ -269,7 +270,9 @@ final class ReplicaManager implements Gateway.Replicas {
               logs.factory(partition, store, replicaDirectory, arrival),
               context.disk()::isFull,
               partitionReplica -> {
-                links[0] = new PartitionLinks(partitionReplica, source, this::peers, linkContext);
+                links[0] =
+                    new PartitionLinks(
+                        partitionReplica, source, this::peers, context.directory(), linkContext);
                 return links[0];
               });
       openReplicas.put(
@@ -423,6 +426,12 @@ final class ReplicaManager implements Gateway.Replicas {
   void closeTimestamps() {
     Runnable all = () -> openReplicas.values().forEach(open -> open.replica().closeTimestamp());
     context.replicaContext().responseBatch().run(all);
+  }
+
+  /** Whether the partition's outbox has got the rows that learners need for these departures. */
+  boolean hasHandedOver(int partition, List<Departure> departures) {
+    OpenReplica open = openReplicas.get(partition);
+    return open != null && open.links().hasHandedOver(departures);
   }
 
   private void copyRows() {

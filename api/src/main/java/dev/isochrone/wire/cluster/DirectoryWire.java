@@ -1,5 +1,6 @@
 package dev.isochrone.wire.cluster;
 
+import dev.isochrone.api.v1.HomeCopies;
 import dev.isochrone.model.ClusterId;
 import dev.isochrone.model.Coordinates;
 import dev.isochrone.model.Endpoint;
@@ -13,6 +14,7 @@ import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.table.DomainName;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.placement.CopyPlan;
 import dev.isochrone.placement.Departure;
 import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.HomeOverrides;
@@ -56,7 +58,38 @@ public final class DirectoryWire {
     directory
         .departures()
         .forEach(departure -> proto.addDeparture(DepartureWire.toProto(departure)));
+    copyPlan(directory.copyPlan(), proto);
     return proto.build();
+  }
+
+  private static void copyPlan(CopyPlan plan, dev.isochrone.api.v1.Directory.Builder proto) {
+    plan.byTable()
+        .forEach(
+            (table, homes) ->
+                homes.forEach(
+                    (home, entry) ->
+                        proto
+                            .addHomeCopiesBuilder()
+                            .setTableId(table)
+                            .setHome(home.name())
+                            .addAllHolder(entry.holders().stream().map(Region::name).toList())
+                            .addAllLearner(entry.learners().stream().map(Region::name).toList())));
+  }
+
+  private static CopyPlan copyPlan(List<HomeCopies> entries) {
+    SortedMap<Integer, SortedMap<Region, CopyPlan.Entry>> byTable = new TreeMap<>();
+    for (HomeCopies entry : entries) {
+      byTable
+          .computeIfAbsent(entry.getTableId(), table -> new TreeMap<>())
+          .put(
+              new Region(entry.getHome()),
+              new CopyPlan.Entry(regions(entry.getHolderList()), regions(entry.getLearnerList())));
+    }
+    return new CopyPlan(byTable);
+  }
+
+  private static SortedSet<Region> regions(List<String> names) {
+    return names.stream().map(Region::new).collect(Collectors.toCollection(TreeSet::new));
   }
 
   private static void overrides(
@@ -125,9 +158,8 @@ public final class DirectoryWire {
                 overrides,
                 directory.getLastTableId(),
                 departures,
-                directory.getJoinedLaterList().stream()
-                    .map(Region::new)
-                    .collect(Collectors.toSet())));
+                regions(directory.getJoinedLaterList()),
+                copyPlan(directory.getHomeCopiesList())));
   }
 
   private static HomeOverrides overrides(dev.isochrone.api.v1.Directory directory, FieldPath path)

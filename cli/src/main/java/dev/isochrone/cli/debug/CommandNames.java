@@ -110,4 +110,9 @@ final class CommandNames implements Command.Cases<String> {
   public String keepUndecided(Command.KeepUndecided keep) {
     return "keep_undecided";
   }
+
+  @Override
+  public String handOver(Command.HandOver handOver) {
+    return "hand_over";
+  }
 }

@@ -41,7 +41,7 @@ final class RemovalRunner {
       names = "--to",
       paramLabel = "HEIR",
       description =
-          "The new home of its rows, where residency allows it (default: the nearest region). Tables by hash or location spread them over their other regions.")
+          "The new home of its rows, where residency allows it (default: the nearest region with a copy). Tables by hash or location spread them over their other regions.")
   private String heir = "";
 
   @Option(names = "--dry-run", description = "Only check, and show what would happen.")
@@ -73,17 +73,18 @@ final class RemovalRunner {
     }
     try (IsochroneClient client = connection.connect()) {
       RegionRemovals removals = client.removals();
+      CopyWarnings warnings = CopyWarnings.of(client.directory(), order);
       if (isDryRun) {
         RemovalPreview preview = removals.preview(order);
         output.print(
-            describe(order, preview)
+            describe(order, preview, warnings)
                 .text("dry run", "nothing has changed")
                 .json("removed", preview.isAlreadyRemoved()));
         return;
       } else if (!yes) {
-        confirm(order, removals.preview(order), System.console());
+        confirm(order, removals.preview(order), warnings, System.console());
       }
-      CommandOutput result = describe(order, removals.begin(order));
+      CommandOutput result = describe(order, removals.begin(order), warnings);
       try {
         SortedSet<NodeId> silent =
             removals.await(order.region(), Duration.ofSeconds(waitSeconds), this::printProgress);
@@ -119,7 +120,8 @@ final class RemovalRunner {
     return new Region(region);
   }
 
-  private static void confirm(RemovalOrder order, RemovalPreview preview, @Nullable Console console)
+  private static void confirm(
+      RemovalOrder order, RemovalPreview preview, CopyWarnings warnings, @Nullable Console console)
       throws InputException {
     if (preview.isAlreadyRemoved()) {
       return;
@@ -129,7 +131,7 @@ final class RemovalRunner {
               + order.region()
               + " for good; see --dry-run and, without a terminal, confirm with --yes");
     }
-    describe(order, preview).toText().forEach(console.writer()::println);
+    describe(order, preview, warnings).toText().forEach(console.writer()::println);
     String typed =
         console.readLine(
             "This removes %s for good. To confirm, type the region's name: ", order.region());
@@ -138,7 +140,8 @@ final class RemovalRunner {
     }
   }
 
-  private static CommandOutput describe(RemovalOrder order, RemovalPreview preview) {
+  private static CommandOutput describe(
+      RemovalOrder order, RemovalPreview preview, CopyWarnings warnings) {
     CommandOutput result =
         new CommandOutput()
             .json("region", order.region())
@@ -163,6 +166,7 @@ final class RemovalRunner {
               + order.region()
               + " may be in no other region; their number can't be known");
     }
+    warnings.addTo(result);
     return result
         .json("voters", preview.voters())
         .text(

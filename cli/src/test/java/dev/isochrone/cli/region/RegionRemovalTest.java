@@ -12,6 +12,7 @@ import dev.isochrone.model.document.Document;
 import dev.isochrone.model.document.Value;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.request.Consistency;
+import dev.isochrone.model.request.WriteConcern;
 import dev.isochrone.wire.cluster.ReplicaStatus;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -40,6 +41,14 @@ class RegionRemovalTest {
           "users", List.of("ap-south/1", "ap-south/2", "eu-west/1", "us-east/1"),
           "events", List.of("1", "2", "3", "4", "5", "6", "7", "8"));
 
+  /** Rows of tables with one copy. They are written once, so only a hand-over can move them. */
+  private static final Map<String, List<String>> ONE_COPY =
+      Map.of(
+          "near",
+          List.of("ap-south/1", "eu-west/1", "us-east/1"),
+          "spread",
+          List.of("1", "2", "3", "4", "5", "6", "7", "8"));
+
   @TempDir private Path dir;
   private SmallRegions cluster;
 
@@ -63,12 +72,18 @@ class RegionRemovalTest {
             ClientConfig.forEndpoints(cluster.endpoint(EU)).withTimeout(Duration.ofSeconds(60)))) {
       write(client, "first");
       eventually(() -> assertRows(client, Consistency.EVENTUAL, "first"));
+      writeRowsWithFewCopies(client);
       forgetAsia(client);
+      assertCopiesIn(EU, US);
+      assertThat(client.table("alone").get("ap-south/1", Consistency.STRONG).document()).isEmpty();
       write(client, "second");
       removeAmerica();
       assertRows(client, Consistency.STRONG, "second");
       assertRemovedServersStepAside();
       addRegion();
+      assertCopiesIn(EU, SA);
+      assertThat(done(run("get alone us-east/1 -c eventual --region sa-east")))
+          .contains("once", "eu-west-a");
       write(client, "third");
       assertRows(client, Consistency.STRONG, "third");
     }
@@ -106,6 +121,50 @@ class RegionRemovalTest {
         () -> done(Command.at(cluster.endpoint(EU), "table", "create", "-f", tables.toString())));
     done(run("table create users --key region,id:int64"));
     done(run("table create events --key id:int64 --by-hash ap-south=2,eu-west=1,us-east=1"));
+    done(run("table create near --key region,id:int64 --copies 1"));
+    done(
+        run(
+            "table create spread --key id:int64 --by-hash ap-south=2,eu-west=1,us-east=1 --copies 1"));
+    done(run("table create alone --key region,id:int64 --copies none"));
+  }
+
+  private static void writeRowsWithFewCopies(IsochroneClient client) throws RefusedException {
+    client.table("alone").put("ap-south/1", row("once"));
+    client.table("alone").put("us-east/1", row("once"));
+    for (Map.Entry<String, List<String>> table : ONE_COPY.entrySet()) {
+      for (String key : table.getValue()) {
+        client.table(table.getKey()).with(WriteConcern.ALL).put(key, row("once"));
+      }
+    }
+  }
+
+  /** Each of these regions serves all rows with one copy itself, and never says "no row". */
+  private void assertCopiesIn(String... regions) {
+    for (String region : regions) {
+      ONE_COPY.forEach(
+          (table, keys) ->
+              keys.forEach(
+                  key ->
+                      eventually(
+                          () -> {
+                            Command get =
+                                Command.at(
+                                    cluster.endpoint(region),
+                                    "get",
+                                    table,
+                                    key,
+                                    "-c",
+                                    "eventual",
+                                    "--region",
+                                    region);
+                            if (get.code() != ExitCode.LATER.number()
+                                && !get.out().contains("once")) {
+                              throw new IllegalStateException(
+                                  region + " lacks a row of " + table + ": " + get);
+                            }
+                            assertThat(done(get)).contains(region + "-a");
+                          })));
+    }
   }
 
   /** The heir lacks the last write of the lost region, and gets it from the other survivor. */
@@ -133,7 +192,8 @@ class RegionRemovalTest {
                 .containsPattern("default.users +us-east +3 ")
                 .containsPattern("default.events +eu-west, us-east ")
                 .contains("their number can't be known")
-                .doesNotContain("any time"));
+                .containsPattern("all rows lost +default.alone: ")
+                .doesNotContainPattern("default.(users|near) .*any time"));
     assertRefused(run("region forget ap-south --lost"), ExitCode.INPUT, "confirm with --yes");
     assertThat(client.removals().pending().regions()).isEmpty();
     assertRefused(
@@ -155,7 +215,9 @@ class RegionRemovalTest {
   }
 
   private void removeAmerica() {
-    assertThat(done(run("region remove us-east --yes --wait 60"))).contains("all remaining nodes");
+    assertThat(done(run("region remove us-east --yes --wait 60")))
+        .contains("all remaining nodes")
+        .containsPattern("fewer copies +default.near, default.spread: ");
     assertThat(done(run("region remove us-east -o json")))
         .containsPattern("\"already_removed\" ?: ?true");
     assertRefused(run("region remove eu-west --yes"), ExitCode.INPUT, "last region with data");
@@ -206,7 +268,7 @@ class RegionRemovalTest {
                         .flatMap(replica -> replica.rows().stream())
                         .mapToLong(ReplicaStatus.RowCount::live)
                         .sum())
-                .isEqualTo(17));
+                .isEqualTo(28));
     eventually(
         () ->
             assertThat(done(run("get users ap-south/9 -c eventual --region sa-east")))

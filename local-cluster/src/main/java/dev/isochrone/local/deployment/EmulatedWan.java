@@ -115,7 +115,8 @@ public final class EmulatedWan implements AutoCloseable {
         directory.overrides(),
         directory.lastTableId(),
         directory.departures(),
-        directory.joinedLater());
+        directory.joinedLater(),
+        directory.copyPlan());
   }
 
   private NodeEntry behindProxy(NodeId from, NodeEntry to) {

@@ -143,9 +143,7 @@ public final class RegionRemover {
               return done(
                   new Plan(
                       command(order, origin.get(), survey.sharedUpTo()),
-                      preview(
-                          begun,
-                          survey.changes(begun.departures().preferredHeir(order.region())))));
+                      preview(begun, survey.changes(begun.departures()::preferredHeir))));
             })
         .thenCompose(plan -> checkSameRegions(directory, plan));
   }

@@ -4,7 +4,6 @@ import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
-import dev.isochrone.model.table.HomeRule;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.PartitionEntry;
@@ -19,6 +18,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -109,14 +109,15 @@ record RemovalSurvey(Directory directory, RegionEntry departing, List<NodeStatus
   }
 
   /** The consequences for each table that the region may write. */
-  List<RemovalPreview.TableChange> changes(Optional<Region> preferredHeir) {
+  List<RemovalPreview.TableChange> changes(Function<Region, Optional<Region>> preferredHeirs) {
     return directory.tables().values().stream()
         .filter(table -> directory.homes(table).contains(departing.region()))
-        .map(table -> change(table, preferredHeir))
+        .map(table -> change(table, preferredHeirs))
         .toList();
   }
 
-  private RemovalPreview.TableChange change(TableSpec table, Optional<Region> preferredHeir) {
+  private RemovalPreview.TableChange change(
+      TableSpec table, Function<Region, Optional<Region>> preferredHeirs) {
     List<RegionEntry> holders =
         DepartureCalls.survivors(directory).stream()
             .filter(region -> directory.holds(table, departing.region(), region.region()))
@@ -125,7 +126,7 @@ record RemovalSurvey(Directory directory, RegionEntry departing, List<NodeStatus
     List<RegionEntry> counting = isLost ? holders : List.of(departing);
     return new RemovalPreview.TableChange(
         table.name(),
-        newHomes(table, preferredHeir),
+        newHomes(table, preferredHeirs),
         count(counting, table, departing.region()::equals),
         count(counting, table, writer -> directory.region(writer).isEmpty()).orElse(0L),
         isLost
@@ -134,17 +135,12 @@ record RemovalSurvey(Directory directory, RegionEntry departing, List<NodeStatus
             : Optional.empty());
   }
 
-  private List<Region> newHomes(TableSpec table, Optional<Region> preferredHeir) {
+  private List<Region> newHomes(
+      TableSpec table, Function<Region, Optional<Region>> preferredHeirs) {
     if (!table.placement().locality().isHomed()) {
       return List.of();
     }
-    HomeRule rule = table.placement().rule();
-    boolean isSpread = rule instanceof HomeRule.ByHash || rule instanceof HomeRule.ByLocation;
-    List<Region> others =
-        rule.homes().stream().filter(home -> directory.departure(home).isEmpty()).toList();
-    return isSpread && !others.isEmpty()
-        ? others
-        : Succession.heir(directory, table, departing.region(), preferredHeir).stream().toList();
+    return List.copyOf(Succession.newHomes(directory, table, departing.region(), preferredHeirs));
   }
 
   /** The greatest count among the regions of which all partitions answered. */

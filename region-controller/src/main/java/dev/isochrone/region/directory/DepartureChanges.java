@@ -8,6 +8,7 @@ import dev.isochrone.model.table.DomainName;
 import dev.isochrone.model.table.HomeRule;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.placement.CopyPlan;
 import dev.isochrone.placement.Departure;
 import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.ResidencyDomain;
@@ -105,18 +106,28 @@ record DepartureChanges(GlobalDirectoryState state) {
                 state.numbers(),
                 state.controllers(),
                 state.formatLevel(),
-                state.departures().with(departure, begin.heir().or(() -> earlierHeir))));
+                state.departures().with(departure, begin.heir().or(() -> earlierHeir)),
+                state.copyPlan()));
     boolean hasRows = known.published().isPresent();
     Optional<Refusal> refusal =
         begun.checkCluster(begin).or(() -> hasRows ? begun.checkRows(region) : Optional.empty());
     return refusal.isPresent()
         ? new CommandResult<>(state, refusal)
-        : CommandResult.done(hasRows ? begun.state : begun.remove(List.of(departure)));
+        : CommandResult.done(hasRows ? begun.withLearners() : begun.remove(List.of(departure)));
   }
 
   CommandResult<GlobalDirectoryState> end(List<Departure> departures) {
     boolean isCurrent = !departures.isEmpty() && departures.equals(state.departures().pending());
-    return CommandResult.done(isCurrent ? remove(departures) : state);
+    if (!isCurrent) {
+      return CommandResult.done(state);
+    }
+    CopyPlan plan = CopyPlan.afterDepartures(state.directory(), state.departures()::preferredHeir);
+    return CommandResult.done(remove(departures).with(plan));
+  }
+
+  private GlobalDirectoryState withLearners() {
+    return state.with(
+        CopyPlan.duringDepartures(state.directory(), state.departures()::preferredHeir));
   }
 
   private Optional<Refusal> checkCluster(BeginDeparture begin) {
@@ -153,12 +164,11 @@ record DepartureChanges(GlobalDirectoryState state) {
   }
 
   private Optional<Refusal> checkRows(Region region) {
-    for (RegionRecord other : state.regions().values()) {
-      if (other.joinedLater() && other.published().isEmpty()) {
-        return refuse(
-            RefusalCode.REGION_BUSY,
-            "region " + other.spec().region() + " is joining; start its nodes, or remove it first");
-      }
+    Optional<Region> joining = state.joiningRegion().map(other -> other.spec().region());
+    if (joining.isPresent()) {
+      return refuse(
+          RefusalCode.REGION_BUSY,
+          "region " + joining.get() + " is joining; start its nodes, or remove it first");
     }
     Directory directory = state.directory();
     for (TableSpec table : state.tables().values()) {
@@ -170,25 +180,9 @@ record DepartureChanges(GlobalDirectoryState state) {
                 + " has no region left without "
                 + region
                 + "; export the table if you can, and drop it");
-      } else if (hasPartialCopy(directory, table, region)) {
-        return refuse(
-            RefusalCode.NOT_SUPPORTED,
-            "table "
-                + table.name()
-                + " has copies in some regions only, and those in "
-                + region
-                + " can't move yet; export the table, and drop it");
       }
     }
     return Optional.empty();
-  }
-
-  /** Whether another region would have to store rows that it has never received. */
-  private static boolean hasPartialCopy(Directory directory, TableSpec table, Region region) {
-    return directory.homes(table).stream().anyMatch(home -> directory.holds(table, home, region))
-        && directory.regions().keySet().stream()
-            .anyMatch(
-                other -> directory.mayHold(table, other) && !directory.holdsAll(table, other));
   }
 
   private GlobalDirectoryState remove(List<Departure> ending) {
@@ -222,7 +216,8 @@ record DepartureChanges(GlobalDirectoryState state) {
         state.numbers(),
         state.controllers(),
         state.formatLevel(),
-        records);
+        records,
+        state.copyPlan());
   }
 
   private SortedMap<DomainName, ResidencyDomain> domainsWithin(Set<Region> regions) {

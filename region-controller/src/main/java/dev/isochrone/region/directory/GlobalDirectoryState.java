@@ -9,6 +9,7 @@ import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.table.DomainName;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.placement.CopyPlan;
 import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.RegionEntry;
 import dev.isochrone.placement.ResidencyDomain;
@@ -43,7 +44,8 @@ public record GlobalDirectoryState(
     IdCounters numbers,
     SortedMap<NodeId, InstanceId> controllers,
     int formatLevel,
-    DepartureRecords departures) {
+    DepartureRecords departures,
+    CopyPlan copyPlan) {
 
   /** More than there are changes within seconds. */
   static final int SKIPPED_VERSIONS = 1_000;
@@ -64,7 +66,8 @@ public record GlobalDirectoryState(
           IdCounters.FIRST,
           new TreeMap<>(),
           FormatLevel.FIRST,
-          DepartureRecords.NONE);
+          DepartureRecords.NONE,
+          CopyPlan.NONE);
 
   public GlobalDirectoryState {
     regions = Collections.unmodifiableSortedMap(new TreeMap<>(regions));
@@ -139,7 +142,8 @@ public record GlobalDirectoryState(
         regions.values().stream()
             .filter(RegionRecord::joinedLater)
             .map(joined -> joined.spec().region())
-            .collect(Collectors.toSet()));
+            .collect(Collectors.toSet()),
+        copyPlan);
   }
 
   /** The state for a controller that lost its disk, and registers its new one. */
@@ -147,7 +151,16 @@ public record GlobalDirectoryState(
     SortedMap<NodeId, InstanceId> others = new TreeMap<>(controllers);
     others.remove(controller);
     return new GlobalDirectoryState(
-        version, cluster, regions, tables, domains, numbers, others, formatLevel, departures);
+        version,
+        cluster,
+        regions,
+        tables,
+        domains,
+        numbers,
+        others,
+        formatLevel,
+        departures,
+        copyPlan);
   }
 
   /** A copy with numbers that no server has seen yet, although the last changes may be missing. */
@@ -161,7 +174,8 @@ public record GlobalDirectoryState(
         numbers.skippingTables(SKIPPED_VERSIONS),
         controllers,
         formatLevel,
-        departures);
+        departures,
+        copyPlan);
   }
 
   /** A new cluster gets its level before it exists, so that it never had a lower one. */
@@ -177,7 +191,8 @@ public record GlobalDirectoryState(
             numbers,
             controllers,
             to,
-            departures);
+            departures,
+            copyPlan);
   }
 
   private CommandResult<GlobalDirectoryState> init(GlobalDirectoryCommand.Init init) {
@@ -209,7 +224,8 @@ public record GlobalDirectoryState(
             numbers,
             controllers,
             formatLevel,
-            departures);
+            departures,
+            copyPlan);
     for (RegionSpec spec : init.regions()) {
       CommandResult<GlobalDirectoryState> added = globalDirectoryState.addRegion(spec);
       if (added.refusal().isPresent()) {
@@ -240,10 +256,7 @@ public record GlobalDirectoryState(
               + " can't be added while servers may go back to the first release; upgrade all of them,"
               + " then run 'isochrone upgrade finalize'");
     }
-    Optional<RegionRecord> joining =
-        regions.values().stream()
-            .filter(region -> region.joinedLater() && region.published().isEmpty())
-            .findFirst();
+    Optional<RegionRecord> joining = joiningRegion();
     if (joinsLater && joining.isPresent()) {
       return refused(
           RefusalCode.NOT_READY,
@@ -252,19 +265,30 @@ public record GlobalDirectoryState(
               + " is joining; start its nodes before you add "
               + spec.region());
     }
-    Optional<TableSpec> partlyCopied =
-        tables.values().stream().filter(table -> !table.placement().copies().isAll()).findFirst();
-    if (joinsLater && partlyCopied.isPresent()) {
-      return refused(
-          RefusalCode.NOT_SUPPORTED,
-          "region "
-              + spec.region()
-              + " can't be added: table "
-              + partlyCopied.get().name()
-              + " has copies in some regions only, and they can't move to others yet");
-    }
     RegionRecord added = new RegionRecord(spec, numbers.nextOrigin(), Optional.empty(), joinsLater);
     return withRegion(added, 1, numbers.withNextOrigin());
+  }
+
+  /** The region that joins later and has not placed its partitions yet. */
+  Optional<RegionRecord> joiningRegion() {
+    return regions.values().stream()
+        .filter(region -> region.joinedLater() && region.published().isEmpty())
+        .findFirst();
+  }
+
+  /** The same version with another plan. */
+  public GlobalDirectoryState with(CopyPlan plan) {
+    return new GlobalDirectoryState(
+        version,
+        cluster,
+        regions,
+        tables,
+        domains,
+        numbers,
+        controllers,
+        formatLevel,
+        departures,
+        plan);
   }
 
   private CommandResult<GlobalDirectoryState> moveControllers(
@@ -318,7 +342,8 @@ public record GlobalDirectoryState(
             numbers,
             next,
             formatLevel,
-            departures));
+            departures,
+            copyPlan));
   }
 
   private CommandResult<GlobalDirectoryState> beginIncarnation(
@@ -387,7 +412,8 @@ public record GlobalDirectoryState(
             numbers,
             controllers,
             formatLevel,
-            departures));
+            departures,
+            copyPlan));
   }
 
   private CommandResult<GlobalDirectoryState> withRegion(
@@ -404,7 +430,8 @@ public record GlobalDirectoryState(
             idCounters,
             controllers,
             formatLevel,
-            departures));
+            departures,
+            copyPlan));
   }
 
   CommandResult<GlobalDirectoryState> withTables(
@@ -421,14 +448,19 @@ public record GlobalDirectoryState(
             idCounters,
             controllers,
             formatLevel,
-            departures.retaining(next.values())));
+            departures.retaining(next.values()),
+            copyPlan.retaining(next.values())));
   }
 
-  /** Refuses states that the constructor of {@link Directory} rejects. */
+  /**
+   * Refuses states that the constructor of {@link Directory} rejects. While a region joins, it
+   * records the holders of all tables, new ones too, before any view has that region.
+   */
   private CommandResult<GlobalDirectoryState> validated(GlobalDirectoryState next) {
     try {
-      Directory unused = next.directory();
-      return CommandResult.done(next);
+      Directory directory = next.directory();
+      boolean isJoining = next.joiningRegion().isPresent();
+      return CommandResult.done(isJoining ? next.with(CopyPlan.beforeJoin(directory)) : next);
     } catch (IllegalArgumentException e) {
       return refused(RefusalCode.INVALID_REQUEST, String.valueOf(e.getMessage()));
     }

@@ -9,6 +9,7 @@ import dev.isochrone.model.bytes.ByteWriter;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.placement.CopyPlan;
 import dev.isochrone.placement.ResidencyDomain;
 import dev.isochrone.region.directory.DepartureRecords;
 import dev.isochrone.region.directory.GlobalDirectoryCommand.BindController;
@@ -39,6 +40,9 @@ public final class GlobalStateCodec implements Codec<GlobalDirectoryState> {
   /** Format with departures, at least one, and any number of regions that joined later. */
   private static final int WITH_DEPARTURES = 5;
 
+  /** Format with any number of both, and the holders of one table or more. */
+  private static final int WITH_COPY_PLAN = 6;
+
   @Override
   public Bytes encode(GlobalDirectoryState state) {
     int format = format(state);
@@ -62,8 +66,11 @@ public final class GlobalStateCodec implements Codec<GlobalDirectoryState> {
     if (format >= WITH_LEVEL) {
       out.u32(state.formatLevel());
     }
-    if (format == WITH_DEPARTURES) {
+    if (format >= WITH_DEPARTURES) {
       DepartureCodecs.records(out, state.departures());
+    }
+    if (format >= WITH_COPY_PLAN) {
+      CopyPlanCodec.write(out, state.copyPlan());
     }
     if (format >= WITH_LATER_REGIONS) {
       CodecSupport.<RegionRecord>list(
@@ -77,6 +84,9 @@ public final class GlobalStateCodec implements Codec<GlobalDirectoryState> {
   }
 
   private static int format(GlobalDirectoryState state) {
+    if (!state.copyPlan().byTable().isEmpty()) {
+      return WITH_COPY_PLAN;
+    }
     if (!state.departures().byRegion().isEmpty()) {
       return WITH_DEPARTURES;
     }
@@ -92,7 +102,7 @@ public final class GlobalStateCodec implements Codec<GlobalDirectoryState> {
   @Override
   public GlobalDirectoryState decode(Bytes bytes) throws FormatException {
     int first = bytes.isEmpty() ? PLAIN : bytes.at(0);
-    int format = first > PLAIN && first <= WITH_DEPARTURES ? first : PLAIN;
+    int format = first > PLAIN && first <= WITH_COPY_PLAN ? first : PLAIN;
     return CodecSupport.decode(bytes, FORM, format, in -> state(in, format));
   }
 
@@ -115,7 +125,8 @@ public final class GlobalStateCodec implements Codec<GlobalDirectoryState> {
                             from.string(), from.nonNegativeInt("table id")))),
             format == PLAIN ? new TreeMap<>() : controllers(in, format),
             format >= WITH_LEVEL ? GlobalDirectoryCommandCodec.level(in) : FormatLevel.FIRST,
-            format == WITH_DEPARTURES ? DepartureCodecs.records(in) : DepartureRecords.NONE);
+            format >= WITH_DEPARTURES ? DepartureCodecs.records(in) : DepartureRecords.NONE,
+            format >= WITH_COPY_PLAN ? CopyPlanCodec.read(in) : CopyPlan.NONE);
     return format >= WITH_LATER_REGIONS ? withLaterRegions(state, in, format) : state;
   }
 
@@ -144,7 +155,8 @@ public final class GlobalStateCodec implements Codec<GlobalDirectoryState> {
             state.numbers(),
             state.controllers(),
             state.formatLevel(),
-            state.departures());
+            state.departures(),
+            state.copyPlan());
     if (format(read) != format || laterRegions(read).size() != later.size()) {
       throw FormatException.malformed(FORM + " names other regions than it has: " + later);
     }

@@ -68,7 +68,8 @@ public final class GrpcDepartureCalls implements DepartureCalls {
         FlushRequest.newBuilder()
             .setClusterId(directory.cluster().id().hex())
             .setOrigin(partition.origin().number())
-            .setPartition(partition.partition());
+            .setPartition(partition.partition())
+            .setHandsOver(!directory.copyPlan().byTable().isEmpty());
     directory.departures().stream()
         .filter(Departure::isPending)
         .map(DepartureWire::toProto)

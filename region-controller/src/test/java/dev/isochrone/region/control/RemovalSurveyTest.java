@@ -12,6 +12,7 @@ import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.row.OriginPartition;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.placement.CopyPlan;
 import dev.isochrone.placement.Departure;
 import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.HomeOverrides;
@@ -44,7 +45,7 @@ class RemovalSurveyTest {
 
     assertThat(survey.checkLost()).isEmpty();
     assertThat(survey.sharedUpTo()).isEqualTo(new HlcTimestamp(20));
-    assertThat(survey.changes(Optional.of(US)))
+    assertThat(survey.changes(region -> Optional.of(US)))
         .containsExactly(
             new RemovalPreview.TableChange(
                 TableName.parse("rows"),
@@ -85,7 +86,8 @@ class RemovalSurveyTest {
             HomeOverrides.NONE,
             table.id(),
             List.of(new Departure(ASIA, LOST.origin(), Departure.Stage.LOST, HlcTimestamp.MIN)),
-            Set.of()),
+            Set.of(),
+            CopyPlan.NONE),
         LOST,
         List.of(nodes));
   }

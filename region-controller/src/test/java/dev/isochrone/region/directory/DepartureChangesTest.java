@@ -127,13 +127,17 @@ class DepartureChangesTest {
   }
 
   @Test
-  void begin_fewerCopiesThanRegions_isRefusedForTheirHolders() {
-    apply(table("everywhere", BY_COLUMN.with(new Copies(2))));
+  void departure_fewerCopiesThanRegions_learnersCountOnlyAfterItsEnd() {
     apply(table("some", byValue(EU).with(new Copies(1))));
 
-    assertRefused(lose(EU), "default.some has copies in some regions only");
-    assertRefused(lose(ASIA), "default.some has copies in some regions only");
-    apply(lose(US));
+    apply(lose(EU));
+    assertThat(state.directory().holds(find("some"), EU, US)).isFalse();
+    end();
+
+    assertThat(find("some").placement().rule().homes()).as("its holder").containsExactly(ASIA);
+    assertThat(state.directory().holds(find("some"), ASIA, US)).isTrue();
+    apply(new DropTable(find("some").name(), find("some").id()));
+    assertThat(state.copyPlan().byTable()).isEmpty();
   }
 
   @Test

@@ -90,10 +90,7 @@ final class GlobalModel {
   private boolean mayAdd(RegionRole role) {
     return role == RegionRole.WITNESS
         || !hasPlacedData()
-        || (formatLevel > FormatLevel.FIRST
-            && published.keySet().containsAll(later)
-            && tables.values().stream()
-                .allMatch(table -> table.definition().placement().copies().isAll()));
+        || (formatLevel > FormatLevel.FIRST && published.keySet().containsAll(later));
   }
 
   private boolean init(GlobalDirectoryCommand.Init init) {

@@ -27,6 +27,7 @@ import dev.isochrone.model.table.Partitioning;
 import dev.isochrone.model.table.TableLocality;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.placement.CopyPlan;
 import dev.isochrone.placement.Departure;
 import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.Layout;
@@ -124,19 +125,25 @@ class DirectoryGoldenTest {
     requireGlobal("end-departures", new GlobalDirectoryCommand.EndDepartures(List.of(lost)));
     DepartureRecord removed =
         new DepartureRecord(lost.ended(), Optional.empty(), new TreeMap<>(Map.of(7, EU)));
-    require(
-        "global-state-departures",
-        new GlobalStateCodec(),
-        new GlobalDirectoryState(
-            12,
-            Optional.of(new Directory.Cluster(CLUSTER, "test")),
-            new TreeMap<>(),
-            new TreeMap<>(),
-            new TreeMap<>(),
-            new IdCounters(4, 9, List.of()),
-            new TreeMap<>(),
-            /* formatLevel= */ 2,
-            new DepartureRecords(new TreeMap<>(Map.of(us, removed)))));
+    require("global-state-departures", new GlobalStateCodec(), changed(Map.of(us, removed)));
+    CopyPlan.Entry entry =
+        new CopyPlan.Entry(new TreeSet<>(List.of(us)), new TreeSet<>(List.of(SA)));
+    CopyPlan plan = new CopyPlan(new TreeMap<>(Map.of(7, new TreeMap<>(Map.of(EU, entry)))));
+    require("global-state-copy-plan", new GlobalStateCodec(), changed(Map.of()).with(plan));
+  }
+
+  private static GlobalDirectoryState changed(Map<Region, DepartureRecord> departures) {
+    return new GlobalDirectoryState(
+        12,
+        Optional.of(new Directory.Cluster(CLUSTER, "test")),
+        new TreeMap<>(),
+        new TreeMap<>(),
+        new TreeMap<>(),
+        new IdCounters(4, 9, List.of()),
+        new TreeMap<>(),
+        /* formatLevel= */ 2,
+        new DepartureRecords(new TreeMap<>(departures)),
+        CopyPlan.NONE);
   }
 
   @Test
@@ -322,7 +329,8 @@ class DirectoryGoldenTest {
         new IdCounters(3, 9, List.of(new IdCounters.CreatedTable("wish-1", 7))),
         new TreeMap<>(controllers),
         formatLevel,
-        DepartureRecords.NONE);
+        DepartureRecords.NONE,
+        CopyPlan.NONE);
   }
 
   private static void requireGlobal(String name, GlobalDirectoryCommand command) throws Exception {

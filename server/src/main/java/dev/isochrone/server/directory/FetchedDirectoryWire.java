@@ -141,6 +141,7 @@ public final class FetchedDirectoryWire {
         directory.overrides(),
         directory.lastTableId(),
         directory.departures(),
-        directory.joinedLater());
+        directory.joinedLater(),
+        directory.copyPlan());
   }
 }

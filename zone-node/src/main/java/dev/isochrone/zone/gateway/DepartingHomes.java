@@ -2,6 +2,7 @@ package dev.isochrone.zone.gateway;
 
 import dev.isochrone.model.Origin;
 import dev.isochrone.model.Region;
+import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.RegionEntry;
 import dev.isochrone.zone.partition.PartitionReplica;
@@ -24,5 +25,17 @@ public final class DepartingHomes {
         || (origin.isPresent()
             && replica.isPresent()
             && replica.get().metadata().tables().departures().contains(origin.get()));
+  }
+
+  /**
+   * Whether a replica may lack rows that were handed over to its region, although its frontiers
+   * have passed them. In its log, a removal follows these rows (docs/adr/0034).
+   */
+  public static boolean mayLackRows(
+      TableSpec table, Directory directory, PartitionReplica replica) {
+    return !table.placement().copies().isAll()
+        && directory.departures().stream()
+            .filter(departure -> !departure.isPending())
+            .anyMatch(removal -> !replica.metadata().tables().departures().hasReached(removal));
   }
 }

@@ -13,7 +13,8 @@ import java.util.function.Supplier;
 
 /**
  * Keeps a region that joined later from serving rows before it has their first copy. A read would
- * miss rows that have existed for years, and a write would replace them unseen. Thread-safe.
+ * miss rows that have existed for years, and a write would replace them unseen. The same holds for
+ * copies that a region gets when another one is removed. Thread-safe.
  */
 final class FirstCopy {
 
@@ -22,6 +23,12 @@ final class FirstCopy {
           RefusalCode.NOT_READY,
           "this region is new, and still copies the rows of the others; ask another region, or see 'isochrone replication status'",
           Duration.ofMillis(200));
+
+  private static final Refusal BEFORE_REMOVAL =
+      Refusal.later(
+          RefusalCode.NOT_READY,
+          "this replica has not applied the removal of a region yet, and may lack rows; ask another one",
+          Duration.ofMillis(50));
 
   private final Region region;
   private final Supplier<Directory> directory;
@@ -38,6 +45,9 @@ final class FirstCopy {
 
   /** Refuses a read until the replica has the rows of the regions that write this one. */
   Optional<Refusal> checkRead(LocatedRow row, PartitionReplica replica) {
+    if (DepartingHomes.mayLackRows(row.table(), directory.get(), replica)) {
+      return Optional.of(BEFORE_REMOVAL);
+    }
     return !hasJoinedLater()
             || staleness.hasCopy(staleness.writersOf(row.table(), row.home()), replica)
         ? Optional.empty()

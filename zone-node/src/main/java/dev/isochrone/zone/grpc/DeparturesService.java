@@ -29,22 +29,40 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiPredicate;
 
 /** {@code isochrone.internal.v1.Departures}: answers the controller that removes a region. */
 public final class DeparturesService extends DeparturesGrpc.DeparturesImplBase {
   /** Below the controller's timeout, so that it learns what a flush waits for. */
   private static final Duration FLUSH_MAX = Duration.ofSeconds(3);
 
+  private static final Refusal HANDING_OVER =
+      Refusal.later(
+          RefusalCode.NOT_READY,
+          "it still sends rows to regions that get a copy of them",
+          Duration.ofMillis(100));
+
   private final RegionEntry region;
   private final Gateway gateway;
   private final Gateway.Replicas replicas;
+  private final BiPredicate<Integer, List<Departure>> hasHandedOver;
   private final ClusterView view;
 
+  /**
+   * Creates the service.
+   *
+   * @param hasHandedOver whether a partition's outbox has got the rows that learners need
+   */
   public DeparturesService(
-      RegionEntry region, Gateway gateway, Gateway.Replicas replicas, ClusterView view) {
+      RegionEntry region,
+      Gateway gateway,
+      Gateway.Replicas replicas,
+      BiPredicate<Integer, List<Departure>> hasHandedOver,
+      ClusterView view) {
     this.region = region;
     this.gateway = gateway;
     this.replicas = replicas;
+    this.hasHandedOver = hasHandedOver;
     this.view = view;
   }
 
@@ -65,9 +83,7 @@ public final class DeparturesService extends DeparturesGrpc.DeparturesImplBase {
   public void flush(FlushRequest request, StreamObserver<FlushAnswer> observer) {
     try {
       CompletableFuture<Outcome<Optional<Refusal>>> flushed =
-          read(request)
-              .run(findLeader(request), TimeLimit.in(FLUSH_MAX, gateway.ticker()))
-              .thenApply(Outcome::done);
+          flush(request).thenApply(Outcome::done);
       UnaryResponses.send(
           flushed,
           observer,
@@ -80,6 +96,15 @@ public final class DeparturesService extends DeparturesGrpc.DeparturesImplBase {
     } catch (RefusedException e) {
       UnaryResponses.refuse(observer, e.refusal(), /* requestId= */ "");
     }
+  }
+
+  /** The hand-over comes first, so that the flush waits until the peers have its rows. */
+  private CompletableFuture<Optional<Refusal>> flush(FlushRequest request) throws RefusedException {
+    DepartureFlush flush = read(request);
+    PartitionReplica leader = findLeader(request);
+    return request.getHandsOver() && !hasHandedOver.test(request.getPartition(), flush.departures())
+        ? CompletableFuture.completedFuture(Optional.of(HANDING_OVER))
+        : flush.run(leader, TimeLimit.in(FLUSH_MAX, gateway.ticker()));
   }
 
   private PartitionReplica findLeader(FlushRequest request) throws RefusedException {

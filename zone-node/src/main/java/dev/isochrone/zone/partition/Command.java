@@ -56,6 +56,8 @@ public sealed interface Command {
     R resend(Resend resend);
 
     R keepUndecided(KeepUndecided keep);
+
+    R handOver(HandOver handOver);
   }
 
   /**
@@ -301,6 +303,23 @@ public sealed interface Command {
     @Override
     public <R> R fold(Cases<R> cases) {
       return cases.keepUndecided(this);
+    }
+  }
+
+  /**
+   * Sends rows with a home once more, to regions that get a copy of them: docs/adr/0034.
+   *
+   * @param rows each by its newest version. A row that has changed since is left out, because its
+   *     next version is sent anyway; so the leader knows how large the entry's changes get
+   */
+  record HandOver(List<RowKey> rows) implements Command {
+    public HandOver {
+      rows = List.copyOf(rows);
+    }
+
+    @Override
+    public <R> R fold(Cases<R> cases) {
+      return cases.handOver(this);
     }
   }
 }

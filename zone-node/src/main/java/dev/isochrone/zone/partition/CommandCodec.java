@@ -39,6 +39,7 @@ final class CommandCodec {
   private static final int RELAY = 27;
   private static final int RESEND = 28;
   private static final int KEEP_UNDECIDED = 29;
+  private static final int HAND_OVER = 30;
 
   private static final Encoder ENCODER = new Encoder();
 
@@ -78,6 +79,7 @@ final class CommandCodec {
             case RELAY -> new Command.Relay(body.nonNegativeInt("seals"), step(body));
             case RESEND -> new Command.Resend(StoredKey.decode(body.bytes()));
             case KEEP_UNDECIDED -> new Command.KeepUndecided();
+            case HAND_OVER -> new Command.HandOver(rows(body));
             default -> throw new FormatException(Problem.NEWER_FORMAT, "command of kind " + kind);
           };
       body.checkEnd("command");
@@ -140,12 +142,17 @@ final class CommandCodec {
     return new RowStep(after, upTo, isLast, keys);
   }
 
-  private static Command.Remove remove(ByteReader in) throws FormatException {
+  private static List<RowKey> rows(ByteReader in) throws FormatException {
     int rowCount = in.count(2);
     List<RowKey> rows = new ArrayList<>(rowCount);
     for (int i = 0; i < rowCount; i++) {
       rows.add(RowKey.decode(in.bytes()));
     }
+    return rows;
+  }
+
+  private static Command.Remove remove(ByteReader in) throws FormatException {
+    List<RowKey> rows = rows(in);
     int conflictCount = in.count(2);
     List<ConflictId> conflicts = new ArrayList<>(conflictCount);
     for (int i = 0; i < conflictCount; i++) {
@@ -267,6 +274,13 @@ final class CommandCodec {
     @Override
     public Bytes keepUndecided(Command.KeepUndecided keep) {
       return framed(KEEP_UNDECIDED, new ByteWriter());
+    }
+
+    @Override
+    public Bytes handOver(Command.HandOver handOver) {
+      ByteWriter out = new ByteWriter(256).varint(handOver.rows().size());
+      handOver.rows().forEach(row -> out.bytes(row.encode()));
+      return framed(HAND_OVER, out);
     }
 
     private static ByteWriter withStep(ByteWriter out, RowStep step) {

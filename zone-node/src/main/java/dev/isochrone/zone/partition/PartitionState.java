@@ -429,6 +429,15 @@ public final class PartitionState {
       return ApplyResult.Acknowledged.NOTED;
     }
 
+    @Override
+    public ApplyResult handOver(Command.HandOver command) {
+      if (identity.isEmpty()) {
+        return refused(RefusalCode.NOT_READY, "the partition is not initialized yet");
+      }
+      command.rows().forEach(rows.copier(routingRules())::handOver);
+      return ApplyResult.Acknowledged.NOTED;
+    }
+
     private void trimOutbox() {
       long acknowledgedByAll =
           peers.values().stream()

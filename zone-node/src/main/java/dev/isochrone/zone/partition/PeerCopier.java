@@ -63,7 +63,14 @@ public final class PeerCopier {
     return rule != null
         && !rule.isDropped()
         && (rule.policy().isPresent() || isOwn(metadata, row))
-        && residency.of(table, peer.region()).permission() != Residency.Permission.MUST_NOT_HOLD;
+        && mayReceive(row.key());
+  }
+
+  private boolean mayReceive(StoredKey key) {
+    Residency.Permission permission = residency.of(key.tableId(), peer.region()).permission();
+    return permission == Residency.Permission.SOME_ROWS
+        ? residency.isRecipient(key, peer.region())
+        : permission != Residency.Permission.MUST_NOT_HOLD;
   }
 
   /** Whether this region sends a row with a home. While its home departs, all regions do. */

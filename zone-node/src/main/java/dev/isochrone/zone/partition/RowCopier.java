@@ -5,6 +5,7 @@ import dev.isochrone.model.Stamp;
 import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.model.row.Change;
 import dev.isochrone.model.row.ConflictRecord;
+import dev.isochrone.model.row.RowKey;
 import dev.isochrone.zone.store.record.ActiveRule;
 import dev.isochrone.zone.store.record.StoredRow;
 import java.util.ArrayList;
@@ -54,6 +55,16 @@ record RowCopier(PartitionRows rows, OutboxAppender outbox, RoutingRules rules) 
   void resend(StoredKey key) {
     if (isMultiMaster(key) && rules.hasPeers()) {
       newest(key).ifPresent(row -> outbox.append(at -> Change.copy(at, key, row.record())));
+    }
+  }
+
+  /** Appends a row with a home for all peers, if this version is its newest. */
+  void handOver(RowKey version) {
+    StoredKey key = version.key();
+    if (!isMultiMaster(key) && rules.hasPeers()) {
+      newest(key)
+          .filter(row -> row.version().equals(version.version()))
+          .ifPresent(row -> outbox.append(at -> Change.copy(at, key, row.record())));
     }
   }
 

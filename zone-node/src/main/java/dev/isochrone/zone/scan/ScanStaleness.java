@@ -12,6 +12,7 @@ import dev.isochrone.model.row.CausalContext;
 import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.Home;
 import dev.isochrone.placement.RegionEntry;
+import dev.isochrone.zone.gateway.DepartingHomes;
 import dev.isochrone.zone.gateway.ReplicaStaleness;
 import dev.isochrone.zone.partition.PartitionReplica;
 import dev.isochrone.zone.store.record.Cursor;
@@ -56,7 +57,8 @@ final class ScanStaleness {
 
   /** Whether a replica has a copy of all rows that its region should have received. */
   boolean hasCopy(LocatedScan scan, PartitionReplica replica) {
-    return replicaStaleness().hasCopy(writers(scan), replica);
+    return replicaStaleness().hasCopy(writers(scan), replica)
+        && !DepartingHomes.mayLackRows(scan.table(), context.gateway().directory(), replica);
   }
 
   /** Whether a replica satisfies the consistency of the scan. */

@@ -17,8 +17,10 @@ import dev.isochrone.model.request.OpenedSession;
 import dev.isochrone.model.request.RequestHeader;
 import dev.isochrone.model.request.WriteAnswer;
 import dev.isochrone.placement.Departure;
+import dev.isochrone.placement.Residency;
 import dev.isochrone.zone.TwoRegions;
 import dev.isochrone.zone.partition.Command;
+import dev.isochrone.zone.partition.RowHandOver;
 import java.io.IOException;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
@@ -73,6 +75,34 @@ class GatewayDepartureTest {
         .isEqualTo(RefusalCode.HOME_MOVING);
     assertThat(refusal(node.read(DELHI, Consistency.STRONG, header().withoutForwarding())).code())
         .isEqualTo(RefusalCode.HOME_MOVING);
+  }
+
+  @Test
+  void read_logLacksRemovalThatDirectoryHas_refusesTablesWithNumberOfCopies() {
+    Departure removal = Departure.leaving(new Region("gone"), new Origin(9)).ended();
+    node.learnOfRemoval(removal);
+
+    assertThat(refusal(node.read(LYON, Consistency.EVENTUAL, header())).code())
+        .isEqualTo(RefusalCode.NOT_READY);
+    done(node.replica.record(new Command.Depart(removal)));
+    done(node.read(LYON, Consistency.EVENTUAL, header()));
+  }
+
+  @Test
+  void links_directoryLacksDepartureThatLogHas_wait() {
+    Departure removal = Departure.leaving(new Region("gone"), new Origin(9)).ended();
+    node.learnOfRemoval(removal);
+    Residency rules =
+        new RowHandOver(node.replica, node.gateway::directory, TwoRegions.EU)
+            .waitingForDirectory(Residency.ANYWHERE);
+    int cities = TwoRegions.cities("FR").id();
+
+    done(node.replica.record(new Command.Depart(removal)));
+    assertThat(rules.of(cities, TwoRegions.ASIA).permission())
+        .isEqualTo(Residency.Permission.MAY_HOLD);
+    leave(TwoRegions.ASIA);
+    assertThat(rules.of(cities, TwoRegions.ASIA).permission())
+        .isEqualTo(Residency.Permission.UNKNOWN_TABLE);
   }
 
   private void leave(Region region) {

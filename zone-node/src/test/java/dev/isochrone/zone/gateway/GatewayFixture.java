@@ -28,10 +28,13 @@ import dev.isochrone.model.row.ChangeBatch;
 import dev.isochrone.model.row.OriginPartition;
 import dev.isochrone.model.table.Column;
 import dev.isochrone.model.table.ConflictPolicy;
+import dev.isochrone.model.table.Copies;
 import dev.isochrone.model.table.KeyColumn;
 import dev.isochrone.model.table.KeyType;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.placement.CopyPlan;
+import dev.isochrone.placement.Departure;
 import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.RegionEntry;
 import dev.isochrone.zone.SingleMemberGroup;
@@ -110,7 +113,37 @@ final class GatewayFixture implements AutoCloseable {
             directory.overrides(),
             directory.lastTableId(),
             List.of(),
-            Set.of(TwoRegions.EU));
+            Set.of(TwoRegions.EU),
+            CopyPlan.NONE);
+  }
+
+  /** Gives the node a directory in which the cities have one copy, and a region was removed. */
+  void learnOfRemoval(Departure removal) {
+    SortedMap<TableName, TableSpec> tables = new TreeMap<>(directory.tables());
+    tables.replaceAll(
+        (name, table) ->
+            table.placement().locality().isHomed()
+                ? new TableSpec(
+                    table.id(),
+                    name,
+                    table.key(),
+                    table.partitionKeyColumns(),
+                    table.columns(),
+                    table.placement().with(new Copies(1)),
+                    table.versions())
+                : table);
+    directory =
+        new Directory(
+            directory.version() + 1,
+            directory.cluster(),
+            directory.regions(),
+            tables,
+            directory.domains(),
+            directory.overrides(),
+            directory.lastTableId(),
+            List.of(removal),
+            Set.of(),
+            CopyPlan.NONE);
   }
 
   HybridClock clock() {

@@ -128,6 +128,15 @@ class LogEntryGoldenTest {
         return new LogEntry(at(42), at(42), List.of(new Command.KeepUndecided()));
       }
     },
+    HAND_OVER("hand-over", "1775c682b1783175ee2a0ca4a468a062a880b55c31495de873c40b778011bab6") {
+      @Override
+      LogEntry entry() {
+        return new LogEntry(
+            at(42),
+            at(42),
+            List.of(new Command.HandOver(List.of(new RowKey(Entries.key(9), version(41))))));
+      }
+    },
     PAUSE("pause", "ea1a2ad8e614c66c7edb0eadc0606333864e059321b5b3dea42988edf51bd931") {
       @Override
       LogEntry entry() {

@@ -13,6 +13,7 @@ import dev.isochrone.model.Origin;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
+import dev.isochrone.model.row.RowKey;
 import dev.isochrone.placement.Departure;
 import dev.isochrone.placement.Residency;
 import dev.isochrone.replication.Peer;
@@ -117,6 +118,19 @@ class RegionDepartureTest {
         (key, writer) -> Optional.of(key.equals(Entries.key(1)) ? LOCAL : new Origin(9));
 
     new PeerCopier(regions.home, SURVIVOR, Residency.ANYWHERE, owners).next().orElseThrow().join();
+    regions.replicate();
+
+    assertThat(regions.peerHas(1)).isTrue();
+    assertThat(regions.peerHas(2)).isFalse();
+  }
+
+  @Test
+  void handOver_sendsRowsThatStillHaveTheChosenVersion() {
+    record(
+        new Command.HandOver(
+            List.of(
+                new RowKey(Entries.key(1), version(10, REMOTE_2)),
+                new RowKey(Entries.key(2), version(19, REMOTE_2)))));
     regions.replicate();
 
     assertThat(regions.peerHas(1)).isTrue();

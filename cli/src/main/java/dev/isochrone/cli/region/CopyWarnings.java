@@ -1,0 +1,71 @@
+package dev.isochrone.cli.region;
+
+import dev.isochrone.cli.CommandOutput;
+import dev.isochrone.cli.OutputValue;
+import dev.isochrone.model.Region;
+import dev.isochrone.model.table.Copies;
+import dev.isochrone.model.table.TableName;
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.placement.Departure;
+import dev.isochrone.placement.Directory;
+import dev.isochrone.wire.cluster.RemovalOrder;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * What the removal of a region means for tables with a number of copies.
+ *
+ * @param allRowsLost no other region has any of the lost region's rows of these tables
+ * @param fewerCopies these tables ask for more copies than regions remain
+ */
+record CopyWarnings(Region region, List<TableName> allRowsLost, List<TableName> fewerCopies) {
+  /** Concludes from a directory that still has the region; otherwise there are no warnings. */
+  static CopyWarnings of(Directory directory, RemovalOrder order) {
+    Region region = order.region();
+    List<Region> others =
+        directory.regions().keySet().stream()
+            .filter(other -> !other.equals(region))
+            .filter(other -> directory.departure(other).filter(Departure::isSealed).isEmpty())
+            .toList();
+    List<TableName> allRowsLost = new ArrayList<>();
+    List<TableName> fewerCopies = new ArrayList<>();
+    for (TableSpec table : directory.tables().values()) {
+      Copies copies = table.placement().copies();
+      if (copies.isAll()
+          || directory.region(region).isEmpty()
+          || !directory.mayHold(table, region)) {
+        continue;
+      }
+      if (order.isLost()
+          && directory.homes(table).contains(region)
+          && others.stream().noneMatch(other -> directory.holds(table, region, other))) {
+        allRowsLost.add(table.name());
+      }
+      long remaining =
+          others.stream()
+              .filter(
+                  other -> directory.departure(other).isEmpty() && directory.mayHold(table, other))
+              .count();
+      if (remaining <= copies.elsewhere()) {
+        fewerCopies.add(table.name());
+      }
+    }
+    return new CopyWarnings(region, allRowsLost, fewerCopies);
+  }
+
+  void addTo(CommandOutput result) {
+    result.json("all_rows_lost", allRowsLost).json("fewer_copies", fewerCopies);
+    if (!allRowsLost.isEmpty()) {
+      result.text(
+          "all rows lost",
+          OutputValue.text(allRowsLost)
+              + ": no other region has a copy of the rows whose home is "
+              + region);
+    }
+    if (!fewerCopies.isEmpty()) {
+      result.text(
+          "fewer copies",
+          OutputValue.text(fewerCopies) + ": too few regions remain for the configured copies");
+    }
+  }
+}

@@ -1,0 +1,81 @@
+package dev.isochrone.placement;
+
+import dev.isochrone.model.Region;
+import dev.isochrone.model.key.StoredKey;
+import dev.isochrone.model.table.TableSpec;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+
+/**
+ * Decides which regions get the rows that a region sends: holders and learners (docs/adr/0034).
+ * Thread-safe.
+ */
+public record Recipients(Supplier<Directory> directory, Region sender) implements Residency {
+  @Override
+  public Decision of(int tableId, Region region) {
+    Directory current = directory.get();
+    Decision decision = Residency.of(() -> current).of(tableId, region);
+    Optional<TableSpec> limited =
+        current.table(tableId).filter(table -> !table.placement().copies().isAll());
+    if (isRemoved(current, region)
+        && (limited.isPresent() || decision.permission() == Permission.MUST_NOT_HOLD)) {
+      // Its nodes may still serve reads, so its last link must not close time without their rows.
+      return new Decision(Permission.UNKNOWN_TABLE, decision.domain());
+    } else if (decision.permission() != Permission.MAY_HOLD || limited.isEmpty()) {
+      return decision;
+    } else if (!current.departures().isEmpty()) { // The sender may pass on rows of other homes.
+      return new Decision(Permission.SOME_ROWS, decision.domain());
+    }
+    return current.holds(limited.get(), sender, region)
+        ? decision
+        : new Decision(Permission.MUST_NOT_HOLD, decision.domain());
+  }
+
+  @Override
+  public boolean isRecipient(StoredKey key, Region region) {
+    Directory current = directory.get();
+    if (isRemoved(current, region)) {
+      return true; // Since the decision about the table.
+    }
+    return current
+        .table(key.tableId())
+        .filter(
+            table ->
+                isRecipient(current, table, key, region)
+                    || (Succession.spreads(current, table)
+                        && isRecipient(current, Succession.staying(current, table), key, region)))
+        .isPresent();
+  }
+
+  private static boolean isRemoved(Directory directory, Region region) {
+    return directory.departure(region).filter(departure -> !departure.isPending()).isPresent();
+  }
+
+  private static boolean isRecipient(
+      Directory directory, TableSpec table, StoredKey key, Region region) {
+    return Succession.home(directory, table, key)
+        .filter(home -> CopyPlan.recipients(directory, table, home).contains(region))
+        .isPresent();
+  }
+
+  /**
+   * Whether a region has to send its rows of this home once more, because learners lack them. A
+   * home sends its own rows; if it is lost, every region sends what it has.
+   */
+  public static boolean handsOver(
+      Directory directory, TableSpec table, Region home, Region sender) {
+    Optional<Departure> departure = directory.departure(home);
+    if (table.placement().copies().isAll()
+        || !(home.equals(sender) || departure.filter(Departure::isSealed).isPresent())) {
+      return false;
+    }
+    Set<Region> regions = CopyPlan.recipients(directory, table, home);
+    if (departure.isPresent() && Succession.spreads(directory, table)) {
+      for (Region next : directory.homes(Succession.staying(directory, table))) {
+        regions.addAll(CopyPlan.recipients(directory, table, next));
+      }
+    }
+    return regions.stream().anyMatch(region -> !directory.holds(table, home, region));
+  }
+}
