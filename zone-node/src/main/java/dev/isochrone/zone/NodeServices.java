@@ -271,7 +271,8 @@ record NodeServices(
                 new ForwardingService(gateway, streams),
                 new StatesService(groupMembers(params, replicas)),
                 new ClocksService(cluster, self, params.physicalClock(), clocks.ticker()),
-                new DeparturesService(params.region(), gateway, replicas, view)));
+                new DeparturesService(
+                    params.region(), gateway, replicas, replicas::hasHandedOver, view)));
     services.addAll(others);
     services.add(
         params

@@ -7,6 +7,8 @@ import dev.isochrone.hlc.TimeLimit;
 import dev.isochrone.model.Origin;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.row.OriginPartition;
+import dev.isochrone.placement.Departure;
+import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.Residency;
 import dev.isochrone.replication.LinkConfig;
 import dev.isochrone.replication.LinkSource;
@@ -23,6 +25,7 @@ import dev.isochrone.zone.partition.DepartureRelay;
 import dev.isochrone.zone.partition.LinkedOutbox;
 import dev.isochrone.zone.partition.PartitionReplica;
 import dev.isochrone.zone.partition.PeerCopier;
+import dev.isochrone.zone.partition.RowHandOver;
 import dev.isochrone.zone.store.kv.StoreException;
 import dev.isochrone.zone.store.record.PartitionMetadata;
 import dev.isochrone.zone.store.record.PeerProgress;
@@ -79,6 +82,8 @@ final class PartitionLinks implements PartitionReplica.Listener, AutoCloseable {
   private PartitionMetadata.Tables logged;
 
   private final DepartureRelay relay;
+  private final RowHandOver handOver;
+  private final Residency residency;
   private final CopyRates rates = new CopyRates();
 
   /** Used by the thread that calls {@link #tick}. */
@@ -99,12 +104,18 @@ final class PartitionLinks implements PartitionReplica.Listener, AutoCloseable {
    * @param peers the other regions; they can join and leave
    */
   PartitionLinks(
-      PartitionReplica replica, LinkSource source, Supplier<List<Peer>> peers, Context context) {
+      PartitionReplica replica,
+      LinkSource source,
+      Supplier<List<Peer>> peers,
+      Supplier<Directory> directory,
+      Context context) {
     this.replica = replica;
     this.outbox = new LinkedOutbox(replica, () -> context.outboxLimits().get().isPresent());
     this.limitsCheckedNanos = context.ticker().nanos();
     this.relay = new DepartureRelay(replica);
     this.logged = replica.metadata().tables();
+    this.handOver = new RowHandOver(replica, directory, source.region());
+    this.residency = handOver.waitingForDirectory(context.residency());
     this.source = source;
     this.peers = peers;
     this.context = context;
@@ -136,7 +147,7 @@ final class PartitionLinks implements PartitionReplica.Listener, AutoCloseable {
           new LinkDependencies(
               outbox::forPeer,
               outbox,
-              context.residency(),
+              residency,
               context.transport(),
               context.ticker(),
               context.listener());
@@ -278,13 +289,18 @@ final class PartitionLinks implements PartitionReplica.Listener, AutoCloseable {
    */
   void copyRows() {
     takeTurn("relay rows of departed regions", relay::next);
+    takeTurn("hand over rows", handOver::next);
     for (Peer peer : peers.get()) {
       PeerCopier copier =
           copiers.computeIfAbsent(
-              peer.origin(),
-              origin -> new PeerCopier(replica, peer, context.residency(), context.owners()));
+              peer.origin(), origin -> new PeerCopier(replica, peer, residency, context.owners()));
       takeTurn("copy rows to another region", copier::next);
     }
+  }
+
+  /** Whether the outbox has got the rows that learners need for these departures. */
+  boolean hasHandedOver(List<Departure> departures) {
+    return handOver.isComplete(departures);
   }
 
   private void takeTurn(
