@@ -9,6 +9,7 @@ import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.placement.Departure;
 import dev.isochrone.replication.Peer;
 import dev.isochrone.zone.store.record.Departures;
+import dev.isochrone.zone.store.record.ForgottenDeletions;
 import dev.isochrone.zone.store.record.PartitionMetadata.Tables;
 import dev.isochrone.zone.store.record.PeerProgress;
 import java.util.List;
@@ -93,6 +94,6 @@ class PartitionEventsTest {
 
   private static Tables tables(Departures departures) {
     return new Tables(
-        new TreeMap<>(), new TreeMap<>(), new TreeMap<>(), new TreeMap<>(), departures);
+        new TreeMap<>(), new TreeMap<>(), new TreeMap<>(), new TreeMap<>(), departures, ForgottenDeletions.NONE);
   }
 }
