@@ -386,6 +386,7 @@ public final class PartitionState {
     @Override
     public ApplyResult remove(Command.Remove command) {
       Set<Origin> regions = new TreeSet<>(peers.keySet());
+      regions.addAll(departures.byOrigin().keySet()); // Some left before this region joined.
       identity.ifPresent(own -> regions.add(own.self().origin()));
       rows.remove(command, rules, regions);
       return ApplyResult.Acknowledged.NOTED;

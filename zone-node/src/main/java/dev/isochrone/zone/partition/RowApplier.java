@@ -207,7 +207,7 @@ final class RowApplier {
    * Removes rows and conflict records that no region needs any more. Keeps a row that has changed
    * since the leader chose it, or that is live in a table that still exists.
    *
-   * @param regions the origins of this region and its peers
+   * @param regions the origins of this region, its peers and departed regions
    */
   void remove(Command.Remove command, SortedMap<Integer, ActiveRule> rules, Set<Origin> regions) {
     for (RowKey chosen : command.rows()) {

@@ -3,10 +3,17 @@ package dev.isochrone.zone.partition;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.Origin;
+import dev.isochrone.model.Region;
+import dev.isochrone.model.Stamp;
 import dev.isochrone.model.key.StoredKey;
+import dev.isochrone.model.request.Condition;
+import dev.isochrone.model.row.CausalContext;
 import dev.isochrone.model.row.RowVersion;
+import dev.isochrone.placement.Departure;
 import dev.isochrone.zone.partition.MultiMasterHarness.Member;
 import java.util.List;
+import java.util.Optional;
 import java.util.random.RandomGeneratorFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -74,6 +81,30 @@ class VectorRetentionTest {
     world.put(forgets, KEY);
 
     assertThat(settledTombstones(KEY)).containsExactlyInAnyOrder(true, false);
+  }
+
+  @Test
+  void write_deletionReplacedVersionOfRegionRemovedBeforeJoin_coversThatVersion() {
+    Stamp replaced = new Stamp(new HlcTimestamp(5), new Origin(9));
+    Departure removed =
+        new Departure(
+            new Region("gone"), replaced.origin(), Departure.Stage.REMOVED, HlcTimestamp.MIN);
+    forgets.apply(new Command.Depart(removed), HlcTimestamp.MIN);
+    Mutation deletion =
+        new Mutation(
+            KEY,
+            Optional.empty(),
+            Condition.None.NONE,
+            new Mutation.RoutedBy(1, 0),
+            new RowVersion.WrittenBy(1, 1),
+            Optional.of(CausalContext.EMPTY.with(replaced)));
+    forgets.apply(new Command.Write(List.of(deletion)), HlcTimestamp.MIN);
+    forgets.forget(KEY);
+
+    world.put(forgets, KEY);
+
+    assertThat(forgets.row(KEY).orElseThrow().seenByWriters().upTo())
+        .containsEntry(replaced.origin(), replaced.at());
   }
 
   @Test
