@@ -2,6 +2,7 @@ package dev.isochrone.zone;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.isochrone.conflict.ForgottenDeletions;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.Origin;
 import dev.isochrone.model.Region;
@@ -9,7 +10,6 @@ import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.placement.Departure;
 import dev.isochrone.replication.Peer;
 import dev.isochrone.zone.store.record.Departures;
-import dev.isochrone.zone.store.record.ForgottenDeletions;
 import dev.isochrone.zone.store.record.PartitionMetadata.Tables;
 import dev.isochrone.zone.store.record.PeerProgress;
 import java.util.List;
@@ -94,6 +94,11 @@ class PartitionEventsTest {
 
   private static Tables tables(Departures departures) {
     return new Tables(
-        new TreeMap<>(), new TreeMap<>(), new TreeMap<>(), new TreeMap<>(), departures, ForgottenDeletions.NONE);
+        new TreeMap<>(),
+        new TreeMap<>(),
+        new TreeMap<>(),
+        new TreeMap<>(),
+        departures,
+        ForgottenDeletions.NONE);
   }
 }
