@@ -146,6 +146,11 @@ final class GatewayFixture implements AutoCloseable {
             CopyPlan.NONE);
   }
 
+  /** Gives the node another directory. Its log stays as it is. */
+  void learnOf(Directory next) {
+    directory = next;
+  }
+
   HybridClock clock() {
     return clock;
   }

@@ -13,6 +13,7 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import dev.isochrone.consensus.Confirmation;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.Origin;
+import dev.isochrone.model.Region;
 import dev.isochrone.model.Stamp;
 import dev.isochrone.model.Version;
 import dev.isochrone.model.bytes.Bytes;
@@ -40,7 +41,9 @@ import dev.isochrone.model.scan.ScanPage;
 import dev.isochrone.model.scan.ScanRange;
 import dev.isochrone.model.scan.ScanRequest;
 import dev.isochrone.model.table.TableName;
+import dev.isochrone.placement.Departure;
 import dev.isochrone.testing.ForSeeds;
+import dev.isochrone.zone.partition.Command;
 import dev.isochrone.zone.scan.Scan;
 import dev.isochrone.zone.scan.ScanManager;
 import java.io.IOException;
@@ -131,6 +134,20 @@ class GatewayFollowerScansTest {
     assertThat(all.message()).contains("one partition key");
     assertThat(visits.code()).isEqualTo(RefusalCode.STALE);
     assertThat(visits.message()).contains("every region writes");
+  }
+
+  @Test
+  void scan_logLacksRemovalThatDirectoryHas_refusesTablesWithNumberOfCopies() throws Exception {
+    Departure removal = Departure.leaving(new Region("gone"), new Origin(9)).ended();
+    ReadLevel eventual = ReadLevel.of(Consistency.EVENTUAL);
+    node.replica.receive(closedIn(ASIA_ORIGIN, node.wallMillis)).join();
+    node.learnOfRemoval(removal);
+
+    assertThat(refusal(scan(CITIES, INDIA, eventual)).code()).isEqualTo(RefusalCode.NOT_CAUGHT_UP);
+    assertThat(refusal(scan(CITIES, FRANCE, eventual)).code()).isEqualTo(RefusalCode.STALE);
+    assertThat(firstPage(scan(VISITS, ScanRange.ALL, eventual)).rows()).isEmpty();
+    done(node.replica.record(new Command.Depart(removal)));
+    assertThat(firstPage(scan(CITIES, INDIA, eventual)).rows()).isEmpty();
   }
 
   @Test
