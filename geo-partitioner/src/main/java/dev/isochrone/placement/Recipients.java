@@ -40,11 +40,7 @@ public record Recipients(Supplier<Directory> directory, Region sender) implement
     }
     return current
         .table(key.tableId())
-        .filter(
-            table ->
-                isRecipient(current, table, key, region)
-                    || (Succession.spreads(current, table)
-                        && isRecipient(current, Succession.staying(current, table), key, region)))
+        .filter(table -> isRecipient(current, table, key, region))
         .isPresent();
   }
 
@@ -52,10 +48,27 @@ public record Recipients(Supplier<Directory> directory, Region sender) implement
     return directory.departure(region).filter(departure -> !departure.isPending()).isPresent();
   }
 
-  private static boolean isRecipient(
-      Directory directory, TableSpec table, StoredKey key, Region region) {
+  /**
+   * Rows of another home go out only while that home departs. A pass that a new leader repeats can
+   * end after the removal, and its rows could arrive after their deletions were forgotten.
+   */
+  private boolean isRecipient(Directory directory, TableSpec table, StoredKey key, Region region) {
     return Succession.home(directory, table, key)
-        .filter(home -> CopyPlan.recipients(directory, table, home).contains(region))
+        .filter(home -> home.equals(sender) || directory.departure(home).isPresent())
+        .filter(
+            home ->
+                CopyPlan.recipients(directory, table, home).contains(region)
+                    || (Succession.spreads(directory, table)
+                        && isNextRecipient(directory, table, key, region)))
+        .isPresent();
+  }
+
+  /** Whether the region gets the row from the home to which its rule spreads it. */
+  private static boolean isNextRecipient(
+      Directory directory, TableSpec table, StoredKey key, Region region) {
+    TableSpec next = Succession.staying(directory, table);
+    return Succession.home(directory, next, key)
+        .filter(home -> CopyPlan.recipients(directory, next, home).contains(region))
         .isPresent();
   }
 

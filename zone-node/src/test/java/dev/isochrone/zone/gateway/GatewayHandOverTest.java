@@ -4,6 +4,7 @@ import static dev.isochrone.zone.TwoRegions.ASIA;
 import static dev.isochrone.zone.TwoRegions.CITIES;
 import static dev.isochrone.zone.TwoRegions.EU;
 import static dev.isochrone.zone.gateway.GatewayFixture.DEADLINE;
+import static dev.isochrone.zone.gateway.GatewayFixture.DELHI;
 import static dev.isochrone.zone.gateway.GatewayFixture.LYON;
 import static dev.isochrone.zone.gateway.GatewayFixture.batch;
 import static dev.isochrone.zone.gateway.GatewayFixture.done;
@@ -12,6 +13,7 @@ import static dev.isochrone.zone.gateway.GatewayFixture.put;
 import static dev.isochrone.zone.gateway.GatewayFixture.refusal;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.NodeId;
 import dev.isochrone.model.Origin;
 import dev.isochrone.model.Region;
@@ -138,6 +140,19 @@ class GatewayHandOverTest {
     done(handOver.next().orElseThrow());
 
     assertThat(sentToAmerica(before)).containsExactly(key(LYON));
+  }
+
+  /** A new leader repeats the pass, although the flush is over, and its link may be down. */
+  @Test
+  void links_removalHasEnded_holdBackRowsOfOtherHomes() throws RefusedException {
+    Residency rules = Residency.of(node.gateway::directory, EU);
+    begin(new Departure(ASIA, OF_ASIA, Departure.Stage.LOST, HlcTimestamp.MIN));
+    assertThat(rules.isRecipient(key(DELHI), AMERICA)).isTrue();
+
+    end();
+
+    assertThat(rules.isRecipient(key(DELHI), AMERICA)).isFalse();
+    assertThat(rules.isRecipient(key(LYON), AMERICA)).isTrue();
   }
 
   @Test
