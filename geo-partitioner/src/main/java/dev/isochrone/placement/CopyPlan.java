@@ -109,6 +109,13 @@ public record CopyPlan(SortedMap<Integer, SortedMap<Region, Entry>> byTable) {
     return regions;
   }
 
+  /** The other regions that hold a home's rows once the pending departures have ended. */
+  public static List<Region> stayingRecipients(Directory directory, TableSpec table, Region home) {
+    return recipients(directory, table, home).stream()
+        .filter(region -> !region.equals(home) && directory.departure(region).isEmpty())
+        .toList();
+  }
+
   private static Entry entry(Directory directory, TableSpec table, Region home) {
     SortedMap<Region, Entry> homes = directory.copyPlan().byTable().get(table.id());
     return homes == null ? Entry.EMPTY : homes.getOrDefault(home, Entry.EMPTY);

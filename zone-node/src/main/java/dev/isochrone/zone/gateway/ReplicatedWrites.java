@@ -9,6 +9,7 @@ import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.request.WriteConcern;
+import dev.isochrone.placement.CopyPlan;
 import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.RegionEntry;
 import dev.isochrone.zone.partition.Command;
@@ -18,6 +19,7 @@ import dev.isochrone.zone.partition.PeerQuorum;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
@@ -37,9 +39,11 @@ final class ReplicatedWrites {
   private final Region region;
   private final Supplier<Directory> directory;
 
-  @GuardedBy("this") private int waiting;
+  @GuardedBy("this")
+  private int waiting;
 
-  @GuardedBy("this") private long waitingBytes;
+  @GuardedBy("this")
+  private long waitingBytes;
 
   ReplicatedWrites(Region region, Supplier<Directory> directory) {
     this.region = region;
@@ -74,12 +78,42 @@ final class ReplicatedWrites {
     TimeLimit answerBy = timeToAnswer(deadline);
     return replica
         .write(write, deadline)
+        .thenCompose(ifDone(version -> awaitPeers(replica, peers, required, version, answerBy)))
         .thenCompose(
-            outcome ->
-                outcome.fold(
-                    version -> awaitPeers(replica, peers, required, version, answerBy),
-                    refusal -> CompletableFuture.completedFuture(outcome)))
+            ifDone(version -> awaitNextHolders(replica, row, concern, peers, version, answerBy)))
         .whenComplete((outcome, failure) -> release(bytes));
+  }
+
+  private static Function<Outcome<Version>, CompletableFuture<Outcome<Version>>> ifDone(
+      Function<Version, CompletableFuture<Outcome<Version>>> next) {
+    return outcome -> outcome.fold(next, refusal -> CompletableFuture.completedFuture(outcome));
+  }
+
+  /**
+   * If a departure brings new holders, waits until the concern is also met among the holders after
+   * it, as in Raft's joint consensus. The departure can end at any time, and reads then ask these.
+   *
+   * @param peers the holders when the write began
+   */
+  private CompletableFuture<Outcome<Version>> awaitNextHolders(
+      PartitionReplica replica,
+      LocatedRow row,
+      WriteConcern concern,
+      List<RegionEntry> peers,
+      Version version,
+      TimeLimit answerBy) {
+    Directory current = directory.get();
+    if (row.table().placement().copies().isAll() || current.departures().isEmpty()) {
+      return CompletableFuture.completedFuture(Outcome.done(version));
+    }
+    List<RegionEntry> next =
+        CopyPlan.stayingRecipients(current, row.table(), region).stream()
+            .flatMap(holder -> current.region(holder).stream())
+            .toList();
+    int required = Math.min(concern.regionsOf(next.size() + 1) - 1, next.size());
+    return peers.containsAll(next)
+        ? CompletableFuture.completedFuture(Outcome.done(version))
+        : awaitPeers(replica, next, required, version, answerBy);
   }
 
   /**

@@ -57,6 +57,8 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * A node in Europe, whose cities have one copy, in Asia. When Asia departs, America learns them.
@@ -166,6 +168,19 @@ class GatewayHandOverTest {
     done(answer);
     assertThat(refusal(write(WriteConcern.regions(3))).code())
         .isEqualTo(RefusalCode.INVALID_REQUEST);
+  }
+
+  /** The removal can end at any moment, and reads then ask the learner instead. */
+  @ParameterizedTest
+  @ValueSource(strings = {"regions=2", "all"})
+  void write_onlyLeavingHolderHasApplied_waitsForLearner(String concern) {
+    begin(LEAVING);
+    CompletableFuture<Outcome<WriteAnswer>> answer = write(WriteConcern.parse(concern));
+
+    node.replica.recordAck(OF_ASIA, outboxLast());
+    assertThat(answer).isNotDone();
+    node.replica.recordAck(OF_AMERICA, outboxLast());
+    done(answer);
   }
 
   @Test
