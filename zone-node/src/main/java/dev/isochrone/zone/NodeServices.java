@@ -74,9 +74,7 @@ import java.util.function.Supplier;
 record NodeServices(
     ScanManager scans,
     ComparisonServices comparisons,
-    ReplicationService replication,
-    IdleServices idle,
-    TermsService terms,
+    LastingStreams lasting,
     OperationStreams streams,
     ClusterView clusterView,
     NodeStats stats,
@@ -104,11 +102,18 @@ record NodeServices(
       LongSupplier random,
       Consumer<Throwable> onFailure) {}
 
+  /** The services whose streams other nodes keep open. A server that closes would wait for them. */
+  record LastingStreams(ReplicationService replication, IdleServices idle, TermsService terms) {
+    void close() {
+      replication.close();
+      idle.forNodes().close();
+      terms.close();
+    }
+  }
+
   void close() {
     closeReaders(); // First: closing a server waits for its calls, and a scan can take long.
-    replication.close();
-    idle.forNodes().close();
-    terms.close();
+    lasting.close();
     streams.close();
     servers.forEach(RpcServer::close);
     diagnostics.close();
@@ -148,21 +153,19 @@ record NodeServices(
             ScanLimits.DEFAULT);
     cleanup.add(scans);
     LongAdder clockRejections = new LongAdder();
-    ReplicationService replication =
-        replication(params, clocks, resources, replicas, gateway, clockRejections);
+    LastingStreams lasting =
+        new LastingStreams(
+            replication(params, clocks, resources, replicas, gateway, clockRejections),
+            IdleServices.create(params, clock, gateway.replicaStaleness(), resources.channels()),
+            new TermsService(groupMembers(params, replicas)));
     NodeMetrics metrics =
         new NodeMetrics(
             view::status, replicas::stats, stats, metricCounts(clockRejections, replicas));
     resources.tls().ifPresent(tls -> CertificateMeter.bind(metrics.registry(), tls));
     ServersService diagnostics = diagnostics(params, view, metrics);
     cleanup.add(diagnostics);
-    IdleServices idle =
-        IdleServices.create(params, clock, gateway.replicaStaleness(), resources.channels());
-    TermsService terms = new TermsService(groupMembers(params, replicas));
-    List<BindableService> forNodes =
-        List.of(replication, comparisons.forNodes(), idle.forNodes(), terms);
     RpcServer internal =
-        internalServer(params, clocks, resources, replicas, gateway, streams, view, forNodes);
+        internalServer(params, clocks, resources, replicas, gateway, streams, lasting, comparisons, view);
     cleanup.add(internal);
     RpcServer client =
         clientServer(
@@ -180,9 +183,7 @@ record NodeServices(
     return new NodeServices(
         scans,
         comparisons,
-        replication,
-        idle,
-        terms,
+        lasting,
         streams,
         view,
         stats,
@@ -260,8 +261,9 @@ record NodeServices(
       ReplicaManager replicas,
       Gateway gateway,
       OperationStreams streams,
-      ClusterView view,
-      List<BindableService> others)
+      LastingStreams lasting,
+      ComparisonServices comparisons,
+      ClusterView view)
       throws IOException {
     ClusterId cluster = params.nodeContext().directory().get().cluster().id();
     NodeId self = params.nodeContext().self().id();
@@ -272,8 +274,11 @@ record NodeServices(
                 new StatesService(groupMembers(params, replicas)),
                 new ClocksService(cluster, self, params.physicalClock(), clocks.ticker()),
                 new DeparturesService(
-                    params.region(), gateway, replicas, replicas::hasHandedOver, view)));
-    services.addAll(others);
+                    params.region(), gateway, replicas, replicas::hasHandedOver, view),
+                comparisons.forNodes(),
+                lasting.replication(),
+                lasting.idle().forNodes(),
+                lasting.terms()));
     services.add(
         params
             .nodeContext()

@@ -373,7 +373,7 @@ public final class ZoneNode implements AutoCloseable {
       ZoneNodeConfig.Intervals intervals, Consumer<Throwable> onFailure) {
     schedule(intervals.close().toMillis(), onFailure, replicas::closeTimestamps);
     if (!intervals.idleNotice().isZero()) {
-      Runnable announce = () -> services.idle().announcer().announce(replicas.all());
+      Runnable announce = () -> services.lasting().idle().announcer().announce(replicas.all());
       schedule(intervals.idleNotice().toMillis(), onFailure, announce);
     }
   }

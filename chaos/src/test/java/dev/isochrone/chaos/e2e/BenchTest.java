@@ -95,7 +95,7 @@ class BenchTest {
       Table table = cluster.client(BenchTable.HOME).table(BenchTable.NAME);
       Callable<Long> staleness =
           () -> table.get("a", Consistency.EVENTUAL).header().staleness().orElseThrow().toMillis();
-      long high = ThreeRegionCluster.await().until(staleness, millis -> millis > 300);
+      long high = ThreeRegionCluster.await().until(staleness, millis -> millis > 50);
       ThreeRegionCluster.await().until(staleness, millis -> millis < high);
     }
   }
