@@ -165,7 +165,8 @@ record NodeServices(
     ServersService diagnostics = diagnostics(params, view, metrics);
     cleanup.add(diagnostics);
     RpcServer internal =
-        internalServer(params, clocks, resources, replicas, gateway, streams, lasting, comparisons, view);
+        internalServer(
+            params, clocks, resources, replicas, gateway, streams, lasting, comparisons, view);
     cleanup.add(internal);
     RpcServer client =
         clientServer(

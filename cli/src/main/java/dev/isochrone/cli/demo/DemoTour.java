@@ -158,7 +158,7 @@ final class DemoTour {
     output.chapter("Eventual read in Asia: the copy in ap-south answers and reports its staleness");
     print(clients.asia().table(TABLE).get(key, Consistency.EVENTUAL));
     sleep.sleep(LATER_MILLIS);
-    output.line("a second later, without a write: closed timestamps keep the copy fresh");
+    output.line("a second later, without a write: idle notices keep the copy fresh");
     print(clients.asia().table(TABLE).get(key, Consistency.EVENTUAL));
   }
 
