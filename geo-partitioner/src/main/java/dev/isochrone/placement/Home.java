@@ -1,6 +1,8 @@
 package dev.isochrone.placement;
 
 import dev.isochrone.model.Region;
+import java.util.Collections;
+import java.util.SortedMap;
 
 /**
  * The home of a row, with the versions of the data that determined it.
@@ -10,5 +12,10 @@ import dev.isochrone.model.Region;
  * @param ruleVersion the version of the table's home rule
  * @param epoch the home epoch: 1 until the row's home is moved; 0 for multi-master rows, which have
  *     no home
+ * @param former as in {@link HomeOverrides.MovedHome}
  */
-public record Home(Region region, int ruleVersion, int epoch) {}
+public record Home(Region region, int ruleVersion, int epoch, SortedMap<Region, Integer> former) {
+  public Home(Region region, int ruleVersion, int epoch) {
+    this(region, ruleVersion, epoch, Collections.emptySortedMap());
+  }
+}

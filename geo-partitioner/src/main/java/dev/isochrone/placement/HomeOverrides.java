@@ -7,6 +7,7 @@ import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.key.Key;
 import dev.isochrone.model.key.KeyPart;
 import dev.isochrone.model.key.KeyTuple;
+import dev.isochrone.model.table.HomeVersions;
 import dev.isochrone.model.table.TableSpec;
 import java.util.Collections;
 import java.util.Map;
@@ -15,8 +16,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Rows whose home differs from the one that their table's rule gives: single partition keys, or all
- * rows with the same home value, such as a country.
+ * Rows whose home differs from the one that their table's rule gives: single partition keys, all
+ * rows with the same home value, such as a country, or all that the rule gives to one region.
  *
  * <p>A key is stored as a token, which is a keyed hash. The directory is copied to regions, disks
  * and logs, and the tokens keep it free of user data. A reader with the secret can test a guessed
@@ -26,7 +27,8 @@ import java.util.TreeMap;
  *     #SECRET_BYTES_MIN} bytes, or empty if no home was moved
  * @param byTable for each table id, the moved homes by their token
  */
-public record HomeOverrides(Bytes secret, SortedMap<Integer, SortedMap<Bytes, MovedHome>> byTable) {
+public record HomeOverrides(
+    Bytes secret, SortedMap<Integer, SortedMap<Bytes, MovedHome>> byTable, HomeVersions versions) {
   /** No moved homes. */
   public static final HomeOverrides NONE =
       new HomeOverrides(Bytes.EMPTY, Collections.emptySortedMap());
@@ -36,19 +38,31 @@ public record HomeOverrides(Bytes secret, SortedMap<Integer, SortedMap<Bytes, Mo
 
   private static final int OF_PARTITION_KEY = 1;
   private static final int OF_HOME_VALUE = 2;
+  private static final int OF_RULE_HOME = 3;
 
   /**
    * The new home of moved rows.
    *
    * @param epoch at least 2, because epoch 1 is the original home
+   * @param former the other regions that were their home, with the home version that ended that
    */
-  public record MovedHome(Region home, int epoch) {
+  public record MovedHome(Region home, int epoch, SortedMap<Region, Integer> former) {
+    public MovedHome(Region home, int epoch) {
+      this(home, epoch, Collections.emptySortedMap());
+    }
+
     public MovedHome {
+      former = Collections.unmodifiableSortedMap(new TreeMap<>(former));
       if (epoch <= HomeResolver.FIRST_EPOCH) {
         throw new IllegalArgumentException(
             "the home epoch of a moved home must be at least 2: " + epoch);
       }
     }
+  }
+
+  /** Overrides that no change of homes has numbered. */
+  public HomeOverrides(Bytes secret, SortedMap<Integer, SortedMap<Bytes, MovedHome>> byTable) {
+    this(secret, byTable, HomeVersions.NONE);
   }
 
   public HomeOverrides {
@@ -87,6 +101,12 @@ public record HomeOverrides(Bytes secret, SortedMap<Integer, SortedMap<Bytes, Mo
         .or(() -> tokenOfHomeValue(table, key).map(moved::get));
   }
 
+  /** The moved home of the rows that the rule gives to this region, and that have no other one. */
+  public Optional<MovedHome> findRuleHome(TableSpec table, Region ruleHome) {
+    Map<Bytes, MovedHome> moved = byTable.get(table.id());
+    return Optional.ofNullable(moved == null ? null : moved.get(tokenOfRuleHome(table, ruleHome)));
+  }
+
   /** A copy in which the home of one partition key is moved. */
   public HomeOverrides withPartitionKey(TableSpec table, Key key, MovedHome to) {
     return with(table, tokenOfPartitionKey(table, key), to);
@@ -111,7 +131,7 @@ public record HomeOverrides(Bytes secret, SortedMap<Integer, SortedMap<Bytes, Mo
 
   /** A copy in which the home of all rows with this home value is moved. */
   HomeOverrides withValue(TableSpec table, KeyPart value, MovedHome to) {
-    return with(table, token(table, OF_HOME_VALUE, Key.of(value)), to);
+    return with(table, tokenOfValue(table, value), to);
   }
 
   /** Returns only the number of moved homes, neither tokens nor the secret. */
@@ -135,16 +155,23 @@ public record HomeOverrides(Bytes secret, SortedMap<Integer, SortedMap<Bytes, Mo
               + table.name());
     }
     all.put(table.id(), moved);
-    return new HomeOverrides(secret, all);
+    return new HomeOverrides(secret, all, versions);
   }
 
-  private Bytes tokenOfPartitionKey(TableSpec table, Key key) {
+  public Bytes tokenOfRuleHome(TableSpec table, Region ruleHome) {
+    return token(table, OF_RULE_HOME, Key.of(new KeyPart.Text(ruleHome.name())));
+  }
+
+  public Bytes tokenOfValue(TableSpec table, KeyPart value) {
+    return token(table, OF_HOME_VALUE, Key.of(value));
+  }
+
+  public Bytes tokenOfPartitionKey(TableSpec table, Key key) {
     return token(table, OF_PARTITION_KEY, key.prefix(table.partitionKeyColumns()));
   }
 
   private Optional<Bytes> tokenOfHomeValue(TableSpec table, Key key) {
-    return HomeResolver.homeValue(table, key)
-        .map(value -> token(table, OF_HOME_VALUE, Key.of(value)));
+    return HomeResolver.homeValue(table, key).map(value -> tokenOfValue(table, value));
   }
 
   /** Computes a token: docs/formats.md, section 18. */

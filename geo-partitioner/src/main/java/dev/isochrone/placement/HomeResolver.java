@@ -11,6 +11,7 @@ import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.table.HomeRule;
 import dev.isochrone.model.table.KeyColumn;
 import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.placement.HomeOverrides.MovedHome;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -18,7 +19,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Resolves a row's home region. An override for the partition key takes precedence over one for the
- * home value, which takes precedence over the table's home rule. All methods are pure functions.
+ * home value, then comes one for the region that the table's home rule gives, then that region. All
+ * methods are pure functions.
  */
 final class HomeResolver {
   /** The epoch of every home that follows from a rule. A moved home has a greater one. */
@@ -52,14 +54,21 @@ final class HomeResolver {
                               + table.name()
                               + ", so they have no single home region")));
     }
-    return directory
-        .overrides()
-        .find(table, key)
-        .map(moved -> Outcome.done(new Home(moved.home(), version, moved.epoch())))
-        .orElseGet(
-            () ->
-                applyRule(directory, table, key)
-                    .map(region -> new Home(region, version, FIRST_EPOCH)));
+    HomeOverrides overrides = directory.overrides();
+    Optional<MovedHome> moved = overrides.find(table, key);
+    return moved.isPresent()
+        ? Outcome.done(home(moved.get(), version))
+        : applyRule(directory, table, key)
+            .map(
+                region ->
+                    overrides
+                        .findRuleHome(table, region)
+                        .map(heir -> home(heir, version))
+                        .orElseGet(() -> new Home(region, version, FIRST_EPOCH)));
+  }
+
+  private static Home home(MovedHome moved, int ruleVersion) {
+    return new Home(moved.home(), ruleVersion, moved.epoch(), moved.former());
   }
 
   /**

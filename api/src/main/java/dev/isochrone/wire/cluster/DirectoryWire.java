@@ -1,5 +1,6 @@
 package dev.isochrone.wire.cluster;
 
+import dev.isochrone.api.v1.FormerHome;
 import dev.isochrone.api.v1.HomeCopies;
 import dev.isochrone.model.ClusterId;
 import dev.isochrone.model.Coordinates;
@@ -12,6 +13,7 @@ import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.table.DomainName;
+import dev.isochrone.model.table.HomeVersions;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.CopyPlan;
@@ -95,6 +97,8 @@ public final class DirectoryWire {
   private static void overrides(
       HomeOverrides overrides, dev.isochrone.api.v1.Directory.Builder proto) {
     proto.setTokenSecret(ProtoBytes.toProto(overrides.secret()));
+    proto.setHomeVersion(overrides.versions().current());
+    proto.addAllFailover(formerHomes(overrides.versions().failovers()));
     overrides
         .byTable()
         .forEach(
@@ -106,7 +110,25 @@ public final class DirectoryWire {
                             .setTableId(table)
                             .setToken(ProtoBytes.toProto(token))
                             .setRegion(home.home().name())
-                            .setEpoch(home.epoch())));
+                            .setEpoch(home.epoch())
+                            .addAllFormer(formerHomes(home.former()))));
+  }
+
+  private static List<FormerHome> formerHomes(SortedMap<Region, Integer> versions) {
+    return versions.entrySet().stream()
+        .map(
+            each ->
+                FormerHome.newBuilder()
+                    .setRegion(each.getKey().name())
+                    .setHomeVersion(each.getValue())
+                    .build())
+        .toList();
+  }
+
+  private static SortedMap<Region, Integer> formerHomes(List<FormerHome> entries) {
+    SortedMap<Region, Integer> versions = new TreeMap<>();
+    entries.forEach(each -> versions.put(new Region(each.getRegion()), each.getHomeVersion()));
+    return versions;
   }
 
   /** Converts a residency domain. */
@@ -170,7 +192,10 @@ public final class DirectoryWire {
       FieldPath entryPath = path.field("moved_home").element(read++);
       Region region = entryPath.field("region").construct(() -> new Region(entry.getRegion()));
       HomeOverrides.MovedHome home =
-          entryPath.construct(() -> new HomeOverrides.MovedHome(region, entry.getEpoch()));
+          entryPath.construct(
+              () ->
+                  new HomeOverrides.MovedHome(
+                      region, entry.getEpoch(), formerHomes(entry.getFormerList())));
       entryPath
           .field("token")
           .require(
@@ -181,7 +206,13 @@ public final class DirectoryWire {
               "moved twice");
     }
     Bytes secret = ProtoBytes.fromProto(directory.getTokenSecret());
-    return path.field("moved_home").construct(() -> new HomeOverrides(secret, byTable));
+    HomeVersions versions =
+        path.field("home_version")
+            .construct(
+                () ->
+                    new HomeVersions(
+                        directory.getHomeVersion(), formerHomes(directory.getFailoverList())));
+    return path.field("moved_home").construct(() -> new HomeOverrides(secret, byTable, versions));
   }
 
   private static ResidencyDomain domain(dev.isochrone.api.v1.ResidencyDomain entry, FieldPath path)

@@ -1,0 +1,46 @@
+package dev.isochrone.model.table;
+
+import dev.isochrone.model.Region;
+import java.util.Collections;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * Numbers the changes of homes in a cluster: docs/adr/0035. Rows that move take the number of their
+ * move as their home epoch.
+ *
+ * @param current the home version: the number of the last change; 0 before the first one
+ * @param failovers regions whose rows were taken from them, with the version that did it. A region
+ *     stays here until the heirs have received all that it wrote
+ */
+public record HomeVersions(int current, SortedMap<Region, Integer> failovers) {
+  public static final HomeVersions NONE = new HomeVersions(0, Collections.emptySortedMap());
+
+  /** Rows have epoch 1 at first, and epoch 2 if they name a region that was removed. */
+  public static final int FIRST = 3;
+
+  public HomeVersions {
+    failovers = Collections.unmodifiableSortedMap(new TreeMap<>(failovers));
+    if (current != 0 && current < FIRST) {
+      throw new IllegalArgumentException("invalid home version " + current);
+    }
+    for (int version : failovers.values()) {
+      if (version < FIRST || version > current) {
+        throw new IllegalArgumentException("a failover at version " + version + " of " + current);
+      }
+    }
+  }
+
+  /** The versions after one more change of homes. */
+  public HomeVersions next() {
+    return new HomeVersions(Math.max(FIRST, Math.addExact(current, 1)), failovers);
+  }
+
+  /**
+   * Whether the next home does not wait for a region that lost rows at this version, because the
+   * region was failed over then or later.
+   */
+  public boolean isForced(Region formerHome, int version) {
+    return failovers.getOrDefault(formerHome, 0) >= version;
+  }
+}
