@@ -41,7 +41,8 @@ public final class HeaderWire {
       proto
           .setExpectedTableId(routedBy.tableId())
           .setRuleVersion(routedBy.ruleVersion())
-          .setHomeEpoch(routedBy.homeEpoch());
+          .setHomeEpoch(routedBy.homeEpoch())
+          .setRepeatsUnknown(routedBy.repeatsUnknown());
     }
     if (header.session().isPresent()) {
       SessionSequence sequence = header.session().get();
@@ -110,7 +111,9 @@ public final class HeaderWire {
         .require(
             rule > 0 || (epoch == 0 && table == 0),
             "required if home_epoch or expected_table_id is set");
-    return rule == 0 ? Optional.empty() : Optional.of(new RoutedBy(table, rule, epoch));
+    return rule == 0
+        ? Optional.empty()
+        : Optional.of(new RoutedBy(table, rule, epoch, header.getRepeatsUnknown()));
   }
 
   private static Optional<SessionSequence> session(

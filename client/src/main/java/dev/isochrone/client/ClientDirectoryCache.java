@@ -44,9 +44,11 @@ final class ClientDirectoryCache implements AutoCloseable {
   private final Optional<PersistentDirectoryCache> directoryFile;
   private volatile RoutingTable routingTable;
 
-  @GuardedBy("this") private @Nullable TimeLimit nextCheck;
+  @GuardedBy("this")
+  private @Nullable TimeLimit nextCheck;
 
-  @GuardedBy("this") private int checks;
+  @GuardedBy("this")
+  private int checks;
 
   /**
    * Starts with this first version of the directory.
@@ -99,6 +101,21 @@ final class ClientDirectoryCache implements AutoCloseable {
    * @param deadline for this caller; other callers may wait longer for the same fetch
    */
   CompletableFuture<RoutingTable> fetch(Address preferredServer, TimeLimit deadline) {
+    @Nullable CompletableFuture<RoutingTable> earlier = fetching.get();
+    if (earlier == null) {
+      return fetchOrJoin(preferredServer, deadline);
+    }
+    // A fetch that began earlier can miss the change that the caller has just learned of.
+    long known = directory().version();
+    return withDeadline(deadline, earlier)
+        .thenCompose(
+            fetched ->
+                fetched.directory().version() > known
+                    ? CompletableFuture.completedFuture(fetched)
+                    : fetchOrJoin(preferredServer, deadline));
+  }
+
+  private CompletableFuture<RoutingTable> fetchOrJoin(Address preferredServer, TimeLimit deadline) {
     CompletableFuture<RoutingTable> newFetch = new CompletableFuture<>();
     @Nullable CompletableFuture<RoutingTable> runningFetch =
         fetching.compareAndExchange(null, newFetch);

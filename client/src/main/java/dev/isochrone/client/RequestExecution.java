@@ -1,5 +1,8 @@
 package dev.isochrone.client;
 
+import static dev.isochrone.client.AttemptRefusals.NOT_ASKED;
+import static dev.isochrone.client.AttemptRefusals.isRedirect;
+
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.isochrone.api.v1.Operation;
 import dev.isochrone.api.v1.OperationAnswer;
@@ -14,14 +17,11 @@ import dev.isochrone.hlc.TimeLimit;
 import dev.isochrone.model.Endpoint;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
-import dev.isochrone.model.refusal.RefusalCode;
-import dev.isochrone.model.refusal.RefusalKind;
 import dev.isochrone.model.request.AnswerHeader;
 import dev.isochrone.model.request.RequestHeader;
 import dev.isochrone.model.request.RequestId;
 import dev.isochrone.wire.SharedHeader;
 import dev.isochrone.wire.grpc.Address;
-import dev.isochrone.wire.grpc.GrpcRefusals;
 import dev.isochrone.wire.grpc.GrpcRefusals.SendState;
 import dev.isochrone.wire.grpc.OperationClient;
 import io.grpc.Status;
@@ -45,12 +45,6 @@ final class RequestExecution<V> implements WriteSessionManager.Waiter {
    * by then the others may know a new leader.
    */
   private static final long ATTEMPT_TIMEOUT_NANOS = Duration.ofSeconds(2).toNanos();
-
-  private static final Refusal NOT_ASKED =
-      Refusal.later(
-          RefusalCode.HOME_UNREACHABLE,
-          "the deadline expired before a server was asked",
-          Duration.ZERO);
 
   private final Dispatcher dispatcher;
   private final RowRequest<V> request;
@@ -76,7 +70,8 @@ final class RequestExecution<V> implements WriteSessionManager.Waiter {
    */
   private volatile Refusal lastRefusal = NOT_ASKED;
 
-  @GuardedBy("this") private boolean ended;
+  @GuardedBy("this")
+  private boolean ended;
 
   private RequestExecution(
       Dispatcher dispatcher, RowRequest<V> request, TimeLimit deadline, RequestPlan plan) {
@@ -202,11 +197,12 @@ final class RequestExecution<V> implements WriteSessionManager.Waiter {
   }
 
   private RequestHeader header() {
+    RequestHeader.RoutedBy routedBy = plan.route().routedBy();
     return new RequestHeader(
         id,
         dispatcher.callerRegion(),
         /* noForward= */ true,
-        Optional.of(plan.route().routedBy()),
+        Optional.of(isUnknown() ? routedBy.repeatingUnknown() : routedBy),
         assignedSequence == null ? Optional.empty() : Optional.of(assignedSequence.sequence()));
   }
 
@@ -265,7 +261,7 @@ final class RequestExecution<V> implements WriteSessionManager.Waiter {
       } else if (isFromServer) {
         onRefused(refusal);
       } else {
-        onInvalidAnswer(refusal);
+        giveUp(AttemptRefusals.ofInvalidAnswer(request, refusal));
       }
     }
 
@@ -291,7 +287,7 @@ final class RequestExecution<V> implements WriteSessionManager.Waiter {
    */
   private void onNoAnswer(StatusRuntimeException failure, SendState sendState) {
     try {
-      Refusal refusal = refusalOf(failure, sendState);
+      Refusal refusal = AttemptRefusals.ofFailure(request, failure, sendState);
       if (sendState == SendState.NOT_SENT && deadline.remainingNanos() <= 0) {
         updateLeader(refusal);
         giveUp(lastRefusal.equals(NOT_ASKED) || isRedirect(lastRefusal) ? refusal : lastRefusal);
@@ -303,15 +299,6 @@ final class RequestExecution<V> implements WriteSessionManager.Waiter {
     }
   }
 
-  private Refusal refusalOf(StatusRuntimeException failure, SendState sendState) {
-    if (!request.isWrite()) {
-      return GrpcRefusals.ofRead(failure);
-    }
-    return GrpcRefusals.ofWrite(
-        sendState == SendState.SENT ? new StatusRuntimeException(failure.getStatus()) : failure,
-        sendState);
-  }
-
   private void complete(V value, RequestPlan attemptPlan) {
     AnswerHeader header = request.headerOf(value);
     PartitionReplicas home = attemptPlan.route().homeReplicas();
@@ -321,24 +308,6 @@ final class RequestExecution<V> implements WriteSessionManager.Waiter {
     if (markEnded()) {
       result.complete(value);
     }
-  }
-
-  /**
-   * Fails the request because the answer can't be decoded. Another server would give the same
-   * answer, and a write has probably taken effect.
-   */
-  private void onInvalidAnswer(Refusal refusal) {
-    giveUp(
-        request.isWrite()
-            ? Refusal.of(
-                RefusalCode.OUTCOME_UNKNOWN,
-                "can't decode the answer to the write: " + refusal.message())
-            : refusal);
-  }
-
-  private static boolean isRedirect(Refusal refusal) {
-    return refusal.kind() == RefusalKind.ELSEWHERE
-        && (refusal.region().isPresent() || refusal.endpoint().isPresent());
   }
 
   private void onRefused(Refusal refusal) {
@@ -395,8 +364,8 @@ final class RequestExecution<V> implements WriteSessionManager.Waiter {
 
   /**
    * Continues with a new directory. If the outcome of an attempt is unknown and the row has moved
-   * to another partition, the request fails: the new partition does not know the attempt and could
-   * apply the write twice.
+   * to another partition, the request stays with the former one, which alone can tell what became
+   * of the attempt. It fails if that region is gone.
    */
   private void restart(RoutingTable routes, Refusal reason) {
     Outcome<RequestPlan> newPlan = RequestPlan.of(request, routes, dispatcher.rotation());
@@ -404,11 +373,17 @@ final class RequestExecution<V> implements WriteSessionManager.Waiter {
       giveUp(unroutable.refusal());
     } else if (newPlan instanceof Outcome.Done<RequestPlan> done) {
       boolean isSamePartition = plan.hasSamePartition(done.value());
-      plan = done.value();
-      if (retryState().isUnknown() && !isSamePartition) {
-        giveUp(reason);
+      if (isUnknown() && !isSamePartition) {
+        perform(
+            plan.isHomeRemoved(routes.directory())
+                ? new RetryStep.Fail(retryState().finalRefusal(reason))
+                : retryState().restart(plan.candidates()));
         return;
       }
+      if (!plan.hasSameHome(done.value())) {
+        retryState().onHomeChanged();
+      }
+      plan = done.value();
       RetryStep next = retryState().restart(plan.candidates());
       AssignedSequence assigned = assignedSequence;
       if (assigned != null && !isSamePartition) {
@@ -456,12 +431,16 @@ final class RequestExecution<V> implements WriteSessionManager.Waiter {
   }
 
   private void fail(RuntimeException exception) {
-    RetryState current = retryState;
-    if (current != null && current.isUnknown()) {
+    if (isUnknown()) {
       giveUp(lastRefusal);
     } else if (markEnded()) {
       result.completeExceptionally(exception);
     }
+  }
+
+  private boolean isUnknown() {
+    RetryState current = retryState;
+    return current != null && current.isUnknown();
   }
 
   private synchronized boolean isEnded() {

@@ -58,6 +58,11 @@ record RequestPlan(
     return route.homeReplicas().id().equals(other.route.homeReplicas().id());
   }
 
+  /** Whether both plans give the row the same home and epoch. */
+  boolean hasSameHome(RequestPlan other) {
+    return route.rowPlace().home().equals(other.route.rowPlace().home());
+  }
+
   /** Whether the row needs another plan, because a newer directory lacks its home region. */
   boolean isHomeRemoved(Directory newest) {
     return !newest.regions().containsKey(route.homeReplicas().id().region());

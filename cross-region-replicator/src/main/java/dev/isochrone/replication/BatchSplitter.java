@@ -50,6 +50,7 @@ public final class BatchSplitter {
         batch.endsInsideEntry(),
         batch.closed(),
         batch.settled(),
-        changes);
+        changes,
+        batch.freeze());
   }
 }

@@ -442,7 +442,8 @@ public final class LinkSender {
             slice.endsInsideEntry(),
             closed,
             settled,
-            changes);
+            changes,
+            announced.freeze().later(slice.freeze()));
     actions.add(new SenderAction.Send(session, batch));
   }
 

@@ -3,6 +3,7 @@ package dev.isochrone.replication;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.row.Change;
+import dev.isochrone.model.row.Freeze;
 import dev.isochrone.placement.Residency;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -21,9 +22,21 @@ import java.util.OptionalInt;
  * @param closed the closed timestamp of the last log entry that ends in the slice; {@link
  *     HlcTimestamp#MIN} if none does
  * @param changes ascending, one for each sequence that has one
+ * @param freeze the partition's last one, as of a moment after the changes were read
  */
 public record OutboxSlice(
-    long from, long to, boolean endsInsideEntry, HlcTimestamp closed, List<Change> changes) {
+    long from,
+    long to,
+    boolean endsInsideEntry,
+    HlcTimestamp closed,
+    List<Change> changes,
+    Freeze freeze) {
+  /** A slice that names no freeze. */
+  public OutboxSlice(
+      long from, long to, boolean endsInsideEntry, HlcTimestamp closed, List<Change> changes) {
+    this(from, to, endsInsideEntry, closed, changes, Freeze.NONE);
+  }
+
   public OutboxSlice {
     changes = List.copyOf(changes);
     if (from < 0 || to - from < changes.size()) {
@@ -45,6 +58,10 @@ public record OutboxSlice(
       changes = List.copyOf(changes);
       heldBack = List.copyOf(heldBack);
     }
+  }
+
+  public OutboxSlice with(Freeze last) {
+    return new OutboxSlice(from, to, endsInsideEntry, closed, changes, last);
   }
 
   /** Separates the changes that the region may hold from the others. */

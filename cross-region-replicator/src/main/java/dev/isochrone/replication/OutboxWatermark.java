@@ -1,6 +1,7 @@
 package dev.isochrone.replication;
 
 import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.row.Freeze;
 
 /**
  * An outbox sequence and the closed timestamp that holds once everything up to it has arrived. Both
@@ -8,10 +9,16 @@ import dev.isochrone.hlc.HlcTimestamp;
  *
  * @param sequence the last change of the outbox; 0 if there never was one
  * @param closed no change after {@code sequence} belongs to a log entry closed at or before this
+ * @param freeze the partition's last one, as of that step
  */
-public record OutboxWatermark(long sequence, HlcTimestamp closed) {
+public record OutboxWatermark(long sequence, HlcTimestamp closed, Freeze freeze) {
   /** The watermark of an empty outbox. */
   public static final OutboxWatermark NOTHING = new OutboxWatermark(0, HlcTimestamp.MIN);
+
+  /** A watermark that names no freeze. */
+  public OutboxWatermark(long sequence, HlcTimestamp closed) {
+    this(sequence, closed, Freeze.NONE);
+  }
 
   public OutboxWatermark {
     if (sequence < 0) {

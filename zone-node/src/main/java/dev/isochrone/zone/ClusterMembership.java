@@ -223,7 +223,8 @@ public final class ClusterMembership implements AutoCloseable {
         () -> cache.refusal().filter(refusal -> refusal.code() == RefusalCode.DIRECTORY_REVERTED),
         cache::newest,
         this::report,
-        () -> formatLevel);
+        () -> formatLevel,
+        cache::onChange);
   }
 
   private void startPeriodicTasks() {

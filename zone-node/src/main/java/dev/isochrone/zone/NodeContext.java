@@ -45,6 +45,7 @@ public record NodeContext(
    * @param newestCopy the newest directory that this node received
    * @param reports takes a report several times a minute; never blocks
    * @param formatLevel what servers may write; 0 if no controller has said that yet
+   * @param onChange takes a task to run after each newer directory; the task must not block
    */
   public record ControllerAccess(
       ControllerClient client,
@@ -52,7 +53,8 @@ public record NodeContext(
       Supplier<Optional<Refusal>> changesRefused,
       Supplier<Optional<FetchedDirectory>> newestCopy,
       Consumer<LogReporter.Report> reports,
-      IntSupplier formatLevel) {}
+      IntSupplier formatLevel,
+      Consumer<Runnable> onChange) {}
 
   public NodeContext {
     if (self.raft().isEmpty()) {

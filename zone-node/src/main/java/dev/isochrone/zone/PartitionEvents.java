@@ -3,6 +3,7 @@ package dev.isochrone.zone;
 import dev.isochrone.model.Origin;
 import dev.isochrone.placement.Departure;
 import dev.isochrone.replication.Peer;
+import dev.isochrone.zone.partition.OriginFrontier;
 import dev.isochrone.zone.store.record.Departures;
 import dev.isochrone.zone.store.record.PartitionMetadata;
 import dev.isochrone.zone.store.record.PeerProgress;
@@ -11,8 +12,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Describes the steps that copies and departures took between two states of a partition, for the
- * server's log. Drills kill servers at these lines. Pure.
+ * Describes the steps that copies, moves of homes and departures took between two states of a
+ * partition, for the server's log. Drills kill servers at these lines. Pure.
  */
 final class PartitionEvents {
   private static final PeerProgress UP_TO_DATE = new PeerProgress(State.ACTIVE, 0);
@@ -44,7 +45,25 @@ final class PartitionEvents {
         events.add("frozen, because its region %s departs".formatted(departure.region()));
       }
     }
+    addFreezes(before, after, peers, events);
     return events;
+  }
+
+  private static void addFreezes(
+      PartitionMetadata.Tables before,
+      PartitionMetadata.Tables after,
+      List<Peer> peers,
+      List<String> events) {
+    if (!after.freeze().equals(before.freeze())) {
+      events.add("froze home version %s".formatted(after.freeze().homeVersion()));
+    }
+    for (Peer peer : peers) {
+      int received = OriginFrontier.receivedFreeze(after, peer.origin());
+      if (received > OriginFrontier.receivedFreeze(before, peer.origin())) {
+        events.add(
+            "has all that %s wrote before home version %s".formatted(peer.region(), received));
+      }
+    }
   }
 
   private static void addCopy(

@@ -28,7 +28,8 @@ record Preambles(RegionEntry region, boolean hasControllers) {
         peers(directory).stream().map(Peer::origin).toList(),
         directory.tables().values().stream().map(Preambles::rule).toList(),
         hasControllers ? directory.lastTableId() : 0,
-        directory.departures());
+        directory.departures(),
+        directory.overrides().versions().current());
   }
 
   /** The regions that receive this one's changes. */

@@ -408,7 +408,7 @@ final class ReplicaManager implements Gateway.Replicas {
 
   /**
    * Updates routing rules after a directory change and runs the replicas' periodic work. One thread
-   * calls this about every 200 ms.
+   * calls this about every 200 ms, and after each such change.
    */
   void tick() {
     Directory current = context.directory().get();
@@ -417,13 +417,9 @@ final class ReplicaManager implements Gateway.Replicas {
       openReplicas.forEach(
           (partition, open) -> open.replica().follow(preambles.of(partition, current)));
     }
-    openReplicas
-        .values()
-        .forEach(
-            partition -> {
-              partition.replica().tick();
-              partition.links().tick();
-            });
+    Runnable all = () -> openReplicas.values().forEach(open -> open.replica().tick());
+    context.replicaContext().responseBatch().run(all); // One entry for all partitions of a log.
+    openReplicas.values().forEach(open -> open.links().tick());
   }
 
   /** Closes the present time in all partitions that this node leads, with one entry per log. */

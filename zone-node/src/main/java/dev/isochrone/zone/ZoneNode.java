@@ -350,31 +350,32 @@ public final class ZoneNode implements AutoCloseable {
   }
 
   private void startPeriodicTasks(NodeContext nodeContext, Consumer<Throwable> onFailure) {
-    schedule(
+    NodeTasks tasks = new NodeTasks(resources.scheduler(), onFailure);
+    tasks.every(
         TICK_MILLIS,
-        onFailure,
         this::tickClock,
         clockGuard::tick,
         replicas::tick,
         services.comparisons().rounds()::tick,
         services.scans()::endExpired);
-    schedule(DISK_MILLIS, onFailure, replicas.disk()::check, replicas::checkSafeguards);
+    tasks.every(DISK_MILLIS, replicas.disk()::check, replicas::checkSafeguards);
     nodeContext
         .controllers()
         .ifPresent(
-            controllers ->
-                schedule(
-                    LOG_REPORT_MILLIS,
-                    onFailure,
-                    () -> controllers.reports().accept(replicas.report())));
+            controllers -> {
+              tasks.every(LOG_REPORT_MILLIS, () -> controllers.reports().accept(replicas.report()));
+              // Rows that move pause until the logs have frozen the new home version.
+              controllers.onChange().accept(() -> tasks.now(replicas::tick));
+            });
   }
 
   private void startAnnouncements(
       ZoneNodeConfig.Intervals intervals, Consumer<Throwable> onFailure) {
-    schedule(intervals.close().toMillis(), onFailure, replicas::closeTimestamps);
+    NodeTasks tasks = new NodeTasks(resources.scheduler(), onFailure);
+    tasks.every(intervals.close().toMillis(), replicas::closeTimestamps);
     if (!intervals.idleNotice().isZero()) {
       Runnable announce = () -> services.lasting().idle().announcer().announce(replicas.all());
-      schedule(intervals.idleNotice().toMillis(), onFailure, announce);
+      tasks.every(intervals.idleNotice().toMillis(), announce);
     }
   }
 
@@ -391,29 +392,6 @@ public final class ZoneNode implements AutoCloseable {
         throw new UncheckedIOException(e);
       }
     }
-  }
-
-  /**
-   * Runs tasks periodically, one after another, because each time that a thread wakes up costs an
-   * idle node more than the task. An exception is reported and does not stop the other tasks.
-   */
-  private void schedule(long millis, Consumer<Throwable> onFailure, Runnable... tasks) {
-    var unused =
-        resources
-            .scheduler()
-            .scheduleWithFixedDelay(
-                () -> {
-                  for (Runnable task : tasks) {
-                    try {
-                      task.run();
-                    } catch (RuntimeException | Error e) {
-                      onFailure.accept(e);
-                    }
-                  }
-                },
-                millis,
-                millis,
-                TimeUnit.MILLISECONDS);
   }
 
   private static NodeServices.NodeResources openResources(

@@ -115,4 +115,9 @@ final class CommandNames implements Command.Cases<String> {
   public String handOver(Command.HandOver handOver) {
     return "hand_over";
   }
+
+  @Override
+  public String freeze(Command.FreezeHomes freeze) {
+    return "freeze";
+  }
 }

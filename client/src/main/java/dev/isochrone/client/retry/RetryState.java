@@ -21,7 +21,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A refusal of kind {@code UNKNOWN} ends the request at once, unless the request is repeatable.
  * A repeatable request continues until it gets an answer or a refusal that {@link
- * #appliesToAllAttempts}. Any other refusal leaves the outcome unknown.
+ * #appliesToAllAttempts}. {@code HOME_MOVED} says that no attempt took effect. Any other refusal
+ * leaves the outcome unknown.
  *
  * <p>Not thread-safe.
  */
@@ -81,6 +82,11 @@ public final class RetryState {
     position = 0;
     beginRound();
     return sendTo(candidates.get(0));
+  }
+
+  /** Allows another refresh of the directory, because the last one showed that the row moves. */
+  public void onHomeChanged() {
+    directoryRefreshed = false;
   }
 
   /** Returns the next step after the current server refused or could not be reached. */
@@ -150,6 +156,11 @@ public final class RetryState {
   }
 
   private RetryStep onRedirect(Refusal refusal) {
+    if (refusal.code() == RefusalCode.HOME_MOVED) {
+      unknown = null;
+      directoryRefreshed = true;
+      return new RetryStep.RefreshDirectory(endpoint, refusal);
+    }
     boolean directoryIsOld =
         refusal.code() == RefusalCode.RULE_CHANGED
             || (refusal.code() == RefusalCode.NOT_HOME && refusal.endpoint().isEmpty());
@@ -179,6 +190,11 @@ public final class RetryState {
       // Another replica may be reachable, be ready, have a right clock, or know the leader.
       case HOME_UNREACHABLE, NOT_READY, NO_LEADER, NOT_CONFIRMED, CLOCK_STALLED ->
           nextOrPause(refusal);
+      // A move ends any moment, and the server says when to ask again.
+      case HOME_MOVING ->
+          refusal.retryAfter().isZero()
+              ? pause(endpoint, refusal)
+              : new RetryStep.SendAfterDelay(endpoint, refusal.retryAfter(), refusal);
       default -> pause(endpoint, refusal);
     };
   }

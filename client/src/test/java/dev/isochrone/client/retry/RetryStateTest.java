@@ -38,6 +38,35 @@ class RetryStateTest {
   }
 
   @Test
+  void homeMoved_settlesAnUnknownOutcome() {
+    Refusal moved = Refusal.of(RefusalCode.HOME_MOVED, "never written");
+    assertThat(repeatable.onRefused(UNKNOWN)).isEqualTo(new RetryStep.Send(B));
+
+    assertThat(repeatable.onRefused(moved)).isEqualTo(new RetryStep.RefreshDirectory(B, moved));
+    assertThat(repeatable.isUnknown()).isFalse();
+  }
+
+  @Test
+  void homeMoving_pausesAsLongAsTheServerSays() {
+    Refusal moving = later(RefusalCode.HOME_MOVING, 20);
+    for (int i = 0; i <= LIMITS.pausesMax(); i++) {
+      assertThat(retryState.onRefused(moving))
+          .isEqualTo(new RetryStep.SendAfterDelay(A, Duration.ofMillis(20), moving));
+    }
+  }
+
+  @Test
+  void ruleChanged_afterTheHomeHasChanged_refreshesAgain() {
+    Refusal changed = Refusal.of(RefusalCode.RULE_CHANGED, "moved");
+    RetryStep refresh = new RetryStep.RefreshDirectory(A, changed);
+    assertThat(retryState.onRefused(changed)).isEqualTo(refresh);
+    retryState.onHomeChanged();
+
+    assertThat(retryState.onRefused(changed)).isEqualTo(refresh);
+    assertThat(retryState.onRefused(changed)).isEqualTo(new RetryStep.Fail(changed));
+  }
+
+  @Test
   void redirect_toServerOutsideCandidates_isFollowed() {
     retryState.start();
 

@@ -48,6 +48,11 @@ public enum RefusalCode {
           + " seen.",
       "Send the request to the home region named in the refusal, or read with consistency eventual,"
           + " which reports the staleness."),
+  HOME_MOVED(
+      106,
+      ELSEWHERE,
+      "The row has a new home, and no attempt of this repeated write took effect at the former one.",
+      "Refresh the directory and send the write to the new home, with a sequence of that partition."),
 
   NO_LEADER(
       200,
@@ -127,8 +132,8 @@ public enum RefusalCode {
   HOME_MOVING(
       214,
       LATER,
-      "The row's home region leaves the cluster, and the row has no new home yet.",
-      "Refresh the directory and try again. If it lasts, `isochrone status` says what the removal waits for."),
+      "The row is between two homes, because it moves or its home region leaves the cluster.",
+      "Refresh the directory and try again. If it lasts, the message or `isochrone status` says what it waits for."),
 
   REGION_BUSY(
       215,

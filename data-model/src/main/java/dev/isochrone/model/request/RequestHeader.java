@@ -29,8 +29,20 @@ public record RequestHeader(
    *
    * @param tableId the id of the table that the caller found under the request's table name; 0:
    *     unknown
+   * @param repeatsUnknown whether an earlier attempt of this write has an unknown outcome. If the
+   *     row has moved since, its former home says whether that attempt took effect
    */
-  public record RoutedBy(int tableId, int ruleVersion, int homeEpoch) {
+  public record RoutedBy(int tableId, int ruleVersion, int homeEpoch, boolean repeatsUnknown) {
+    /** Creates the routing of a first attempt. */
+    public RoutedBy(int tableId, int ruleVersion, int homeEpoch) {
+      this(tableId, ruleVersion, homeEpoch, /* repeatsUnknown= */ false);
+    }
+
+    /** The same routing after an attempt with an unknown outcome. */
+    public RoutedBy repeatingUnknown() {
+      return new RoutedBy(tableId, ruleVersion, homeEpoch, /* repeatsUnknown= */ true);
+    }
+
     /** Creates the routing of a caller that does not name the table's id. */
     public RoutedBy(int ruleVersion, int homeEpoch) {
       this(0, ruleVersion, homeEpoch);

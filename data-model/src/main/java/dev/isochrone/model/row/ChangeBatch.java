@@ -15,6 +15,7 @@ import java.util.List;
  *     closed at or below it
  * @param settled all peers of the sender have applied the outbox up to this sequence
  * @param changes in ascending order of their sequences
+ * @param freeze the sender's last one; it can be later than {@code closed}
  */
 public record ChangeBatch(
     Source source,
@@ -22,7 +23,8 @@ public record ChangeBatch(
     boolean endsInsideEntry,
     HlcTimestamp closed,
     long settled,
-    List<Change> changes) {
+    List<Change> changes,
+    Freeze freeze) {
 
   /**
    * The sender of a batch.
@@ -69,6 +71,17 @@ public record ChangeBatch(
     public static Interval complete(long from, long to) {
       return new Interval(from, to, 0, 0);
     }
+  }
+
+  /** A batch of a cluster in which no home has moved. */
+  public ChangeBatch(
+      Source source,
+      Interval interval,
+      boolean endsInsideEntry,
+      HlcTimestamp closed,
+      long settled,
+      List<Change> changes) {
+    this(source, interval, endsInsideEntry, closed, settled, changes, Freeze.NONE);
   }
 
   public ChangeBatch {

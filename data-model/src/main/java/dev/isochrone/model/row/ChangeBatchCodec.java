@@ -15,6 +15,7 @@ import java.util.zip.CRC32C;
 public final class ChangeBatchCodec {
   private static final int FORMAT = 1;
   private static final int ENDS_INSIDE_ENTRY = 1;
+  private static final int HAS_FREEZE = 2;
   private static final int CRC_BYTES = 4;
 
   /** The maximum size of a batch without its changes, in bytes. */
@@ -26,13 +27,18 @@ public final class ChangeBatchCodec {
   public static Bytes encode(ChangeBatch batch) {
     int size = batch.changes().stream().mapToInt(Change::bytesMax).sum() + OVERHEAD_BYTES;
     ByteWriter out = new ByteWriter(size);
-    out.u8(FORMAT).u32(0).u8(batch.endsInsideEntry() ? ENDS_INSIDE_ENTRY : 0);
+    boolean hasFreeze = !batch.freeze().equals(Freeze.NONE);
+    out.u8(FORMAT).u32(0);
+    out.u8((batch.endsInsideEntry() ? ENDS_INSIDE_ENTRY : 0) | (hasFreeze ? HAS_FREEZE : 0));
     ChangeBatch.Source source = batch.source();
     out.origin(source.origin().origin()).u32(source.origin().partition());
     out.u64(source.layoutVersion()).u32(source.partitions());
     ChangeBatch.Interval interval = batch.interval();
     out.u64(interval.from()).u64(interval.to()).hlc(batch.closed()).u64(batch.settled());
     out.u64(interval.heldBack()).u64(interval.elsewhere());
+    if (hasFreeze) {
+      batch.freeze().write(out);
+    }
     out.varint(batch.changes().size());
     for (Change change : batch.changes()) {
       change(out.u64(change.sequence()), change);
@@ -49,7 +55,7 @@ public final class ChangeBatchCodec {
       throw new FormatException(Problem.NEWER_FORMAT, "the change batch is encrypted");
     }
     int flags = in.u8();
-    if ((flags & ~ENDS_INSIDE_ENTRY) != 0) {
+    if ((flags & ~(ENDS_INSIDE_ENTRY | HAS_FREEZE)) != 0) {
       throw new FormatException(
           Problem.NEWER_FORMAT, "the change batch has unknown flags: " + flags);
     }
@@ -66,10 +72,11 @@ public final class ChangeBatchCodec {
       ChangeBatch.Interval interval =
           new ChangeBatch.Interval(
               from, to, in.nonNegativeLong("held back"), in.nonNegativeLong("elsewhere"));
+      Freeze freeze = (flags & HAS_FREEZE) == 0 ? Freeze.NONE : Freeze.read(in);
       List<Change> changes = changes(in);
       in.checkEnd("change batch");
       return new ChangeBatch(
-          source, interval, (flags & ENDS_INSIDE_ENTRY) != 0, closed, settled, changes);
+          source, interval, (flags & ENDS_INSIDE_ENTRY) != 0, closed, settled, changes, freeze);
     } catch (IllegalArgumentException e) {
       throw FormatException.malformed("change batch: " + e.getMessage());
     }

@@ -69,6 +69,7 @@ class RefusalCodeTest {
               CHANGES_LOST,
               DIRECTORY_REVERTED,
               REGIONS_UNREACHABLE,
+              HOME_MOVED,
               HOME_MOVING,
               REGION_BUSY ->
               true;

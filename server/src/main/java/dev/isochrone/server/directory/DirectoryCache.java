@@ -5,7 +5,9 @@ import dev.isochrone.model.refusal.Refusal;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Delayed;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
@@ -30,6 +32,7 @@ public final class DirectoryCache implements AutoCloseable {
   private final FetchedDirectoryFile file;
   private final DirectorySource source;
   private final Consumer<FetchedDirectory> listener;
+  private final List<Runnable> onChange = new CopyOnWriteArrayList<>();
   private final ScheduledExecutorService thread;
   private final Duration interval;
   private volatile Optional<FetchedDirectory> newest;
@@ -91,6 +94,11 @@ public final class DirectoryCache implements AutoCloseable {
     return newest;
   }
 
+  /** Runs a task on the cache's thread after each newer directory. */
+  public void onChange(Runnable task) {
+    onChange.add(task);
+  }
+
   /** Why the last request was refused; empty if it was answered. */
   public Optional<Refusal> refusal() {
     return refusal;
@@ -136,6 +144,7 @@ public final class DirectoryCache implements AutoCloseable {
     }
     newest = Optional.of(copy);
     listener.accept(copy);
+    onChange.forEach(Runnable::run);
   }
 
   private void logFailure(Refusal refusal) {

@@ -57,7 +57,7 @@ final class FollowerReads {
     Optional<PartitionReplica> replica = replicas.findReadable(row.partition().id());
     if (replica.isEmpty()
         || !directory.get().mayHold(row.table(), region)
-        || row.isNotCopiedTo(region, directory.get())
+        || row.isNotCopiedTo(region)
         || !replicaStaleness.hasCopy(
             replicaStaleness.writersOf(row.table(), row.home()), replica.get())
         || !hasSeen(row, request, level, replica.get())) {
@@ -86,10 +86,9 @@ final class FollowerReads {
       LocatedRow row, ReadRequest request, ReadLevel level, PartitionReplica replica) {
     return level.consistency() != Consistency.SESSION
         || replicaStaleness.isCaughtUp(
-            replicaStaleness.writersOf(row.table(), row.home()),
+            row,
             replica,
-            request.header().sessionToken().orElseThrow().seen(), // Checked by validateSession.
-            /* confirmed= */ false);
+            request.header().sessionToken().orElseThrow().seen()); // Checked by validateSession.
   }
 
   private static boolean isFreshEnough(Outcome<ReadAnswer> outcome, ReadLevel level) {

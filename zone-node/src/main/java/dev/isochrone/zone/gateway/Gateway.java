@@ -1,12 +1,9 @@
 package dev.isochrone.zone.gateway;
 
 import dev.isochrone.consensus.MemberId;
-import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.hlc.HybridClock;
-import dev.isochrone.hlc.TickResult;
 import dev.isochrone.hlc.Ticker;
 import dev.isochrone.hlc.TimeLimit;
-import dev.isochrone.model.Endpoint;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.Version;
 import dev.isochrone.model.refusal.Outcome;
@@ -25,7 +22,6 @@ import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.NodeEntry;
 import dev.isochrone.placement.RowPlace;
-import dev.isochrone.zone.partition.ClockRefusal;
 import dev.isochrone.zone.partition.DepartureRefusals;
 import dev.isochrone.zone.partition.PartitionReplica;
 import dev.isochrone.zone.partition.ResponseBatch;
@@ -51,7 +47,7 @@ public final class Gateway {
   private final RequestForwarder forwarder;
   private final Clocks clocks;
   private final RegionNodes regionNodes;
-  private final AnswerHeader.Served served;
+  private final Answers answers;
   private final ReplicaStaleness replicaStaleness;
   private final FollowerReads followerReads;
   private final FirstCopy firstCopy;
@@ -94,7 +90,11 @@ public final class Gateway {
     this.localNode = localNode;
     this.directory = directory;
     this.clocks = clocks;
-    this.served = new AnswerHeader.Served(localNode.region().region(), localNode.node());
+    this.answers =
+        new Answers(
+            new AnswerHeader.Served(localNode.region().region(), localNode.node()),
+            clocks.clock(),
+            this::leader);
     this.regionNodes = new RegionNodes(localNode.region().region(), directory);
     this.replicas = replicas;
     this.forwarder = forwarder;
@@ -149,25 +149,7 @@ public final class Gateway {
    * partition creates the session with its first write. Refused while the clock is stalled.
    */
   public Outcome<OpenedSession> openSession(RequestHeader request) {
-    TickResult tick = clocks.clock().tick();
-    if (tick instanceof TickResult.Stalled stalled) {
-      return Outcome.refused(ClockRefusal.of(stalled));
-    }
-    long session = sessionIds.getAsLong();
-    while (session == 0) {
-      session = sessionIds.getAsLong();
-    }
-    HlcTimestamp now = ((TickResult.Issued) tick).reading().at();
-    AnswerHeader header =
-        new AnswerHeader(
-            now,
-            served,
-            new AnswerHeader.HomeOf(localNode.region().region(), 0),
-            Optional.empty(),
-            Optional.empty(),
-            Optional.empty(),
-            request.id());
-    return Outcome.done(new OpenedSession(header, session, now));
+    return answers.openSession(request, sessionIds);
   }
 
   public Ticker ticker() {
@@ -278,40 +260,51 @@ public final class Gateway {
   private CompletableFuture<Outcome<WriteAnswer>> writeOrForward(
       List<LocatedRow> rows, WriteRequest request, TimeLimit deadline) {
     LocatedRow first = rows.get(0);
+    RequestHeader header = request.header();
+    boolean isAtFormerHome = FormerHomeWrites.isAsked(localRegion(), first, header);
+    LocatedRow row =
+        isAtFormerHome ? FormerHomeWrites.asRouted(localRegion(), first, header) : first;
+    Region servingRegion = row.home().region();
     List<RowPlace> places = LocatedRow.places(rows);
-    Optional<Refusal> refusal = WriteCommandBuilder.validate(first.table(), places, request);
+    Optional<Refusal> refusal = WriteCommandBuilder.validate(row.table(), places, request);
     if (refusal.isEmpty()) {
       refusal =
-          isDepartingPeer(first.home().region(), first)
+          isDepartingPeer(servingRegion, row)
               ? Optional.of(DepartureRefusals.HOME_MOVING)
-              : first.checkRouting(request.header());
+              : row.checkRouting(header);
     }
     if (refusal.isPresent()) {
       return completed(Outcome.refused(refusal.get()));
     }
-    Region servingRegion = first.home().region();
-    Optional<PartitionReplica> replica = localLeader(first, servingRegion);
+    Optional<PartitionReplica> replica = localLeader(row, servingRegion);
     if (replica.isEmpty()) {
-      Optional<Refusal> redirect = redirect(first, servingRegion, request.header());
+      Optional<Refusal> redirect = redirect(row, servingRegion, header);
       return redirect.isPresent()
           ? completed(Outcome.refused(redirect.get()))
-          : forwarder.write(locator.target(first, servingRegion), request, deadline);
+          : forwarder.write(locator.target(row, servingRegion), request, deadline);
     }
-    refusal = firstCopy.checkWrite(first, replica.get());
+    refusal =
+        isAtFormerHome
+            ? FormerHomeWrites.checkFrozen(localRegion(), first, replica.get().metadata())
+            : firstCopy.checkWrite(row, replica.get()).or(() -> row.checkOwned(replica.get()));
     if (refusal.isPresent()) {
       return completed(Outcome.refused(refusal.get()));
     }
-    return WriteCommandBuilder.build(first.table(), places, request)
+    int homeVersion = isAtFormerHome ? FormerHomeWrites.HOME_VERSION : row.homeVersion();
+    return WriteCommandBuilder.build(row.table(), places, homeVersion, request)
         .fold(
-            write ->
-                writes
-                    .write(replica.get(), first, request.concern(), write, deadline)
-                    .thenApply(
-                        outcome ->
-                            outcome
-                                .map(it -> header(first, request.header(), Optional.of(it), FRESH))
-                                .map(WriteAnswer::new)),
-            refused -> completed(Outcome.refused(refused)));
+            write -> writes.write(replica.get(), row, request.concern(), write, deadline),
+            refused -> Gateway.<Version>completed(Outcome.refused(refused)))
+        .thenApply(
+            outcome ->
+                outcome.fold(
+                    version ->
+                        Outcome.done(
+                            new WriteAnswer(
+                                answers.header(row, header, Optional.of(version), FRESH))),
+                    refused ->
+                        Outcome.refused(
+                            isAtFormerHome ? FormerHomeWrites.verdict(refused) : refused)));
   }
 
   /**
@@ -322,9 +315,14 @@ public final class Gateway {
       int index, LocatedRow row, PendingRead pendingRead, ReadCallback callback) {
     ReadRequest request = pendingRead.request();
     Consistency level = request.levelFor(row.table()).consistency();
+    Optional<Refusal> behind = row.checkNotBehind(request.header());
+    if (behind.isPresent() && level != Consistency.EVENTUAL) {
+      callback.onResult(index, Outcome.refused(behind.get()));
+      return Optional.empty();
+    }
     switch (level) {
       case EVENTUAL -> {
-        if (row.isNotCopiedTo(localRegion(), directory())) {
+        if (row.isNotCopiedTo(localRegion())) {
           return startLeaderRead(row.home().region(), index, row, pendingRead, callback);
         }
         callback.onResult(index, readLocal(row, request));
@@ -366,8 +364,11 @@ public final class Gateway {
     Optional<Outcome<ReadAnswer>> localAnswer =
         followerReads.tryRead(
             row, request, replica -> read(row, request, replica, /* confirmed= */ false));
+    // A caller that routes by a former home gets NOT_HOME, which makes it fetch the directory.
     boolean cannotForward =
-        request.header().noForward() && !row.home().region().equals(localRegion());
+        request.header().noForward()
+            && !row.home().region().equals(localRegion())
+            && !row.hasMovedSince(request.header());
     if (localAnswer.isEmpty() && row.isHomed() && !cannotForward) {
       return startLeaderRead(row.home().region(), index, row, pendingRead, callback);
     }
@@ -411,19 +412,20 @@ public final class Gateway {
   private Outcome<ReadAnswer> read(
       LocatedRow row, ReadRequest request, PartitionReplica replica, boolean confirmed) {
     Optional<Refusal> incomplete = firstCopy.checkRead(row, replica);
+    if (incomplete.isEmpty() && confirmed && locator.isLocal(row.home().region())) {
+      incomplete = row.checkOwned(replica);
+    }
     if (incomplete.isPresent()) {
       return Outcome.refused(incomplete.get());
     }
     // Computed before the read: changes that arrive in between only make the row fresher than
     // reported.
-    Optional<Duration> staleness =
-        replicaStaleness.staleness(
-            replicaStaleness.writersOf(row.table(), row.home()), replica, confirmed);
+    Optional<Duration> staleness = replicaStaleness.staleness(row, replica, confirmed);
     return LocalRowReader.read(row.table(), row.place().key(), replica)
         .map(
             rowContent ->
                 rowContent.toAnswer(
-                    header(row, request.header(), rowContent.version(), staleness)));
+                    answers.header(row, request.header(), rowContent.version(), staleness)));
   }
 
   /**
@@ -461,34 +463,6 @@ public final class Gateway {
   private boolean isDepartingPeer(Region region, LocatedRow row) {
     return !locator.isLocal(region)
         && DepartingHomes.isDeparting(region, directory(), replicas.find(row.partition().id()));
-  }
-
-  private AnswerHeader header(
-      LocatedRow row,
-      RequestHeader request,
-      Optional<Version> version,
-      Optional<Duration> staleness) {
-    Optional<Endpoint> leader =
-        row.home().region().equals(localRegion())
-            ? leader(row.partition().id()).map(NodeEntry::client)
-            : Optional.empty();
-    return new AnswerHeader(
-        currentTime(),
-        served,
-        new AnswerHeader.HomeOf(row.home().region(), row.home().epoch()),
-        version,
-        staleness,
-        leader,
-        request.id());
-  }
-
-  /**
-   * The current time. If the clock is stalled, reads are still answered, with its latest timestamp.
-   */
-  private HlcTimestamp currentTime() {
-    return clocks.clock().tick() instanceof TickResult.Issued issued
-        ? issued.reading().at()
-        : clocks.clock().latest();
   }
 
   private static <T> CompletableFuture<Outcome<T>> completed(Outcome<T> outcome) {

@@ -4,17 +4,25 @@ import dev.isochrone.model.Region;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.request.RequestHeader;
+import dev.isochrone.model.table.HomeVersions;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.Home;
 import dev.isochrone.placement.PartitionEntry;
 import dev.isochrone.placement.RowPlace;
+import dev.isochrone.zone.partition.HomeRefusals;
+import dev.isochrone.zone.partition.Ownership;
+import dev.isochrone.zone.partition.PartitionReplica;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** A row's table, place and partition in this region. */
-record LocatedRow(TableSpec table, RowPlace place, PartitionEntry partition) {
+/**
+ * A row's table, place and partition in this region.
+ *
+ * @param directory the one in which the row was located
+ */
+record LocatedRow(Directory directory, TableSpec table, RowPlace place, PartitionEntry partition) {
   static List<RowPlace> places(List<LocatedRow> rows) {
     List<RowPlace> places = new ArrayList<>(rows.size());
     for (LocatedRow row : rows) {
@@ -35,14 +43,43 @@ record LocatedRow(TableSpec table, RowPlace place, PartitionEntry partition) {
    * Whether a region is allowed to hold the row but has no copy, because the table limits its
    * copies.
    */
-  boolean isNotCopiedTo(Region region, Directory directory) {
+  boolean isNotCopiedTo(Region region) {
     return directory.mayHold(table, region) && !directory.holds(table, home().region(), region);
+  }
+
+  /** The home version of the directory. */
+  int homeVersion() {
+    return directory.overrides().versions().current();
+  }
+
+  /** Refuses writes and strong reads that a leader in the row's home may not serve. */
+  Optional<Refusal> checkOwned(PartitionReplica leader) {
+    return isHomed()
+        ? new Ownership(home().region(), directory, leader.metadata()).check(home())
+        : Optional.empty();
+  }
+
+  /** Refuses a caller that knows of a move that this node does not. */
+  Optional<Refusal> checkNotBehind(RequestHeader header) {
+    return header
+        .routedBy()
+        .filter(by -> by.homeEpoch() >= HomeVersions.FIRST && by.homeEpoch() > homeVersion())
+        .map(by -> HomeRefusals.ROUTED_BEFORE_FREEZE);
+  }
+
+  /** Whether the row has moved since the caller fetched its directory. */
+  boolean hasMovedSince(RequestHeader header) {
+    return header.routedBy().filter(by -> by.homeEpoch() < home().epoch()).isPresent();
   }
 
   /**
    * Refuses a request that was routed by another version of the home rule or by another home epoch.
    */
   Optional<Refusal> checkRouting(RequestHeader header) {
+    return checkNotBehind(header).or(() -> checkSameRouting(header));
+  }
+
+  private Optional<Refusal> checkSameRouting(RequestHeader header) {
     return header
         .routedBy()
         .filter(by -> by.ruleVersion() != home().ruleVersion() || by.homeEpoch() != home().epoch())

@@ -19,6 +19,7 @@ import dev.isochrone.placement.RegionEntry;
 import dev.isochrone.zone.idle.IdleNotice;
 import dev.isochrone.zone.idle.IdlePeriods;
 import dev.isochrone.zone.partition.OriginFrontier;
+import dev.isochrone.zone.partition.Ownership;
 import dev.isochrone.zone.partition.PartitionReplica;
 import dev.isochrone.zone.store.record.Cursor;
 import dev.isochrone.zone.store.record.PartitionMetadata;
@@ -73,6 +74,27 @@ public final class ReplicaStaleness {
         .toList();
   }
 
+  /** The regions of which a replica in this state may lack writes to the row. */
+  private Collection<Region> writersOf(LocatedRow row, PartitionMetadata metadata) {
+    return row.isHomed()
+        ? new Ownership(localRegion, row.directory(), metadata).writers(row.home())
+        : writersOf(row.table());
+  }
+
+  /**
+   * The maximum staleness of a replica for a row. Writers and their frontiers come from one state,
+   * because a frontier that has passed a freeze says nothing about rows that moved there.
+   *
+   * @param confirmed the replica is the confirmed leader, and owns the row if this is its home
+   */
+  Optional<Duration> staleness(LocatedRow row, PartitionReplica replica, boolean confirmed) {
+    if (confirmed && row.isHomed() && row.home().region().equals(localRegion)) {
+      return FRESH;
+    }
+    PartitionMetadata metadata = replica.metadata();
+    return staleness(writersOf(row, metadata), metadata, confirmed);
+  }
+
   /**
    * The maximum staleness of a replica for the writes of these regions. The partition with the
    * oldest closed timestamp or idle notice determines it. Empty if nothing has arrived from one of
@@ -82,18 +104,24 @@ public final class ReplicaStaleness {
    */
   public Optional<Duration> staleness(
       Collection<Region> writers, PartitionReplica replica, boolean confirmed) {
+    return staleness(writers, replica.metadata(), confirmed);
+  }
+
+  /** The same for one state of a replica. */
+  public Optional<Duration> staleness(
+      Collection<Region> writers, PartitionMetadata metadata, boolean confirmed) {
     HlcTimestamp oldest = null;
     for (Region writer : writers) {
       if (!confirmed || !writer.equals(localRegion)) {
-        HlcTimestamp upTo = freshUpTo(writer, replica);
+        HlcTimestamp upTo = freshUpTo(writer, metadata);
         oldest = oldest == null || upTo.compareTo(oldest) < 0 ? upTo : oldest;
       }
     }
     if (oldest == null) {
       return FRESH;
     }
-    for (Origin former : formerHomes(replica)) {
-      HlcTimestamp upTo = replica.frontier(former).frontier();
+    for (Origin former : removedHomes(metadata)) {
+      HlcTimestamp upTo = OriginFrontier.of(metadata, former).frontier();
       oldest = upTo.compareTo(oldest) < 0 ? upTo : oldest;
     }
     return oldest.equals(HlcTimestamp.MIN)
@@ -127,6 +155,14 @@ public final class ReplicaStaleness {
     return sessionToken.flatMap(token -> token.checkCluster(directory.get().cluster().id()));
   }
 
+  /** Whether a follower is known to have everything that a session has seen of a row. */
+  boolean isCaughtUp(LocatedRow row, PartitionReplica replica, CausalContext seen) {
+    Collection<Region> writers = writersOf(row, replica.metadata());
+    // A freeze that arrives in between adds writers.
+    return isCaughtUp(writers, replica, seen, /* confirmed= */ false)
+        && writers.containsAll(writersOf(row, replica.metadata()));
+  }
+
   /**
    * Whether a replica is known to have everything that a session has seen of the writes of these
    * regions.
@@ -139,7 +175,7 @@ public final class ReplicaStaleness {
       CausalContext causalContext,
       boolean confirmed) {
     Directory current = directory.get();
-    for (Origin former : formerHomes(replica)) {
+    for (Origin former : removedHomes(replica.metadata())) {
       if (causalContext
           .upTo()
           .getOrDefault(former, HlcTimestamp.MIN)
@@ -159,7 +195,7 @@ public final class ReplicaStaleness {
           current
               .region(writer)
               .flatMap(region -> Optional.ofNullable(causalContext.upTo().get(region.origin())));
-      if (last.isPresent() && last.get().isAfter(completeUpTo(writer, replica))) {
+      if (last.isPresent() && last.get().isAfter(completeUpTo(writer, replica.metadata()))) {
         return false;
       }
     }
@@ -167,14 +203,14 @@ public final class ReplicaStaleness {
   }
 
   /** Removed regions whose last changes the replica may lack, because it lags behind its log. */
-  private List<Origin> formerHomes(PartitionReplica replica) {
+  private List<Origin> removedHomes(PartitionMetadata metadata) {
     List<Departure> departures = directory.get().departures();
     return departures.isEmpty()
         ? List.of()
         : departures.stream()
             .filter(departure -> !departure.isPending())
             .map(Departure::origin)
-            .filter(origin -> !replica.metadata().tables().departures().isRemoved(origin))
+            .filter(origin -> !metadata.tables().departures().isRemoved(origin))
             .toList();
   }
 
@@ -182,11 +218,10 @@ public final class ReplicaStaleness {
    * The time before which the replica has all acknowledged writes of the region. A write that was
    * under way then may have an earlier timestamp, so sessions can't use it.
    */
-  private HlcTimestamp freshUpTo(Region writer, PartitionReplica replica) {
-    PartitionMetadata metadata = replica.metadata();
+  private HlcTimestamp freshUpTo(Region writer, PartitionMetadata metadata) {
     Optional<Origin> origin = directory.get().region(writer).map(RegionEntry::origin);
     if (origin.isEmpty() || metadata.tables().departures().contains(origin.get())) {
-      return completeUpTo(writer, replica);
+      return completeUpTo(writer, metadata);
     } else if (writer.equals(localRegion)) {
       HlcTimestamp closed = metadata.time().closed();
       return metadata.identity().map(own -> idlePeriods.extend(own.self(), closed)).orElse(closed);
@@ -195,14 +230,14 @@ public final class ReplicaStaleness {
   }
 
   /** The timestamp up to which the replica has all writes of the region. */
-  private HlcTimestamp completeUpTo(Region writer, PartitionReplica replica) {
+  private HlcTimestamp completeUpTo(Region writer, PartitionMetadata metadata) {
     return writer.equals(localRegion)
-        ? replica.metadata().time().closed()
+        ? metadata.time().closed()
         : directory
             .get()
             .region(writer)
             .map(RegionEntry::origin)
-            .map(replica::frontier)
+            .map(origin -> OriginFrontier.of(metadata, origin))
             .orElse(Cursor.NONE)
             .frontier();
   }

@@ -48,7 +48,9 @@ final class RowLocator {
     return form.in(table)
         .fold(
             key -> Placement.place(current, table, key, servingRegion), Outcome::<RowPlace>refused)
-        .map(place -> new LocatedRow(table, place, localRegion.layout().owner(place.slot())));
+        .map(
+            place ->
+                new LocatedRow(current, table, place, localRegion.layout().owner(place.slot())));
   }
 
   /** Locates all rows of a write; refused if one of them can't be located. */

@@ -74,9 +74,11 @@ final class WriteCommandBuilder {
    * Builds the command. Refused with {@code TOO_LARGE} or {@code INVALID_DOCUMENT} if a document
    * can't be stored or does not match the table, and with {@code INVALID_REQUEST} if a causal
    * context belongs to another row.
+   *
+   * @param homeVersion that of the directory in which the places were found
    */
   static Outcome<Command.Write> build(
-      TableSpec table, List<RowPlace> places, WriteRequest request) {
+      TableSpec table, List<RowPlace> places, int homeVersion, WriteRequest request) {
     List<Mutation> mutations = new ArrayList<>(places.size());
     TableSpec.Versions versions = table.versions();
     for (int i = 0; i < places.size(); i++) {
@@ -99,7 +101,7 @@ final class WriteCommandBuilder {
               places.get(i).key(),
               document,
               row.condition(),
-              new Mutation.RoutedBy(home.ruleVersion(), home.epoch()),
+              new Mutation.RoutedBy(home.ruleVersion(), home.epoch(), homeVersion),
               new RowVersion.WrittenBy(versions.schema(), versions.policy()),
               ((Outcome.Done<Optional<CausalContext>>) outcome).value()));
     }

@@ -58,6 +58,8 @@ public sealed interface Command {
     R keepUndecided(KeepUndecided keep);
 
     R handOver(HandOver handOver);
+
+    R freeze(FreezeHomes freeze);
   }
 
   /**
@@ -320,6 +322,14 @@ public sealed interface Command {
     @Override
     public <R> R fold(Cases<R> cases) {
       return cases.handOver(this);
+    }
+  }
+
+  /** Refuses later writes of rows with a home that an older home version routed: docs/adr/0035. */
+  record FreezeHomes(int homeVersion) implements Command {
+    @Override
+    public <R> R fold(Cases<R> cases) {
+      return cases.freeze(this);
     }
   }
 }

@@ -40,6 +40,7 @@ final class CommandCodec {
   private static final int RESEND = 28;
   private static final int KEEP_UNDECIDED = 29;
   private static final int HAND_OVER = 30;
+  private static final int FREEZE = 31;
 
   private static final Encoder ENCODER = new Encoder();
 
@@ -80,6 +81,7 @@ final class CommandCodec {
             case RESEND -> new Command.Resend(StoredKey.decode(body.bytes()));
             case KEEP_UNDECIDED -> new Command.KeepUndecided();
             case HAND_OVER -> new Command.HandOver(rows(body));
+            case FREEZE -> new Command.FreezeHomes(body.nonNegativeInt("home version"));
             default -> throw new FormatException(Problem.NEWER_FORMAT, "command of kind " + kind);
           };
       body.checkEnd("command");
@@ -281,6 +283,11 @@ final class CommandCodec {
       ByteWriter out = new ByteWriter(256).varint(handOver.rows().size());
       handOver.rows().forEach(row -> out.bytes(row.encode()));
       return framed(HAND_OVER, out);
+    }
+
+    @Override
+    public Bytes freeze(Command.FreezeHomes freeze) {
+      return framed(FREEZE, new ByteWriter().u32(freeze.homeVersion()));
     }
 
     private static ByteWriter withStep(ByteWriter out, RowStep step) {

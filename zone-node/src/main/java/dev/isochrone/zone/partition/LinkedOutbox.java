@@ -142,7 +142,8 @@ public final class LinkedOutbox implements PeerAckListener {
       boolean hasAllRows = announced.sequence() >= endOfCopy(metadata);
       return new OutboxWatermark(
           announced.sequence() + metadata.lineage().offset(),
-          hasAllRows ? announced.closed() : HlcTimestamp.MIN);
+          hasAllRows ? announced.closed() : HlcTimestamp.MIN,
+          metadata.tables().freeze());
     }
 
     @Override
@@ -153,8 +154,14 @@ public final class LinkedOutbox implements PeerAckListener {
           && progress.copy().isEmpty();
     }
 
+    /** A peer must not learn a time after a freeze without the freeze. */
     @Override
     public OutboxSlice read(long from, int bytesMax) {
+      OutboxSlice slice = readChanges(from, bytesMax);
+      return slice.with(replica.metadata().tables().freeze());
+    }
+
+    private OutboxSlice readChanges(long from, int bytesMax) {
       PartitionMetadata metadata = replica.metadata();
       PeerProgress progress = metadata.tables().peers().get(peer);
       // A link to a new region can open before the log knows that the region needs a copy.

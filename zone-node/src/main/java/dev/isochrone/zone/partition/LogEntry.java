@@ -43,7 +43,9 @@ public record LogEntry(HlcTimestamp at, HlcTimestamp closed, List<Command> comma
   }
 
   static boolean isAnnounced(List<Command> commands) {
-    return commands.isEmpty() || hasWrites(commands);
+    return commands.isEmpty()
+        || hasWrites(commands)
+        || commands.stream().anyMatch(Command.FreezeHomes.class::isInstance);
   }
 
   boolean hasWrites() {

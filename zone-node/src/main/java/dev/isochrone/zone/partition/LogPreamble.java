@@ -14,20 +14,33 @@ import java.util.TreeSet;
 /**
  * The commands that a partition's log must contain before its first write: identity, peers and
  * routing rules. A new leader proposes the missing ones, adds regions that joined or departed
- * later, and ends the rules of dropped tables. Duplicates are ignored when they are applied.
+ * later, ends the rules of dropped tables, and freezes new home versions. Duplicates are ignored
+ * when they are applied.
  *
  * @param lastTableId tables up to this id that have no rule here were dropped; 0: unknown
+ * @param homeVersion the one that the log must freeze
  */
 public record LogPreamble(
     PartitionIdentity identity,
     List<Origin> peers,
     List<ActiveRule> rules,
     int lastTableId,
-    List<Departure> departures) {
+    List<Departure> departures,
+    int homeVersion) {
   public LogPreamble {
     peers = List.copyOf(peers);
     rules = List.copyOf(rules);
     departures = List.copyOf(departures);
+  }
+
+  /** The preamble of a cluster in which no home has moved. */
+  public LogPreamble(
+      PartitionIdentity identity,
+      List<Origin> peers,
+      List<ActiveRule> rules,
+      int lastTableId,
+      List<Departure> departures) {
+    this(identity, peers, rules, lastTableId, departures, 0);
   }
 
   /** A preamble that does not say which tables were dropped and which regions departed. */
@@ -83,6 +96,9 @@ public record LogPreamble(
     departures.stream()
         .filter(departure -> !metadata.tables().departures().hasReached(departure))
         .forEach(departure -> commands.add(new Command.Depart(departure)));
+    if (metadata.tables().freeze().homeVersion() < homeVersion) {
+      commands.add(new Command.FreezeHomes(homeVersion));
+    }
     return commands;
   }
 

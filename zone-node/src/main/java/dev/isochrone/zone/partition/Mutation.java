@@ -5,6 +5,7 @@ import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.model.request.Condition;
 import dev.isochrone.model.row.CausalContext;
 import dev.isochrone.model.row.RowVersion;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -23,12 +24,22 @@ public record Mutation(
     RowVersion.WrittenBy writtenBy,
     Optional<CausalContext> context) {
 
-  /** The rule version and home epoch that the row's home was derived from. */
-  public record RoutedBy(int ruleVersion, int homeEpoch) {
+  /**
+   * The rule version and home epoch that the row's home was derived from.
+   *
+   * @param homeVersion that of the directory in which the node found them
+   */
+  public record RoutedBy(int ruleVersion, int homeEpoch, int homeVersion) {
+    /** The routing by a directory in which no home has moved. */
+    public RoutedBy(int ruleVersion, int homeEpoch) {
+      this(ruleVersion, homeEpoch, 0);
+    }
+
     public RoutedBy {
-      if (ruleVersion < 0 || homeEpoch < 0) {
+      if (ruleVersion < 0 || homeEpoch < 0 || homeVersion < 0) {
         throw new IllegalArgumentException(
-            "negative rule version " + ruleVersion + " or home epoch " + homeEpoch);
+            "negative rule version, home epoch or home version: "
+                + List.of(ruleVersion, homeEpoch, homeVersion));
       }
     }
   }

@@ -18,6 +18,7 @@ final class MutationCodec {
   private static final int PUT = 1;
   private static final int DELETE = 2;
   private static final int CONTEXT_GIVEN = 1;
+  private static final int HAS_HOME_VERSION = 2;
   private static final int NONE = 0;
   private static final int ABSENT = 1;
   private static final int IS_VERSION = 2;
@@ -33,9 +34,15 @@ final class MutationCodec {
     Bytes document = mutation.document().orElse(Bytes.EMPTY);
     ByteWriter out = new ByteWriter(96 + document.length());
     out.u8(mutation.document().isPresent() ? PUT : DELETE);
-    out.u8(mutation.context().isPresent() ? CONTEXT_GIVEN : 0);
+    int homeVersion = mutation.routedBy().homeVersion();
+    out.u8(
+        (mutation.context().isPresent() ? CONTEXT_GIVEN : 0)
+            | (homeVersion > 0 ? HAS_HOME_VERSION : 0));
     condition(out, mutation.condition());
     out.u32(mutation.routedBy().ruleVersion()).u32(mutation.routedBy().homeEpoch());
+    if (homeVersion > 0) {
+      out.u32(homeVersion);
+    }
     out.u32(mutation.writtenBy().schemaVersion()).u32(mutation.writtenBy().policyVersion());
     out.bytes(mutation.key().bytes());
     mutation.context().ifPresent(context -> RecordCodec.context(out, context));
@@ -45,19 +52,22 @@ final class MutationCodec {
   static Mutation decode(ByteReader in) throws FormatException {
     int kind = in.u8();
     int flags = in.u8();
-    if ((kind != PUT && kind != DELETE) || (flags & ~CONTEXT_GIVEN) != 0) {
+    if ((kind != PUT && kind != DELETE) || (flags & ~(CONTEXT_GIVEN | HAS_HOME_VERSION)) != 0) {
       throw new FormatException(
           Problem.NEWER_FORMAT, "mutation of kind " + kind + ", flags " + flags);
     }
     Condition condition = condition(in);
     Mutation.RoutedBy routedBy =
-        new Mutation.RoutedBy(in.nonNegativeInt("rule version"), in.nonNegativeInt("home epoch"));
+        new Mutation.RoutedBy(
+            in.nonNegativeInt("rule version"),
+            in.nonNegativeInt("home epoch"),
+            (flags & HAS_HOME_VERSION) == 0 ? 0 : in.nonNegativeInt("home version"));
     RowVersion.WrittenBy writtenBy =
         new RowVersion.WrittenBy(
             in.nonNegativeInt("schema version"), in.nonNegativeInt("policy version"));
     StoredKey key = StoredKey.decode(in.bytes());
     Optional<CausalContext> context =
-        flags == CONTEXT_GIVEN ? Optional.of(RecordCodec.context(in)) : Optional.empty();
+        (flags & CONTEXT_GIVEN) != 0 ? Optional.of(RecordCodec.context(in)) : Optional.empty();
     if (kind == DELETE) {
       in.checkEnd("delete");
     } else if (in.remaining() == 0) {

@@ -31,6 +31,24 @@ public final class OriginFrontier {
   }
 
   /**
+   * The greatest home version whose freeze has arrived, with all changes before it, from every
+   * partition of the origin; 0 if there is none.
+   */
+  public static int receivedFreeze(PartitionMetadata.Tables tables, Origin origin) {
+    int least = Integer.MAX_VALUE;
+    int heard = 0;
+    int partitions = 0;
+    for (Map.Entry<OriginPartition, Cursor> entry : tables.cursors().entrySet()) {
+      if (entry.getKey().origin().equals(origin)) {
+        least = Math.min(least, entry.getValue().receivedFreeze());
+        partitions = Math.max(partitions, entry.getValue().partitions());
+        heard++;
+      }
+    }
+    return partitions == 0 || heard < partitions ? 0 : least;
+  }
+
+  /**
    * The least frontier of the origin's partitions after each was extended; MIN until this partition
    * has received a batch from each of them.
    */

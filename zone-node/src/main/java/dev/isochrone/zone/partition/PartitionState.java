@@ -8,6 +8,7 @@ import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.request.SessionSequence;
 import dev.isochrone.model.row.ChangeBatch;
+import dev.isochrone.model.row.Freeze;
 import dev.isochrone.model.row.OriginPartition;
 import dev.isochrone.replication.OutboxWatermark;
 import dev.isochrone.zone.session.CachedResult;
@@ -56,6 +57,7 @@ public final class PartitionState {
 
   private Lineage lineage;
   private Departures departures = Departures.NONE;
+  private Freeze freeze = Freeze.NONE;
   private volatile PartitionMetadata metadata;
 
   /** Continues from the content of an open store. */
@@ -93,6 +95,7 @@ public final class PartitionState {
     rules.clear();
     rules.putAll(tables.rules());
     departures = tables.departures();
+    freeze = tables.freeze();
   }
 
   /** The metadata after the last applied entry. Thread-safe. */
@@ -178,7 +181,7 @@ public final class PartitionState {
         rows.digest(),
         sessions.digest(),
         new PartitionMetadata.Tables(
-            cursors, peers, rules, rows.rowCounts(), departures, rows.forgotten()));
+            cursors, peers, rules, rows.rowCounts(), departures, rows.forgotten(), freeze));
   }
 
   /** Applies the commands of one entry, in order. */
@@ -211,7 +214,8 @@ public final class PartitionState {
     }
 
     private RoutingRules routingRules() {
-      return new RoutingRules(rules, identity.orElseThrow(), peers.values(), departures);
+      return new RoutingRules(
+          rules, identity.orElseThrow(), peers.values(), departures, freeze.homeVersion());
     }
 
     private ApplyResult writeInSession(
@@ -268,15 +272,7 @@ public final class PartitionState {
         return refused(
             RefusalCode.INVALID_REQUEST, "invalid change from " + origin + ": " + e.problem());
       }
-      // A former leader may still send a part of what this partition has; its time says nothing.
-      boolean isOutdated = batch.interval().to() < cursor.sequence();
-      Cursor next =
-          new Cursor(
-              Math.max(cursor.sequence(), batch.interval().to()),
-              isOutdated ? cursor.frontier() : cursor.frontier().max(batch.closed()),
-              batch.source().layoutVersion(),
-              batch.source().partitions(),
-              Math.max(cursor.settled(), batch.settled()));
+      Cursor next = cursor.after(batch);
       cursors.put(origin, next);
       return new ApplyResult.Received(next);
     }
@@ -441,6 +437,15 @@ public final class PartitionState {
         return refused(RefusalCode.NOT_READY, "the partition is not initialized yet");
       }
       command.rows().forEach(rows.copier(routingRules())::handOver);
+      return ApplyResult.Acknowledged.NOTED;
+    }
+
+    @Override
+    public ApplyResult freeze(Command.FreezeHomes command) {
+      if (identity.isEmpty()) {
+        return refused(RefusalCode.NOT_READY, "the partition is not initialized yet");
+      }
+      freeze = freeze.later(new Freeze(command.homeVersion(), time.closed()));
       return ApplyResult.Acknowledged.NOTED;
     }
 

@@ -40,9 +40,11 @@ final class PartitionStateMachine implements ReplicatedStateMachine<ProposalBatc
   private volatile boolean hasLeft;
   private volatile HlcTimestamp lastChange;
 
-  @GuardedBy("this") private PartitionReplica.@Nullable Listener listener;
+  @GuardedBy("this")
+  private PartitionReplica.@Nullable Listener listener;
 
-  @GuardedBy("this") private boolean isLeader;
+  @GuardedBy("this")
+  private boolean isLeader;
 
   PartitionStateMachine(PartitionStore store, PartitionReplica.Context context) {
     this.store = store;
@@ -66,8 +68,9 @@ final class PartitionStateMachine implements ReplicatedStateMachine<ProposalBatc
     return state.metadata();
   }
 
+  /** A freeze counts as a change: after it, other regions write some of the partition's rows. */
   HlcTimestamp lastChange() {
-    return lastChange;
+    return lastChange.max(metadata().tables().freeze().at());
   }
 
   /** The writes that wait for peer regions. Thread-safe. */

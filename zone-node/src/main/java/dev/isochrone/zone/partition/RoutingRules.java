@@ -21,12 +21,14 @@ import java.util.SortedMap;
  * The routing rules and partition identity that apply checks writes against.
  *
  * @param peers the other regions, also removed ones, whose siblings stay in rows
+ * @param homeVersion the last one that the log has frozen
  */
 record RoutingRules(
     SortedMap<Integer, ActiveRule> rules,
     PartitionIdentity identity,
     Collection<PeerProgress> peers,
-    Departures departures) {
+    Departures departures,
+    int homeVersion) {
   /** The leader writes the rule to the log as soon as its directory has the table. */
   private static final Refusal NEW_TABLE =
       Refusal.later(
@@ -65,9 +67,12 @@ record RoutingRules(
     if (departures.contains(identity.self().origin())) {
       return Optional.of(DepartureRefusals.HOME_MOVING);
     }
+    if (rule.locality().isHomed() && mutation.routedBy().homeVersion() < homeVersion) {
+      return Optional.of(HomeRefusals.ROUTED_BEFORE_FREEZE);
+    }
     boolean isCurrent =
         rule.ruleVersion() == mutation.routedBy().ruleVersion()
-            && isValidEpoch(rule, mutation.routedBy().homeEpoch());
+            && isValidEpoch(rule, mutation.routedBy());
     return isCurrent && identity.contains(mutation.key())
         ? Optional.empty()
         : Optional.of(
@@ -76,12 +81,13 @@ record RoutingRules(
                 "the request was routed by an outdated rule; refresh the directory"));
   }
 
-  /** Rows that a departed region has left to this one can have a later epoch. */
-  private boolean isValidEpoch(ActiveRule rule, int epoch) {
+  /** Rows that have moved here, or that a departed region has left, can have a later epoch. */
+  private boolean isValidEpoch(ActiveRule rule, Mutation.RoutedBy routedBy) {
+    int epoch = routedBy.homeEpoch();
     return epoch == rule.homeEpoch()
         || (epoch > rule.homeEpoch()
             && rule.locality().isHomed()
-            && !departures.byOrigin().isEmpty());
+            && (epoch <= routedBy.homeVersion() || !departures.byOrigin().isEmpty()));
   }
 
   /** The version that a mutation creates at this timestamp. */

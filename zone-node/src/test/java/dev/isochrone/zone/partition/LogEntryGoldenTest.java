@@ -16,6 +16,7 @@ import dev.isochrone.model.row.CausalContext;
 import dev.isochrone.model.row.Change;
 import dev.isochrone.model.row.ChangeBatch;
 import dev.isochrone.model.row.ConflictId;
+import dev.isochrone.model.row.Freeze;
 import dev.isochrone.model.row.OriginPartition;
 import dev.isochrone.model.row.RecordCodec;
 import dev.isochrone.model.row.RowKey;
@@ -135,6 +136,35 @@ class LogEntryGoldenTest {
             at(42),
             at(42),
             List.of(new Command.HandOver(List.of(new RowKey(Entries.key(9), version(41))))));
+      }
+    },
+    FREEZE("freeze", "0a1813ec5099f41426032858c97ec19ea326a969fc2d8ec684a312209f5cfba9") {
+      @Override
+      LogEntry entry() {
+        Mutation delete =
+            new Mutation(
+                Entries.key(9),
+                Optional.empty(),
+                Condition.None.NONE,
+                new Mutation.RoutedBy(1, 3, 4),
+                new RowVersion.WrittenBy(1, 1),
+                Optional.empty());
+        ChangeBatch batch =
+            new ChangeBatch(
+                new ChangeBatch.Source(new OriginPartition(new Origin(2), 0), 1, 1),
+                ChangeBatch.Interval.complete(0, 0),
+                false,
+                at(41),
+                0,
+                List.of(),
+                new Freeze(4, at(40)));
+        return new LogEntry(
+            at(42),
+            at(42),
+            List.of(
+                new Command.FreezeHomes(4),
+                new Command.Write(List.of(delete)),
+                new Command.Remote(batch)));
       }
     },
     PAUSE("pause", "ea1a2ad8e614c66c7edb0eadc0606333864e059321b5b3dea42988edf51bd931") {

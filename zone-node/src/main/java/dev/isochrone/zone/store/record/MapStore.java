@@ -114,6 +114,9 @@ record MapStore<K extends Comparable<K>, V>(
   private static void write(ByteWriter out, Cursor cursor) {
     out.u64(cursor.sequence()).hlc(cursor.frontier());
     out.u64(cursor.layoutVersion()).u32(cursor.partitions()).u64(cursor.settled());
+    if (cursor.heardFreeze() > 0) { // The first release can't read these.
+      out.u32(cursor.heardFreeze()).u32(cursor.receivedFreeze());
+    }
   }
 
   private static Cursor readCursor(ByteReader in) throws FormatException {
@@ -122,7 +125,9 @@ record MapStore<K extends Comparable<K>, V>(
         in.hlc(),
         in.nonNegativeLong("layout version"),
         in.nonNegativeInt("origin partitions"),
-        in.nonNegativeLong("settled"));
+        in.nonNegativeLong("settled"),
+        in.remaining() == 0 ? 0 : in.nonNegativeInt("heard freeze"),
+        in.remaining() == 0 ? 0 : in.nonNegativeInt("received freeze"));
   }
 
   private static void write(ByteWriter out, PeerProgress peer) {

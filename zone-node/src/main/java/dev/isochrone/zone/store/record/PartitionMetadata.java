@@ -4,6 +4,7 @@ import dev.isochrone.conflict.ForgottenDeletions;
 import dev.isochrone.consensus.LogPosition;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.Origin;
+import dev.isochrone.model.row.Freeze;
 import dev.isochrone.model.row.OriginPartition;
 import dev.isochrone.replication.OutboxWatermark;
 import java.util.Collections;
@@ -91,6 +92,7 @@ public record PartitionMetadata(
    * @param rowCounts number of live rows
    * @param departures regions that leave or have left
    * @param forgotten deletions that were removed from {@code vector} tables
+   * @param freeze the last one in this log
    */
   public record Tables(
       SortedMap<OriginPartition, Cursor> cursors,
@@ -98,7 +100,8 @@ public record PartitionMetadata(
       SortedMap<Integer, ActiveRule> rules,
       SortedMap<RowCountKey, Long> rowCounts,
       Departures departures,
-      ForgottenDeletions forgotten) {
+      ForgottenDeletions forgotten,
+      Freeze freeze) {
     public static final Tables EMPTY =
         new Tables(new TreeMap<>(), new TreeMap<>(), new TreeMap<>(), new TreeMap<>());
 
@@ -107,6 +110,17 @@ public record PartitionMetadata(
       peers = Collections.unmodifiableSortedMap(new TreeMap<>(peers));
       rules = Collections.unmodifiableSortedMap(new TreeMap<>(rules));
       rowCounts = Collections.unmodifiableSortedMap(new TreeMap<>(rowCounts));
+    }
+
+    /** The tables of a partition that has frozen no version. */
+    public Tables(
+        SortedMap<OriginPartition, Cursor> cursors,
+        SortedMap<Origin, PeerProgress> peers,
+        SortedMap<Integer, ActiveRule> rules,
+        SortedMap<RowCountKey, Long> rowCounts,
+        Departures departures,
+        ForgottenDeletions forgotten) {
+      this(cursors, peers, rules, rowCounts, departures, forgotten, Freeze.NONE);
     }
 
     /** The tables of a partition without departed regions and forgotten deletions. */

@@ -7,6 +7,7 @@ import dev.isochrone.model.bytes.ByteReader;
 import dev.isochrone.model.bytes.ByteWriter;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.bytes.FormatException;
+import dev.isochrone.model.row.Freeze;
 import dev.isochrone.model.row.OriginPartition;
 import dev.isochrone.model.row.RecordCodec;
 import dev.isochrone.placement.SlotRange;
@@ -32,6 +33,7 @@ public final class PartitionMetadataCodec {
   private static final Bytes DEPARTURES = Bytes.wrap(new byte[] {3});
   private static final Bytes KEEPS_UNDECIDED = Bytes.wrap(new byte[] {4});
   private static final Bytes FORGOTTEN = Bytes.wrap(new byte[] {5});
+  private static final Bytes FREEZE = Bytes.wrap(new byte[] {6});
 
   private PartitionMetadataCodec() {}
 
@@ -64,6 +66,13 @@ public final class PartitionMetadataCodec {
               ? new KvChange.Delete(ColumnFamily.META, FORGOTTEN)
               : metaPut(FORGOTTEN, forgotten(forgotten)));
     }
+    Freeze freeze = to.tables().freeze();
+    if (!freeze.equals(from.tables().freeze())) { // Nor this one.
+      changes.add(
+          freeze.equals(Freeze.NONE)
+              ? new KvChange.Delete(ColumnFamily.META, FREEZE)
+              : metaPut(FREEZE, freeze.write(new ByteWriter()).toBytes()));
+    }
     return changes;
   }
 
@@ -89,7 +98,8 @@ public final class PartitionMetadataCodec {
               MapStore.RULES.read(snapshot),
               MapStore.COUNTS.read(snapshot),
               departures(snapshot),
-              forgotten(snapshot));
+              forgotten(snapshot),
+              freeze(snapshot));
       Optional<Bytes> lineage = snapshot.get(ColumnFamily.META, LINEAGE);
       return checkpoint(
           new KvEntry(CHECKPOINT, checkpoint.get()),
@@ -131,7 +141,8 @@ public final class PartitionMetadataCodec {
     Iterator<KvEntry> entries = snapshot.from(ColumnFamily.META, Bytes.EMPTY);
     while (entries.hasNext()) {
       Bytes key = entries.next().key();
-      if (!List.of(CHECKPOINT, LINEAGE, DEPARTURES, KEEPS_UNDECIDED, FORGOTTEN).contains(key)) {
+      if (!List.of(CHECKPOINT, LINEAGE, DEPARTURES, KEEPS_UNDECIDED, FORGOTTEN, FREEZE)
+          .contains(key)) {
         throw new StoreException(
             StoreException.Problem.NEWER_FORMAT, "store meta has an unknown key");
       }
@@ -176,6 +187,17 @@ public final class PartitionMetadataCodec {
     ForgottenDeletions forgotten = new ForgottenDeletions(RecordCodec.context(in));
     in.checkEnd("forgotten deletions");
     return forgotten;
+  }
+
+  private static Freeze freeze(KvSnapshot snapshot) throws FormatException {
+    Optional<Bytes> stored = snapshot.get(ColumnFamily.META, FREEZE);
+    if (stored.isEmpty()) {
+      return Freeze.NONE;
+    }
+    ByteReader in = Envelope.open(ColumnFamily.META, new KvEntry(FREEZE, stored.get()));
+    Freeze freeze = Freeze.read(in);
+    in.checkEnd("freeze");
+    return freeze;
   }
 
   private static Bytes lineage(Lineage lineage) {

@@ -1,0 +1,47 @@
+package dev.isochrone.client;
+
+import dev.isochrone.model.refusal.Refusal;
+import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.model.refusal.RefusalKind;
+import dev.isochrone.wire.grpc.GrpcRefusals;
+import dev.isochrone.wire.grpc.GrpcRefusals.SendState;
+import io.grpc.StatusRuntimeException;
+import java.time.Duration;
+
+/** Describes attempts of a request that got no usable answer. */
+final class AttemptRefusals {
+  static final Refusal NOT_ASKED =
+      Refusal.later(
+          RefusalCode.HOME_UNREACHABLE,
+          "the deadline expired before a server was asked",
+          Duration.ZERO);
+
+  private AttemptRefusals() {}
+
+  /** The refusal for an attempt whose call failed. */
+  static Refusal ofFailure(
+      RowRequest<?> request, StatusRuntimeException failure, SendState sendState) {
+    if (!request.isWrite()) {
+      return GrpcRefusals.ofRead(failure);
+    }
+    return GrpcRefusals.ofWrite(
+        sendState == SendState.SENT ? new StatusRuntimeException(failure.getStatus()) : failure,
+        sendState);
+  }
+
+  /**
+   * The refusal that ends a request whose answer can't be decoded. Another server would give the
+   * same answer, and a write has probably taken effect.
+   */
+  static Refusal ofInvalidAnswer(RowRequest<?> request, Refusal cause) {
+    return request.isWrite()
+        ? Refusal.of(
+            RefusalCode.OUTCOME_UNKNOWN, "can't decode the answer to the write: " + cause.message())
+        : cause;
+  }
+
+  static boolean isRedirect(Refusal refusal) {
+    return refusal.kind() == RefusalKind.ELSEWHERE
+        && (refusal.region().isPresent() || refusal.endpoint().isPresent());
+  }
+}

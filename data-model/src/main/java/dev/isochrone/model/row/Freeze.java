@@ -1,0 +1,36 @@
+package dev.isochrone.model.row;
+
+import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.bytes.ByteReader;
+import dev.isochrone.model.bytes.ByteWriter;
+import dev.isochrone.model.bytes.FormatException;
+
+/**
+ * A partition's promise to take no more writes that were routed by an older home version:
+ * docs/adr/0035.
+ *
+ * @param at a closed timestamp that covers all such writes that it took
+ */
+public record Freeze(int homeVersion, HlcTimestamp at) {
+  /** No home has moved yet. */
+  public static final Freeze NONE = new Freeze(0, HlcTimestamp.MIN);
+
+  public Freeze {
+    if (homeVersion < 0) {
+      throw new IllegalArgumentException("negative home version " + homeVersion);
+    }
+  }
+
+  /** The freeze with the greater version. */
+  public Freeze later(Freeze other) {
+    return other.homeVersion > homeVersion ? other : this;
+  }
+
+  public ByteWriter write(ByteWriter out) {
+    return out.u32(homeVersion).hlc(at);
+  }
+
+  public static Freeze read(ByteReader in) throws FormatException {
+    return new Freeze(in.nonNegativeInt("home version"), in.hlc());
+  }
+}

@@ -1,0 +1,58 @@
+package dev.isochrone.zone.gateway;
+
+import dev.isochrone.model.Region;
+import dev.isochrone.model.refusal.Refusal;
+import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.model.request.RequestHeader;
+import dev.isochrone.placement.Home;
+import dev.isochrone.placement.RowPlace;
+import dev.isochrone.zone.partition.HomeRefusals;
+import dev.isochrone.zone.store.record.PartitionMetadata;
+import java.util.Optional;
+
+/**
+ * Settles writes whose outcome was unknown when their rows moved away. The write goes through the
+ * former home's log once more, routed by a home version that the log has frozen. So it can't take
+ * effect, but its session answers if an earlier attempt did. Pure.
+ */
+final class FormerHomeWrites {
+  /** Older than every version that a log freezes. */
+  static final int HOME_VERSION = 0;
+
+  private FormerHomeWrites() {}
+
+  /**
+   * Whether the caller asks this region about earlier attempts. After a failover the region can't
+   * tell: the heir may never have got a write that it applied.
+   */
+  static boolean isAsked(Region region, LocatedRow row, RequestHeader header) {
+    Integer lostAt = row.home().former().get(region);
+    return lostAt != null
+        && header.session().isPresent()
+        && header
+            .routedBy()
+            .filter(by -> by.repeatsUnknown() && by.homeEpoch() < lostAt)
+            .isPresent()
+        && !row.directory().overrides().versions().isForced(region, lostAt);
+  }
+
+  /** The row with the home by which the caller routed it. */
+  static LocatedRow asRouted(Region region, LocatedRow row, RequestHeader header) {
+    Home home =
+        new Home(region, row.home().ruleVersion(), header.routedBy().orElseThrow().homeEpoch());
+    RowPlace place = new RowPlace(home, row.place().slot(), row.place().key());
+    return new LocatedRow(row.directory(), row.table(), place, row.partition());
+  }
+
+  /** Refuses the question while an earlier attempt can still take effect. */
+  static Optional<Refusal> checkFrozen(Region region, LocatedRow row, PartitionMetadata metadata) {
+    return metadata.tables().freeze().homeVersion() < row.home().former().getOrDefault(region, 0)
+        ? Optional.of(HomeRefusals.NOT_FROZEN)
+        : Optional.empty();
+  }
+
+  /** Translates the log's refusal: it only looks at the routing if the session has no result. */
+  static Refusal verdict(Refusal refusal) {
+    return refusal.code() == RefusalCode.HOME_MOVING ? HomeRefusals.NEVER_WRITTEN : refusal;
+  }
+}

@@ -1,0 +1,44 @@
+package dev.isochrone.zone.partition;
+
+import dev.isochrone.model.Region;
+import dev.isochrone.model.refusal.Refusal;
+import dev.isochrone.model.refusal.RefusalCode;
+import java.time.Duration;
+
+/** The answers to requests that meet a move of homes. */
+public final class HomeRefusals {
+  /** A directory reaches all nodes within moments. */
+  private static final Duration DIRECTORY_DELAY = Duration.ofMillis(20);
+
+  /** For requests that a node routed by a directory that is older than its log. */
+  public static final Refusal ROUTED_BEFORE_FREEZE =
+      Refusal.later(
+          RefusalCode.HOME_MOVING,
+          "homes have moved, and this node does not know yet where to",
+          DIRECTORY_DELAY);
+
+  /** For requests that need a freeze which the leader is about to log. */
+  public static final Refusal NOT_FROZEN =
+      Refusal.later(
+          RefusalCode.HOME_MOVING,
+          "the row's home moves, and its partition has not logged that yet",
+          DIRECTORY_DELAY);
+
+  /** For a repeated write of which the former home's log knows nothing. */
+  public static final Refusal NEVER_WRITTEN =
+      Refusal.of(
+          RefusalCode.HOME_MOVED,
+          "the row has another home now, and no attempt of this write took effect here; refresh the directory");
+
+  private HomeRefusals() {}
+
+  /** For requests at a new home that still lacks writes of a former one. */
+  public static Refusal waitingFor(Region formerHome, Duration retryAfter) {
+    return Refusal.later(
+        RefusalCode.HOME_MOVING,
+        "the row moves here, and the last writes of "
+            + formerHome
+            + " have not arrived; if that region is down, see 'isochrone region failover'",
+        retryAfter);
+  }
+}

@@ -1,0 +1,103 @@
+package dev.isochrone.zone.partition;
+
+import dev.isochrone.model.Region;
+import dev.isochrone.model.refusal.Refusal;
+import dev.isochrone.model.table.HomeVersions;
+import dev.isochrone.placement.Directory;
+import dev.isochrone.placement.Home;
+import dev.isochrone.placement.RegionEntry;
+import dev.isochrone.zone.store.record.Cursor;
+import dev.isochrone.zone.store.record.PartitionMetadata;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Decides who owns rows whose home may be moving: docs/adr/0035. Pure.
+ *
+ * @param region the region of the replica
+ * @param directory the one in which the rows' home was found
+ * @param metadata the applied state of the replica
+ */
+public record Ownership(Region region, Directory directory, PartitionMetadata metadata) {
+  private static final long RETRY_MILLIS_MIN = 20;
+  private static final long RETRY_MILLIS_MAX = 1_000;
+
+  /**
+   * Refuses writes and strong reads of rows with this region as their home, if they may have moved
+   * away, or have not arrived completely. Rows that have arrived stay so. But they can move away
+   * before a write is applied, so apply checks that again.
+   */
+  public Optional<Refusal> check(Home home) {
+    if (frozen() > versions().current()) {
+      return Optional.of(HomeRefusals.ROUTED_BEFORE_FREEZE);
+    }
+    for (Map.Entry<Region, Integer> former : home.former().entrySet()) {
+      if (!hasLastWrites(home, former.getKey(), former.getValue())) {
+        return Optional.of(
+            versions().isForced(former.getKey(), former.getValue())
+                ? HomeRefusals.NOT_FROZEN
+                : HomeRefusals.waitingFor(former.getKey(), retryAfter()));
+      }
+    }
+    return Optional.empty();
+  }
+
+  /** The regions of which the replica may lack writes to rows with this home. */
+  public Collection<Region> writers(Home home) {
+    if (isDirectoryBehind()) {
+      return directory.regions().keySet(); // The rows may have moved anywhere.
+    }
+    List<Region> writers = new ArrayList<>(List.of(home.region()));
+    home.former()
+        .forEach(
+            (former, version) -> {
+              if (!hasLastWrites(home, former, version)) {
+                writers.add(former);
+              }
+            });
+    return writers;
+  }
+
+  /** Whether the replica has heard of a move of homes that the directory lacks. */
+  public boolean isDirectoryBehind() {
+    int heard = frozen();
+    for (Cursor cursor : metadata.tables().cursors().values()) {
+      heard = Math.max(heard, cursor.heardFreeze());
+    }
+    return heard > versions().current();
+  }
+
+  /** Whether no write that the former home took before this version can change the rows here. */
+  private boolean hasLastWrites(Home home, Region former, int version) {
+    if (former.equals(region)) {
+      return frozen() >= version;
+    }
+    if (home.region().equals(region) && versions().isForced(former, version)) {
+      return frozen() >= versions().failovers().getOrDefault(former, 0);
+    }
+    RegionEntry entry = directory.regions().get(former);
+    return entry == null // It was removed, after all regions had got its writes.
+        || OriginFrontier.receivedFreeze(metadata.tables(), entry.origin()) >= version;
+  }
+
+  /** Short while a move takes its usual time, and longer the longer it is stuck. */
+  private Duration retryAfter() {
+    long waitedMillis =
+        frozen() < versions().current()
+            ? 0
+            : metadata.time().last().millis() - metadata.tables().freeze().at().millis();
+    return Duration.ofMillis(Math.min(RETRY_MILLIS_MAX, RETRY_MILLIS_MIN + waitedMillis / 8));
+  }
+
+  private int frozen() {
+    return metadata.tables().freeze().homeVersion();
+  }
+
+  private HomeVersions versions() {
+    return directory.overrides().versions();
+  }
+}

@@ -1,0 +1,235 @@
+package dev.isochrone.zone.gateway;
+
+import static dev.isochrone.zone.TwoRegions.ASIA;
+import static dev.isochrone.zone.TwoRegions.EU;
+import static dev.isochrone.zone.gateway.GatewayFixture.DELHI;
+import static dev.isochrone.zone.gateway.GatewayFixture.LYON;
+import static dev.isochrone.zone.gateway.GatewayFixture.done;
+import static dev.isochrone.zone.gateway.GatewayFixture.header;
+import static dev.isochrone.zone.gateway.GatewayFixture.refusal;
+import static dev.isochrone.zone.gateway.GatewayFixture.routedBy;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.Origin;
+import dev.isochrone.model.Region;
+import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.model.key.Key;
+import dev.isochrone.model.key.KeyPart;
+import dev.isochrone.model.refusal.Outcome;
+import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.model.request.Consistency;
+import dev.isochrone.model.request.OpenedSession;
+import dev.isochrone.model.request.RequestHeader;
+import dev.isochrone.model.request.RequestHeader.RoutedBy;
+import dev.isochrone.model.request.SessionSequence;
+import dev.isochrone.model.request.WriteAnswer;
+import dev.isochrone.model.row.ChangeBatch;
+import dev.isochrone.model.row.Freeze;
+import dev.isochrone.model.row.OriginPartition;
+import dev.isochrone.model.table.HomeVersions;
+import dev.isochrone.placement.Directory;
+import dev.isochrone.placement.HomeOverrides;
+import dev.isochrone.zone.TwoRegions;
+import dev.isochrone.zone.partition.Command;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/**
+ * A node in Europe, which learns of a move from its directory, its log and its peer in any order.
+ */
+class GatewayMoveTest {
+  private static final int VERSION = HomeVersions.FIRST;
+  private static final RoutedBy BEFORE = new RoutedBy(1, 1);
+
+  private GatewayFixture node;
+
+  @BeforeEach
+  void open() throws IOException {
+    node = GatewayFixture.open();
+  }
+
+  @AfterEach
+  void close() {
+    node.close();
+  }
+
+  @Test
+  void logIsAheadOfDirectory_refusesWritesAndStrongReads() {
+    freeze();
+
+    assertIsMoving(LYON);
+
+    learnOfMove("BE", EU, ASIA);
+    assertThat(done(node.write(LYON, routedBy(BEFORE))).header().home().region()).isEqualTo(EU);
+  }
+
+  @Test
+  void newHome_waitsForTheLastWritesOfEveryPartition() {
+    learnOfMove("IN", ASIA, EU);
+    freeze();
+    Freeze theirs = new Freeze(VERSION, at(0));
+
+    receive(0, at(0), theirs);
+    assertIsMoving(DELHI);
+    receive(1, at(-1), theirs);
+    assertIsMoving(DELHI);
+    receive(1, at(0), theirs);
+
+    assertThat(done(node.write(DELHI, header())).header().version().orElseThrow().homeEpoch())
+        .isEqualTo(VERSION);
+    assertThat(done(node.read(DELHI, Consistency.STRONG, header())).header().staleness())
+        .contains(Duration.ZERO);
+  }
+
+  @Test
+  void heir_waitsOnlyForItsOwnFreeze() {
+    learnOfMove("IN", ASIA, EU, Map.of(ASIA, VERSION));
+    assertIsMoving(DELHI);
+
+    freeze();
+
+    assertThat(done(node.write(DELHI, header())).header().home().region()).isEqualTo(EU);
+  }
+
+  @Test
+  void staleness_beforeTheFreezeHasArrived_countsTheFormerHome() {
+    receiveFromAll(at(-5_000), Freeze.NONE);
+    learnOfMove("IN", ASIA, EU);
+    freeze();
+
+    assertThat(staleness(DELHI)).contains(Duration.ofSeconds(5));
+
+    receiveFromAll(at(-4_000), new Freeze(VERSION, at(-4_000)));
+    assertThat(staleness(DELHI)).contains(Duration.ZERO);
+  }
+
+  @Test
+  void staleness_afterAMoveThatTheDirectoryLacks_countsAllRegions() {
+    receiveFromAll(at(-5_000), Freeze.NONE);
+    assertThat(staleness(LYON)).contains(Duration.ZERO);
+
+    freeze();
+
+    assertThat(staleness(LYON)).contains(Duration.ofSeconds(5));
+  }
+
+  @Test
+  void callerKnowsOfALaterMove_waits() {
+    RequestHeader ahead = routedBy(new RoutedBy(1, VERSION));
+
+    assertThat(code(node.write(DELHI, ahead))).isEqualTo(RefusalCode.HOME_MOVING);
+    assertThat(code(node.read(DELHI, Consistency.STRONG, ahead)))
+        .isEqualTo(RefusalCode.HOME_MOVING);
+  }
+
+  @Test
+  void repeatedWrite_atTheFormerHome_isSettledOnceTheLogIsFrozen() {
+    OpenedSession session = node.openSession();
+    WriteAnswer first = done(node.write(LYON, attempt(session, 1, BEFORE)));
+    learnOfMove("FR", EU, ASIA);
+    RoutedBy repeated = BEFORE.repeatingUnknown();
+
+    assertThat(code(node.write(LYON, attempt(session, 2, repeated))))
+        .isEqualTo(RefusalCode.HOME_MOVING);
+    freeze();
+
+    WriteAnswer again = done(node.write(LYON, attempt(session, 1, repeated)));
+    assertThat(again.header().version()).isEqualTo(first.header().version());
+    assertThat(again.header().home()).isEqualTo(first.header().home());
+    assertThat(code(node.write(LYON, attempt(session, 2, repeated))))
+        .isEqualTo(RefusalCode.HOME_MOVED);
+    assertThat(code(node.write(LYON, attempt(session, 2, BEFORE))))
+        .isEqualTo(RefusalCode.RULE_CHANGED);
+  }
+
+  @Test
+  void repeatedWrite_atAFailedRegion_isNotConfirmed() {
+    OpenedSession session = node.openSession();
+    done(node.write(LYON, attempt(session, 1, BEFORE)));
+    learnOfMove("FR", EU, ASIA, Map.of(EU, VERSION));
+    freeze();
+
+    assertThat(code(node.write(LYON, attempt(session, 1, BEFORE.repeatingUnknown()))))
+        .isEqualTo(RefusalCode.RULE_CHANGED);
+  }
+
+  private void assertIsMoving(String key) {
+    assertThat(code(node.write(key, header()))).isEqualTo(RefusalCode.HOME_MOVING);
+    assertThat(code(node.read(key, Consistency.STRONG, header())))
+        .isEqualTo(RefusalCode.HOME_MOVING);
+  }
+
+  private Optional<Duration> staleness(String key) {
+    return done(node.read(key, Consistency.EVENTUAL, header())).header().staleness();
+  }
+
+  private static <T> RefusalCode code(CompletableFuture<Outcome<T>> outcome) {
+    return refusal(outcome).code();
+  }
+
+  private static RequestHeader attempt(OpenedSession session, long sequence, RoutedBy routedBy) {
+    return new RequestHeader(
+        "r-1",
+        Optional.empty(),
+        true,
+        Optional.of(routedBy),
+        Optional.of(new SessionSequence(session.session(), session.opened(), sequence, 1)));
+  }
+
+  private HlcTimestamp at(long offsetMillis) {
+    return HlcTimestamp.of(node.wallMillis + offsetMillis, 0);
+  }
+
+  private void freeze() {
+    done(node.replica.record(new Command.FreezeHomes(VERSION)));
+  }
+
+  private void receiveFromAll(HlcTimestamp closed, Freeze freeze) {
+    receive(0, closed, freeze);
+    receive(1, closed, freeze);
+  }
+
+  /** A batch without changes from one of the two partitions of Asia. */
+  private void receive(int partition, HlcTimestamp closed, Freeze freeze) {
+    ChangeBatch.Source source =
+        new ChangeBatch.Source(new OriginPartition(new Origin(2), partition), 1, 2);
+    done(
+        node.replica.receive(
+            new ChangeBatch(
+                source, ChangeBatch.Interval.complete(0, 0), false, closed, 0, List.of(), freeze)));
+  }
+
+  private void learnOfMove(String country, Region from, Region to) {
+    learnOfMove(country, from, to, Map.of());
+  }
+
+  private void learnOfMove(String country, Region from, Region to, Map<Region, Integer> failovers) {
+    Directory known = node.gateway.directory();
+    HomeOverrides overrides =
+        new HomeOverrides(
+                Bytes.wrap(new byte[HomeOverrides.SECRET_BYTES_MIN]),
+                new TreeMap<>(),
+                new HomeVersions(VERSION, new TreeMap<>(failovers)))
+            .withHomeValue(
+                known.table(TwoRegions.CITIES).orElseThrow(),
+                Key.of(new KeyPart.Text(country)),
+                new HomeOverrides.MovedHome(to, VERSION, new TreeMap<>(Map.of(from, VERSION))));
+    node.learnOf(
+        new Directory(
+            known.version() + 1,
+            known.cluster(),
+            known.regions(),
+            known.tables(),
+            known.domains(),
+            overrides));
+  }
+}
