@@ -172,7 +172,9 @@ class MultiMasterTest {
   @Test
   void write_outcomeUnknownAndTableMoved_staysUnknown() throws Exception {
     cluster.node("eu-1").then(it -> it.refuse(UNKNOWN));
-    cluster.node("eu-2").then(this::moveVisitsToAmerica);
+    for (String node : List.of("eu-1", "eu-2", "eu-3")) {
+      cluster.node(node).defaultReaction(this::moveVisitsToAmerica);
+    }
 
     try (IsochroneClient client = connect(cluster.config())) {
       Table visits = client.table("visits");

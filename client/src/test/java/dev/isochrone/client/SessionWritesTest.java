@@ -403,6 +403,28 @@ class SessionWritesTest {
   }
 
   @Test
+  void write_unknownThenFormerHomeSaysNever_goesToTheNewHome() throws Exception {
+    cluster.node("eu-1").then(it -> it.refuse(UNKNOWN));
+    for (String node : List.of("eu-2", "eu-3")) {
+      cluster
+          .node(node)
+          .defaultReaction(
+              it -> {
+                cluster.publishHomeOfFrance(2, FakeCluster.US);
+                boolean isAsked = it.header().getRepeatsUnknown();
+                it.refuse(
+                    Refusal.of(
+                        isAsked ? RefusalCode.HOME_MOVED : RefusalCode.RULE_CHANGED, "moved"));
+              });
+    }
+
+    try (IsochroneClient client = IsochroneClient.connect(cluster.config())) {
+      assertThat(client.table("cities").put(LYON, NAME).header().served().region())
+          .isEqualTo(FakeCluster.US);
+    }
+  }
+
+  @Test
   void batch_isSentAsOneOperationWithTypedKeys() throws Exception {
     try (IsochroneClient client = IsochroneClient.connect(cluster.config())) {
       client
