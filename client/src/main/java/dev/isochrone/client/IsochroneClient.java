@@ -248,6 +248,11 @@ public final class IsochroneClient implements AutoCloseable {
     return new ReplicaMoves(this);
   }
 
+  /** Moves rows to other home regions. */
+  public Homes homes() {
+    return new Homes(this);
+  }
+
   /** Removes regions. */
   public RegionRemovals removals() {
     return new RegionRemovals(this);
@@ -403,7 +408,7 @@ public final class IsochroneClient implements AutoCloseable {
    * Nodes of the region that serves this table to the client. All of them know the conflicts in
    * their region.
    */
-  private List<Address> servingNodes(TableName name) throws RefusedException {
+  List<Address> servingNodes(TableName name) throws RefusedException {
     RoutingTable routes = dispatcher.directories().routingTable();
     Optional<TableSpec> table = routes.directory().table(name);
     if (table.isEmpty()) {

@@ -1,6 +1,7 @@
 package dev.isochrone.placement;
 
 import com.google.common.hash.Hashing;
+import dev.isochrone.model.ClusterId;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.bytes.ByteWriter;
 import dev.isochrone.model.bytes.Bytes;
@@ -10,6 +11,7 @@ import dev.isochrone.model.key.KeyTuple;
 import dev.isochrone.model.table.HomeVersions;
 import dev.isochrone.model.table.TableSpec;
 import java.util.Collections;
+import java.util.HexFormat;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -58,6 +60,11 @@ public record HomeOverrides(
             "the home epoch of a moved home must be at least 2: " + epoch);
       }
     }
+  }
+
+  /** No moved homes, and the secret of this cluster: its id. */
+  public static HomeOverrides of(ClusterId cluster) {
+    return new HomeOverrides(Bytes.wrap(HexFormat.of().parseHex(cluster.hex())), new TreeMap<>());
   }
 
   /** Overrides that no change of homes has numbered. */
@@ -127,11 +134,6 @@ public record HomeOverrides(
                             + " has no home rule with a single column, so no home value can be"
                             + " moved"));
     return with(table, token, to);
-  }
-
-  /** A copy in which the home of all rows with this home value is moved. */
-  HomeOverrides withValue(TableSpec table, KeyPart value, MovedHome to) {
-    return with(table, tokenOfValue(table, value), to);
   }
 
   /** Returns only the number of moved homes, neither tokens nor the secret. */

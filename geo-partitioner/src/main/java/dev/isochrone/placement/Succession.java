@@ -3,7 +3,6 @@ package dev.isochrone.placement;
 import dev.isochrone.model.Origin;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.bytes.FormatException;
-import dev.isochrone.model.key.KeyPart;
 import dev.isochrone.model.key.KeyTuple;
 import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.model.table.HomeRule;
@@ -25,14 +24,12 @@ import java.util.function.UnaryOperator;
  */
 public final class Succession {
 
-  private static final int INHERITED_EPOCH = HomeResolver.FIRST_EPOCH + 1;
-
   private Succession() {}
 
   /**
    * The region that takes over a table's rows: the preferred one if it may store them, else the
    * nearest one with a copy, else the nearest one that may store them. Regions that depart
-   * themselves don't count.
+   * themselves or are failed over don't count.
    *
    * @param directory still contains the region
    * @return empty if no other region may store the rows
@@ -42,6 +39,7 @@ public final class Succession {
     List<Region> candidates =
         directory.nearestCandidates(table, region).stream()
             .filter(other -> directory.departure(other).isEmpty())
+            .filter(other -> !directory.overrides().versions().failovers().containsKey(other))
             .sorted(Comparator.comparing(other -> !directory.holds(table, region, other)))
             .toList();
     return preferred.filter(candidates::contains).or(() -> candidates.stream().findFirst());
@@ -91,8 +89,8 @@ public final class Succession {
 
   /**
    * The table with a home rule that does not name the region. Rules by hash and by location spread
-   * its rows over their other regions, if they have any. A rule by region column stays, and needs
-   * {@link #withHeir}.
+   * its rows over their other regions, if they have any. A rule by region column stays, and needs a
+   * moved home.
    */
   public static TableSpec without(TableSpec table, Region region, Region heir) {
     TableSpec.Placement old = table.placement();
@@ -111,13 +109,6 @@ public final class Succession {
             old.copies(),
             old.reads()),
         table.versions());
-  }
-
-  /** Moves the rows whose region column names a removed region to its heir. */
-  public static HomeOverrides withHeir(
-      HomeOverrides overrides, TableSpec table, Region region, Region heir) {
-    return overrides.withValue(
-        table, new KeyPart.Text(region.name()), new HomeOverrides.MovedHome(heir, INHERITED_EPOCH));
   }
 
   /**

@@ -118,7 +118,11 @@ class SuccessionTest {
     if (departure.isPending()) {
       regions.put(US_EAST, region(US_EAST, 3, "e1"));
     } else if (table.placement().rule() instanceof HomeRule.ByRegionColumn) {
-      overrides = Succession.withHeir(overrides, table, US_EAST, EU_WEST);
+      overrides =
+          overrides.withHomeValue(
+              table,
+              Key.of(new KeyPart.Text(US_EAST.name())),
+              new HomeOverrides.MovedHome(EU_WEST, 2));
     }
     return new Directory(
         1,

@@ -4,6 +4,7 @@ import dev.isochrone.consensus.Member;
 import dev.isochrone.consensus.MemberId;
 import dev.isochrone.consensus.ratis.RatisConfig;
 import dev.isochrone.consensus.ratis.RatisNode;
+import dev.isochrone.hlc.PhysicalClock;
 import dev.isochrone.hlc.Ticker;
 import dev.isochrone.model.ClusterId;
 import dev.isochrone.model.Region;
@@ -14,6 +15,7 @@ import dev.isochrone.region.control.ControlPlane;
 import dev.isochrone.region.control.ControllerRegistry;
 import dev.isochrone.region.control.DirectoryWaits;
 import dev.isochrone.region.control.GlobalDirectory;
+import dev.isochrone.region.control.HomeMover;
 import dev.isochrone.region.control.MirroredGlobalDirectory;
 import dev.isochrone.region.control.NodePresence;
 import dev.isochrone.region.control.RegionNodes;
@@ -26,6 +28,7 @@ import dev.isochrone.region.grpc.ControllerPeerClient;
 import dev.isochrone.region.grpc.ControllerPeerService;
 import dev.isochrone.region.grpc.DirectoriesService;
 import dev.isochrone.region.grpc.GrpcDepartureCalls;
+import dev.isochrone.region.grpc.HomeDirectoryService;
 import dev.isochrone.region.grpc.NodeCopyReader;
 import dev.isochrone.region.metrics.ControllerMetrics;
 import dev.isochrone.region.store.ControllerDataDirectory;
@@ -169,6 +172,7 @@ public final class RegionController implements AutoCloseable {
                       remover,
                       resources.channels(),
                       () -> resources.tls().map(Credentials::expires)),
+                  new HomeDirectoryService(new HomeMover(controlPlane, PhysicalClock.system())),
                   monitoring.servers()));
       cleanup.add(server);
       RegionController controller =

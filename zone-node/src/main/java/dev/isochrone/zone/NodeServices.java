@@ -40,6 +40,7 @@ import dev.isochrone.zone.grpc.DirectoryCopyService;
 import dev.isochrone.zone.grpc.ForwardingService;
 import dev.isochrone.zone.grpc.GroupMembers;
 import dev.isochrone.zone.grpc.GrpcRequestForwarder;
+import dev.isochrone.zone.grpc.HomesService;
 import dev.isochrone.zone.grpc.LeadersService;
 import dev.isochrone.zone.grpc.LinksService;
 import dev.isochrone.zone.grpc.MemberRegistryService;
@@ -330,6 +331,9 @@ record NodeServices(
                 params.nodeContext().controllers().map(NodeContext.ControllerAccess::client)),
             new RegionsService(
                 gateway.directory().cluster().id(),
+                params.nodeContext().controllers().map(NodeContext.ControllerAccess::client)),
+            new HomesService(
+                gateway::directory,
                 params.nodeContext().controllers().map(NodeContext.ControllerAccess::client)),
             new UpgradesService(
                 gateway.directory().cluster().id(),

@@ -97,17 +97,10 @@ record DepartureChanges(GlobalDirectoryState state) {
     }
     DepartureChanges begun =
         new DepartureChanges(
-            new GlobalDirectoryState(
-                state.version() + 1,
-                state.cluster(),
-                state.regions(),
-                state.tables(),
-                state.domains(),
-                state.numbers(),
-                state.controllers(),
-                state.formatLevel(),
-                state.departures().with(departure, begin.heir().or(() -> earlierHeir)),
-                state.copyPlan()));
+            state
+                .nextVersion()
+                .departures(state.departures().with(departure, begin.heir().or(() -> earlierHeir)))
+                .build());
     boolean hasRows = known.published().isPresent();
     Optional<Refusal> refusal =
         begun.checkCluster(begin).or(() -> hasRows ? begun.checkRows(region) : Optional.empty());
@@ -190,34 +183,29 @@ record DepartureChanges(GlobalDirectoryState state) {
     SortedMap<Region, RegionRecord> regions = new TreeMap<>(state.regions());
     SortedMap<TableName, TableSpec> tables = new TreeMap<>(state.tables());
     DepartureRecords records = state.departures();
+    HomeSuccession succession = new HomeSuccession(state, ending);
+    tables.replaceAll((name, table) -> succession.rewrite(table));
     for (Departure departure : ending) {
       Region region = departure.region();
-      Optional<Region> preferred = records.preferredHeir(region);
       regions.remove(region);
       records = records.with(departure.ended(), Optional.empty());
-      for (TableSpec table : List.copyOf(tables.values())) {
-        if (directory.homes(table).contains(region)) {
-          Region heir = Succession.heir(directory, table, region, preferred).orElseThrow();
-          tables.put(table.name(), Succession.without(table, region, heir));
-          if (table.placement().rule() instanceof HomeRule.ByRegionColumn) {
-            records = records.withHeir(table.id(), region, heir);
-          }
+      for (TableSpec table : tables.values()) {
+        if (table.placement().rule() instanceof HomeRule.ByRegionColumn
+            && directory.homes(table).contains(region)) {
+          records = records.withHeir(table.id(), region, succession.heir(table, region));
         }
       }
     }
     // A client may have a view from the region whose version counts unpublished changes.
     long version = state.version() + GlobalDirectoryState.SKIPPED_VERSIONS;
-    return new GlobalDirectoryState(
-        version,
-        state.cluster(),
-        regions,
-        tables,
-        domainsWithin(regions.keySet()),
-        state.numbers(),
-        state.controllers(),
-        state.formatLevel(),
-        records,
-        state.copyPlan());
+    return state.toBuilder()
+        .version(version)
+        .regions(regions)
+        .tables(tables)
+        .domains(domainsWithin(regions.keySet()))
+        .departures(records)
+        .homes(succession.homes())
+        .build();
   }
 
   private SortedMap<DomainName, ResidencyDomain> domainsWithin(Set<Region> regions) {

@@ -1,15 +1,10 @@
 package dev.isochrone.region.directory;
 
-import dev.isochrone.model.ClusterId;
 import dev.isochrone.model.Region;
-import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.Departure;
-import dev.isochrone.placement.HomeOverrides;
-import dev.isochrone.placement.Succession;
 import java.util.Collection;
 import java.util.Collections;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -78,26 +73,14 @@ public record DepartureRecords(SortedMap<Region, DepartureRecord> byRegion) {
     return map(each -> each.withHeirs(heirs -> heirs.keySet().retainAll(ids)));
   }
 
-  /**
-   * The heirs as moved homes. Region names are no secret, so the cluster's id serves as the key.
-   */
-  HomeOverrides overrides(ClusterId cluster, Collection<TableSpec> tables) {
-    if (byRegion.values().stream().allMatch(each -> each.heirs().isEmpty())) {
-      return HomeOverrides.NONE;
-    }
-    Bytes secret = Bytes.wrap(HexFormat.of().parseHex(cluster.hex()));
-    SortedMap<Integer, SortedMap<Bytes, HomeOverrides.MovedHome>> byTable = new TreeMap<>();
-    for (TableSpec table : tables) {
-      HomeOverrides ofTable = new HomeOverrides(secret, new TreeMap<>());
-      for (DepartureRecord each : byRegion.values()) {
-        Region heir = each.heirs().get(table.id());
-        if (heir != null) {
-          ofTable = Succession.withHeir(ofTable, table, each.departure().region(), heir);
-        }
-      }
-      byTable.putAll(ofTable.byTable());
-    }
-    return new HomeOverrides(secret, byTable);
+  /** For each removed region, the home of a table's rows whose region column names it. */
+  SortedMap<Region, Region> heirs(TableSpec table) {
+    SortedMap<Region, Region> heirs = new TreeMap<>();
+    byRegion.forEach(
+        (region, each) ->
+            Optional.ofNullable(each.heirs().get(table.id()))
+                .ifPresent(heir -> heirs.put(region, heir)));
+    return heirs;
   }
 
   private DepartureRecords map(UnaryOperator<DepartureRecord> change) {

@@ -45,7 +45,8 @@ public record GlobalDirectoryState(
     SortedMap<NodeId, InstanceId> controllers,
     int formatLevel,
     DepartureRecords departures,
-    CopyPlan copyPlan) {
+    CopyPlan copyPlan,
+    MovedHomes homes) {
 
   /** More than there are changes within seconds. */
   static final int SKIPPED_VERSIONS = 1_000;
@@ -67,7 +68,8 @@ public record GlobalDirectoryState(
           new TreeMap<>(),
           FormatLevel.FIRST,
           DepartureRecords.NONE,
-          CopyPlan.NONE);
+          CopyPlan.NONE,
+          MovedHomes.NONE);
 
   public GlobalDirectoryState {
     regions = Collections.unmodifiableSortedMap(new TreeMap<>(regions));
@@ -100,6 +102,8 @@ public record GlobalDirectoryState(
       return departing.begin(begin);
     } else if (command instanceof GlobalDirectoryCommand.EndDepartures end) {
       return departing.end(end.departures());
+    } else if (command instanceof GlobalDirectoryCommand.HomeCommand home) {
+      return new HomeChanges(this).apply(home);
     } else if (command instanceof GlobalDirectoryCommand.AddRegion add) {
       return addRegion(add.spec());
     } else if (command instanceof GlobalDirectoryCommand.MoveControllers move) {
@@ -136,7 +140,7 @@ public record GlobalDirectoryState(
         entries,
         tables,
         domains,
-        departures.overrides(cluster.orElseThrow().id(), tables.values()),
+        new HomeScopes(this).overrides(),
         numbers.table() - 1,
         departures.all(),
         regions.values().stream()
@@ -146,53 +150,37 @@ public record GlobalDirectoryState(
         copyPlan);
   }
 
+  /** Begins a copy with the same version. */
+  public GlobalStateBuilder toBuilder() {
+    return new GlobalStateBuilder(this);
+  }
+
+  /** Begins the state after a change. */
+  GlobalStateBuilder nextVersion() {
+    return toBuilder().version(version + 1);
+  }
+
   /** The state for a controller that lost its disk, and registers its new one. */
   public GlobalDirectoryState without(NodeId controller) {
     SortedMap<NodeId, InstanceId> others = new TreeMap<>(controllers);
     others.remove(controller);
-    return new GlobalDirectoryState(
-        version,
-        cluster,
-        regions,
-        tables,
-        domains,
-        numbers,
-        others,
-        formatLevel,
-        departures,
-        copyPlan);
+    return toBuilder().controllers(others).build();
   }
 
   /** A copy with numbers that no server has seen yet, although the last changes may be missing. */
   private GlobalDirectoryState skippingNumbers() {
-    return new GlobalDirectoryState(
-        version + SKIPPED_VERSIONS,
-        cluster,
-        regions,
-        tables,
-        domains,
-        numbers.skippingTables(SKIPPED_VERSIONS),
-        controllers,
-        formatLevel,
-        departures,
-        copyPlan);
+    return toBuilder()
+        .version(version + SKIPPED_VERSIONS)
+        .numbers(numbers.skippingTables(SKIPPED_VERSIONS))
+        .homes(formatLevel == FormatLevel.FIRST ? homes : homes.skipping(SKIPPED_VERSIONS))
+        .build();
   }
 
   /** A new cluster gets its level before it exists, so that it never had a lower one. */
   private GlobalDirectoryState raiseFormatLevel(int to) {
     return to <= formatLevel
         ? this
-        : new GlobalDirectoryState(
-            cluster.isPresent() ? version + 1 : version,
-            cluster,
-            regions,
-            tables,
-            domains,
-            numbers,
-            controllers,
-            to,
-            departures,
-            copyPlan);
+        : toBuilder().version(cluster.isPresent() ? version + 1 : version).formatLevel(to).build();
   }
 
   private CommandResult<GlobalDirectoryState> init(GlobalDirectoryCommand.Init init) {
@@ -215,17 +203,7 @@ public record GlobalDirectoryState(
       return refused(RefusalCode.INVALID_REQUEST, "at least one region must hold data");
     }
     GlobalDirectoryState globalDirectoryState =
-        new GlobalDirectoryState(
-            1,
-            Optional.of(init.cluster()),
-            regions,
-            tables,
-            domains,
-            numbers,
-            controllers,
-            formatLevel,
-            departures,
-            copyPlan);
+        toBuilder().version(1).cluster(Optional.of(init.cluster())).build();
     for (RegionSpec spec : init.regions()) {
       CommandResult<GlobalDirectoryState> added = globalDirectoryState.addRegion(spec);
       if (added.refusal().isPresent()) {
@@ -278,17 +256,7 @@ public record GlobalDirectoryState(
 
   /** The same version with another plan. */
   public GlobalDirectoryState with(CopyPlan plan) {
-    return new GlobalDirectoryState(
-        version,
-        cluster,
-        regions,
-        tables,
-        domains,
-        numbers,
-        controllers,
-        formatLevel,
-        departures,
-        plan);
+    return toBuilder().copyPlan(plan).build();
   }
 
   private CommandResult<GlobalDirectoryState> moveControllers(
@@ -332,18 +300,7 @@ public record GlobalDirectoryState(
     }
     SortedMap<NodeId, InstanceId> next = new TreeMap<>(controllers);
     next.put(bind.controller(), bind.instance());
-    return CommandResult.done(
-        new GlobalDirectoryState(
-            version + 1,
-            cluster,
-            regions,
-            tables,
-            domains,
-            numbers,
-            next,
-            formatLevel,
-            departures,
-            copyPlan));
+    return CommandResult.done(nextVersion().controllers(next).build());
   }
 
   private CommandResult<GlobalDirectoryState> beginIncarnation(
@@ -402,18 +359,7 @@ public record GlobalDirectoryState(
       Consumer<SortedMap<DomainName, ResidencyDomain>> change) {
     SortedMap<DomainName, ResidencyDomain> next = new TreeMap<>(domains);
     change.accept(next);
-    return validated(
-        new GlobalDirectoryState(
-            version + 1,
-            cluster,
-            regions,
-            tables,
-            next,
-            numbers,
-            controllers,
-            formatLevel,
-            departures,
-            copyPlan));
+    return validated(nextVersion().domains(next).build());
   }
 
   private CommandResult<GlobalDirectoryState> withRegion(
@@ -421,17 +367,7 @@ public record GlobalDirectoryState(
     SortedMap<Region, RegionRecord> next = new TreeMap<>(regions);
     next.put(region.spec().region(), region);
     return validated(
-        new GlobalDirectoryState(
-            version + versionIncrease,
-            cluster,
-            next,
-            tables,
-            domains,
-            idCounters,
-            controllers,
-            formatLevel,
-            departures,
-            copyPlan));
+        toBuilder().version(version + versionIncrease).regions(next).numbers(idCounters).build());
   }
 
   CommandResult<GlobalDirectoryState> withTables(
@@ -439,24 +375,20 @@ public record GlobalDirectoryState(
     SortedMap<TableName, TableSpec> next = new TreeMap<>(tables);
     change.accept(next);
     return validated(
-        new GlobalDirectoryState(
-            version + 1,
-            cluster,
-            regions,
-            next,
-            domains,
-            idCounters,
-            controllers,
-            formatLevel,
-            departures.retaining(next.values()),
-            copyPlan.retaining(next.values())));
+        nextVersion()
+            .tables(next)
+            .numbers(idCounters)
+            .departures(departures.retaining(next.values()))
+            .copyPlan(copyPlan.retaining(next.values()))
+            .homes(homes.retaining(next.keySet()))
+            .build());
   }
 
   /**
    * Refuses states that the constructor of {@link Directory} rejects. While a region joins, it
    * records the holders of all tables, new ones too, before any view has that region.
    */
-  private CommandResult<GlobalDirectoryState> validated(GlobalDirectoryState next) {
+  CommandResult<GlobalDirectoryState> validated(GlobalDirectoryState next) {
     try {
       Directory directory = next.directory();
       boolean isJoining = next.joiningRegion().isPresent();

@@ -63,6 +63,8 @@ public final class GlobalDirectoryCommandCodec implements Codec<GlobalDirectoryC
       DepartureCodecs.begin(out.u8(BEGIN_DEPARTURE), begin);
     } else if (command instanceof GlobalDirectoryCommand.EndDepartures end) {
       CodecSupport.list(out.u8(END_DEPARTURES), end.departures(), DepartureCodecs::departure);
+    } else if (command instanceof GlobalDirectoryCommand.HomeCommand home) {
+      HomeCodecs.command(out, home);
     } else {
       ofTables(out, command);
     }
@@ -125,6 +127,10 @@ public final class GlobalDirectoryCommandCodec implements Codec<GlobalDirectoryC
       case END_DEPARTURES ->
           new GlobalDirectoryCommand.EndDepartures(
               CodecSupport.list(in, DepartureCodecs::departure));
+      case HomeCodecs.MOVE_HOME -> HomeCodecs.moveHome(in);
+      case HomeCodecs.FAIL_OVER -> HomeCodecs.failOver(in);
+      case HomeCodecs.END_FAILOVER -> HomeCodecs.endFailover(in);
+      case HomeCodecs.FAIL_BACK -> HomeCodecs.failBack(in);
       default ->
           throw new FormatException(
               FormatException.Problem.NEWER_FORMAT, "global command of kind " + kind);

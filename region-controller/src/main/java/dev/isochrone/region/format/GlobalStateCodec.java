@@ -16,6 +16,7 @@ import dev.isochrone.region.directory.GlobalDirectoryCommand.BindController;
 import dev.isochrone.region.directory.GlobalDirectoryState;
 import dev.isochrone.region.directory.IdCounters;
 import dev.isochrone.region.directory.InstanceId;
+import dev.isochrone.region.directory.MovedHomes;
 import dev.isochrone.region.directory.RegionRecord;
 import java.util.List;
 import java.util.SortedMap;
@@ -42,6 +43,9 @@ public final class GlobalStateCodec implements Codec<GlobalDirectoryState> {
 
   /** Format with any number of both, and the holders of one table or more. */
   private static final int WITH_COPY_PLAN = 6;
+
+  /** Format with any number of all these, and a home version above 0. */
+  private static final int WITH_HOMES = 7;
 
   @Override
   public Bytes encode(GlobalDirectoryState state) {
@@ -72,6 +76,9 @@ public final class GlobalStateCodec implements Codec<GlobalDirectoryState> {
     if (format >= WITH_COPY_PLAN) {
       CopyPlanCodec.write(out, state.copyPlan());
     }
+    if (format >= WITH_HOMES) {
+      HomeCodecs.homes(out, state.homes());
+    }
     if (format >= WITH_LATER_REGIONS) {
       CodecSupport.<RegionRecord>list(
           out, laterRegions(state), (to, region) -> to.origin(region.origin()));
@@ -84,6 +91,9 @@ public final class GlobalStateCodec implements Codec<GlobalDirectoryState> {
   }
 
   private static int format(GlobalDirectoryState state) {
+    if (state.homes().versions().current() > 0) {
+      return WITH_HOMES;
+    }
     if (!state.copyPlan().byTable().isEmpty()) {
       return WITH_COPY_PLAN;
     }
@@ -102,7 +112,7 @@ public final class GlobalStateCodec implements Codec<GlobalDirectoryState> {
   @Override
   public GlobalDirectoryState decode(Bytes bytes) throws FormatException {
     int first = bytes.isEmpty() ? PLAIN : bytes.at(0);
-    int format = first > PLAIN && first <= WITH_COPY_PLAN ? first : PLAIN;
+    int format = first > PLAIN && first <= WITH_HOMES ? first : PLAIN;
     return CodecSupport.decode(bytes, FORM, format, in -> state(in, format));
   }
 
@@ -126,7 +136,8 @@ public final class GlobalStateCodec implements Codec<GlobalDirectoryState> {
             format == PLAIN ? new TreeMap<>() : controllers(in, format),
             format >= WITH_LEVEL ? GlobalDirectoryCommandCodec.level(in) : FormatLevel.FIRST,
             format >= WITH_DEPARTURES ? DepartureCodecs.records(in) : DepartureRecords.NONE,
-            format >= WITH_COPY_PLAN ? CopyPlanCodec.read(in) : CopyPlan.NONE);
+            format >= WITH_COPY_PLAN ? CopyPlanCodec.read(in) : CopyPlan.NONE,
+            format >= WITH_HOMES ? HomeCodecs.homes(in) : MovedHomes.NONE);
     return format >= WITH_LATER_REGIONS ? withLaterRegions(state, in, format) : state;
   }
 
@@ -145,18 +156,7 @@ public final class GlobalStateCodec implements Codec<GlobalDirectoryState> {
                         region.origin(),
                         region.published(),
                         later.contains(region.origin()))));
-    GlobalDirectoryState read =
-        new GlobalDirectoryState(
-            state.version(),
-            state.cluster(),
-            regions,
-            state.tables(),
-            state.domains(),
-            state.numbers(),
-            state.controllers(),
-            state.formatLevel(),
-            state.departures(),
-            state.copyPlan());
+    GlobalDirectoryState read = state.toBuilder().regions(regions).build();
     if (format(read) != format || laterRegions(read).size() != later.size()) {
       throw FormatException.malformed(FORM + " names other regions than it has: " + later);
     }

@@ -42,6 +42,7 @@ import dev.isochrone.region.directory.GlobalDirectoryCommand;
 import dev.isochrone.region.directory.GlobalDirectoryState;
 import dev.isochrone.region.directory.IdCounters;
 import dev.isochrone.region.directory.InstanceId;
+import dev.isochrone.region.directory.MovedHomes;
 import dev.isochrone.region.directory.PublishedRegion;
 import dev.isochrone.region.directory.RegionBinding;
 import dev.isochrone.region.directory.RegionDirectoryCommand;
@@ -143,7 +144,8 @@ class DirectoryGoldenTest {
         new TreeMap<>(),
         /* formatLevel= */ 2,
         new DepartureRecords(new TreeMap<>(departures)),
-        CopyPlan.NONE);
+        CopyPlan.NONE,
+        MovedHomes.NONE);
   }
 
   @Test
@@ -330,7 +332,8 @@ class DirectoryGoldenTest {
         new TreeMap<>(controllers),
         formatLevel,
         DepartureRecords.NONE,
-        CopyPlan.NONE);
+        CopyPlan.NONE,
+        MovedHomes.NONE);
   }
 
   private static void requireGlobal(String name, GlobalDirectoryCommand command) throws Exception {

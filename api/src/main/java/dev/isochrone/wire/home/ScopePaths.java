@@ -1,0 +1,162 @@
+package dev.isochrone.wire.home;
+
+import dev.isochrone.model.Region;
+import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.model.home.HomeScope;
+import dev.isochrone.model.home.ScopeId;
+import dev.isochrone.model.home.ScopePath;
+import dev.isochrone.model.key.Key;
+import dev.isochrone.model.key.KeyPart;
+import dev.isochrone.model.key.KeyText;
+import dev.isochrone.model.refusal.Outcome;
+import dev.isochrone.model.refusal.Refusal;
+import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.model.request.KeyForm;
+import dev.isochrone.model.table.HomeRule;
+import dev.isochrone.model.table.KeyColumn;
+import dev.isochrone.model.table.KeyType;
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.placement.Directory;
+import dev.isochrone.placement.HomeOverrides;
+import dev.isochrone.placement.Placement;
+import dev.isochrone.placement.RowPlace;
+import dev.isochrone.wire.FieldPath;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.stream.Collectors;
+
+/** Replaces the keys and values of scopes by tokens, which may leave a residency domain. Pure. */
+public final class ScopePaths {
+  private final Directory directory;
+  private final TableSpec table;
+  private final HomeOverrides tokens;
+
+  /** The index of the only column that the rule reads. */
+  private final Optional<Integer> column;
+
+  private ScopePaths(Directory directory, TableSpec table) {
+    this.directory = directory;
+    this.table = table;
+    this.tokens = HomeOverrides.of(directory.cluster().id());
+    List<KeyColumn> read = table.placement().rule().columns();
+    this.column =
+        read.size() == 1
+            ? Optional.of(
+                table.key().stream().map(KeyColumn::name).toList().indexOf(read.get(0).name()))
+            : Optional.empty();
+  }
+
+  /** Refuses a scope that does not fit the table, or whose rows have no home. */
+  public static Outcome<ScopePath> of(Directory directory, TableSpec table, HomeScope scope) {
+    return FieldPath.toOutcome(() -> new ScopePaths(directory, table).path(scope));
+  }
+
+  private ScopePath path(HomeScope scope) throws RefusedException {
+    if (!table.placement().locality().isHomed()) {
+      throw Refusal.of(
+              RefusalCode.NO_SINGLE_HOME,
+              "all regions write the rows of " + table.name() + ", so they have no home to move")
+          .asException();
+    } else if (scope instanceof HomeScope.Value value) {
+      return ofValue(value.value());
+    } else if (scope instanceof HomeScope.PartitionKey key) {
+      return ofKey(key.key());
+    }
+    Region region = ((HomeScope.RuleHome) scope).region();
+    Bytes token = tokens.tokenOfRuleHome(table, region);
+    return new ScopePath(
+        new ScopeId(ScopeId.Kind.REGION, token, Optional.of(region.name())),
+        Optional.empty(),
+        Optional.of(region));
+  }
+
+  private ScopePath ofValue(KeyForm form) throws RefusedException {
+    if (column.isEmpty()) {
+      throw Refusal.of(
+              RefusalCode.INVALID_REQUEST,
+              "the home of a row of "
+                  + table.name()
+                  + " does not follow from one column, so it has no home value; move a partition key (--key), or all rows of a region (--from)")
+          .asException();
+    }
+    Key given =
+        form instanceof KeyForm.Text text
+            ? Key.of(KeyText.parseComponent(table.key().get(column.get()), text.text()).orThrow())
+            : ((KeyForm.Typed) form).key();
+    FieldPath.of("value").require(given.parts().size() == 1, "must have one component");
+    KeyPart value = given.parts().get(0);
+    Optional<Region> ruleHome = ruleHome(filled(List.of()).with(column.get(), value));
+    // Only these rules have their values in the directory anyway.
+    HomeRule rule = table.placement().rule();
+    boolean isListed = rule instanceof HomeRule.ByValue || rule instanceof HomeRule.ByRegionColumn;
+    Optional<String> name =
+        isListed && value instanceof KeyPart.Text text
+            ? Optional.of(text.value())
+            : Optional.empty();
+    return new ScopePath(
+        new ScopeId(ScopeId.Kind.VALUE, tokens.tokenOfValue(table, value), name),
+        Optional.empty(),
+        ruleHome);
+  }
+
+  private ScopePath ofKey(KeyForm form) throws RefusedException {
+    Key given =
+        form instanceof KeyForm.Text text
+            ? KeyText.parsePrefix(table, text.text()).orThrow()
+            : ((KeyForm.Typed) form).key();
+    if (given.parts().size() < table.partitionKeyColumns()) {
+      throw Refusal.of(
+              RefusalCode.INVALID_KEY,
+              "the key is too short; the partition key of "
+                  + table.name()
+                  + " is "
+                  + table.key().stream()
+                      .limit(table.partitionKeyColumns())
+                      .map(KeyColumn::name)
+                      .collect(Collectors.joining("/")))
+          .asException();
+    }
+    Key key = filled(given.parts());
+    Optional<Region> ruleHome = ruleHome(key);
+    return new ScopePath(
+        new ScopeId(ScopeId.Kind.KEY, tokens.tokenOfPartitionKey(table, key), Optional.empty()),
+        column.map(index -> tokens.tokenOfValue(table, key.parts().get(index))),
+        ruleHome);
+  }
+
+  /** Also checks the key. Empty if only a moved home gives the row a home. */
+  private Optional<Region> ruleHome(Key key) throws RefusedException {
+    RowPlace unused = Placement.place(directory, table, key).orThrow();
+    Directory unmoved =
+        new Directory(
+            directory.version(),
+            directory.cluster(),
+            directory.regions(),
+            directory.tables(),
+            directory.domains());
+    return Placement.place(unmoved, table, key)
+        .fold(place -> Optional.of(place.home().region()), refusal -> Optional.empty());
+  }
+
+  /** A whole key with this beginning, because only those can be placed. */
+  private Key filled(List<KeyPart> first) {
+    List<KeyPart> parts = new ArrayList<>(first);
+    table.key().stream().skip(first.size()).forEach(each -> parts.add(any(each.type())));
+    return new Key(parts);
+  }
+
+  private static KeyPart any(KeyType type) {
+    return switch (type) {
+      case STRING -> new KeyPart.Text("-");
+      case INT64 -> new KeyPart.Int64(0);
+      case BOOL -> new KeyPart.Bool(false);
+      case BYTES -> new KeyPart.Binary(Bytes.wrap(new byte[1]));
+      case UUID -> new KeyPart.Uuid(new UUID(0, 0));
+      case TIMESTAMP -> new KeyPart.Timestamp(0);
+      case DATE -> new KeyPart.Date(0);
+    };
+  }
+}

@@ -1,0 +1,149 @@
+package dev.isochrone.client;
+
+import dev.isochrone.api.v1.HomesGrpc;
+import dev.isochrone.api.v1.ListHomesRequest;
+import dev.isochrone.api.v1.MoveHomeRequest;
+import dev.isochrone.hlc.TimeLimit;
+import dev.isochrone.model.Region;
+import dev.isochrone.model.home.HomeChange;
+import dev.isochrone.model.home.HomeMove;
+import dev.isochrone.model.home.HomeScope;
+import dev.isochrone.model.home.MovedScope;
+import dev.isochrone.model.refusal.Refusal;
+import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.model.refusal.RefusalKind;
+import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.model.table.TableName;
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.placement.Directory;
+import dev.isochrone.wire.grpc.Address;
+import dev.isochrone.wire.home.HomeListing;
+import dev.isochrone.wire.home.HomesWire;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Moves rows to other home regions. Reads and writes go on meanwhile, and all clients follow by
+ * themselves. Thread-safe.
+ *
+ * <pre>{@code
+ * client.homes().move(TableName.parse("users"), HomeScope.value("NL"), new Region("eu-west"));
+ * }</pre>
+ */
+public final class Homes {
+  private static final long RETRY_MILLIS = 100;
+
+  private final IsochroneClient client;
+
+  Homes(IsochroneClient client) {
+    this.client = client;
+  }
+
+  /**
+   * Returns what {@link #move} would do, and changes nothing.
+   *
+   * @throws RefusedException as {@link #move} would
+   */
+  public HomeMove preview(TableName table, HomeScope scope, Region to)
+      throws RefusedException, InterruptedException {
+    return send(table, request(table, scope, to).setDryRun(true).build());
+  }
+
+  /**
+   * Gives the rows another home, and returns when the directory has it. Requests wait until the new
+   * home has the last writes of the old one. Moving rows to their present home changes nothing.
+   *
+   * @throws RefusedException the rows can't move there, or not now; the message says why. {@code
+   *     CONDITION_FAILED} if they were moved by another request meanwhile. After {@code
+   *     OUTCOME_UNKNOWN} they may have moved
+   */
+  public HomeMove move(TableName table, HomeScope scope, Region to)
+      throws RefusedException, InterruptedException {
+    // The version of the preview keeps a delayed attempt from undoing a later move.
+    HomeMove planned = preview(table, scope, to);
+    return planned.isUnchanged()
+        ? planned
+        : send(table, request(table, scope, to).setHomeVersion(planned.homeVersion()).build());
+  }
+
+  /** The moved homes of all tables. Rows that have moved back are listed too. */
+  public List<MovedScope> list() throws RefusedException {
+    return listing("").homes();
+  }
+
+  /** The moved homes of a table, wider scopes first. */
+  public List<MovedScope> list(TableName table) throws RefusedException {
+    return listing(table.toString()).homes();
+  }
+
+  /** The last 256 moves, failovers and failbacks, oldest first. */
+  public List<HomeChange> history() throws RefusedException {
+    return listing("").history();
+  }
+
+  /** The same without the moves in other tables. */
+  public List<HomeChange> history(TableName table) throws RefusedException {
+    return listing(table.toString()).history();
+  }
+
+  private HomeListing listing(String table) throws RefusedException {
+    return client.askAnyNode(
+        HomesGrpc.getListHomesMethod(),
+        ListHomesRequest.newBuilder().setTable(table).build(),
+        HomesWire::fromProto);
+  }
+
+  private MoveHomeRequest.Builder request(TableName table, HomeScope scope, Region to) {
+    return HomesWire.toProto(table, scope, to).setRequest(client.nextRequestId());
+  }
+
+  /** Repeats the request while the controllers elect a leader, or a node does not answer. */
+  private HomeMove send(TableName table, MoveHomeRequest request)
+      throws RefusedException, InterruptedException {
+    TimeLimit deadline = client.newDeadline();
+    List<Address> nodes = nodesThatMayHold(table);
+    boolean mayHaveMoved = false;
+    for (int attempt = 0; ; attempt++) {
+      TimeLimit limit = nodes.size() > 1 ? FailoverCall.attemptDeadline(deadline) : deadline;
+      try {
+        return IsochroneClient.join(
+            client
+                .failoverCall(HomesGrpc.getMoveHomeMethod(), request, HomesWire::fromProto, limit)
+                .send(List.of(nodes.get(attempt % nodes.size()))));
+      } catch (RefusedException e) {
+        Refusal refusal = e.refusal();
+        if (refusal.kind() == RefusalKind.NEVER
+            || refusal.kind() == RefusalKind.READ_AGAIN
+            || refusal.code() == RefusalCode.REGION_BUSY) {
+          throw e;
+        }
+        mayHaveMoved |=
+            refusal.kind() == RefusalKind.UNKNOWN || refusal.code() == RefusalCode.HOME_UNREACHABLE;
+        if (deadline.isExpired()) {
+          throw mayHaveMoved && !request.getDryRun()
+              ? Refusal.of(
+                      RefusalCode.OUTCOME_UNKNOWN,
+                      "the rows may have moved; repeat the request. " + refusal.message())
+                  .asException()
+              : e;
+        }
+      }
+      boolean unused = new CountDownLatch(1).await(RETRY_MILLIS, TimeUnit.MILLISECONDS);
+    }
+  }
+
+  /** A key stays in its residency domain. The nodes that serve this client come first. */
+  private List<Address> nodesThatMayHold(TableName name) throws RefusedException {
+    TableSpec table = client.findTable(name);
+    Set<Address> nodes = new LinkedHashSet<>(client.servingNodes(name));
+    Directory directory = client.directory();
+    directory.regions().values().stream()
+        .filter(region -> directory.mayHold(table, region.region()))
+        .flatMap(region -> region.nodes().values().stream())
+        .forEach(node -> nodes.add(Address.of(node.client())));
+    return List.copyOf(nodes);
+  }
+}

@@ -1,0 +1,40 @@
+package dev.isochrone.model.home;
+
+import dev.isochrone.model.Region;
+import dev.isochrone.model.key.Key;
+import dev.isochrone.model.key.KeyPart;
+import dev.isochrone.model.request.KeyForm;
+
+/** The rows of a table whose home moves. A narrower scope keeps its home when a wider one moves. */
+public sealed interface HomeScope {
+  /** All rows with this value in the column of the table's home rule: a key of one component. */
+  record Value(KeyForm value) implements HomeScope {}
+
+  /** All rows with the partition key that this key begins with. */
+  record PartitionKey(KeyForm key) implements HomeScope {}
+
+  /** All rows that the table's home rule gives to this region, wherever they are now. */
+  record RuleHome(Region region) implements HomeScope {}
+
+  /** A home value, written like a component of a key as text: {@code NL}. */
+  static HomeScope value(String text) {
+    return new Value(new KeyForm.Text(text));
+  }
+
+  static HomeScope value(KeyPart value) {
+    return new Value(new KeyForm.Typed(Key.of(value)));
+  }
+
+  /** A partition key, or the whole key of one of its rows, as text: {@code NL/42}. */
+  static HomeScope key(String text) {
+    return new PartitionKey(new KeyForm.Text(text));
+  }
+
+  static HomeScope key(Key key) {
+    return new PartitionKey(new KeyForm.Typed(key));
+  }
+
+  static HomeScope region(Region ruleHome) {
+    return new RuleHome(ruleHome);
+  }
+}

@@ -1,0 +1,36 @@
+package dev.isochrone.model.home;
+
+import dev.isochrone.model.Region;
+import dev.isochrone.model.table.TableName;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * The present home of the rows of a scope.
+ *
+ * @param epoch the home version of their last move
+ * @param former the other regions that were their home, with the home version that ended that
+ * @param time of the last move; empty after the removal of a region
+ * @param takenFrom the regions whose failovers moved the rows here, the earliest first
+ */
+public record MovedScope(
+    TableName table,
+    ScopeId scope,
+    Region home,
+    int epoch,
+    SortedMap<Region, Integer> former,
+    MoveReason reason,
+    Optional<Instant> time,
+    List<Region> takenFrom) {
+  public MovedScope {
+    former = Collections.unmodifiableSortedMap(new TreeMap<>(former));
+    takenFrom = List.copyOf(takenFrom);
+    if (former.containsKey(home)) {
+      throw new IllegalArgumentException(home + " is both the home and a former one");
+    }
+  }
+}

@@ -1,0 +1,45 @@
+package dev.isochrone.model.home;
+
+import dev.isochrone.model.bytes.Bytes;
+import java.util.Locale;
+import java.util.Optional;
+
+/**
+ * A {@link HomeScope} as the directory knows it, without data of rows.
+ *
+ * @param token docs/formats.md, section 18
+ * @param name the rule's region, or a value of a rule by value or by region column; else empty
+ */
+public record ScopeId(Kind kind, Bytes token, Optional<String> name) {
+  /** Narrowest first. The numbers are stored on disk. */
+  public enum Kind {
+    KEY(1),
+    VALUE(2),
+    REGION(3);
+
+    private final int number;
+
+    Kind(int number) {
+      this.number = number;
+    }
+
+    public int number() {
+      return number;
+    }
+  }
+
+  public ScopeId {
+    if (kind != Kind.VALUE && name.isPresent() != (kind == Kind.REGION)) {
+      throw new IllegalArgumentException("a region has a name, and a key has none");
+    }
+  }
+
+  /** For people: {@code value NL}, {@code region us-east} or {@code key #3fa85f64}. */
+  @Override
+  public String toString() {
+    String hex = token.toHex();
+    return kind.name().toLowerCase(Locale.ROOT)
+        + " "
+        + name.orElse("#" + hex.substring(0, Math.min(8, hex.length())));
+  }
+}

@@ -1,0 +1,208 @@
+package dev.isochrone.region.directory;
+
+import com.google.errorprone.annotations.FormatMethod;
+import dev.isochrone.model.FormatLevel;
+import dev.isochrone.model.Region;
+import dev.isochrone.model.home.MovedScope;
+import dev.isochrone.model.home.ScopeId;
+import dev.isochrone.model.refusal.Refusal;
+import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.model.table.DomainName;
+import dev.isochrone.model.table.HomeVersions;
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.placement.Directory;
+import dev.isochrone.placement.Succession;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/**
+ * Says why homes can't change. Pure functions.
+ *
+ * @param directory that of the state
+ */
+record HomeChecks(GlobalDirectoryState state, Directory directory) {
+
+  Optional<Refusal> checkFormatLevel() {
+    return state.formatLevel() > FormatLevel.FIRST
+        ? Optional.empty()
+        : refuse(
+            RefusalCode.NOT_SUPPORTED,
+            "no home can move while servers may go back to the first release; upgrade all of them, then run 'isochrone upgrade finalize'");
+  }
+
+  /** Refuses a request that is older than the last move of one of these scopes. */
+  static Optional<Refusal> checkUnmoved(HomeRequest request, List<MovedScope> scopes) {
+    return scopes.stream()
+        .filter(each -> each.epoch() >= HomeVersions.FIRST && each.epoch() > request.homeVersion())
+        .findFirst()
+        .flatMap(
+            moved ->
+                refuse(
+                    RefusalCode.CONDITION_FAILED,
+                    "rows of %s moved to %s at home version %d, and the request is based on version %d; see 'isochrone home list', and decide again",
+                    moved.table(),
+                    moved.home(),
+                    moved.epoch(),
+                    request.homeVersion()));
+  }
+
+  Optional<Refusal> checkNoDeparture() {
+    return state.departures().pending().stream()
+        .findFirst()
+        .flatMap(
+            departure ->
+                refuse(
+                    RefusalCode.REGION_BUSY,
+                    "region %s is being removed; try again afterwards. 'isochrone status' says what the removal waits for",
+                    departure.region()));
+  }
+
+  Optional<Refusal> checkNoRegionChanges() {
+    return checkNoDeparture()
+        .or(
+            () ->
+                state
+                    .joiningRegion()
+                    .flatMap(
+                        joining ->
+                            refuse(
+                                RefusalCode.REGION_BUSY,
+                                "region %s is joining; start its nodes, or remove it, and try again",
+                                joining.spec().region())));
+  }
+
+  /** Refuses a region that can't take any rows. */
+  Optional<Refusal> checkTarget(Region region) {
+    return checkHoldsData(region)
+        .or(
+            () ->
+                state.homes().isFailedOver(region)
+                    ? failedOver(region, "can take no rows")
+                    : Optional.empty());
+  }
+
+  /** Checks an orderly move, whose new home waits for all former ones. */
+  Optional<Refusal> checkMove(TableSpec table, MovedScope present, Region to) {
+    Optional<Refusal> refusal = checkTarget(to);
+    if (refusal.isPresent()) {
+      return refusal;
+    } else if (!directory.mayHold(table, to)) {
+      DomainName domain = table.placement().residency().orElseThrow();
+      return refuse(
+          RefusalCode.NOT_RESIDENT,
+          "%s is bound to the residency domain %s, and %s is outside it; choose one of %s",
+          table.name(),
+          domain,
+          to,
+          regions(region -> directory.mayHold(table, region)));
+    } else if (state.homes().isFailedOver(present.home())) {
+      return failedOver(present.home(), "can't hand over these rows");
+    }
+    for (Map.Entry<Region, Integer> former : present.former().entrySet()) {
+      if (state.homes().versions().isForced(former.getKey(), former.getValue())) {
+        return failedOver(former.getKey(), "may still have writes of these rows");
+      }
+    }
+    return copies(table, present.home()).equals(copies(table, to))
+        ? Optional.empty()
+        : refuse(
+            RefusalCode.NOT_SUPPORTED,
+            "%s keeps the rows of %s in %s, but those of %s in %s. Rows move only between homes whose copies are in the same regions; choose another home, or copy the rows to a table with copies in all regions",
+            table.name(),
+            present.home(),
+            copies(table, present.home()),
+            to,
+            copies(table, to));
+  }
+
+  Optional<Refusal> checkLimit(TableSpec table, ScopeId scope) {
+    boolean isAddition =
+        scope.kind() != ScopeId.Kind.REGION
+            && !state.homes().of(table.name()).containsKey(scope.token());
+    long count =
+        state.homes().all().stream()
+            .filter(moved -> moved.scope().kind() != ScopeId.Kind.REGION)
+            .count();
+    return isAddition && count >= MovedHomes.SCOPES_MAX
+        ? refuse(
+            RefusalCode.TOO_LARGE,
+            "a cluster has at most %d moved keys and values, and only dropping their table frees them; move all rows of a region instead",
+            MovedHomes.SCOPES_MAX)
+        : Optional.empty();
+  }
+
+  Optional<Refusal> checkFailover(Region region, Optional<Region> heir) {
+    Optional<Refusal> refusal = checkHoldsData(region).or(this::checkNoDeparture);
+    List<Region> others =
+        regions(other -> !other.equals(region) && !state.homes().isFailedOver(other));
+    if (refusal.isPresent()) {
+      return refusal;
+    } else if (others.isEmpty()) {
+      return refuse(
+          RefusalCode.INVALID_REQUEST,
+          "no other region can take the rows of %s; start its nodes again",
+          region);
+    }
+    return heir.filter(chosen -> !others.contains(chosen))
+        .flatMap(
+            chosen ->
+                refuse(
+                    RefusalCode.INVALID_REQUEST,
+                    "%s can't take the rows of %s; choose one of %s",
+                    chosen,
+                    region,
+                    others));
+  }
+
+  /** The table's heir after a failover. Its copies are where those of the region are. */
+  Optional<Region> findHeir(TableSpec table, Region region, Optional<Region> preferred) {
+    return Stream.concat(
+            Stream.of(preferred, Optional.<Region>empty()),
+            directory.regions().keySet().stream().map(Optional::of))
+        .flatMap(choice -> Succession.heir(directory, table, region, choice).stream())
+        .filter(heir -> copies(table, heir).equals(copies(table, region)))
+        .findFirst();
+  }
+
+  private Optional<Refusal> checkHoldsData(Region region) {
+    if (!state.unplacedRegions().isEmpty()) {
+      return refuse(
+          RefusalCode.REGION_BUSY,
+          "the partitions of %s are not placed yet; start their nodes",
+          state.unplacedRegions());
+    }
+    return directory.region(region).isPresent()
+        ? Optional.empty()
+        : refuse(
+            RefusalCode.INVALID_REQUEST,
+            "%s is no region that holds data; choose one of %s",
+            region,
+            directory.regions().keySet());
+  }
+
+  private List<Region> copies(TableSpec table, Region home) {
+    return regions(region -> directory.holds(table, home, region));
+  }
+
+  private List<Region> regions(Predicate<Region> filter) {
+    return directory.regions().keySet().stream().filter(filter).toList();
+  }
+
+  private static Optional<Refusal> failedOver(Region region, String consequence) {
+    return refuse(
+        RefusalCode.REGION_BUSY,
+        "%s is failed over, and %s. Start it again and wait until its failover has ended, or remove it with 'isochrone region forget %s --lost'",
+        region,
+        consequence,
+        region);
+  }
+
+  @FormatMethod
+  private static Optional<Refusal> refuse(RefusalCode code, String why, Object... arguments) {
+    return Optional.of(Refusal.of(code, String.format(Locale.ROOT, why, arguments)));
+  }
+}

@@ -1,0 +1,152 @@
+package dev.isochrone.region.directory;
+
+import dev.isochrone.model.Region;
+import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.model.home.MoveReason;
+import dev.isochrone.model.home.MovedScope;
+import dev.isochrone.model.home.ScopeId;
+import dev.isochrone.model.home.ScopePath;
+import dev.isochrone.model.key.KeyPart;
+import dev.isochrone.model.table.HomeRule;
+import dev.isochrone.model.table.HomeVersions;
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.placement.HomeOverrides;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/** Finds the homes of scopes in a global directory that has a cluster. Pure functions. */
+public record HomeScopes(GlobalDirectoryState state) {
+  /** The epoch of rows at the home that their rule gives. */
+  private static final int FIRST_EPOCH = 1;
+
+  /** The epoch of rows whose region column names a removed region. */
+  private static final int INHERITED_EPOCH = 2;
+
+  /** The table's moved scopes by their tokens, with those that removed regions left to heirs. */
+  public SortedMap<Bytes, MovedScope> moved(TableSpec table) {
+    SortedMap<Bytes, MovedScope> moved = new TreeMap<>(state.homes().of(table.name()));
+    state
+        .departures()
+        .heirs(table)
+        .forEach(
+            (removed, heir) -> {
+              ScopeId value = value(table, removed.name());
+              moved.putIfAbsent(value.token(), unmoved(table, value, heir, INHERITED_EPOCH));
+            });
+    return moved;
+  }
+
+  /** The scope that gives these rows their home; empty if the rule gives them none. */
+  public Optional<MovedScope> find(TableSpec table, ScopePath path) {
+    SortedMap<Bytes, MovedScope> moved = moved(table);
+    return Optional.ofNullable(moved.get(path.scope().token()))
+        .or(() -> path.value().map(token -> moved.get(token)))
+        .or(
+            () ->
+                path.ruleHome()
+                    .filter(region -> ruleHomes(table).contains(region))
+                    .map(region -> ofRuleHome(table, region)));
+  }
+
+  /** The table's scopes whose home is this region, moved or not. */
+  public List<MovedScope> homedIn(TableSpec table, Region region) {
+    SortedMap<Bytes, MovedScope> scopes = moved(table);
+    if (table.placement().locality().isHomed() && ruleHomes(table).contains(region)) {
+      MovedScope own = ofRuleHome(table, region);
+      scopes.put(own.scope().token(), own);
+    }
+    return scopes.values().stream().filter(each -> each.home().equals(region)).toList();
+  }
+
+  /** The regions to which the table's rule gives rows. */
+  SortedSet<Region> ruleHomes(TableSpec table) {
+    SortedSet<Region> homes = new TreeSet<>(table.placement().rule().homes());
+    if (table.placement().rule() instanceof HomeRule.ByRegionColumn) {
+      state.regions().values().stream()
+          .filter(region -> region.published().isPresent())
+          .forEach(region -> homes.add(region.spec().region()));
+      table
+          .placement()
+          .residency()
+          .map(name -> state.domains().get(name))
+          .ifPresent(domain -> homes.retainAll(domain.regions()));
+    }
+    return homes;
+  }
+
+  /** The rows that the rule gives to a region. They have epoch 1 if they never moved. */
+  MovedScope ofRuleHome(TableSpec table, Region region) {
+    Bytes token = tokens().tokenOfRuleHome(table, region);
+    ScopeId scope = new ScopeId(ScopeId.Kind.REGION, token, Optional.of(region.name()));
+    return state
+        .homes()
+        .of(table.name())
+        .getOrDefault(token, unmoved(table, scope, region, FIRST_EPOCH));
+  }
+
+  ScopeId value(TableSpec table, String value) {
+    return new ScopeId(
+        ScopeId.Kind.VALUE,
+        tokens().tokenOfValue(table, new KeyPart.Text(value)),
+        Optional.of(value));
+  }
+
+  /** The moved homes as nodes and clients get them. */
+  HomeOverrides overrides() {
+    SortedMap<Integer, SortedMap<Bytes, HomeOverrides.MovedHome>> byTable = new TreeMap<>();
+    for (TableSpec table : state.tables().values()) {
+      for (MovedScope moved : moved(table).values()) {
+        SortedMap<Bytes, HomeOverrides.MovedHome> homes =
+            byTable.computeIfAbsent(table.id(), id -> new TreeMap<>());
+        HomeOverrides.MovedHome home =
+            new HomeOverrides.MovedHome(moved.home(), moved.epoch(), moved.former());
+        homes.put(moved.scope().token(), home);
+        // Clients of the first release know only the tokens of keys and values.
+        valuesIn(table, moved.scope())
+            .forEach(value -> homes.putIfAbsent(value(table, value).token(), home));
+      }
+    }
+    HomeVersions versions = state.homes().versions();
+    return byTable.isEmpty() && versions.current() == 0
+        ? HomeOverrides.NONE
+        : new HomeOverrides(tokens().secret(), byTable, versions);
+  }
+
+  /** The values that the rule gives to the region of this scope, if they can be listed. */
+  private static List<String> valuesIn(TableSpec table, ScopeId scope) {
+    HomeRule rule = table.placement().rule();
+    if (scope.kind() != ScopeId.Kind.REGION) {
+      return List.of();
+    }
+    String region = scope.name().orElseThrow();
+    if (rule instanceof HomeRule.ByValue byValue) {
+      return byValue.regions().entrySet().stream()
+          .filter(each -> each.getValue().name().equals(region))
+          .map(Map.Entry::getKey)
+          .toList();
+    }
+    return rule instanceof HomeRule.ByRegionColumn ? List.of(region) : List.of();
+  }
+
+  private HomeOverrides tokens() {
+    return HomeOverrides.of(state.cluster().orElseThrow().id());
+  }
+
+  private static MovedScope unmoved(TableSpec table, ScopeId scope, Region home, int epoch) {
+    return new MovedScope(
+        table.name(),
+        scope,
+        home,
+        epoch,
+        Collections.emptySortedMap(),
+        MoveReason.REMOVAL,
+        Optional.empty(),
+        List.of());
+  }
+}

@@ -1,0 +1,114 @@
+package dev.isochrone.region.directory;
+
+import dev.isochrone.model.Region;
+import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.model.home.HomeChange;
+import dev.isochrone.model.home.MovedScope;
+import dev.isochrone.model.table.HomeVersions;
+import dev.isochrone.model.table.TableName;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/**
+ * The moved homes in the global directory. A scope stays until its table is dropped, because epochs
+ * never fall.
+ *
+ * @param byTable the scopes by their tokens
+ * @param history the last changes, oldest first
+ */
+public record MovedHomes(
+    HomeVersions versions,
+    SortedMap<TableName, SortedMap<Bytes, MovedScope>> byTable,
+    List<HomeChange> history) {
+  public static final MovedHomes NONE = of(HomeVersions.NONE, List.of(), List.of());
+
+  /** The most keys and values that single moves may add. Failovers are exempt. */
+  public static final int SCOPES_MAX = 4_096;
+
+  public static final int HISTORY_MAX = 256;
+
+  public MovedHomes {
+    SortedMap<TableName, SortedMap<Bytes, MovedScope>> copy = new TreeMap<>(byTable);
+    copy.replaceAll((table, scopes) -> Collections.unmodifiableSortedMap(new TreeMap<>(scopes)));
+    byTable = Collections.unmodifiableSortedMap(copy);
+    history =
+        List.copyOf(history.subList(Math.max(0, history.size() - HISTORY_MAX), history.size()));
+    for (SortedMap<Bytes, MovedScope> scopes : byTable.values()) {
+      for (MovedScope moved : scopes.values()) {
+        if (moved.epoch() < HomeVersions.FIRST || moved.epoch() > versions.current()) {
+          throw new IllegalArgumentException(
+              "home epoch " + moved.epoch() + " at home version " + versions.current());
+        }
+      }
+    }
+  }
+
+  /** A later scope replaces an earlier one with the same table and token. */
+  public static MovedHomes of(
+      HomeVersions versions, List<MovedScope> scopes, List<HomeChange> history) {
+    SortedMap<TableName, SortedMap<Bytes, MovedScope>> byTable = new TreeMap<>();
+    for (MovedScope moved : scopes) {
+      byTable
+          .computeIfAbsent(moved.table(), table -> new TreeMap<>())
+          .put(moved.scope().token(), moved);
+    }
+    return new MovedHomes(versions, byTable, history);
+  }
+
+  /** All scopes, ascending by table and token. */
+  public List<MovedScope> all() {
+    return byTable.values().stream().flatMap(scopes -> scopes.values().stream()).toList();
+  }
+
+  /** The change that a request made, while the history has it. */
+  public Optional<HomeChange> changeBy(String requestId) {
+    return history.stream().filter(change -> change.requestId().equals(requestId)).findAny();
+  }
+
+  /** The scopes that a failback of this region would move. */
+  public List<MovedScope> takenFrom(Region region) {
+    return all().stream().filter(moved -> moved.takenFrom().contains(region)).toList();
+  }
+
+  /** Whether the region's failover has begun and not ended. */
+  public boolean isFailedOver(Region region) {
+    return versions.failovers().containsKey(region);
+  }
+
+  SortedMap<Bytes, MovedScope> of(TableName table) {
+    return byTable.getOrDefault(table, Collections.emptySortedMap());
+  }
+
+  MovedHomes with(HomeVersions next, List<MovedScope> moved, HomeChange change) {
+    return of(
+        next,
+        Stream.concat(all().stream(), moved.stream()).toList(),
+        Stream.concat(history.stream(), Stream.of(change)).toList());
+  }
+
+  MovedHomes withoutFailovers(Collection<Region> regions) {
+    SortedMap<Region, Integer> open = new TreeMap<>(versions.failovers());
+    open.keySet().removeAll(regions);
+    return new MovedHomes(new HomeVersions(versions.current(), open), byTable, history);
+  }
+
+  /** Forgets the scopes of all other tables. */
+  MovedHomes retaining(Set<TableName> tables) {
+    SortedMap<TableName, SortedMap<Bytes, MovedScope>> kept = new TreeMap<>(byTable);
+    kept.keySet().retainAll(tables);
+    return new MovedHomes(versions, kept, history);
+  }
+
+  MovedHomes skipping(int count) {
+    return new MovedHomes(
+        new HomeVersions(Math.addExact(versions.current(), count), versions.failovers()),
+        byTable,
+        history);
+  }
+}

@@ -1,0 +1,208 @@
+package dev.isochrone.region.format;
+
+import dev.isochrone.model.Region;
+import dev.isochrone.model.bytes.ByteReader;
+import dev.isochrone.model.bytes.ByteWriter;
+import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.model.bytes.FormatException;
+import dev.isochrone.model.home.HomeChange;
+import dev.isochrone.model.home.MoveReason;
+import dev.isochrone.model.home.MovedScope;
+import dev.isochrone.model.home.ScopeId;
+import dev.isochrone.model.home.ScopePath;
+import dev.isochrone.model.table.HomeVersions;
+import dev.isochrone.placement.HomeOverrides;
+import dev.isochrone.region.directory.GlobalDirectoryCommand.EndFailover;
+import dev.isochrone.region.directory.GlobalDirectoryCommand.FailBack;
+import dev.isochrone.region.directory.GlobalDirectoryCommand.FailOver;
+import dev.isochrone.region.directory.GlobalDirectoryCommand.HomeCommand;
+import dev.isochrone.region.directory.GlobalDirectoryCommand.MoveHome;
+import dev.isochrone.region.directory.HomeRequest;
+import dev.isochrone.region.directory.MovedHomes;
+import java.time.Instant;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/** Encodes moved homes and the commands that change them; see docs/formats.md, section 19. */
+final class HomeCodecs {
+  static final int MOVE_HOME = 17;
+  static final int FAIL_OVER = 18;
+  static final int END_FAILOVER = 19;
+  static final int FAIL_BACK = 20;
+
+  private HomeCodecs() {}
+
+  private record RegionVersion(Region region, int version) {}
+
+  /** Writes the kind too. */
+  static void command(ByteWriter out, HomeCommand command) {
+    if (command instanceof MoveHome move) {
+      request(out.u8(MOVE_HOME), move.request());
+      TableCodecs.name(out, move.table());
+      scope(out.u32(move.id()), move.path().scope());
+      CodecSupport.optional(out, move.path().value(), ByteWriter::raw);
+      CodecSupport.optional(out, move.path().ruleHome(), HomeCodecs::region);
+      region(out, move.to());
+      out.u8(move.reason().number());
+    } else if (command instanceof FailOver failOver) {
+      request(out.u8(FAIL_OVER), failOver.request());
+      region(out, failOver.region());
+      CodecSupport.optional(out, failOver.heir(), HomeCodecs::region);
+    } else if (command instanceof EndFailover end) {
+      region(out.u8(END_FAILOVER), end.region());
+      out.u32(end.version());
+    } else if (command instanceof FailBack failBack) {
+      request(out.u8(FAIL_BACK), failBack.request());
+      region(out, failBack.region());
+    }
+  }
+
+  static MoveHome moveHome(ByteReader in) throws FormatException {
+    return new MoveHome(
+        request(in),
+        TableCodecs.name(in),
+        in.nonNegativeInt("table id"),
+        new ScopePath(
+            scope(in),
+            CodecSupport.optional(in, HomeCodecs::token),
+            CodecSupport.optional(in, TopologyCodecs::region)),
+        TopologyCodecs.region(in),
+        reason(in));
+  }
+
+  static FailOver failOver(ByteReader in) throws FormatException {
+    return new FailOver(
+        request(in), TopologyCodecs.region(in), CodecSupport.optional(in, TopologyCodecs::region));
+  }
+
+  static EndFailover endFailover(ByteReader in) throws FormatException {
+    return new EndFailover(TopologyCodecs.region(in), version(in));
+  }
+
+  static FailBack failBack(ByteReader in) throws FormatException {
+    return new FailBack(request(in), TopologyCodecs.region(in));
+  }
+
+  static void homes(ByteWriter out, MovedHomes homes) {
+    versions(out.u32(homes.versions().current()), homes.versions().failovers());
+    CodecSupport.list(out, homes.all(), HomeCodecs::moved);
+    CodecSupport.list(out, homes.history(), HomeCodecs::change);
+  }
+
+  static MovedHomes homes(ByteReader in) throws FormatException {
+    HomeVersions versions = new HomeVersions(version(in), versions(in));
+    List<MovedScope> scopes = CodecSupport.list(in, HomeCodecs::moved);
+    List<HomeChange> history = CodecSupport.list(in, HomeCodecs::change);
+    MovedHomes homes = MovedHomes.of(versions, scopes, history);
+    if (!homes.all().equals(scopes) || history.size() > MovedHomes.HISTORY_MAX) {
+      throw FormatException.malformed(
+          "moved homes are not ascending, or their history is too long");
+    }
+    return homes;
+  }
+
+  private static void moved(ByteWriter out, MovedScope moved) {
+    TableCodecs.name(out, moved.table());
+    scope(out, moved.scope());
+    region(out, moved.home());
+    versions(out.u32(moved.epoch()), moved.former());
+    CodecSupport.optional(out.u8(moved.reason().number()), moved.time(), HomeCodecs::time);
+    CodecSupport.list(out, moved.takenFrom(), HomeCodecs::region);
+  }
+
+  private static MovedScope moved(ByteReader in) throws FormatException {
+    return new MovedScope(
+        TableCodecs.name(in),
+        scope(in),
+        TopologyCodecs.region(in),
+        version(in),
+        versions(in),
+        reason(in),
+        CodecSupport.optional(in, HomeCodecs::time),
+        CodecSupport.list(in, TopologyCodecs::region));
+  }
+
+  private static void change(ByteWriter out, HomeChange change) {
+    time(out.u32(change.version()).string(change.requestId()), change.time());
+    CodecSupport.<HomeChange.Rows>optional(
+        out.u8(change.reason().number()),
+        change.rows(),
+        (to, rows) -> {
+          TableCodecs.name(to, rows.table());
+          scope(to, rows.scope());
+        });
+    CodecSupport.list(out, change.from(), HomeCodecs::region);
+    CodecSupport.list(out, change.to(), HomeCodecs::region);
+  }
+
+  private static HomeChange change(ByteReader in) throws FormatException {
+    return new HomeChange(
+        version(in),
+        in.string(),
+        time(in),
+        reason(in),
+        CodecSupport.optional(in, from -> new HomeChange.Rows(TableCodecs.name(from), scope(from))),
+        CodecSupport.list(in, TopologyCodecs::region),
+        CodecSupport.list(in, TopologyCodecs::region));
+  }
+
+  private static void request(ByteWriter out, HomeRequest request) {
+    time(out.string(request.id()).u32(request.homeVersion()), request.time());
+  }
+
+  private static HomeRequest request(ByteReader in) throws FormatException {
+    return new HomeRequest(in.string(), version(in), time(in));
+  }
+
+  private static void scope(ByteWriter out, ScopeId scope) {
+    out.u8(scope.kind().number()).raw(scope.token());
+    CodecSupport.optional(out, scope.name(), ByteWriter::string);
+  }
+
+  private static ScopeId scope(ByteReader in) throws FormatException {
+    return new ScopeId(
+        CodecSupport.enumConstant(in, ScopeId.Kind.values(), ScopeId.Kind::number, "scope"),
+        token(in),
+        CodecSupport.optional(in, ByteReader::string));
+  }
+
+  private static void versions(ByteWriter out, SortedMap<Region, Integer> versions) {
+    out.varint(versions.size());
+    versions.forEach((region, version) -> out.string(region.name()).u32(version));
+  }
+
+  private static SortedMap<Region, Integer> versions(ByteReader in) throws FormatException {
+    SortedMap<Region, Integer> versions = new TreeMap<>();
+    CodecSupport.map(
+            in,
+            from -> new RegionVersion(TopologyCodecs.region(from), version(from)),
+            RegionVersion::region)
+        .forEach((region, each) -> versions.put(region, each.version()));
+    return versions;
+  }
+
+  private static void time(ByteWriter out, Instant time) {
+    out.u64(time.toEpochMilli());
+  }
+
+  private static Instant time(ByteReader in) throws FormatException {
+    return Instant.ofEpochMilli(in.u64());
+  }
+
+  private static Bytes token(ByteReader in) throws FormatException {
+    return in.raw(HomeOverrides.TOKEN_BYTES);
+  }
+
+  private static int version(ByteReader in) throws FormatException {
+    return in.nonNegativeInt("home version");
+  }
+
+  private static MoveReason reason(ByteReader in) throws FormatException {
+    return CodecSupport.enumConstant(in, MoveReason.values(), MoveReason::number, "reason");
+  }
+
+  private static void region(ByteWriter out, Region region) {
+    out.string(region.name());
+  }
+}
