@@ -77,6 +77,9 @@ class GoldenFilesTest {
               "conflict-record.hex",
               "f62ab6f1b51a7a948c5296119e8dabc71c89382f699922fcac520bbca3ba4720"),
           entry(
+              "conflict-record-late.hex",
+              "eaeac6117e2de70e28730c45f877a5a85a2d8e8d84f0c426d53f33ac95c52156"),
+          entry(
               "record-siblings.hex",
               "63f927c7541073604b703cc5958d6ed4d677bfcf980432a2479e31218dd4f21b"),
           entry(
@@ -351,6 +354,18 @@ class GoldenFilesTest {
 
     assertThat(ConflictCodec.decode(LYON, golden)).isEqualTo(LOST);
     assertThat(ConflictCodec.encode(LOST)).isEqualTo(golden);
+  }
+
+  @Test
+  void conflictRecordOfLateVersion() throws Exception {
+    Bytes golden = GoldenFile.named("conflict-record-late.hex").content();
+    Version winner = new Version(3, YOUNGER.version().stamp());
+    ConflictRecord late =
+        ConflictRecord.late(LYON, OLDER, winner, HlcTimestamp.of(MILLIS, 44))
+            .in(ConflictRecord.State.REPLAYED);
+
+    assertThat(ConflictCodec.decode(LYON, golden)).isEqualTo(late);
+    assertThat(ConflictCodec.encode(late)).isEqualTo(golden);
   }
 
   @Test

@@ -7,19 +7,24 @@ import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.row.ChangeBatch;
 import dev.isochrone.model.row.OriginPartition;
+import dev.isochrone.placement.Directory;
 import dev.isochrone.replication.Inbox;
 import dev.isochrone.replication.driver.PartitionDelivery;
 import dev.isochrone.zone.gateway.Gateway;
+import dev.isochrone.zone.partition.ApplyResult;
 import dev.isochrone.zone.partition.DepartureRefusals;
+import dev.isochrone.zone.partition.LateChangeFinder;
 import dev.isochrone.zone.partition.PartitionReplica;
 import dev.isochrone.zone.store.record.Cursor;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.IntFunction;
+import java.util.function.Supplier;
 
 /** Delivers incoming changes to the partitions that this node leads. Thread-safe; never blocks. */
 final class LocalPartitionDelivery implements PartitionDelivery {
   private final Region region;
+  private final Supplier<Directory> directory;
   private final Gateway.Replicas replicas;
   private final IntFunction<Optional<Endpoint>> leaders;
 
@@ -29,8 +34,12 @@ final class LocalPartitionDelivery implements PartitionDelivery {
    * @param leaders finds the leader of a partition that this node does not lead, if known
    */
   LocalPartitionDelivery(
-      Region region, Gateway.Replicas replicas, IntFunction<Optional<Endpoint>> leaders) {
+      Region region,
+      Supplier<Directory> directory,
+      Gateway.Replicas replicas,
+      IntFunction<Optional<Endpoint>> leaders) {
     this.region = region;
+    this.directory = directory;
     this.replicas = replicas;
     this.leaders = leaders;
   }
@@ -62,10 +71,11 @@ final class LocalPartitionDelivery implements PartitionDelivery {
         : CompletableFuture.completedFuture(progress(replica.get(), origin));
   }
 
-  private static CompletableFuture<Outcome<Inbox.Applied>> receive(
+  private CompletableFuture<Outcome<Inbox.Applied>> receive(
       PartitionReplica replica, ChangeBatch batch) {
-    return replica
-        .receive(batch)
+    return new LateChangeFinder(region, directory.get())
+        .classify(batch, replica.metadata().tables().freeze())
+        .fold(replica::receive, LocalPartitionDelivery::<ApplyResult.Received>refused)
         .thenApply(outcome -> outcome.map(received -> applied(received.cursor())));
   }
 
@@ -82,7 +92,7 @@ final class LocalPartitionDelivery implements PartitionDelivery {
     return new Inbox.Applied(cursor.sequence(), cursor.frontier());
   }
 
-  private static CompletableFuture<Outcome<Inbox.Applied>> refused(Refusal refusal) {
+  private static <T> CompletableFuture<Outcome<T>> refused(Refusal refusal) {
     return CompletableFuture.completedFuture(Outcome.refused(refusal));
   }
 }

@@ -29,7 +29,7 @@ record Preambles(RegionEntry region, boolean hasControllers) {
         directory.tables().values().stream().map(Preambles::rule).toList(),
         hasControllers ? directory.lastTableId() : 0,
         directory.departures(),
-        directory.overrides().versions().current());
+        directory.overrides().versions());
   }
 
   /** The regions that receive this one's changes. */

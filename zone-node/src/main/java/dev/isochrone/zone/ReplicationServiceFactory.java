@@ -49,6 +49,7 @@ record ReplicationServiceFactory(
     LocalPartitionDelivery localDelivery =
         new LocalPartitionDelivery(
             region.region(),
+            directory,
             replicas,
             partition -> gateway.leader(partition).map(NodeEntry::client));
     PartitionDelivery delivery =

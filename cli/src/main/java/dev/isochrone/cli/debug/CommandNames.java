@@ -120,4 +120,9 @@ final class CommandNames implements Command.Cases<String> {
   public String freeze(Command.FreezeHomes freeze) {
     return "freeze";
   }
+
+  @Override
+  public String settle(Command.Settle settle) {
+    return "settle";
+  }
 }

@@ -30,7 +30,8 @@ public record Change(long sequence, Kind kind, StoredKey key, Bytes record) {
      */
     COPY(10),
     /**
-     * The conflict record of a departed region's version, in either state: {@link ConflictCodec}.
+     * A conflict record from any region, in any state: {@link ConflictCodec}. Its version is late,
+     * settled, or of a departed region.
      */
     CONFLICT_COPY(11);
 
@@ -88,7 +89,7 @@ public record Change(long sequence, Kind kind, StoredKey key, Bytes record) {
     return new Change(sequence, Kind.CONFLICT, conflict.key(), ConflictCodec.encode(conflict));
   }
 
-  /** A change that reports a lost version of a departed region, or withdraws that report. */
+  /** A change that carries a conflict record as it is, whichever region wrote the version. */
   public static Change conflictCopy(long sequence, ConflictRecord conflict) {
     return new Change(sequence, Kind.CONFLICT_COPY, conflict.key(), ConflictCodec.encode(conflict));
   }
@@ -124,8 +125,7 @@ public record Change(long sequence, Kind kind, StoredKey key, Bytes record) {
       }
       case CONFLICT, CONFLICT_COPY -> {
         ConflictRecord conflict = ConflictCodec.decode(key, record);
-        Stamp loser = conflict.loser().version().stamp();
-        yield new Subject(loser, loser.at().max(conflict.winner().stamp().at()));
+        yield new Subject(conflict.loser().version().stamp(), conflict.latest());
       }
       case CONFLICT_WITHDRAWN -> {
         Stamp stamp = withdrawn().loser();

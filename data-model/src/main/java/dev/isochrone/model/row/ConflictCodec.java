@@ -1,5 +1,6 @@
 package dev.isochrone.model.row;
 
+import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.Version;
 import dev.isochrone.model.bytes.ByteReader;
 import dev.isochrone.model.bytes.ByteWriter;
@@ -8,6 +9,7 @@ import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.model.bytes.FormatException.Problem;
 import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.model.table.ConflictPolicy;
+import java.util.Optional;
 
 /** Encodes conflict records: docs/formats.md, section 6.1. */
 public final class ConflictCodec {
@@ -16,20 +18,23 @@ public final class ConflictCodec {
 
   private static final int FORMAT = 1;
 
+  /** Takes the place of the policy in the record of a late version. */
+  private static final int LATE = 128;
+
   private ConflictCodec() {}
 
   /** Encodes a conflict record without its key, which is stored separately. */
   public static Bytes encode(ConflictRecord conflict) {
     Bytes loser = RecordCodec.encode(conflict.key(), conflict.loser());
-    return new ByteWriter(OVERHEAD_BYTES + loser.length())
-        .u8(FORMAT)
-        .u8(conflict.state().number())
-        .u8(conflict.policy().number())
-        .u32(conflict.policyVersion())
-        .u32(conflict.winner().homeEpoch())
-        .stamp(conflict.winner().stamp())
-        .raw(loser)
-        .toBytes();
+    ByteWriter out = new ByteWriter(OVERHEAD_BYTES + loser.length());
+    out.u8(FORMAT).u8(conflict.state().number());
+    conflict
+        .arrivedLate()
+        .ifPresentOrElse(
+            arrived -> out.u8(LATE).hlc(arrived),
+            () -> out.u8(conflict.policy().number()).u32(conflict.policyVersion()));
+    out.u32(conflict.winner().homeEpoch()).stamp(conflict.winner().stamp());
+    return out.raw(loser).toBytes();
   }
 
   /** Decodes a conflict record and verifies the checksum of the lost version against the key. */
@@ -38,11 +43,14 @@ public final class ConflictCodec {
     in.checkFormat(FORMAT, "conflict record");
     ConflictRecord.State state = state(in.u8());
     int policy = in.u8();
-    int policyVersion = in.nonNegativeInt("policy version");
+    Optional<HlcTimestamp> arrivedLate = policy == LATE ? Optional.of(in.hlc()) : Optional.empty();
+    int policyVersion = policy == LATE ? 0 : in.nonNegativeInt("policy version");
     Version winner = new Version(in.nonNegativeInt("home epoch"), in.stamp());
     RowVersion loser = RecordCodec.decode(key, in.rest());
     try {
-      return new ConflictRecord(key, loser, winner, policy(policy), policyVersion, state);
+      return arrivedLate.isPresent()
+          ? ConflictRecord.late(key, loser, winner, arrivedLate.get()).in(state)
+          : new ConflictRecord(key, loser, winner, policy(policy), policyVersion, state);
     } catch (IllegalArgumentException e) {
       throw FormatException.malformed("conflict record: " + e.getMessage());
     }

@@ -1,8 +1,10 @@
 package dev.isochrone.model.row;
 
+import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.Version;
 import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.model.table.ConflictPolicy;
+import java.util.Optional;
 
 /**
  * Records that an acknowledged version was lost, because it was replaced by a writer that had not
@@ -10,9 +12,13 @@ import dev.isochrone.model.table.ConflictPolicy;
  * and is identical in all regions. If that region departs, several others may create it, and their
  * records are {@link #merged}.
  *
+ * <p>A row with a home only loses <b>late</b> versions, which reached its heir after a failover.
+ * The heir creates their records: docs/adr/0037.
+ *
  * @param winner the version that replaced the lost one; it may have been replaced since
  * @param policy the conflict policy that decided
  * @param policyVersion the version of the table's conflict policy
+ * @param arrivedLate when a late version reached the heir; the policy is {@code LWW} then
  */
 public record ConflictRecord(
     StoredKey key,
@@ -20,7 +26,8 @@ public record ConflictRecord(
     Version winner,
     ConflictPolicy policy,
     int policyVersion,
-    State state) {
+    State state,
+    Optional<HlcTimestamp> arrivedLate) {
 
   /**
    * The state of a conflict record. It only moves forward. The numbers are part of stored records.
@@ -34,7 +41,11 @@ public record ConflictRecord(
      * The version's region has not decided yet. The record stays in the region that made it,
      * hidden, and becomes a loss if the version's region is lost. It precedes the other states.
      */
-    UNDECIDED(3);
+    UNDECIDED(3),
+    /** An operator has given the version up. */
+    DROPPED(4),
+    /** An operator has written the version again. */
+    REPLAYED(5);
 
     private final int number;
 
@@ -45,6 +56,24 @@ public record ConflictRecord(
     int number() {
       return number;
     }
+  }
+
+  /** The record of a version of a multi-master row. */
+  public ConflictRecord(
+      StoredKey key,
+      RowVersion loser,
+      Version winner,
+      ConflictPolicy policy,
+      int policyVersion,
+      State state) {
+    this(key, loser, winner, policy, policyVersion, state, Optional.empty());
+  }
+
+  /** The record of a version that reached the heir of its row too late. */
+  public static ConflictRecord late(
+      StoredKey key, RowVersion loser, Version winner, HlcTimestamp arrived) {
+    return new ConflictRecord(
+        key, loser, winner, ConflictPolicy.LWW, 0, State.RECORDED, Optional.of(arrived));
   }
 
   public ConflictRecord {
@@ -66,18 +95,34 @@ public record ConflictRecord(
 
   /** A copy with this state. */
   public ConflictRecord in(State state) {
-    return new ConflictRecord(key, loser, winner, policy, policyVersion, state);
+    return new ConflictRecord(key, loser, winner, policy, policyVersion, state, arrivedLate);
+  }
+
+  /** Whether an operator has replayed or dropped the version. */
+  public boolean isSettled() {
+    return state == State.DROPPED || state == State.REPLAYED;
+  }
+
+  /** The greatest timestamp in the record. */
+  public HlcTimestamp latest() {
+    HlcTimestamp written = loser.version().stamp().at().max(winner.stamp().at());
+    return written.max(arrivedLate.orElse(written));
   }
 
   /**
-   * Joins two records of one loser, in any order: the least winner counts, and a withdrawal stays.
-   * A decided record replaces an undecided one.
+   * Joins two records of one loser, in any order: the least winner and the greatest state count. A
+   * decided record replaces an undecided one.
    */
   public ConflictRecord merged(ConflictRecord other) {
     if (isDecided() != other.isDecided()) {
       return isDecided() ? this : other;
     }
-    ConflictRecord least = winner.compareTo(other.winner) <= 0 ? this : other;
-    return least.in(state == State.WITHDRAWN ? state : other.state);
+    int order =
+        winner.equals(other.winner)
+            ? arrivedLate
+                .orElse(HlcTimestamp.MIN)
+                .compareTo(other.arrivedLate.orElse(HlcTimestamp.MIN))
+            : winner.compareTo(other.winner);
+    return (order <= 0 ? this : other).in(state.number > other.state.number ? state : other.state);
   }
 }

@@ -10,10 +10,18 @@ import dev.isochrone.model.bytes.FormatException;
  * docs/adr/0035.
  *
  * @param at a closed timestamp that covers all such writes that it took
+ * @param hasFailovers whether the directory of this version marks a region as failed over
  */
-public record Freeze(int homeVersion, HlcTimestamp at) {
+public record Freeze(int homeVersion, HlcTimestamp at, boolean hasFailovers) {
   /** No home has moved yet. */
   public static final Freeze NONE = new Freeze(0, HlcTimestamp.MIN);
+
+  private static final int HAS_FAILOVERS = 1 << 31;
+
+  /** The freeze of a version that marks no failover. */
+  public Freeze(int homeVersion, HlcTimestamp at) {
+    this(homeVersion, at, /* hasFailovers= */ false);
+  }
 
   public Freeze {
     if (homeVersion < 0) {
@@ -27,10 +35,11 @@ public record Freeze(int homeVersion, HlcTimestamp at) {
   }
 
   public ByteWriter write(ByteWriter out) {
-    return out.u32(homeVersion).hlc(at);
+    return out.u32(homeVersion | (hasFailovers ? HAS_FAILOVERS : 0)).hlc(at);
   }
 
   public static Freeze read(ByteReader in) throws FormatException {
-    return new Freeze(in.nonNegativeInt("home version"), in.hlc());
+    int word = in.u32();
+    return new Freeze(word & ~HAS_FAILOVERS, in.hlc(), (word & HAS_FAILOVERS) != 0);
   }
 }

@@ -39,9 +39,11 @@ final class ReplicatedWrites {
   private final Region region;
   private final Supplier<Directory> directory;
 
-  @GuardedBy("this") private int waiting;
+  @GuardedBy("this")
+  private int waiting;
 
-  @GuardedBy("this") private long waitingBytes;
+  @GuardedBy("this")
+  private long waitingBytes;
 
   ReplicatedWrites(Region region, Supplier<Directory> directory) {
     this.region = region;
@@ -79,7 +81,19 @@ final class ReplicatedWrites {
         .thenCompose(ifDone(version -> awaitPeers(replica, peers, required, version, answerBy)))
         .thenCompose(
             ifDone(version -> awaitNextHolders(replica, row, concern, peers, version, answerBy)))
+        .thenCompose(ifDone(version -> checkNotFailedOver(row, version)))
         .whenComplete((outcome, failure) -> release(bytes));
+  }
+
+  /** An heir acknowledges late writes too, although it only puts them into the conflict log. */
+  private CompletableFuture<Outcome<Version>> checkNotFailedOver(LocatedRow row, Version version) {
+    return CompletableFuture.completedFuture(
+        row.isHomed() && directory.get().overrides().versions().failovers().containsKey(region)
+            ? Outcome.refused(
+                Refusal.of(
+                    RefusalCode.OUTCOME_UNKNOWN,
+                    "this region was failed over; the write is in the row or in the conflict log"))
+            : Outcome.done(version));
   }
 
   private static Function<Outcome<Version>, CompletableFuture<Outcome<Version>>> ifDone(

@@ -7,6 +7,7 @@ import dev.isochrone.model.request.SessionSequence;
 import dev.isochrone.model.row.ChangeBatch;
 import dev.isochrone.model.row.ConflictId;
 import dev.isochrone.model.row.RowKey;
+import dev.isochrone.model.row.Settlement;
 import dev.isochrone.placement.Departure;
 import dev.isochrone.zone.store.record.ActiveRule;
 import dev.isochrone.zone.store.record.PartitionIdentity;
@@ -22,6 +23,11 @@ public sealed interface Command {
    * compile until it handles the new kind.
    */
   <R> R fold(Cases<R> cases);
+
+  /** Whether the command can create versions, and so uses one of its entry's timestamps. */
+  default boolean usesTimestamp() {
+    return false;
+  }
 
   /** One method for each kind of command. */
   interface Cases<R> {
@@ -60,6 +66,8 @@ public sealed interface Command {
     R handOver(HandOver handOver);
 
     R freeze(FreezeHomes freeze);
+
+    R settle(Settle settle);
   }
 
   /**
@@ -113,13 +121,28 @@ public sealed interface Command {
     }
 
     @Override
+    public boolean usesTimestamp() {
+      return true;
+    }
+
+    @Override
     public <R> R fold(Cases<R> cases) {
       return cases.write(this);
     }
   }
 
   /** Applies changes of a partition in another region. */
-  record Remote(ChangeBatch batch) implements Command {
+  record Remote(ChangeBatch batch, LateChanges late) implements Command {
+    /** A batch in a cluster without a failover. */
+    public Remote(ChangeBatch batch) {
+      this(batch, LateChanges.NONE);
+    }
+
+    @Override
+    public boolean usesTimestamp() {
+      return !late.candidates().isEmpty();
+    }
+
     @Override
     public <R> R fold(Cases<R> cases) {
       return cases.remote(this);
@@ -326,10 +349,29 @@ public sealed interface Command {
   }
 
   /** Refuses later writes of rows with a home that an older home version routed: docs/adr/0035. */
-  record FreezeHomes(int homeVersion) implements Command {
+  record FreezeHomes(int homeVersion, boolean hasFailovers) implements Command {
+    /** The freeze of a version that marks no failover. */
+    public FreezeHomes(int homeVersion) {
+      this(homeVersion, /* hasFailovers= */ false);
+    }
+
     @Override
     public <R> R fold(Cases<R> cases) {
       return cases.freeze(this);
+    }
+  }
+
+  /** Replays or drops a lost version, once: docs/adr/0037. It is routed like a write of its row. */
+  record Settle(ConflictId id, Settlement settlement, Mutation.RoutedBy routedBy)
+      implements Command {
+    @Override
+    public boolean usesTimestamp() {
+      return true;
+    }
+
+    @Override
+    public <R> R fold(Cases<R> cases) {
+      return cases.settle(this);
     }
   }
 }

@@ -13,11 +13,13 @@ import dev.isochrone.model.row.ChangeBatchCodec;
 import dev.isochrone.model.row.ConflictId;
 import dev.isochrone.model.row.OriginPartition;
 import dev.isochrone.model.row.RowKey;
+import dev.isochrone.model.row.Settlement;
 import dev.isochrone.placement.SlotRange;
 import dev.isochrone.zone.store.record.DepartureCodec;
 import dev.isochrone.zone.store.record.PartitionIdentity;
 import dev.isochrone.zone.store.record.RuleCodec;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 
@@ -41,6 +43,9 @@ final class CommandCodec {
   private static final int KEEP_UNDECIDED = 29;
   private static final int HAND_OVER = 30;
   private static final int FREEZE = 31;
+  private static final int FREEZE_WITH_FAILOVERS = 32;
+  private static final int CLASSIFIED_REMOTE = 33;
+  private static final int SETTLE = 34;
 
   private static final Encoder ENCODER = new Encoder();
 
@@ -81,7 +86,10 @@ final class CommandCodec {
             case RESEND -> new Command.Resend(StoredKey.decode(body.bytes()));
             case KEEP_UNDECIDED -> new Command.KeepUndecided();
             case HAND_OVER -> new Command.HandOver(rows(body));
-            case FREEZE -> new Command.FreezeHomes(body.nonNegativeInt("home version"));
+            case FREEZE, FREEZE_WITH_FAILOVERS ->
+                new Command.FreezeHomes(body.nonNegativeInt("home version"), kind != FREEZE);
+            case CLASSIFIED_REMOTE -> classifiedRemote(body);
+            case SETTLE -> settle(body);
             default -> throw new FormatException(Problem.NEWER_FORMAT, "command of kind " + kind);
           };
       body.checkEnd("command");
@@ -163,6 +171,26 @@ final class CommandCodec {
     return new Command.Remove(rows, conflicts);
   }
 
+  private static Command.Remote classifiedRemote(ByteReader in) throws FormatException {
+    LateChanges late = LateChanges.read(in);
+    return new Command.Remote(ChangeBatchCodec.decode(in.rest()), late);
+  }
+
+  private static Command.Settle settle(ByteReader in) throws FormatException {
+    int number = in.u8();
+    Settlement settlement =
+        Arrays.stream(Settlement.values())
+            .filter(known -> known.number() == number)
+            .findAny()
+            .orElseThrow(() -> new FormatException(Problem.NEWER_FORMAT, "settlement " + number));
+    Mutation.RoutedBy routedBy =
+        new Mutation.RoutedBy(
+            in.nonNegativeInt("rule version"),
+            in.nonNegativeInt("home epoch"),
+            in.nonNegativeInt("home version"));
+    return new Command.Settle(ConflictId.decode(in.bytes()), settlement, routedBy);
+  }
+
   private static boolean flag(String name, int number) throws FormatException {
     if (number > 1) {
       throw FormatException.malformed(name + " " + number);
@@ -190,7 +218,10 @@ final class CommandCodec {
 
     @Override
     public Bytes remote(Command.Remote remote) {
-      return framed(REMOTE, new ByteWriter().raw(ChangeBatchCodec.encode(remote.batch())));
+      Bytes batch = ChangeBatchCodec.encode(remote.batch());
+      return remote.late().equals(LateChanges.NONE)
+          ? framed(REMOTE, new ByteWriter().raw(batch))
+          : framed(CLASSIFIED_REMOTE, remote.late().write(new ByteWriter()).raw(batch));
     }
 
     @Override
@@ -287,7 +318,17 @@ final class CommandCodec {
 
     @Override
     public Bytes freeze(Command.FreezeHomes freeze) {
-      return framed(FREEZE, new ByteWriter().u32(freeze.homeVersion()));
+      return framed(
+          freeze.hasFailovers() ? FREEZE_WITH_FAILOVERS : FREEZE,
+          new ByteWriter().u32(freeze.homeVersion()));
+    }
+
+    @Override
+    public Bytes settle(Command.Settle settle) {
+      Mutation.RoutedBy by = settle.routedBy();
+      ByteWriter out = new ByteWriter().u8(settle.settlement().number());
+      out.u32(by.ruleVersion()).u32(by.homeEpoch()).u32(by.homeVersion());
+      return framed(SETTLE, out.bytes(settle.id().encode()));
     }
 
     private static ByteWriter withStep(ByteWriter out, RowStep step) {

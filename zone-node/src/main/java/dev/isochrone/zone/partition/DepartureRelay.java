@@ -20,7 +20,7 @@ public final class DepartureRelay {
 
   public DepartureRelay(PartitionReplica replica) {
     this.replica = replica;
-    this.pass = new RowPass(replica, DepartureRelay::mayNeedRelay);
+    this.pass = new RowPass(replica, this::mayNeedRelay);
   }
 
   /**
@@ -46,11 +46,12 @@ public final class DepartureRelay {
   }
 
   /** Apply looks at the siblings and conflict records of multi-master rows. */
-  private static boolean mayNeedRelay(PartitionMetadata metadata, KeyedRow row) {
+  private boolean mayNeedRelay(PartitionMetadata metadata, KeyedRow row) {
     ActiveRule rule = metadata.tables().rules().get(row.key().tableId());
     return rule != null
         && !rule.isDropped()
         && (rule.policy().isPresent()
-            || metadata.tables().departures().needsRelay(row.row().version().stamp()));
+            || metadata.tables().departures().needsRelay(row.row().version().stamp())
+            || replica.store().conflicts().hasLate(row));
   }
 }

@@ -24,7 +24,7 @@ public record LogEntry(HlcTimestamp at, HlcTimestamp closed, List<Command> comma
   public static int timestampCount(List<Command> commands) {
     int writes = 0;
     for (Command command : commands) {
-      writes += command instanceof Command.Write ? 1 : 0;
+      writes += command.usesTimestamp() ? 1 : 0;
     }
     return Math.max(1, writes);
   }
@@ -53,6 +53,6 @@ public record LogEntry(HlcTimestamp at, HlcTimestamp closed, List<Command> comma
   }
 
   private static boolean hasWrites(List<Command> commands) {
-    return commands.stream().anyMatch(Command.Write.class::isInstance);
+    return commands.stream().anyMatch(Command::usesTimestamp);
   }
 }

@@ -2,6 +2,7 @@ package dev.isochrone.zone.partition;
 
 import com.google.common.collect.Sets;
 import dev.isochrone.model.Origin;
+import dev.isochrone.model.table.HomeVersions;
 import dev.isochrone.placement.Departure;
 import dev.isochrone.zone.store.record.ActiveRule;
 import dev.isochrone.zone.store.record.PartitionIdentity;
@@ -18,7 +19,7 @@ import java.util.TreeSet;
  * when they are applied.
  *
  * @param lastTableId tables up to this id that have no rule here were dropped; 0: unknown
- * @param homeVersion the one that the log must freeze
+ * @param homeVersions the log must freeze the current one
  */
 public record LogPreamble(
     PartitionIdentity identity,
@@ -26,7 +27,7 @@ public record LogPreamble(
     List<ActiveRule> rules,
     int lastTableId,
     List<Departure> departures,
-    int homeVersion) {
+    HomeVersions homeVersions) {
   public LogPreamble {
     peers = List.copyOf(peers);
     rules = List.copyOf(rules);
@@ -40,7 +41,7 @@ public record LogPreamble(
       List<ActiveRule> rules,
       int lastTableId,
       List<Departure> departures) {
-    this(identity, peers, rules, lastTableId, departures, 0);
+    this(identity, peers, rules, lastTableId, departures, HomeVersions.NONE);
   }
 
   /** A preamble that does not say which tables were dropped and which regions departed. */
@@ -96,8 +97,9 @@ public record LogPreamble(
     departures.stream()
         .filter(departure -> !metadata.tables().departures().hasReached(departure))
         .forEach(departure -> commands.add(new Command.Depart(departure)));
-    if (metadata.tables().freeze().homeVersion() < homeVersion) {
-      commands.add(new Command.FreezeHomes(homeVersion));
+    if (metadata.tables().freeze().homeVersion() < homeVersions.current()) {
+      commands.add(
+          new Command.FreezeHomes(homeVersions.current(), !homeVersions.failovers().isEmpty()));
     }
     return commands;
   }

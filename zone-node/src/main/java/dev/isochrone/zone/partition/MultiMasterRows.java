@@ -253,7 +253,7 @@ public record MultiMasterRows(
   private void keep(RowChangeSet changes, ConflictRecord conflict, boolean isDisplacedRow) {
     Origin origin = conflict.id().origin();
     if (departures.wasLost(origin) || (isDisplacedRow && departures.contains(origin))) {
-      changes.decideForDeparted(conflict);
+      changes.shareConflict(conflict);
     } else if (departures.keepsUndecided() && !departures.isSealed(origin)) {
       changes.putConflict(conflict.in(ConflictRecord.State.UNDECIDED));
     }
@@ -286,7 +286,7 @@ public record MultiMasterRows(
     } else if (isRecorded && conflict.id().origin().equals(self)) {
       changes.withdrawConflict(conflict);
     } else if (isRecorded && departures.contains(conflict.id().origin())) {
-      changes.decideForDeparted(conflict.in(ConflictRecord.State.WITHDRAWN));
+      changes.shareConflict(conflict.in(ConflictRecord.State.WITHDRAWN));
     }
   }
 

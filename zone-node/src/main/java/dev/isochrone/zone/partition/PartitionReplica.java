@@ -259,6 +259,10 @@ public final class PartitionReplica implements AutoCloseable {
     return stateMachine.peerWaits().await(quorum, deadline);
   }
 
+  public CompletableFuture<Outcome<ApplyResult.Received>> receive(ChangeBatch batch) {
+    return receive(new Command.Remote(batch));
+  }
+
   /**
    * Applies a batch of another region and returns the new cursor of its origin partition. If
    * earlier changes are missing, nothing is applied and the cursor stays where it was.
@@ -268,14 +272,14 @@ public final class PartitionReplica implements AutoCloseable {
    * regions can't block each other: batches without changes, acknowledgements ({@link #recordAck}),
    * which allow the outbox to be trimmed, pauses, and {@link #closeTimestamp}.
    */
-  public CompletableFuture<Outcome<ApplyResult.Received>> receive(ChangeBatch batch) {
+  public CompletableFuture<Outcome<ApplyResult.Received>> receive(Command.Remote remote) {
     Optional<Refusal> refusal =
-        checkClock().or(() -> batch.changes().isEmpty() ? Optional.empty() : checkSpace());
+        checkClock().or(() -> remote.batch().changes().isEmpty() ? Optional.empty() : checkSpace());
     if (refusal.isPresent()) {
       return CompletableFuture.completedFuture(Outcome.refused(refusal.get()));
     }
     return commit
-        .submit(new Command.Remote(batch))
+        .submit(remote)
         .thenApply(
             result ->
                 result instanceof ApplyResult.Received received

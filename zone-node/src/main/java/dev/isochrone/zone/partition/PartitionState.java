@@ -134,7 +134,7 @@ public final class PartitionState {
     List<ApplyResult> results = new ArrayList<>(entry.commands().size());
     CommandApplier applier = new CommandApplier(entry.at());
     for (Command command : entry.commands()) {
-      results.add(command.fold(applier));
+      results.add(applier.apply(command));
     }
     boolean hasOutboxChanges = rows.endEntry();
     sessions.endEntry(entry.at());
@@ -187,26 +187,38 @@ public final class PartitionState {
   /** Applies the commands of one entry, in order. */
   private final class CommandApplier implements Command.Cases<ApplyResult> {
     private final HlcTimestamp entryAt;
-    private HlcTimestamp nextWrite;
+    private HlcTimestamp commandAt;
 
     CommandApplier(HlcTimestamp at) {
       entryAt = at;
-      nextWrite = at;
+      commandAt = at;
+    }
+
+    ApplyResult apply(Command command) {
+      ApplyResult result = command.fold(this);
+      commandAt = command.usesTimestamp() ? commandAt.next() : commandAt; // Also if refused.
+      return result;
     }
 
     @Override
     public ApplyResult write(Command.Write write) {
-      HlcTimestamp at = nextWrite;
-      nextWrite = at.next(); // A refused write uses its timestamp too.
-      if (identity.isEmpty()) {
-        return refused(RefusalCode.NOT_READY, "the partition is not initialized yet");
-      }
-      if (lineage.loss().isPresent()) {
-        return new ApplyResult.Refused(LossRefusal.of(lineage.loss().get()));
-      }
-      return write.session().isPresent()
-          ? writeInSession(write, write.session().get(), at)
-          : execute(write, at);
+      return checkWritable()
+          .orElseGet(
+              () ->
+                  write.session().isPresent()
+                      ? writeInSession(write, write.session().get(), commandAt)
+                      : execute(write, commandAt));
+    }
+
+    @Override
+    public ApplyResult settle(Command.Settle settle) {
+      return checkWritable().orElseGet(() -> rows.settle(settle, routingRules(), commandAt));
+    }
+
+    private Optional<ApplyResult> checkWritable() {
+      return identity.isEmpty()
+          ? Optional.of(refused(RefusalCode.NOT_READY, "the partition is not initialized yet"))
+          : lineage.loss().map(loss -> new ApplyResult.Refused(LossRefusal.of(loss)));
     }
 
     private ApplyResult execute(Command.Write write, HlcTimestamp at) {
@@ -214,8 +226,7 @@ public final class PartitionState {
     }
 
     private RoutingRules routingRules() {
-      return new RoutingRules(
-          rules, identity.orElseThrow(), peers.values(), departures, freeze.homeVersion());
+      return new RoutingRules(rules, identity.orElseThrow(), peers.values(), departures, freeze);
     }
 
     private ApplyResult writeInSession(
@@ -264,7 +275,8 @@ public final class PartitionState {
         return new ApplyResult.Received(cursor);
       }
       try {
-        Optional<Refusal> refusal = rows.applyRemote(batch, cursor.sequence(), routingRules());
+        Optional<Refusal> refusal =
+            rows.applyRemote(remote, cursor.sequence(), routingRules(), metadata, commandAt);
         if (refusal.isPresent()) {
           return new ApplyResult.Refused(refusal.get());
         }
@@ -445,7 +457,8 @@ public final class PartitionState {
       if (identity.isEmpty()) {
         return refused(RefusalCode.NOT_READY, "the partition is not initialized yet");
       }
-      freeze = freeze.later(new Freeze(command.homeVersion(), time.closed()));
+      freeze =
+          freeze.later(new Freeze(command.homeVersion(), time.closed(), command.hasFailovers()));
       return ApplyResult.Acknowledged.NOTED;
     }
 

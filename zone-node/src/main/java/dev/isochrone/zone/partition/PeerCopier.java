@@ -62,7 +62,9 @@ public final class PeerCopier {
     ActiveRule rule = metadata.tables().rules().get(table);
     return rule != null
         && !rule.isDropped()
-        && (rule.policy().isPresent() || isOwn(metadata, row))
+        && (rule.policy().isPresent()
+            || isOwn(metadata, row)
+            || replica.store().conflicts().hasLate(row))
         && mayReceive(row.key());
   }
 

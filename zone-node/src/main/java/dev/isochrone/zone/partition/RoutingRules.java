@@ -8,6 +8,7 @@ import dev.isochrone.model.Version;
 import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.model.row.Freeze;
 import dev.isochrone.zone.store.record.ActiveRule;
 import dev.isochrone.zone.store.record.Departures;
 import dev.isochrone.zone.store.record.PartitionIdentity;
@@ -21,14 +22,14 @@ import java.util.SortedMap;
  * The routing rules and partition identity that apply checks writes against.
  *
  * @param peers the other regions, also removed ones, whose siblings stay in rows
- * @param homeVersion the last one that the log has frozen
+ * @param freeze the last one in the log
  */
 record RoutingRules(
     SortedMap<Integer, ActiveRule> rules,
     PartitionIdentity identity,
     Collection<PeerProgress> peers,
     Departures departures,
-    int homeVersion) {
+    Freeze freeze) {
   /** The leader writes the rule to the log as soon as its directory has the table. */
   private static final Refusal NEW_TABLE =
       Refusal.later(
@@ -67,7 +68,7 @@ record RoutingRules(
     if (departures.contains(identity.self().origin())) {
       return Optional.of(DepartureRefusals.HOME_MOVING);
     }
-    if (rule.locality().isHomed() && mutation.routedBy().homeVersion() < homeVersion) {
+    if (rule.locality().isHomed() && mutation.routedBy().homeVersion() < freeze.homeVersion()) {
       return Optional.of(HomeRefusals.ROUTED_BEFORE_FREEZE);
     }
     boolean isCurrent =

@@ -15,9 +15,12 @@ import dev.isochrone.model.request.Condition;
 import dev.isochrone.model.row.CausalContext;
 import dev.isochrone.model.row.Change;
 import dev.isochrone.model.row.ChangeBatch;
+import dev.isochrone.model.row.ConflictCodec;
+import dev.isochrone.model.row.ConflictRecord;
 import dev.isochrone.model.row.RecordCodec;
 import dev.isochrone.model.row.RowKey;
 import dev.isochrone.model.row.RowVersion;
+import dev.isochrone.model.row.Settlement;
 import dev.isochrone.model.table.ConflictPolicy;
 import dev.isochrone.zone.store.PartitionStore;
 import dev.isochrone.zone.store.record.ActiveRule;
@@ -25,6 +28,7 @@ import dev.isochrone.zone.store.record.Digest;
 import dev.isochrone.zone.store.record.PartitionMetadata;
 import dev.isochrone.zone.store.record.RowCountKey;
 import dev.isochrone.zone.store.record.StoredRow;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -37,6 +41,11 @@ import org.jspecify.annotations.Nullable;
  * Only the apply thread may use it.
  */
 final class RowApplier {
+  private static final Refusal MORE_LATE_CHANGES =
+      Refusal.later(
+          RefusalCode.OVERLOADED,
+          "the late changes of the batch need another log entry; send it again",
+          Duration.ZERO);
 
   private final PartitionRows rows;
   private final OutboxAppender outbox;
@@ -79,7 +88,8 @@ final class RowApplier {
     RowChangeSet changes = new RowChangeSet(rows, outbox, rules.hasPeers());
     List<Mutation> mutations = write.mutations();
     for (int i = 0; i < mutations.size(); i++) {
-      Optional<ApplyResult.Refused> refused = addMutation(changes, write, i, rules, at);
+      Optional<ApplyResult.Refused> refused =
+          addMutation(changes, write, i, rules, at, RowVersion.CauseOf.WRITE);
       if (refused.isPresent()) {
         return refused.get();
       }
@@ -88,12 +98,42 @@ final class RowApplier {
     return new ApplyResult.Written(rules.versionAt(mutations.get(0), at));
   }
 
+  /** Replays or drops a lost version. Has no effect if that was done, or the record is unknown. */
+  ApplyResult settle(Command.Settle settle, RoutingRules rules, HlcTimestamp at) {
+    Settlement settlement = settle.settlement();
+    Optional<ConflictRecord> found =
+        rows.conflict(settle.id())
+            .filter(conflict -> conflict.isDecided() && conflict.state() != settlement.state());
+    if (found.isEmpty()) {
+      return ApplyResult.Acknowledged.NOTED;
+    }
+    ConflictRecord conflict = found.get();
+    Mutation replay = SettlementRules.replay(conflict, settle.routedBy());
+    RowChangeSet changes = new RowChangeSet(rows, outbox, rules.hasPeers());
+    Optional<ApplyResult.Refused> refused =
+        rules
+            .checkRouting(replay)
+            .or(() -> SettlementRules.check(conflict, settlement, rows.newest(conflict.key())))
+            .map(ApplyResult.Refused::new);
+    if (refused.isEmpty() && settlement != Settlement.DROP) {
+      RowVersion.CauseOf cause = RepeatedVersions.replayOf(conflict.loser().version());
+      refused = addMutation(changes, new Command.Write(List.of(replay)), 0, rules, at, cause);
+    }
+    if (refused.isPresent()) {
+      return refused.get();
+    }
+    changes.shareConflict(conflict.in(settlement.state()));
+    changes.apply();
+    return ApplyResult.Acknowledged.NOTED;
+  }
+
   private Optional<ApplyResult.Refused> addMutation(
       RowChangeSet changes,
       Command.Write write,
       int mutationIndex,
       RoutingRules rules,
-      HlcTimestamp at) {
+      HlcTimestamp at,
+      RowVersion.CauseOf cause) {
     Mutation mutation = write.mutations().get(mutationIndex);
     Optional<Refusal> misrouted = rules.checkRouting(mutation);
     if (misrouted.isPresent()) {
@@ -107,12 +147,12 @@ final class RowApplier {
       return Optional.of(
           new ApplyResult.Refused(newerVersionRefusal(newest.get().version(), version)));
     }
-    if (!isMet(mutation.condition(), newest)) {
+    if (!isMet(mutation.condition(), key, newest)) {
       return Optional.of(conditionFailed(write, mutationIndex, newest));
     }
     ActiveRule rule = rules.forRow(key).orElseThrow();
     if (rule.policy().isEmpty()) {
-      changes.putLocalVersion(key, newRow(mutation, version), newest);
+      changes.putLocalVersion(key, newRow(mutation, version, cause), newest);
       return Optional.empty();
     }
     NewVersion newVersion =
@@ -137,21 +177,44 @@ final class RowApplier {
   }
 
   /**
-   * Applies the changes with sequences above {@code after}, or none of them.
+   * Applies the changes with sequences above {@code after}, or none of them. Late changes are
+   * recorded first, and stay so if the batch is refused.
    *
+   * @param before the state before the entry
    * @return the reason if nothing was applied: a table has no rule here yet, a row belongs to
    *     another partition, or a change contradicts the stored version
    * @throws FormatException if a record is damaged; nothing was applied
    */
-  Optional<Refusal> applyRemote(ChangeBatch batch, long after, RoutingRules rules)
+  Optional<Refusal> applyRemote(
+      Command.Remote remote,
+      long after,
+      RoutingRules rules,
+      PartitionMetadata before,
+      HlcTimestamp at)
       throws FormatException {
+    List<Change> arrived =
+        remote.batch().changes().stream().filter(change -> change.sequence() > after).toList();
+    Optional<Refusal> outdated = remote.late().check(rules.freeze());
+    if (arrived.isEmpty() || outdated.isPresent()) {
+      return arrived.isEmpty() ? Optional.empty() : outdated;
+    } else if (remote.late().candidates().isEmpty()) {
+      return applyChanges(remote.batch(), arrived, rules);
+    }
+    RowChangeSet late = new RowChangeSet(rows, outbox, rules.hasPeers());
+    Optional<List<Change>> others = new LateRows(late, rules, before, at).add(remote, arrived);
+    late.apply();
+    return others.isPresent()
+        ? applyChanges(remote.batch(), others.get(), rules)
+        : Optional.of(MORE_LATE_CHANGES);
+  }
+
+  private Optional<Refusal> applyChanges(
+      ChangeBatch batch, List<Change> arrived, RoutingRules rules) throws FormatException {
     RowChangeSet changes = new RowChangeSet(rows, outbox, rules.hasPeers());
-    for (Change change : batch.changes()) {
-      if (change.sequence() > after) {
-        Optional<Refusal> refusal = addRemoteChange(changes, batch, change, rules);
-        if (refusal.isPresent()) {
-          return refusal;
-        }
+    for (Change change : arrived) {
+      Optional<Refusal> refusal = addRemoteChange(changes, batch, change, rules);
+      if (refusal.isPresent()) {
+        return refusal;
       }
     }
     changes.apply();
@@ -185,6 +248,13 @@ final class RowApplier {
 
   private static Optional<Refusal> addHomedChange(RowChangeSet changes, Change change)
       throws FormatException {
+    if (change.kind() == Change.Kind.CONFLICT_COPY) {
+      ConflictRecord conflict = ConflictCodec.decode(change.key(), change.record());
+      if (conflict.arrivedLate().isPresent()) {
+        changes.putConflict(conflict);
+        return Optional.empty();
+      }
+    }
     if (change.kind() != Change.Kind.ROW && change.kind() != Change.Kind.COPY) {
       return invalid("a conflict record for a row with a home region");
     }
@@ -236,12 +306,14 @@ final class RowApplier {
     return Optional.of(Refusal.of(RefusalCode.INVALID_REQUEST, message));
   }
 
-  private static boolean isMet(Condition condition, Optional<StoredRow> newest) {
+  private static boolean isMet(Condition condition, StoredKey key, Optional<StoredRow> newest) {
     if (condition == Condition.None.NONE) {
       return true;
     }
     if (condition instanceof Condition.IsVersion is) {
-      return newest.isPresent() && newest.get().version().equals(is.version());
+      return newest.isPresent()
+          && (newest.get().version().equals(is.version())
+              || RepeatedVersions.isRewriteOf(key, newest.get(), is.version()));
     }
     return newest.isEmpty() || RecordCodec.isTombstone(newest.get().record());
   }
@@ -259,13 +331,13 @@ final class RowApplier {
         Optional.of(new ApplyResult.ConditionRow(mutationIndex, mutation.key(), newest)));
   }
 
-  private static StoredRow newRow(Mutation mutation, Version version) {
+  private static StoredRow newRow(Mutation mutation, Version version, RowVersion.CauseOf cause) {
     RowVersion row =
         new RowVersion(
             version,
             mutation.document().isEmpty(),
             mutation.writtenBy(),
-            RowVersion.CauseOf.WRITE,
+            cause,
             CausalContext.EMPTY,
             mutation.document().orElse(Bytes.EMPTY));
     return new StoredRow(version, RecordCodec.encode(mutation.key(), row));

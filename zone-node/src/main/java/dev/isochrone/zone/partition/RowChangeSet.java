@@ -84,8 +84,8 @@ public final class RowChangeSet {
     appendToOutbox(sequence -> Change.withdrawn(sequence, id));
   }
 
-  /** Records or withdraws the loss of a departed region's version. Peers receive the record. */
-  void decideForDeparted(ConflictRecord conflict) {
+  /** Puts a record that need not be of this region's version. Peers receive it as it is. */
+  void shareConflict(ConflictRecord conflict) {
     putConflict(conflict);
     appendToOutbox(sequence -> Change.conflictCopy(sequence, conflict));
   }

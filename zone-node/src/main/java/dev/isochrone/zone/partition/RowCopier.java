@@ -6,6 +6,7 @@ import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.model.row.Change;
 import dev.isochrone.model.row.ConflictRecord;
 import dev.isochrone.model.row.RowKey;
+import dev.isochrone.model.table.HomeVersions;
 import dev.isochrone.zone.store.record.ActiveRule;
 import dev.isochrone.zone.store.record.StoredRow;
 import java.util.ArrayList;
@@ -58,13 +59,14 @@ record RowCopier(PartitionRows rows, OutboxAppender outbox, RoutingRules rules) 
     }
   }
 
-  /** Appends a row with a home for all peers, if this version is its newest. */
+  /** Appends a row with a home for all peers, if this version is its newest, and its records. */
   void handOver(RowKey version) {
     StoredKey key = version.key();
     if (!isMultiMaster(key) && rules.hasPeers()) {
       newest(key)
           .filter(row -> row.version().equals(version.version()))
           .ifPresent(row -> outbox.append(at -> Change.copy(at, key, row.record())));
+      conflicts(key).forEach(conflict -> outbox.append(at -> Change.conflictCopy(at, conflict)));
     }
   }
 
@@ -77,7 +79,7 @@ record RowCopier(PartitionRows rows, OutboxAppender outbox, RoutingRules rules) 
       changes.add(new Change(1, key, row.record()));
     }
     for (ConflictRecord conflict : conflicts(key)) {
-      if (conflict.isDecided() && hasDeparted(conflict.id().origin())) {
+      if (isSentByAll(conflict)) {
         changes.add(Change.conflictCopy(1, conflict));
       } else if (isOwn(conflict.id().origin())) {
         // A peer may know the conflict, but not yet that it was withdrawn.
@@ -100,7 +102,7 @@ record RowCopier(PartitionRows rows, OutboxAppender outbox, RoutingRules rules) 
       changes.add(Change.copy(1, key, row.record()));
     }
     for (ConflictRecord conflict : conflicts(key)) {
-      if (conflict.isDecided() && hasDeparted(conflict.id().origin())) {
+      if (isSentByAll(conflict)) {
         changes.add(Change.conflictCopy(1, conflict));
       }
     }
@@ -112,7 +114,19 @@ record RowCopier(PartitionRows rows, OutboxAppender outbox, RoutingRules rules) 
   }
 
   private List<ConflictRecord> conflicts(StoredKey key) {
-    return isMultiMaster(key) ? rows.conflicts(key) : List.of();
+    boolean mayHaveAny =
+        isMultiMaster(key)
+            || newest(key)
+                .filter(row -> row.version().homeEpoch() >= HomeVersions.FIRST)
+                .isPresent();
+    return mayHaveAny ? rows.conflicts(key) : List.of();
+  }
+
+  /** Whether the region of the lost version may lack the record, or can't send it. */
+  private boolean isSentByAll(ConflictRecord conflict) {
+    return conflict.arrivedLate().isPresent()
+        || conflict.isSettled()
+        || (conflict.isDecided() && hasDeparted(conflict.id().origin()));
   }
 
   private boolean isMultiMaster(StoredKey key) {

@@ -6,7 +6,6 @@ import dev.isochrone.model.Origin;
 import dev.isochrone.model.Stamp;
 import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.model.row.ConflictCodec;
-import dev.isochrone.model.row.ConflictRecord;
 import dev.isochrone.model.row.RecordCodec;
 import dev.isochrone.model.table.ConflictPolicy;
 import dev.isochrone.zone.store.kv.ColumnFamily;
@@ -62,7 +61,7 @@ record Expiry(
   }
 
   /**
-   * The record has no time of its own, so the later one of the two writes counts.
+   * The later one of the two writes counts, or the arrival of a late version.
    *
    * @throws StoreException if the record is damaged
    */
@@ -72,8 +71,7 @@ record Expiry(
 
   private static HlcTimestamp lastWrite(StoredConflict conflict) {
     try {
-      ConflictRecord record = ConflictCodec.decode(conflict.id().key(), conflict.record());
-      return record.winner().stamp().at().max(conflict.id().loser().at());
+      return ConflictCodec.decode(conflict.id().key(), conflict.record()).latest();
     } catch (FormatException e) {
       throw StoreException.damaged(ColumnFamily.CONFLICTS, e);
     }

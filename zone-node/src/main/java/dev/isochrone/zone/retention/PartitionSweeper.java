@@ -55,15 +55,14 @@ public final class PartitionSweeper {
     this.replica = replica;
     this.dropped =
         new Sweep(replica, ActiveRule::isDropped, expiry, DROPPED_INTERVAL, ticker, removed);
-    this.old =
-        new Sweep(
-            replica, rule -> canExpire(rule, config), expiry, interval(config), ticker, removed);
+    this.old = new Sweep(replica, this::canExpire, expiry, interval(config), ticker, removed);
   }
 
-  private static boolean canExpire(ActiveRule rule, RetentionConfig config) {
+  private boolean canExpire(ActiveRule rule) {
+    boolean mayHaveConflicts =
+        rule.policy().isPresent() || replica.metadata().tables().freeze().homeVersion() > 0;
     return !rule.isDropped()
-        && (!config.deletedRows().isZero()
-            || (rule.policy().isPresent() && !config.conflicts().isZero()));
+        && (!config.deletedRows().isZero() || (mayHaveConflicts && !config.conflicts().isZero()));
   }
 
   /** Waiting a tenth of the shorter time adds little to it. */

@@ -1,14 +1,13 @@
 package dev.isochrone.zone.retention;
 
-import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.Origin;
-import dev.isochrone.model.Stamp;
 import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.model.key.StoredKeyRange;
 import dev.isochrone.model.row.ConflictId;
 import dev.isochrone.model.row.RowKey;
 import dev.isochrone.zone.partition.Command;
 import dev.isochrone.zone.partition.PartitionReplica;
+import dev.isochrone.zone.store.memory.ConflictLog;
 import dev.isochrone.zone.store.memory.StoreSnapshot;
 import dev.isochrone.zone.store.record.ActiveRule;
 import dev.isochrone.zone.store.record.KeyedRow;
@@ -79,7 +78,7 @@ record Slice(
         KeyedRow row = rows.next();
         next = from.after(row.key());
         if (expiry.hasExpired(from.rule(), row.row(), self)
-            && !hasConflicts(replica, from.rule(), row.key())) {
+            && !hasConflicts(replica, from.rule(), row)) {
           expired.add(new RowKey(row.key(), row.row().version()));
         }
       }
@@ -95,13 +94,10 @@ record Slice(
   }
 
   /** A copy of all rows finds conflict records only through their row, so the row outlasts them. */
-  private static boolean hasConflicts(PartitionReplica replica, ActiveRule rule, StoredKey key) {
-    if (rule.isDropped() || rule.policy().isEmpty()) {
-      return false;
-    }
-    ConflictId beforeAll = new ConflictId(key, new Stamp(HlcTimestamp.MIN, new Origin(1)));
-    return replica.store().conflicts().list(key.tableId(), Optional.of(beforeAll), 1).stream()
-        .anyMatch(conflict -> conflict.id().key().equals(key));
+  private static boolean hasConflicts(PartitionReplica replica, ActiveRule rule, KeyedRow row) {
+    ConflictLog conflicts = replica.store().conflicts();
+    return !rule.isDropped()
+        && (rule.policy().isPresent() ? conflicts.hasAny(row.key()) : conflicts.hasLate(row));
   }
 
   private static Slice readConflicts(PartitionReplica replica, Place from, Expiry expiry) {

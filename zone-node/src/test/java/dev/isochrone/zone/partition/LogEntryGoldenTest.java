@@ -21,6 +21,7 @@ import dev.isochrone.model.row.OriginPartition;
 import dev.isochrone.model.row.RecordCodec;
 import dev.isochrone.model.row.RowKey;
 import dev.isochrone.model.row.RowVersion;
+import dev.isochrone.model.row.Settlement;
 import dev.isochrone.model.table.ConflictPolicy;
 import dev.isochrone.model.table.Partitioning;
 import dev.isochrone.model.table.TableLocality;
@@ -165,6 +166,29 @@ class LogEntryGoldenTest {
                 new Command.FreezeHomes(4),
                 new Command.Write(List.of(delete)),
                 new Command.Remote(batch)));
+      }
+    },
+    FAILOVER("failover", "ac83fd2f5ecd07852b72bfabf9d57d971e6a72e6b88b19752b8c8d341ecaa7ab") {
+      @Override
+      LogEntry entry() {
+        ChangeBatch batch =
+            new ChangeBatch(
+                new ChangeBatch.Source(new OriginPartition(new Origin(2), 0), 1, 1),
+                ChangeBatch.Interval.complete(0, 0),
+                false,
+                at(41),
+                0,
+                List.of(),
+                new Freeze(4, at(40), /* hasFailovers= */ true));
+        var late = new LateChanges.Candidate(77, 3, 4, new TreeMap<>(Map.of(new Origin(5), 3)));
+        ConflictId id = new ConflictId(Entries.key(200), new Stamp(at(40), new Origin(3)));
+        return new LogEntry(
+            at(42),
+            at(43),
+            List.of(
+                new Command.FreezeHomes(4, /* hasFailovers= */ true),
+                new Command.Remote(batch, new LateChanges(4, List.of(late))),
+                new Command.Settle(id, Settlement.REPLAY, new Mutation.RoutedBy(1, 3, 4))));
       }
     },
     PAUSE("pause", "ea1a2ad8e614c66c7edb0eadc0606333864e059321b5b3dea42988edf51bd931") {

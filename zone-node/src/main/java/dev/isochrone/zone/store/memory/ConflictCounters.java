@@ -45,7 +45,7 @@ public final class ConflictCounters {
     return switch (state) {
       case RECORDED -> recorded.sum();
       case WITHDRAWN -> withdrawn.sum();
-      case UNDECIDED -> 0;
+      case UNDECIDED, DROPPED, REPLAYED -> 0;
     };
   }
 }

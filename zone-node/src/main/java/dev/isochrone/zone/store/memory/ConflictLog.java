@@ -1,15 +1,20 @@
 package dev.isochrone.zone.store.memory;
 
+import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.Origin;
+import dev.isochrone.model.Stamp;
 import dev.isochrone.model.bytes.ByteWriter;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.model.row.ConflictId;
+import dev.isochrone.model.table.HomeVersions;
 import dev.isochrone.zone.store.kv.ColumnFamily;
 import dev.isochrone.zone.store.kv.KvEntry;
 import dev.isochrone.zone.store.kv.KvSnapshot;
 import dev.isochrone.zone.store.kv.StoreException;
 import dev.isochrone.zone.store.record.ConflictStore;
+import dev.isochrone.zone.store.record.KeyedRow;
 import dev.isochrone.zone.store.record.StoredConflict;
 import java.util.Iterator;
 import java.util.List;
@@ -80,6 +85,18 @@ public final class ConflictLog {
             .toList();
       }
     }
+  }
+
+  /** Whether a row has any record. */
+  public boolean hasAny(StoredKey key) {
+    ConflictId beforeAll = new ConflictId(key, new Stamp(HlcTimestamp.MIN, new Origin(1)));
+    return list(key.tableId(), Optional.of(beforeAll), 1).stream()
+        .anyMatch(conflict -> conflict.id().key().equals(key));
+  }
+
+  /** Whether a row has records of late versions. Only rows that have moved can. */
+  public boolean hasLate(KeyedRow row) {
+    return row.row().version().homeEpoch() >= HomeVersions.FIRST && hasAny(row.key());
   }
 
   private static Bytes firstKeyOf(int tableId) {

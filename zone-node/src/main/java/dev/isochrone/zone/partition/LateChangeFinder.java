@@ -1,0 +1,118 @@
+package dev.isochrone.zone.partition;
+
+import dev.isochrone.model.Origin;
+import dev.isochrone.model.Region;
+import dev.isochrone.model.bytes.FormatException;
+import dev.isochrone.model.key.KeyTuple;
+import dev.isochrone.model.refusal.Outcome;
+import dev.isochrone.model.refusal.Refusal;
+import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.model.row.Change;
+import dev.isochrone.model.row.ChangeBatch;
+import dev.isochrone.model.row.Freeze;
+import dev.isochrone.model.table.HomeVersions;
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.placement.Directory;
+import dev.isochrone.placement.Home;
+import dev.isochrone.placement.Placement;
+import dev.isochrone.zone.partition.LateChanges.Candidate;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * Finds the {@link LateChanges} of batches that arrive at a leader. Pure.
+ *
+ * @param region the leader's region
+ */
+public record LateChangeFinder(Region region, Directory directory) {
+  private static final Refusal SENDER_UNAWARE =
+      Refusal.later(
+          RefusalCode.NOT_READY,
+          "the sending region was failed over; its last changes are taken once its nodes have heard that from their controllers",
+          Duration.ofMillis(200));
+
+  /**
+   * The command that applies a batch. Late changes are refused until their sender knows of its
+   * failover, because it would count the acknowledgement for write concerns.
+   *
+   * @param frozen the last freeze in the leader's log
+   */
+  public Outcome<Command.Remote> classify(ChangeBatch batch, Freeze frozen) {
+    if (batch.changes().isEmpty() || (versions().failovers().isEmpty() && !frozen.hasFailovers())) {
+      return Outcome.done(new Command.Remote(batch));
+    }
+    Origin sender = batch.source().origin().origin();
+    List<Candidate> candidates = new ArrayList<>();
+    try {
+      for (Change change : batch.changes()) {
+        find(change, sender).ifPresent(candidates::add);
+      }
+    } catch (FormatException e) {
+      return Outcome.refused(
+          Refusal.of(
+              RefusalCode.INVALID_REQUEST, "invalid change from " + sender + ": " + e.problem()));
+    }
+    int senderFailedAt = failed(sender).map(this::failedAt).orElse(0);
+    return !candidates.isEmpty() && batch.freeze().homeVersion() < senderFailedAt
+        ? Outcome.refused(SENDER_UNAWARE)
+        : Outcome.done(
+            new Command.Remote(batch, new LateChanges(versions().current(), candidates)));
+  }
+
+  private Optional<Candidate> find(Change change, Origin sender) throws FormatException {
+    Optional<Region> writer =
+        switch (change.kind()) {
+          case ROW -> failed(sender);
+          case COPY -> failed(change.subject().version().origin());
+          case CONFLICT, CONFLICT_WITHDRAWN, CONFLICT_COPY -> Optional.empty();
+        };
+    Optional<TableSpec> table = writer.flatMap(any -> directory.table(change.key().tableId()));
+    return table.isEmpty()
+        ? Optional.empty()
+        : Placement.place(directory, table.get(), KeyTuple.decode(change.key().tuple()))
+            .fold(
+                place -> candidate(change.sequence(), writer.orElseThrow(), place.home()),
+                noHome -> Optional.empty());
+  }
+
+  private Optional<Candidate> candidate(long sequence, Region writer, Home home) {
+    Integer lostAt = home.former().get(writer);
+    if (lostAt == null || !versions().isForced(writer, lostAt)) {
+      return Optional.empty();
+    } else if (home.region().equals(region)) {
+      return Optional.of(new Candidate(sequence, lostAt, home.epoch(), awaited(home)));
+    }
+    return home.former().getOrDefault(region, 0) > lostAt
+        ? Optional.of(new Candidate(sequence, lostAt, Candidate.PASSED_ON, new TreeMap<>()))
+        : Optional.empty();
+  }
+
+  /** The freezes of other regions that {@link Ownership#check} waits for. */
+  private SortedMap<Origin, Integer> awaited(Home home) {
+    SortedMap<Origin, Integer> awaited = new TreeMap<>();
+    home.former()
+        .forEach(
+            (former, version) -> {
+              if (!former.equals(region) && !versions().isForced(former, version)) {
+                directory.region(former).ifPresent(entry -> awaited.put(entry.origin(), version));
+              }
+            });
+    return awaited;
+  }
+
+  private Optional<Region> failed(Origin origin) {
+    return directory.regionName(origin).filter(named -> failedAt(named) > 0);
+  }
+
+  private int failedAt(Region named) {
+    return versions().failovers().getOrDefault(named, 0);
+  }
+
+  private HomeVersions versions() {
+    return directory.overrides().versions();
+  }
+}
