@@ -10,6 +10,7 @@ import dev.isochrone.region.directory.GlobalDirectoryState;
 import dev.isochrone.region.directory.PublishedRegion;
 import dev.isochrone.region.directory.RegionRecord;
 import dev.isochrone.region.grpc.ControllerPeerClient;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
@@ -26,12 +27,18 @@ final class GlobalRestore {
   private final RegionControllerConfig config;
   private final LostCluster lostCluster;
   private final Optional<ControllerPeerClient> others;
+  private final List<ControllerPeerClient> mirrors;
   private final NodeCopies.Reader reader;
   private final NodeCopies copies;
   private final Ticker ticker;
 
   private CompletableFuture<Optional<Lost>> search =
       CompletableFuture.completedFuture(Optional.empty());
+
+  private CompletableFuture<?> mirroring = CompletableFuture.completedFuture(null);
+
+  /** The newest copy that a controller has. Other regions may have acted on a move in it. */
+  private volatile GlobalDirectoryState mirrored = GlobalDirectoryState.EMPTY;
 
   /** When the search succeeded; empty before. */
   private Optional<Long> foundNanos = Optional.empty();
@@ -43,17 +50,20 @@ final class GlobalRestore {
    * Creates a restorer.
    *
    * @param others the other controllers of the region; empty if there is none
+   * @param mirrors each other controller of the cluster
    */
   GlobalRestore(
       RegionControllerConfig config,
       LostCluster lostCluster,
       Optional<ControllerPeerClient> others,
+      List<ControllerPeerClient> mirrors,
       NodeCopies.Reader reader,
       NodeCopies copies,
       Ticker ticker) {
     this.config = config;
     this.lostCluster = lostCluster;
     this.others = others;
+    this.mirrors = List.copyOf(mirrors);
     this.reader = reader;
     this.copies = copies;
     this.ticker = ticker;
@@ -80,11 +90,37 @@ final class GlobalRestore {
           lost.get().cluster(),
           config.lostAfter().toSeconds());
     }
+    if (mirroring.isDone()) {
+      mirroring = askMirrors(lost.get().cluster());
+    }
     return now - foundNanos.get() < config.lostAfter().toNanos()
         ? Optional.empty()
         : copies
             .newest(lost.get().cluster(), lost.get().region())
-            .map(copy -> new Restore(copy.global().without(config.controller())));
+            .map(copy -> newer(copy.global(), mirrored))
+            .map(copy -> new Restore(copy.without(config.controller())));
+  }
+
+  private CompletableFuture<?> askMirrors(ClusterId cluster) {
+    return CompletableFuture.allOf(
+        mirrors.stream()
+            .map(mirror -> mirror.mirror(mirrored.version()))
+            .map(call -> call.thenAccept(answer -> keep(answer, cluster)))
+            .toArray(CompletableFuture<?>[]::new));
+  }
+
+  /** Runs on any thread. */
+  private synchronized void keep(
+      Outcome<Optional<GlobalDirectoryState>> answer, ClusterId cluster) {
+    if (answer instanceof Outcome.Done<Optional<GlobalDirectoryState>> done) {
+      done.value()
+          .filter(copy -> copy.cluster().filter(own -> own.id().equals(cluster)).isPresent())
+          .ifPresent(copy -> mirrored = newer(mirrored, copy));
+    }
+  }
+
+  private static GlobalDirectoryState newer(GlobalDirectoryState a, GlobalDirectoryState b) {
+    return a.version() < b.version() ? b : a;
   }
 
   private CompletableFuture<Optional<Lost>> search() {

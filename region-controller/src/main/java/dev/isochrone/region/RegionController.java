@@ -66,7 +66,7 @@ import java.util.stream.Collectors;
 public final class RegionController implements AutoCloseable {
   private static final int CLUSTER_ID_BYTES = 16;
 
-  /** How often the controller looks for a newer directory that nodes wait for. */
+  /** How often the controller looks for a newer region directory that nodes wait for. */
   private static final long CHECK_MILLIS = 100;
 
   /** A step only writes small files, but the disk may hang. */
@@ -218,6 +218,10 @@ public final class RegionController implements AutoCloseable {
         others.isEmpty()
             ? Optional.empty()
             : Optional.of(createPeerClient(resources.channels(), others)),
+        config.controllers().stream()
+            .filter(each -> !each.equals(config.self()))
+            .map(each -> createPeerClient(resources.channels(), List.of(each)))
+            .toList(),
         new NodeCopyReader(resources.channels())::read,
         copies,
         ticker);
@@ -249,6 +253,14 @@ public final class RegionController implements AutoCloseable {
                 new DirectoryWaits.Versions(
                     globalDirectory.state().version(), regionDirectory.state().version()),
             ticker);
+    new DirectoryPropagation(
+            resources.config(),
+            globalDirectory,
+            waits,
+            voter -> createPeerClient(resources.channels(), List.of(voter)),
+            resources.scheduler(),
+            ticker)
+        .start();
     var unused =
         resources
             .scheduler()

@@ -72,6 +72,8 @@ class LostVoterTest {
                 node.copy = controllers.at("eu-c1").fetch(FetchRequest.getDefaultInstance());
                 return node.copy.getDirectory().getTableCount() == 1;
               });
+      createTable(controllers, cluster, "unknown_to_nodes");
+      await().atMost(DEADLINE).until(() -> controllers.global("eu-c2").tables().size() == 2);
 
       controllers.stop("eu-c0");
       controllers.loseDisk("eu-c0");
@@ -79,14 +81,14 @@ class LostVoterTest {
 
       await()
           .atMost(DEADLINE)
-          .until(() -> controllers.global("eu-c0").tables().size(), Integer.valueOf(1)::equals);
+          .until(() -> controllers.global("eu-c0").tables().size(), Integer.valueOf(2)::equals);
       assertThat(controllers.global("eu-c0").cluster().orElseThrow().id().hex()).isEqualTo(cluster);
       assertThat(createTable(controllers, cluster, "later"))
           .as("an id that no lost table had")
           .isGreaterThan(firstId + 100);
       await()
           .atMost(DEADLINE)
-          .until(() -> controllers.global("eu-c1").tables().size(), Integer.valueOf(2)::equals);
+          .until(() -> controllers.global("eu-c1").tables().size(), Integer.valueOf(3)::equals);
       assertThat(controllers.failures).isEmpty();
     }
   }

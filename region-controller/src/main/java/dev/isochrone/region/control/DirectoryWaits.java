@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
@@ -37,10 +38,12 @@ public final class DirectoryWaits implements AutoCloseable {
     }
   }
 
-  private record Wait(Versions known, TimeLimit limit, CompletableFuture<Void> end) {}
+  private record Wait(
+      Predicate<Versions> isAwaited, TimeLimit limit, CompletableFuture<Void> end) {}
 
   /**
-   * Creates an instance without requests. Call {@link #check} a few times a second.
+   * Creates an instance without requests. Call {@link #check} after changes, and a few times a
+   * second.
    *
    * @param current the versions that this controller has
    */
@@ -55,13 +58,22 @@ public final class DirectoryWaits implements AutoCloseable {
    * @param known the caller's versions; a caller without a directory does not wait
    */
   public CompletableFuture<Void> await(Versions known, Duration max) {
+    return await(versions -> !known.isKnown() || !known.equals(versions), max);
+  }
+
+  /** Completes when the global directory is newer than this version, or after this time. */
+  public CompletableFuture<Void> awaitGlobalAfter(long version, Duration max) {
+    return await(versions -> versions.global() > version, max);
+  }
+
+  private CompletableFuture<Void> await(Predicate<Versions> isAwaited, Duration max) {
     Duration limit = max.compareTo(WAIT_MAX) > 0 ? WAIT_MAX : max;
-    if (limit.isZero() || !known.isKnown() || !known.equals(current.get())) {
+    if (limit.isZero() || isAwaited.test(current.get())) {
       return CompletableFuture.completedFuture(null);
     }
-    Wait wait = new Wait(known, TimeLimit.in(limit, ticker), new CompletableFuture<>());
+    Wait wait = new Wait(isAwaited, TimeLimit.in(limit, ticker), new CompletableFuture<>());
     waits.add(wait);
-    if (closed) {
+    if (closed || isAwaited.test(current.get())) {
       check(); // It may have been added after the last check.
     }
     return wait.end();
@@ -75,7 +87,7 @@ public final class DirectoryWaits implements AutoCloseable {
     Versions versions = current.get();
     List<Wait> ended =
         waits.stream()
-            .filter(wait -> closed || wait.limit().isExpired() || !wait.known().equals(versions))
+            .filter(wait -> closed || wait.limit().isExpired() || wait.isAwaited().test(versions))
             .limit(ANSWERS_MAX)
             .toList();
     waits.removeAll(ended);

@@ -17,6 +17,7 @@ import dev.isochrone.region.directory.GlobalDirectoryCommand;
 import dev.isochrone.region.directory.GlobalDirectoryState;
 import dev.isochrone.region.format.GlobalStateCodec;
 import dev.isochrone.server.directory.ControllerClient;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
@@ -38,7 +39,17 @@ public record ControllerPeerClient(ControllerClient controllers) {
 
   /** Fetches the global directory from one controller; empty if its version is the known one. */
   public CompletableFuture<Outcome<Optional<GlobalDirectoryState>>> mirror(long knownVersion) {
-    MirrorRequest request = MirrorRequest.newBuilder().setKnownVersion(knownVersion).build();
+    return mirror(knownVersion, Duration.ZERO);
+  }
+
+  /** The same after the controller has waited this long for a newer version. */
+  public CompletableFuture<Outcome<Optional<GlobalDirectoryState>>> mirror(
+      long knownVersion, Duration wait) {
+    MirrorRequest request =
+        MirrorRequest.newBuilder()
+            .setKnownVersion(knownVersion)
+            .setWaitMillis(Math.toIntExact(wait.toMillis()))
+            .build();
     return controllers
         .callAny(DirectoriesGrpc.getMirrorMethod(), request)
         .thenApply(ControllerPeerClient::toDirectory);

@@ -330,13 +330,19 @@ public final class DirectoriesService extends DirectoriesGrpc.DirectoriesImplBas
 
   @Override
   public void mirror(MirrorRequest request, StreamObserver<MirrorAnswer> observer) {
-    GlobalDirectoryState state = controlPlane.global();
-    MirrorAnswer.Builder answer = MirrorAnswer.newBuilder().setVersion(state.version());
-    if (state.version() != request.getKnownVersion()) {
-      answer.setState(ByteString.copyFrom(STATES.encode(state).shared()));
-    }
-    observer.onNext(answer.build());
-    observer.onCompleted();
+    Duration wait = Duration.ofMillis(Integer.toUnsignedLong(request.getWaitMillis()));
+    respond(
+        observer,
+        waits
+            .awaitGlobalAfter(request.getKnownVersion(), wait)
+            .thenApply(unused -> Outcome.done(controlPlane.global())),
+        state -> {
+          MirrorAnswer.Builder answer = MirrorAnswer.newBuilder().setVersion(state.version());
+          if (state.version() != request.getKnownVersion()) {
+            answer.setState(ByteString.copyFrom(STATES.encode(state).shared()));
+          }
+          return answer.build();
+        });
   }
 
   @Override

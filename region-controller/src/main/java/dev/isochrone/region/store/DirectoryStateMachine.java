@@ -30,6 +30,7 @@ public final class DirectoryStateMachine<C, S>
 
   private volatile DirectoryCheckpoint<S> current;
   private volatile LogPosition durable;
+  private volatile Runnable onChange = () -> {};
   private int sinceCheckpoint;
 
   private DirectoryStateMachine(
@@ -56,6 +57,11 @@ public final class DirectoryStateMachine<C, S>
   /** The current state of this member. */
   public S state() {
     return current.state();
+  }
+
+  /** Runs the task on the log's thread after each command. It must not block. */
+  void onChange(Runnable task) {
+    onChange = task;
   }
 
   /** The current state and its log position. */
@@ -100,6 +106,7 @@ public final class DirectoryStateMachine<C, S>
     if (proposal != null) {
       proposal.onApplied(result);
     }
+    onChange.run();
   }
 
   @Override

@@ -65,6 +65,11 @@ public final class ReplicatedDirectory<C, S> implements AutoCloseable {
     return stateMachine.state();
   }
 
+  /** Runs the task on the log's thread after each command. It must not block. */
+  public void onChange(Runnable task) {
+    stateMachine.onChange(task);
+  }
+
   /** The directory's Raft group. */
   public Group<?> group() {
     return group;

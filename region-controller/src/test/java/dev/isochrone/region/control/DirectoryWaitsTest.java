@@ -54,6 +54,19 @@ class DirectoryWaitsTest {
   }
 
   @Test
+  void awaitGlobalAfter_controllerIsOlder_waitsUntilItIsNewer() {
+    CompletableFuture<Void> wait = waits.awaitGlobalAfter(4, TWO_SECONDS);
+
+    current = new Versions(4, 6);
+    waits.check();
+    assertThat(wait).isNotDone();
+
+    current = new Versions(5, 6);
+    waits.check();
+    assertThat(wait).isDone();
+  }
+
+  @Test
   void close_endsAllWaits() {
     CompletableFuture<Void> before = waits.await(current, TWO_SECONDS);
 

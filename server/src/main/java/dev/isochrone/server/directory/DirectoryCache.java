@@ -41,6 +41,9 @@ public final class DirectoryCache implements AutoCloseable {
   /** The last logged error, so that a repeated one is logged once. */
   private String lastLoggedError = "";
 
+  /** Whether the last request was answered within the interval, and without a newer directory. */
+  private boolean wasFutile;
+
   private DirectoryCache(
       FetchedDirectoryFile file,
       DirectorySource source,
@@ -65,8 +68,8 @@ public final class DirectoryCache implements AutoCloseable {
    * Opens the cache with the saved directory and immediately asks for a newer one.
    *
    * @param file saved directory; its parent directory must exist
-   * @param interval least time between two requests. After a request that the controllers held for
-   *     longer, the next one follows at once, so that no change has to wait for it
+   * @param interval the pause after a refusal, and after two requests that the controllers answered
+   *     at once without a newer directory. Otherwise the next request follows at once
    * @param listener notified of each newer directory on the cache's thread, but not of the saved
    *     one
    * @throws IOException if the file can't be read
@@ -112,12 +115,31 @@ public final class DirectoryCache implements AutoCloseable {
   /** Runs on any thread; continues on the cache's thread. */
   private void onAnswer(Outcome<Optional<FetchedDirectory>> answer, Delayed next) {
     try {
-      thread.execute(() -> handle(answer));
-      var unused =
-          thread.schedule(this::fetch, next.getDelay(TimeUnit.NANOSECONDS), TimeUnit.NANOSECONDS);
+      thread.execute(
+          () -> {
+            long before = versions();
+            try {
+              handle(answer);
+            } finally {
+              fetchAgain(versions() != before, next.getDelay(TimeUnit.NANOSECONDS));
+            }
+          });
     } catch (RejectedExecutionException e) {
       // The cache is closed.
     }
+  }
+
+  /** Moved rows pause until nodes know of their move, so a request should always be waiting. */
+  private void fetchAgain(boolean isNewer, long restNanos) {
+    boolean isFutile = !isNewer && restNanos > 0;
+    boolean pauses = refusal.isPresent() || (isFutile && wasFutile);
+    wasFutile = isFutile;
+    var unused = thread.schedule(this::fetch, pauses ? restNanos : 0, TimeUnit.NANOSECONDS);
+  }
+
+  /** Grows with every newer directory. */
+  private long versions() {
+    return newest.map(copy -> copy.globalVersion() + copy.regionVersion()).orElse(0L);
   }
 
   private void handle(Outcome<Optional<FetchedDirectory>> answer) {

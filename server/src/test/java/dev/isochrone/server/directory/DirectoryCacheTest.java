@@ -118,6 +118,22 @@ class DirectoryCacheTest {
   }
 
   @Test
+  void newerDirectory_isFollowedByARequestAtOnce_butFutileOnesPause() throws IOException {
+    Controllers controllers =
+        new Controllers().thenGive(copy(1, 1)).thenGive(copy(1, 1)).thenGive(copy(2, 1));
+
+    try (DirectoryCache cache =
+        DirectoryCache.open(
+            dir.resolve("directory"), controllers, Duration.ofHours(1), any -> {})) {
+      await()
+          .atMost(DEADLINE)
+          .during(Duration.ofMillis(200))
+          .until(() -> controllers.asked.size() == 5);
+      assertThat(cache.newest()).contains(copy(2, 1));
+    }
+  }
+
+  @Test
   void directoryOfAnotherClusterOrRegion_isIgnored() throws IOException {
     ClusterId other = new ClusterId("ffffffffffffffffffffffffffffffff");
     Controllers controllers =
