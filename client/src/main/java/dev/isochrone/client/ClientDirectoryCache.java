@@ -33,7 +33,7 @@ final class ClientDirectoryCache implements AutoCloseable {
   /** Long enough for several silent servers before one that answers. */
   private static final Duration FETCH_MAX = Duration.ofSeconds(10);
 
-  /** While a region does not answer, the client asks this often whether it was removed. */
+  /** While a region does not answer, the client asks this often whether its rows moved. */
   private static final Duration CHECK_INTERVAL = Duration.ofMillis(250);
 
   private final Channels channels;
@@ -145,12 +145,17 @@ final class ClientDirectoryCache implements AutoCloseable {
 
   /**
    * Asks another region for the directory, in the background, if the refusal may mean that the
-   * server's region departs. A lost region can't say so itself.
+   * server's region departs or was failed over. A lost region can't say so itself.
    */
   void onRefused(Endpoint server, Refusal refusal, Ticker ticker) {
     boolean mayDepart =
         switch (refusal.code()) {
-          case HOME_MOVING, HOME_UNREACHABLE, OUTCOME_UNKNOWN, NO_LEADER, NOT_LEADER ->
+          case HOME_MOVING,
+              HOME_UNREACHABLE,
+              OUTCOME_UNKNOWN,
+              NO_LEADER,
+              NOT_LEADER,
+              NOT_CONFIRMED ->
               refusal.endpoint().isEmpty();
           default -> false;
         };
@@ -204,10 +209,22 @@ final class ClientDirectoryCache implements AutoCloseable {
     }
   }
 
-  /** Returns the configured endpoints followed by all nodes, those of the caller's region first. */
+  /**
+   * Returns the configured endpoints followed by all nodes, those of the caller's region first.
+   * Nodes of regions that are failed over come last.
+   */
   List<Address> servers() {
     Set<Address> servers = new LinkedHashSet<>(endpoints);
     routingTable.allNodes(/* rotation= */ 0).forEach(node -> servers.add(Address.of(node)));
+    Directory directory = directory();
+    List<Address> failed =
+        directory.overrides().versions().failovers().keySet().stream()
+            .flatMap(region -> directory.region(region).stream())
+            .flatMap(region -> region.nodes().values().stream())
+            .map(node -> Address.of(node.client()))
+            .toList();
+    failed.forEach(servers::remove);
+    servers.addAll(failed);
     return List.copyOf(servers);
   }
 

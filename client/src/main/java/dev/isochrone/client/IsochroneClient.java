@@ -14,7 +14,6 @@ import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
-import dev.isochrone.model.refusal.RefusalKind;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.request.KeyForm;
 import dev.isochrone.model.request.RequestHeader;
@@ -51,7 +50,6 @@ import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Function;
@@ -258,6 +256,11 @@ public final class IsochroneClient implements AutoCloseable {
     return new RegionRemovals(this);
   }
 
+  /** Fails regions over, and back. */
+  public Failovers failovers() {
+    return new Failovers(this);
+  }
+
   /** Ends upgrades. */
   public Upgrades upgrades() {
     return new Upgrades(this);
@@ -302,8 +305,9 @@ public final class IsochroneClient implements AutoCloseable {
    * @throws RefusedException a node rejected the order as invalid
    */
   public NavigableSet<Integer> setLinkPaused(LinkOrder order) throws RefusedException {
-    return askLeaders(
-        order.from(), LinksGrpc.getPauseMethod(), LinkWire.toProto(order), LinkWire::fromProto);
+    return new PartitionOrders(this)
+        .askLeaders(
+            order.from(), LinksGrpc.getPauseMethod(), LinkWire.toProto(order), LinkWire::fromProto);
   }
 
   /**
@@ -313,33 +317,12 @@ public final class IsochroneClient implements AutoCloseable {
    * @throws RefusedException a node rejected the request as invalid
    */
   public NavigableSet<Integer> acceptLoss(LossAcceptance acceptance) throws RefusedException {
-    return askLeaders(
-        acceptance.from(),
-        LinksGrpc.getAcceptLossMethod(),
-        LinkWire.toProto(acceptance),
-        LinkWire::fromProto);
-  }
-
-  /** Sends a request to all nodes of a region and returns the partitions that logged it. */
-  private <Q, A> NavigableSet<Integer> askLeaders(
-      Region region,
-      MethodDescriptor<Q, A> method,
-      Q request,
-      Function<A, Outcome<NavigableSet<Integer>>> parser)
-      throws RefusedException {
-    Optional<RegionEntry> from = directory().region(region);
-    if (from.isEmpty()) {
-      throw Refusal.of(RefusalCode.INVALID_REQUEST, "there is no region " + region).asException();
-    }
-    NavigableSet<Integer> partitions = new TreeSet<>();
-    for (Outcome<NavigableSet<Integer>> outcome : askEach(from.get(), method, request, parser)) {
-      if (outcome instanceof Outcome.Refused<NavigableSet<Integer>> refused
-          && refused.refusal().kind() == RefusalKind.NEVER) {
-        throw refused.refusal().asException();
-      }
-      outcome.map(partitions::addAll); // Refusals are normal: a node may lead no partition.
-    }
-    return partitions;
+    return new PartitionOrders(this)
+        .askLeaders(
+            acceptance.from(),
+            LinksGrpc.getAcceptLossMethod(),
+            LinkWire.toProto(acceptance),
+            LinkWire::fromProto);
   }
 
   /**

@@ -178,7 +178,7 @@ final class RequestExecution<V> implements WriteSessionManager.Waiter {
       giveUp(lastRefusal);
       return;
     }
-    if (retryState != null && plan.isHomeRemoved(dispatcher.directories().directory())) {
+    if (retryState != null && plan.isHomeGone(dispatcher.directories().directory())) {
       restart(dispatcher.directories().routingTable(), lastRefusal);
       return;
     }
@@ -375,7 +375,7 @@ final class RequestExecution<V> implements WriteSessionManager.Waiter {
       boolean isSamePartition = plan.hasSamePartition(done.value());
       if (isUnknown() && !isSamePartition) {
         perform(
-            plan.isHomeRemoved(routes.directory())
+            plan.isHomeGone(routes.directory())
                 ? new RetryStep.Fail(retryState().finalRefusal(reason))
                 : retryState().restart(plan.candidates()));
         return;

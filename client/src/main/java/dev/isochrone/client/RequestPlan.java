@@ -4,6 +4,7 @@ import dev.isochrone.client.routing.PartitionReplicas;
 import dev.isochrone.client.routing.Route;
 import dev.isochrone.client.routing.RoutingTable;
 import dev.isochrone.model.Endpoint;
+import dev.isochrone.model.Region;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.placement.Directory;
 import java.util.List;
@@ -48,9 +49,9 @@ record RequestPlan(
     };
   }
 
-  /** Whether there is another server to ask if one does not answer. */
+  /** Whether there is another server to ask if one does not answer, or may be after a failover. */
   boolean hasAlternatives() {
-    return candidates.size() > 1;
+    return candidates.size() > 1 || route.routingTable().directory().regions().size() > 1;
   }
 
   /** Whether both plans lead to the same partition. */
@@ -63,8 +64,11 @@ record RequestPlan(
     return route.rowPlace().home().equals(other.route.rowPlace().home());
   }
 
-  /** Whether the row needs another plan, because a newer directory lacks its home region. */
-  boolean isHomeRemoved(Directory newest) {
-    return !newest.regions().containsKey(route.homeReplicas().id().region());
+  /** Whether the row needs another plan, because its home was removed or failed over since. */
+  boolean isHomeGone(Directory newest) {
+    Region home = route.homeReplicas().id().region();
+    int planned = route.routingTable().directory().overrides().versions().current();
+    return !newest.regions().containsKey(home)
+        || newest.overrides().versions().isForced(home, planned + 1);
   }
 }

@@ -6,9 +6,13 @@ import dev.isochrone.model.NodeId;
 import dev.isochrone.model.Origin;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.Zone;
+import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.model.key.Key;
+import dev.isochrone.model.key.KeyPart;
 import dev.isochrone.model.table.ConflictPolicy;
 import dev.isochrone.model.table.DomainName;
 import dev.isochrone.model.table.HomeRule;
+import dev.isochrone.model.table.HomeVersions;
 import dev.isochrone.model.table.KeyColumn;
 import dev.isochrone.model.table.KeyType;
 import dev.isochrone.model.table.Partitioning;
@@ -16,6 +20,7 @@ import dev.isochrone.model.table.TableLocality;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.Directory;
+import dev.isochrone.placement.HomeOverrides;
 import dev.isochrone.placement.Layout;
 import dev.isochrone.placement.NodeEntry;
 import dev.isochrone.placement.PartitionEntry;
@@ -81,6 +86,30 @@ final class FakeCluster implements AutoCloseable {
   /** Publishes a directory in which another region is the home of FR. */
   void publishHomeOfFrance(int version, Region home) {
     directory = directory(version, version, home);
+  }
+
+  /** Publishes a directory in which us-east has taken the rows of {@code cities} from eu-west. */
+  void publishFailover() {
+    Directory old = directoryNow();
+    TableSpec cities = old.table(TableName.parse("cities")).orElseThrow();
+    SortedMap<Region, Integer> lost = new TreeMap<>(Map.of(EU, HomeVersions.FIRST));
+    HomeOverrides overrides =
+        new HomeOverrides(
+                Bytes.wrap(new byte[HomeOverrides.SECRET_BYTES_MIN]),
+                new TreeMap<>(),
+                new HomeVersions(HomeVersions.FIRST, lost))
+            .withHomeValue(
+                cities,
+                Key.of(new KeyPart.Text("FR")),
+                new HomeOverrides.MovedHome(US, HomeVersions.FIRST, lost));
+    directory =
+        new Directory(
+            old.version() + 1,
+            old.cluster(),
+            old.regions(),
+            old.tables(),
+            old.domains(),
+            overrides);
   }
 
   /**

@@ -18,6 +18,7 @@ import dev.isochrone.region.control.GlobalDirectory;
 import dev.isochrone.region.control.HomeMover;
 import dev.isochrone.region.control.MirroredGlobalDirectory;
 import dev.isochrone.region.control.NodePresence;
+import dev.isochrone.region.control.RegionFailovers;
 import dev.isochrone.region.control.RegionNodes;
 import dev.isochrone.region.control.RegionRemover;
 import dev.isochrone.region.control.VotingGlobalDirectory;
@@ -27,6 +28,7 @@ import dev.isochrone.region.directory.RegionDirectoryState;
 import dev.isochrone.region.grpc.ControllerPeerClient;
 import dev.isochrone.region.grpc.ControllerPeerService;
 import dev.isochrone.region.grpc.DirectoriesService;
+import dev.isochrone.region.grpc.FencingService;
 import dev.isochrone.region.grpc.GrpcDepartureCalls;
 import dev.isochrone.region.grpc.HomeDirectoryService;
 import dev.isochrone.region.grpc.NodeCopyReader;
@@ -161,6 +163,7 @@ public final class RegionController implements AutoCloseable {
       DirectoryWaits waits = createWaits(resources, globalDirectory, regionDirectory, ticker);
       cleanup.add(waits);
       RegionRemover remover = createRemover(resources, controlPlane);
+      RegionFailovers failovers = createFailovers(resources, controlPlane, ticker);
       RpcServer server =
           RpcServer.listen(
               listenConfig(config, resources.tls()),
@@ -173,11 +176,14 @@ public final class RegionController implements AutoCloseable {
                       resources.channels(),
                       () -> resources.tls().map(Credentials::expires)),
                   new HomeDirectoryService(new HomeMover(controlPlane, PhysicalClock.system())),
+                  new FencingService(
+                      failovers, config.voters().stream().map(ControllerEntry::internal).toList()),
                   monitoring.servers()));
       cleanup.add(server);
       RegionController controller =
           new RegionController(resources, controlPlane, regionDirectory, monitoring, waits, server);
-      controller.startReconciling(controller.createReconciler(globalDirectory, ticker), remover);
+      controller.startReconciling(
+          controller.createReconciler(globalDirectory, ticker), remover, failovers);
       server.announceServing();
       cleanup.release();
       return controller;
@@ -205,6 +211,16 @@ public final class RegionController implements AutoCloseable {
             .collect(Collectors.toMap(ControllerEntry::id, ControllerEntry::region)),
         new GrpcDepartureCalls(resources.channels()),
         resources.reconcileScheduler());
+  }
+
+  private static RegionFailovers createFailovers(
+      Resources resources, ControlPlane controlPlane, Ticker ticker) {
+    return new RegionFailovers(
+        controlPlane,
+        new GrpcDepartureCalls(resources.channels()),
+        FencingService.probe(resources.channels()),
+        PhysicalClock.system(),
+        ticker);
   }
 
   private static GlobalRestore createRestore(
@@ -274,6 +290,11 @@ public final class RegionController implements AutoCloseable {
     return regionDirectory.isLeader();
   }
 
+  /** Whether this controller believes that it leads the global directory. */
+  public boolean isGlobalLeader() {
+    return controlPlane.votedDirectory().filter(ReplicatedDirectory::isLeader).isPresent();
+  }
+
   /** The number of directories whose Raft groups have this controller's disk as a member. */
   public int memberships() {
     List<ReplicatedDirectory<?, ?>> directories = new ArrayList<>(List.of(regionDirectory));
@@ -313,7 +334,8 @@ public final class RegionController implements AutoCloseable {
     reconcileScheduler.shutdownNow();
   }
 
-  private void startReconciling(ControllerReconciler reconciler, RegionRemover remover) {
+  private void startReconciling(
+      ControllerReconciler reconciler, RegionRemover remover, RegionFailovers failovers) {
     long intervalMillis = resources.config().reconcileInterval().toMillis();
     var unused =
         resources
@@ -323,6 +345,7 @@ public final class RegionController implements AutoCloseable {
                   try {
                     reconciler.reconcile();
                     remover.advance();
+                    failovers.advance();
                   } catch (RefusedException | RuntimeException | Error e) {
                     resources.failureListener().accept(e);
                   }

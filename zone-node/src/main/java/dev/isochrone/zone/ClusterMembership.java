@@ -1,5 +1,6 @@
 package dev.isochrone.zone;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.isochrone.consensus.LogPosition;
 import dev.isochrone.hlc.Ticker;
 import dev.isochrone.model.NodeId;
@@ -17,6 +18,8 @@ import dev.isochrone.server.directory.ControllerDirectorySource;
 import dev.isochrone.server.directory.ControllerHealthMonitor;
 import dev.isochrone.server.directory.DirectoryCache;
 import dev.isochrone.server.directory.FetchedDirectory;
+import dev.isochrone.server.directory.LeaseRenewer;
+import dev.isochrone.server.directory.RegionLease;
 import dev.isochrone.server.disk.DiskAcceptance;
 import dev.isochrone.wire.grpc.Address;
 import dev.isochrone.wire.grpc.ChannelConfig;
@@ -37,6 +40,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -78,6 +82,11 @@ public final class ClusterMembership implements AutoCloseable {
   private final Ticker ticker;
   private final long openedNanos;
   private final LogReporter logReporter;
+  private final Region region;
+  private final boolean isNew;
+
+  @GuardedBy("this")
+  private @Nullable RegionLease lease;
 
   /** What servers may write; 0 until a controller has said it. */
   private volatile int formatLevel;
@@ -116,6 +125,8 @@ public final class ClusterMembership implements AutoCloseable {
     this.ticker = ticker;
     this.openedNanos = ticker.nanos();
     this.report = report;
+    this.region = report.region();
+    this.isNew = report.isNewDisk();
     this.controllers = controllers;
     this.channels = channels;
     this.cache = cache;
@@ -215,7 +226,7 @@ public final class ClusterMembership implements AutoCloseable {
         .orElseThrow(() -> new IllegalStateException("no directory yet"));
   }
 
-  /** What the running node needs from its controllers. */
+  /** What the running node needs from its controllers. Call it once there is a directory. */
   public NodeContext.ControllerAccess controllers() {
     return new NodeContext.ControllerAccess(
         controllers,
@@ -224,7 +235,23 @@ public final class ClusterMembership implements AutoCloseable {
         cache::newest,
         this::report,
         () -> formatLevel,
-        cache::onChange);
+        cache::onChange,
+        lease()::check);
+  }
+
+  /** Asks for the first grant while the node opens its replicas. A new node has no old rows. */
+  private synchronized RegionLease lease() {
+    if (lease == null) {
+      Directory directory = directory();
+      lease =
+          new RegionLease(
+              directory.overrides().versions().leases(),
+              /* mayBeFailedOver= */ !isNew && directory.regions().size() > 1,
+              ticker);
+      var holder = new LeaseRenewer.Holder(directory.cluster().id(), region, data.node());
+      new LeaseRenewer(lease, holder, controllers.addresses(), channels, scheduler).start(cache);
+    }
+    return lease;
   }
 
   private void startPeriodicTasks() {

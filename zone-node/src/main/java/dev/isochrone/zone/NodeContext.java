@@ -12,6 +12,7 @@ import dev.isochrone.server.directory.FetchedDirectory;
 import dev.isochrone.zone.disk.DataDirectory;
 import dev.isochrone.zone.disk.DiskWatermarks;
 import dev.isochrone.zone.disk.OutboxLimits;
+import dev.isochrone.zone.gateway.HomeFence;
 import dev.isochrone.zone.grpc.LogReporter;
 import java.io.IOException;
 import java.util.Optional;
@@ -54,7 +55,8 @@ public record NodeContext(
       Supplier<Optional<FetchedDirectory>> newestCopy,
       Consumer<LogReporter.Report> reports,
       IntSupplier formatLevel,
-      Consumer<Runnable> onChange) {}
+      Consumer<Runnable> onChange,
+      HomeFence fence) {}
 
   public NodeContext {
     if (self.raft().isEmpty()) {
@@ -69,6 +71,15 @@ public record NodeContext(
       Supplier<Directory> directory,
       Optional<ControllerAccess> controllers) {
     this(data, self, ListenAddresses.advertisedBy(self), directory, controllers);
+  }
+
+  /** Calls the region's controllers; empty if the cluster has none. */
+  Optional<ControllerClient> controllerClient() {
+    return controllers.map(ControllerAccess::client);
+  }
+
+  HomeFence fence() {
+    return controllers.map(ControllerAccess::fence).orElse(HomeFence.NONE);
   }
 
   /** The same context with other addresses to bind. */

@@ -37,6 +37,7 @@ import dev.isochrone.zone.grpc.ConflictsService;
 import dev.isochrone.zone.grpc.DataService;
 import dev.isochrone.zone.grpc.DeparturesService;
 import dev.isochrone.zone.grpc.DirectoryCopyService;
+import dev.isochrone.zone.grpc.FailoversService;
 import dev.isochrone.zone.grpc.ForwardingService;
 import dev.isochrone.zone.grpc.GroupMembers;
 import dev.isochrone.zone.grpc.GrpcRequestForwarder;
@@ -199,7 +200,8 @@ record NodeServices(
     RegionEntry region = params.region();
     return new LocalNode(
         params.nodeContext().self().id(),
-        () -> directory.get().region(region.region()).orElse(region));
+        () -> directory.get().region(region.region()).orElse(region),
+        params.nodeContext().fence());
   }
 
   private static GroupMembers groupMembers(Params params, ReplicaManager replicas) {
@@ -322,22 +324,20 @@ record NodeServices(
             new ClusterService(view, context.requestIds()),
             new TablesService(
                 gateway.directory().cluster().id(),
-                params.nodeContext().controllers().map(NodeContext.ControllerAccess::client),
+                params.nodeContext().controllerClient(),
                 () -> gateway.directory().lastTableId()),
             new LeadersService(new LeaderTransferHandler(localNode, replicas)),
             new NodesService(
                 gateway.directory().cluster().id(),
                 localNode::region,
-                params.nodeContext().controllers().map(NodeContext.ControllerAccess::client)),
+                params.nodeContext().controllerClient()),
             new RegionsService(
-                gateway.directory().cluster().id(),
-                params.nodeContext().controllers().map(NodeContext.ControllerAccess::client)),
-            new HomesService(
-                gateway::directory,
-                params.nodeContext().controllers().map(NodeContext.ControllerAccess::client)),
+                gateway.directory().cluster().id(), params.nodeContext().controllerClient()),
+            new HomesService(gateway::directory, params.nodeContext().controllerClient()),
+            new FailoversService(
+                gateway, replicas, comparisons.threads(), params.nodeContext().controllerClient()),
             new UpgradesService(
-                gateway.directory().cluster().id(),
-                params.nodeContext().controllers().map(NodeContext.ControllerAccess::client)),
+                gateway.directory().cluster().id(), params.nodeContext().controllerClient()),
             diagnostics,
             comparisons.forClients(),
             new LinksService(
@@ -404,8 +404,7 @@ record NodeServices(
                     "status.txt", () -> DiagnosticText.of(view.status())),
                 new ServerDiagnostics.DiagnosticSource(
                     "metrics.txt", () -> metrics.metrics().text())));
-    return new ServersService(
-        diagnostics, params.nodeContext().controllers().map(NodeContext.ControllerAccess::client));
+    return new ServersService(diagnostics, params.nodeContext().controllerClient());
   }
 
   /** Counts the timestamps of other regions that the clock or the guard rejects. */

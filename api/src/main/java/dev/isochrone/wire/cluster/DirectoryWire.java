@@ -14,6 +14,7 @@ import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.table.DomainName;
 import dev.isochrone.model.table.HomeVersions;
+import dev.isochrone.model.table.LeasePolicy;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.CopyPlan;
@@ -29,6 +30,7 @@ import dev.isochrone.placement.SlotRange;
 import dev.isochrone.wire.EndpointWire;
 import dev.isochrone.wire.FieldPath;
 import dev.isochrone.wire.ProtoBytes;
+import dev.isochrone.wire.failover.LeaseWire;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -99,6 +101,9 @@ public final class DirectoryWire {
     proto.setTokenSecret(ProtoBytes.toProto(overrides.secret()));
     proto.setHomeVersion(overrides.versions().current());
     proto.addAllFailover(formerHomes(overrides.versions().failovers()));
+    if (overrides.versions().leases().version() > 0) {
+      proto.setLeases(LeaseWire.toProto(overrides.versions().leases()));
+    }
     overrides
         .byTable()
         .forEach(
@@ -206,12 +211,15 @@ public final class DirectoryWire {
               "moved twice");
     }
     Bytes secret = ProtoBytes.fromProto(directory.getTokenSecret());
+    LeasePolicy leases = LeaseWire.read(directory.getLeases(), path.field("leases"));
     HomeVersions versions =
         path.field("home_version")
             .construct(
                 () ->
                     new HomeVersions(
-                        directory.getHomeVersion(), formerHomes(directory.getFailoverList())));
+                        directory.getHomeVersion(),
+                        formerHomes(directory.getFailoverList()),
+                        leases));
     return path.field("moved_home").construct(() -> new HomeOverrides(secret, byTable, versions));
   }
 

@@ -355,9 +355,22 @@ public record ReplicaStatus(
    * @param sequence the last applied sequence
    * @param frontier every change at or below it has arrived
    * @param lag the node's clock minus the frontier
+   * @param receivedFreeze the greatest home version whose freeze has arrived from all partitions of
+   *     the region, with their earlier changes
    */
   public record Arrived(
-      Region region, OriginPartition origin, long sequence, HlcTimestamp frontier, Duration lag) {}
+      Region region,
+      OriginPartition origin,
+      long sequence,
+      HlcTimestamp frontier,
+      Duration lag,
+      int receivedFreeze) {
+    /** The progress before any home has moved. */
+    public Arrived(
+        Region region, OriginPartition origin, long sequence, HlcTimestamp frontier, Duration lag) {
+      this(region, origin, sequence, frontier, lag, 0);
+    }
+  }
 
   /** The number of live rows of a table whose newest version was written in this region. */
   public record RowCount(TableName table, Region origin, long live) {}

@@ -197,7 +197,8 @@ public final class StatusWire {
           .setOriginPartition(arrived.origin().partition())
           .setAppliedSequence(arrived.sequence())
           .setFrontier(arrived.frontier().packed())
-          .setLagMillis(arrived.lag().toMillis());
+          .setLagMillis(arrived.lag().toMillis())
+          .setReceivedFreeze(arrived.receivedFreeze());
     }
     for (RowCount rows : replica.rows()) {
       proto
@@ -320,7 +321,8 @@ public final class StatusWire {
             .construct(() -> new OriginPartition(origin, status.getOriginPartition())),
         path.field("applied_sequence").nonNegative(status.getAppliedSequence()),
         hlc(status.getFrontier(), path.field("frontier")),
-        Duration.ofMillis(path.field("lag_millis").nonNegative(status.getLagMillis())));
+        Duration.ofMillis(path.field("lag_millis").nonNegative(status.getLagMillis())),
+        path.field("received_freeze").nonNegative(status.getReceivedFreeze()));
   }
 
   private static RowCount rows(PartitionStatus.RowCount count, FieldPath path)

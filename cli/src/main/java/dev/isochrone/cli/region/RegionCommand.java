@@ -9,7 +9,7 @@ import picocli.CommandLine.Spec;
 /** {@code isochrone region}. */
 @Command(
     name = "region",
-    description = "Shows, adds and removes the regions of the cluster.",
+    description = "Shows, adds, removes and fails over the regions of the cluster.",
     mixinStandardHelpOptions = true,
     synopsisSubcommandLabel = "COMMAND",
     subcommands = {
@@ -17,6 +17,9 @@ import picocli.CommandLine.Spec;
       AddRegionCommand.class,
       RemoveRegionCommand.class,
       ForgetRegionCommand.class,
+      FailoverCommand.class,
+      FailbackCommand.class,
+      LeasesCommand.class,
       CommandLine.HelpCommand.class
     },
     footerHeading = "%nExample:%n",

@@ -5,6 +5,7 @@ import dev.isochrone.cli.ConnectionOptions;
 import dev.isochrone.cli.ExitCode;
 import dev.isochrone.cli.OutputOptions;
 import dev.isochrone.cli.TableColumns;
+import dev.isochrone.cli.status.OpenFailovers;
 import dev.isochrone.cli.status.PendingDepartures;
 import dev.isochrone.cli.status.Problem;
 import dev.isochrone.cli.status.StatusResponses;
@@ -14,6 +15,7 @@ import dev.isochrone.model.Region;
 import dev.isochrone.placement.NodeEntry;
 import dev.isochrone.placement.RegionEntry;
 import java.time.Duration;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
@@ -65,6 +67,9 @@ final class RegionListCommand implements Callable<Integer> {
         departing.put(departure.where(), departure.says());
         result.text("departing", departure.says());
       }
+      List<Problem> failovers = OpenFailovers.of(client.directory());
+      failovers.forEach(open -> result.text("failed over", open.says()).text("next", open.next()));
+      result.json("failed_over", failovers.stream().map(Problem::where).toList());
       output.print(result.json("departing", departing));
       boolean allAnswered =
           regions.values().stream()

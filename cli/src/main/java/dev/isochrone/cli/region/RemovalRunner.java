@@ -113,7 +113,7 @@ final class RemovalRunner {
     spec.commandLine().getErr().flush();
   }
 
-  private static Region parse(String region) throws InputException {
+  static Region parse(String region) throws InputException {
     if (!Region.isName(region)) {
       throw new InputException(region + ": not a region name, such as eu-west");
     }

@@ -21,6 +21,7 @@ public record Problem(Kind kind, String where, String says, Optional<Instant> si
    */
   public enum Kind {
     REGION_DEPARTING,
+    REGION_FAILED_OVER,
     REGION_SILENT,
     NODE_SILENT,
     CONTROLLER_SILENT,

@@ -101,6 +101,7 @@ public final class StatusCommand implements Callable<Integer> {
     try (IsochroneClient client = connection.connect()) {
       StatusResponses responses = StatusResponses.request(client);
       List<Problem> problems = new ArrayList<>(PendingDepartures.request(client));
+      problems.addAll(OpenFailovers.of(client.directory()));
       problems.addAll(Diagnosis.of(responses));
       CommandOutput result =
           new CommandOutput()

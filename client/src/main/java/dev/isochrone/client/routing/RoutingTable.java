@@ -10,12 +10,15 @@ import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.NodeEntry;
 import dev.isochrone.placement.PartitionEntry;
 import dev.isochrone.placement.RegionEntry;
+import dev.isochrone.placement.Succession;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -66,7 +69,14 @@ public final class RoutingTable {
     order.add(home);
     order.addAll(regions.keySet());
     order.retainAll(regions.keySet());
-    return order.stream().map(this::regionReplicas).toList();
+    return order.stream()
+        .sorted(Comparator.comparing(this::isFailedOver))
+        .map(this::regionReplicas)
+        .toList();
+  }
+
+  private boolean isFailedOver(Region region) {
+    return directory.overrides().versions().failovers().containsKey(region);
   }
 
   private RegionReplicas regionReplicas(Region region) {
@@ -93,10 +103,14 @@ public final class RoutingTable {
 
   /**
    * The region that serves this table to the client: its own if it may hold the rows, otherwise the
-   * first region by name that may.
+   * first region by name that may. The nearest other one stands in for a region that is failed
+   * over.
    */
   Region servingRegion(TableSpec table) {
-    return directory.servingRegion(table, localRegion);
+    Region region = directory.servingRegion(table, localRegion);
+    return isFailedOver(region)
+        ? Succession.heir(directory, table, region, Optional.empty()).orElse(region)
+        : region;
   }
 
   /**
@@ -104,7 +118,7 @@ public final class RoutingTable {
    * home.
    */
   Region servingRegion(TableSpec table, Region home) {
-    return directory.servingRegion(table, home, localRegion);
+    return directory.servingRegion(table, home, servingRegion(table));
   }
 
   /**

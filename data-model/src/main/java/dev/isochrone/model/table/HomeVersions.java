@@ -12,8 +12,9 @@ import java.util.TreeMap;
  * @param current the home version: the number of the last change; 0 before the first one
  * @param failovers regions whose rows were taken from them, with the version that did it. A region
  *     stays here until the heirs have received all that it wrote
+ * @param leases what fences a region before its failover
  */
-public record HomeVersions(int current, SortedMap<Region, Integer> failovers) {
+public record HomeVersions(int current, SortedMap<Region, Integer> failovers, LeasePolicy leases) {
   public static final HomeVersions NONE = new HomeVersions(0, Collections.emptySortedMap());
 
   /** Rows have epoch 1 at first, and epoch 2 if they name a region that was removed. */
@@ -31,9 +32,19 @@ public record HomeVersions(int current, SortedMap<Region, Integer> failovers) {
     }
   }
 
+  /** Versions without region leases. */
+  public HomeVersions(int current, SortedMap<Region, Integer> failovers) {
+    this(current, failovers, LeasePolicy.NONE);
+  }
+
+  /** The same versions with this policy. */
+  public HomeVersions with(LeasePolicy policy) {
+    return new HomeVersions(current, failovers, policy);
+  }
+
   /** The versions after one more change of homes. */
   public HomeVersions next() {
-    return new HomeVersions(Math.max(FIRST, Math.addExact(current, 1)), failovers);
+    return new HomeVersions(Math.max(FIRST, Math.addExact(current, 1)), failovers, leases);
   }
 
   /**

@@ -9,6 +9,7 @@ import dev.isochrone.model.home.MoveReason;
 import dev.isochrone.model.home.ScopePath;
 import dev.isochrone.model.table.Column;
 import dev.isochrone.model.table.DomainName;
+import dev.isochrone.model.table.LeasePolicy;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.Departure;
@@ -184,4 +185,10 @@ public sealed interface GlobalDirectoryCommand {
 
   /** Moves back what failovers took from a region, except what was moved on purpose since. */
   record FailBack(HomeRequest request, Region region) implements HomeCommand {}
+
+  /** Changes the settings of region leases. Controllers of the first release can't read it. */
+  record SetLeases(LeasePolicy.Settings settings) implements GlobalDirectoryCommand {}
+
+  /** Notes that every node obeys this version of the lease policy, if it is the present one. */
+  record EnforceLeases(int version) implements GlobalDirectoryCommand {}
 }

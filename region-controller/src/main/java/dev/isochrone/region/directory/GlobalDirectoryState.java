@@ -7,6 +7,7 @@ import dev.isochrone.model.Region;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.table.DomainName;
+import dev.isochrone.model.table.LeasePolicy;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.CopyPlan;
@@ -46,7 +47,8 @@ public record GlobalDirectoryState(
     int formatLevel,
     DepartureRecords departures,
     CopyPlan copyPlan,
-    MovedHomes homes) {
+    MovedHomes homes,
+    LeasePolicy leases) {
 
   /** More than there are changes within seconds. */
   static final int SKIPPED_VERSIONS = 1_000;
@@ -69,7 +71,8 @@ public record GlobalDirectoryState(
           FormatLevel.FIRST,
           DepartureRecords.NONE,
           CopyPlan.NONE,
-          MovedHomes.NONE);
+          MovedHomes.NONE,
+          LeasePolicy.NONE);
 
   public GlobalDirectoryState {
     regions = Collections.unmodifiableSortedMap(new TreeMap<>(regions));
@@ -104,6 +107,10 @@ public record GlobalDirectoryState(
       return departing.end(end.departures());
     } else if (command instanceof GlobalDirectoryCommand.HomeCommand home) {
       return new HomeChanges(this).apply(home);
+    } else if (command instanceof GlobalDirectoryCommand.SetLeases set) {
+      return withLeases(leases.with(set.settings()));
+    } else if (command instanceof GlobalDirectoryCommand.EnforceLeases enforce) {
+      return withLeases(leases.obeyed(enforce.version()));
     } else if (command instanceof GlobalDirectoryCommand.AddRegion add) {
       return addRegion(add.spec());
     } else if (command instanceof GlobalDirectoryCommand.MoveControllers move) {
@@ -181,6 +188,17 @@ public record GlobalDirectoryState(
     return to <= formatLevel
         ? this
         : toBuilder().version(cluster.isPresent() ? version + 1 : version).formatLevel(to).build();
+  }
+
+  private CommandResult<GlobalDirectoryState> withLeases(LeasePolicy next) {
+    if (next.equals(leases)) {
+      return CommandResult.done(this);
+    }
+    return formatLevel == FormatLevel.FIRST
+        ? refused(
+            RefusalCode.NOT_SUPPORTED,
+            "servers of the first release obey no leases; upgrade all of them, then run 'isochrone upgrade finalize'")
+        : CommandResult.done(nextVersion().leases(next).build());
   }
 
   private CommandResult<GlobalDirectoryState> init(GlobalDirectoryCommand.Init init) {

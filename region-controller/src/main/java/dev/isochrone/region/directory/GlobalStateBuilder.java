@@ -3,6 +3,7 @@ package dev.isochrone.region.directory;
 import dev.isochrone.model.NodeId;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.table.DomainName;
+import dev.isochrone.model.table.LeasePolicy;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.CopyPlan;
@@ -24,6 +25,7 @@ public final class GlobalStateBuilder {
   private DepartureRecords departures;
   private CopyPlan copyPlan;
   private MovedHomes homes;
+  private LeasePolicy leases;
 
   GlobalStateBuilder(GlobalDirectoryState state) {
     version = state.version();
@@ -37,6 +39,7 @@ public final class GlobalStateBuilder {
     departures = state.departures();
     copyPlan = state.copyPlan();
     homes = state.homes();
+    leases = state.leases();
   }
 
   public GlobalStateBuilder version(long version) {
@@ -94,6 +97,11 @@ public final class GlobalStateBuilder {
     return this;
   }
 
+  public GlobalStateBuilder leases(LeasePolicy leases) {
+    this.leases = leases;
+    return this;
+  }
+
   public GlobalDirectoryState build() {
     return new GlobalDirectoryState(
         version,
@@ -106,6 +114,7 @@ public final class GlobalStateBuilder {
         formatLevel,
         departures,
         copyPlan,
-        homes);
+        homes,
+        leases);
   }
 }

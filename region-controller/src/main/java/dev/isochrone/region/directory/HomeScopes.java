@@ -112,8 +112,8 @@ public record HomeScopes(GlobalDirectoryState state) {
             .forEach(value -> homes.putIfAbsent(value(table, value).token(), home));
       }
     }
-    HomeVersions versions = state.homes().versions();
-    return byTable.isEmpty() && versions.current() == 0
+    HomeVersions versions = state.homes().versions().with(state.leases());
+    return byTable.isEmpty() && versions.equals(HomeVersions.NONE)
         ? HomeOverrides.NONE
         : new HomeOverrides(tokens().secret(), byTable, versions);
   }

@@ -65,6 +65,10 @@ public final class GlobalDirectoryCommandCodec implements Codec<GlobalDirectoryC
       CodecSupport.list(out.u8(END_DEPARTURES), end.departures(), DepartureCodecs::departure);
     } else if (command instanceof GlobalDirectoryCommand.HomeCommand home) {
       HomeCodecs.command(out, home);
+    } else if (command instanceof GlobalDirectoryCommand.SetLeases set) {
+      LeaseCodecs.settings(out.u8(LeaseCodecs.SET_LEASES), set.settings());
+    } else if (command instanceof GlobalDirectoryCommand.EnforceLeases enforce) {
+      out.u8(LeaseCodecs.ENFORCE_LEASES).u32(enforce.version());
     } else {
       ofTables(out, command);
     }
@@ -131,6 +135,9 @@ public final class GlobalDirectoryCommandCodec implements Codec<GlobalDirectoryC
       case HomeCodecs.FAIL_OVER -> HomeCodecs.failOver(in);
       case HomeCodecs.END_FAILOVER -> HomeCodecs.endFailover(in);
       case HomeCodecs.FAIL_BACK -> HomeCodecs.failBack(in);
+      case LeaseCodecs.SET_LEASES -> new GlobalDirectoryCommand.SetLeases(LeaseCodecs.settings(in));
+      case LeaseCodecs.ENFORCE_LEASES ->
+          new GlobalDirectoryCommand.EnforceLeases(in.nonNegativeInt("lease policy"));
       default ->
           throw new FormatException(
               FormatException.Problem.NEWER_FORMAT, "global command of kind " + kind);

@@ -8,6 +8,7 @@ import dev.isochrone.model.bytes.ByteReader;
 import dev.isochrone.model.bytes.ByteWriter;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.bytes.FormatException;
+import dev.isochrone.model.table.LeasePolicy;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.CopyPlan;
 import dev.isochrone.placement.ResidencyDomain;
@@ -47,6 +48,9 @@ public final class GlobalStateCodec implements Codec<GlobalDirectoryState> {
   /** Format with any number of all these, and a home version above 0. */
   private static final int WITH_HOMES = 7;
 
+  /** Format with any home version, and a policy of region leases that has changed. */
+  private static final int WITH_LEASES = 8;
+
   @Override
   public Bytes encode(GlobalDirectoryState state) {
     int format = format(state);
@@ -79,6 +83,9 @@ public final class GlobalStateCodec implements Codec<GlobalDirectoryState> {
     if (format >= WITH_HOMES) {
       HomeCodecs.homes(out, state.homes());
     }
+    if (format >= WITH_LEASES) {
+      LeaseCodecs.policy(out, state.leases());
+    }
     if (format >= WITH_LATER_REGIONS) {
       CodecSupport.<RegionRecord>list(
           out, laterRegions(state), (to, region) -> to.origin(region.origin()));
@@ -91,6 +98,9 @@ public final class GlobalStateCodec implements Codec<GlobalDirectoryState> {
   }
 
   private static int format(GlobalDirectoryState state) {
+    if (state.leases().version() > 0) {
+      return WITH_LEASES;
+    }
     if (state.homes().versions().current() > 0) {
       return WITH_HOMES;
     }
@@ -112,7 +122,7 @@ public final class GlobalStateCodec implements Codec<GlobalDirectoryState> {
   @Override
   public GlobalDirectoryState decode(Bytes bytes) throws FormatException {
     int first = bytes.isEmpty() ? PLAIN : bytes.at(0);
-    int format = first > PLAIN && first <= WITH_HOMES ? first : PLAIN;
+    int format = first > PLAIN && first <= WITH_LEASES ? first : PLAIN;
     return CodecSupport.decode(bytes, FORM, format, in -> state(in, format));
   }
 
@@ -137,7 +147,8 @@ public final class GlobalStateCodec implements Codec<GlobalDirectoryState> {
             format >= WITH_LEVEL ? GlobalDirectoryCommandCodec.level(in) : FormatLevel.FIRST,
             format >= WITH_DEPARTURES ? DepartureCodecs.records(in) : DepartureRecords.NONE,
             format >= WITH_COPY_PLAN ? CopyPlanCodec.read(in) : CopyPlan.NONE,
-            format >= WITH_HOMES ? HomeCodecs.homes(in) : MovedHomes.NONE);
+            format >= WITH_HOMES ? HomeCodecs.homes(in) : MovedHomes.NONE,
+            format >= WITH_LEASES ? LeaseCodecs.policy(in) : LeasePolicy.NONE);
     return format >= WITH_LATER_REGIONS ? withLaterRegions(state, in, format) : state;
   }
 

@@ -23,6 +23,7 @@ import dev.isochrone.model.table.DomainName;
 import dev.isochrone.model.table.HomeRule;
 import dev.isochrone.model.table.KeyColumn;
 import dev.isochrone.model.table.KeyType;
+import dev.isochrone.model.table.LeasePolicy;
 import dev.isochrone.model.table.Partitioning;
 import dev.isochrone.model.table.TableLocality;
 import dev.isochrone.model.table.TableName;
@@ -133,7 +134,7 @@ class DirectoryGoldenTest {
     require("global-state-copy-plan", new GlobalStateCodec(), changed(Map.of()).with(plan));
   }
 
-  private static GlobalDirectoryState changed(Map<Region, DepartureRecord> departures) {
+  static GlobalDirectoryState changed(Map<Region, DepartureRecord> departures) {
     return new GlobalDirectoryState(
         12,
         Optional.of(new Directory.Cluster(CLUSTER, "test")),
@@ -145,7 +146,8 @@ class DirectoryGoldenTest {
         /* formatLevel= */ 2,
         new DepartureRecords(new TreeMap<>(departures)),
         CopyPlan.NONE,
-        MovedHomes.NONE);
+        MovedHomes.NONE,
+        LeasePolicy.NONE);
   }
 
   @Test
@@ -333,14 +335,15 @@ class DirectoryGoldenTest {
         formatLevel,
         DepartureRecords.NONE,
         CopyPlan.NONE,
-        MovedHomes.NONE);
+        MovedHomes.NONE,
+        LeasePolicy.NONE);
   }
 
-  private static void requireGlobal(String name, GlobalDirectoryCommand command) throws Exception {
+  static void requireGlobal(String name, GlobalDirectoryCommand command) throws Exception {
     require("global-" + name, new GlobalDirectoryCommandCodec(), command);
   }
 
-  private static <T> void require(String name, Codec<T> codec, T value)
+  static <T> void require(String name, Codec<T> codec, T value)
       throws IOException, FormatException {
     StringBuilder hex = new StringBuilder();
     new String(file(name + ".hex"), StandardCharsets.UTF_8)

@@ -24,6 +24,7 @@ import dev.isochrone.wire.cluster.ReplicaStatus;
 import dev.isochrone.wire.cluster.RowLocationQuery;
 import dev.isochrone.wire.cluster.Whereabouts;
 import dev.isochrone.zone.disk.DiskUsageMonitor;
+import dev.isochrone.zone.partition.OriginFrontier;
 import dev.isochrone.zone.partition.PartitionReplica;
 import dev.isochrone.zone.stats.ReplicaStats;
 import dev.isochrone.zone.store.record.Digest;
@@ -256,7 +257,9 @@ public final class ClusterView {
                                 cursor.getKey(),
                                 cursor.getValue().sequence(),
                                 cursor.getValue().frontier(),
-                                lag(cursor.getValue().frontier()))))
+                                lag(cursor.getValue().frontier()),
+                                OriginFrontier.receivedFreeze(
+                                    metadata.tables(), cursor.getKey().origin()))))
         .toList();
   }
 

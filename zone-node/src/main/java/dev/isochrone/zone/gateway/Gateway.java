@@ -48,6 +48,7 @@ public final class Gateway {
   private final Clocks clocks;
   private final RegionNodes regionNodes;
   private final Answers answers;
+  private final FencedAnswers fenced;
   private final ReplicaStaleness replicaStaleness;
   private final FollowerReads followerReads;
   private final FirstCopy firstCopy;
@@ -96,6 +97,7 @@ public final class Gateway {
             clocks.clock(),
             this::leader);
     this.regionNodes = new RegionNodes(localNode.region().region(), directory);
+    this.fenced = new FencedAnswers(localNode.region().region(), localNode.fence());
     this.replicas = replicas;
     this.forwarder = forwarder;
     this.sessionIds = sessionIds;
@@ -235,7 +237,9 @@ public final class Gateway {
         read.index(),
         refusal.isPresent()
             ? Outcome.refused(refusal.get())
-            : read(read.row(), read.request(), read.replica(), /* confirmed= */ true));
+            : fenced.afterRead(
+                read.row(),
+                read(read.row(), read.request(), read.replica(), /* confirmed= */ true)));
   }
 
   /** The location of a row, for diagnostics. */
@@ -287,6 +291,7 @@ public final class Gateway {
         isAtFormerHome
             ? FormerHomeWrites.checkFrozen(localRegion(), first, replica.get().metadata())
             : firstCopy.checkWrite(row, replica.get()).or(() -> row.checkOwned(replica.get()));
+    refusal = refusal.or(() -> fenced.check(row));
     if (refusal.isPresent()) {
       return completed(Outcome.refused(refusal.get()));
     }
@@ -297,14 +302,16 @@ public final class Gateway {
             refused -> Gateway.<Version>completed(Outcome.refused(refused)))
         .thenApply(
             outcome ->
-                outcome.fold(
-                    version ->
-                        Outcome.done(
-                            new WriteAnswer(
-                                answers.header(row, header, Optional.of(version), FRESH))),
-                    refused ->
-                        Outcome.refused(
-                            isAtFormerHome ? FormerHomeWrites.verdict(refused) : refused)));
+                fenced
+                    .afterWrite(row, outcome)
+                    .fold(
+                        version ->
+                            Outcome.done(
+                                new WriteAnswer(
+                                    answers.header(row, header, Optional.of(version), FRESH))),
+                        refused ->
+                            Outcome.refused(
+                                isAtFormerHome ? FormerHomeWrites.verdict(refused) : refused)));
   }
 
   /**

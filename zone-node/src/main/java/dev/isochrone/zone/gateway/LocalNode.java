@@ -9,7 +9,12 @@ import java.util.function.Supplier;
  *
  * @param currentRegion the region as the node knows it now
  */
-public record LocalNode(NodeId node, Supplier<RegionEntry> currentRegion) {
+public record LocalNode(NodeId node, Supplier<RegionEntry> currentRegion, HomeFence fence) {
+  /** A node that no failover concerns. */
+  public LocalNode(NodeId node, Supplier<RegionEntry> currentRegion) {
+    this(node, currentRegion, HomeFence.NONE);
+  }
+
   /** A node in a region that does not change. */
   public LocalNode(NodeId node, RegionEntry region) {
     this(node, () -> region);

@@ -42,6 +42,22 @@ public final class LinkedOutbox implements PeerAckListener {
     return new PeerView(peer);
   }
 
+  /** The changes that this partition made itself, for any peer. It closes no time. */
+  public Outbox withoutCopies() {
+    return new Outbox() {
+      @Override
+      public OutboxWatermark announced() {
+        long last = replica.metadata().outbox().last() + lineage().offset();
+        return new OutboxWatermark(last, HlcTimestamp.MIN);
+      }
+
+      @Override
+      public OutboxSlice read(long from, int bytesMax) {
+        return LinkedOutbox.this.read(lineage(), from, bytesMax, /* withCopies= */ false);
+      }
+    };
+  }
+
   /** The sequence up to which a peer at this position has acknowledged the outbox. */
   public long acknowledged(long position) {
     return lineage().sequence(position);

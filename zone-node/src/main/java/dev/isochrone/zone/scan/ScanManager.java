@@ -8,6 +8,7 @@ import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.scan.ScanRequest;
 import dev.isochrone.zone.gateway.Gateway;
+import dev.isochrone.zone.gateway.HomeFence;
 import dev.isochrone.zone.gateway.LocalNode;
 import dev.isochrone.zone.store.kv.StoreException;
 import java.time.Duration;
@@ -96,6 +97,7 @@ public final class ScanManager implements AutoCloseable {
    * @return the scan, which the caller must close; never completes exceptionally
    */
   public CompletableFuture<Outcome<Scan>> open(ScanRequest request, Consumer<Refusal> onEnd) {
+    int homeVersion = context.gateway().directory().overrides().versions().current();
     Outcome<LocatedScan> located = router.locate(request);
     if (located instanceof Outcome.Refused<LocatedScan> refused) {
       return CompletableFuture.completedFuture(refused.as());
@@ -108,14 +110,21 @@ public final class ScanManager implements AutoCloseable {
     if (!scanPermits.tryAcquire()) {
       return CompletableFuture.completedFuture(Outcome.refused(tooMany()));
     }
-    return open(scan, ((Outcome.Done<ServingReplica>) serving).value(), onEnd);
+    return open(scan, ((Outcome.Done<ServingReplica>) serving).value(), homeVersion, onEnd);
   }
 
   private CompletableFuture<Outcome<Scan>> open(
-      LocatedScan scan, ServingReplica serving, Consumer<Refusal> onEnd) {
+      LocatedScan scan, ServingReplica serving, int homeVersion, Consumer<Refusal> onEnd) {
+    HomeFence fence =
+        scan.table().placement().locality().isHomed()
+            ? context.localNode().fence()
+            : HomeFence.NONE;
     CompletableFuture<Optional<Refusal>> confirmation =
         serving.isConfirmationRequired()
-            ? serving.replica().confirmLeadership(scan.level().consistency())
+            ? serving
+                .replica()
+                .confirmLeadership(scan.level().consistency())
+                .thenApply(refusal -> refusal.or(() -> fence.check(homeVersion)))
             : CompletableFuture.completedFuture(Optional.empty());
     CompletableFuture<Outcome<Scan>> opened = new CompletableFuture<>();
     var unused =

@@ -1,0 +1,171 @@
+package dev.isochrone.wire.failover;
+
+import dev.isochrone.api.v1.CountUnreceivedAnswer;
+import dev.isochrone.api.v1.CountUnreceivedRequest;
+import dev.isochrone.api.v1.FailBackAnswer;
+import dev.isochrone.api.v1.FailOverAnswer;
+import dev.isochrone.api.v1.FailOverRequest;
+import dev.isochrone.api.v1.TableHeir;
+import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.Region;
+import dev.isochrone.model.refusal.Outcome;
+import dev.isochrone.model.table.TableName;
+import dev.isochrone.wire.FieldPath;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
+
+/** Converts the messages of {@code isochrone.v1.Failovers}. */
+public final class FailoverWire {
+  private FailoverWire() {}
+
+  public static FailOverRequest toProto(FailoverRequest request) {
+    FailoverOrder order = request.order();
+    FailOverRequest.Builder proto =
+        FailOverRequest.newBuilder()
+            .setRegion(order.region().name())
+            .setHeir(order.heir().map(Region::name).orElse(""))
+            .setIsolated(order.isIsolated())
+            .setDryRun(request.isDryRun());
+    request.plannedAt().ifPresent(proto::setPlannedAt);
+    return proto.build();
+  }
+
+  public static FailOverAnswer toProto(FailoverPlan plan) {
+    FailOverAnswer.Builder answer =
+        FailOverAnswer.newBuilder()
+            .setStage(FailOverAnswer.Stage.valueOf(plan.stage().name()))
+            .setHomeVersion(plan.homeVersion())
+            .setControllerAnswers(plan.isControllerAnswering());
+    plan.lease().ifPresent(lease -> answer.setLeaseMillis(Math.toIntExact(lease.toMillis())));
+    for (FailoverPlan.TableHeir table : plan.tables()) {
+      answer
+          .addTableBuilder()
+          .setTable(table.table().toString())
+          .setHeir(table.heir().map(Region::name).orElse(""))
+          .setStaysBecause(table.staysBecause());
+    }
+    return answer.build();
+  }
+
+  public static CountUnreceivedRequest toProto(UnreceivedQuery query) {
+    CountUnreceivedRequest.Builder request =
+        CountUnreceivedRequest.newBuilder().setPartition(query.partition());
+    for (UnreceivedQuery.Heir heir : query.heirs()) {
+      request
+          .addHeirBuilder()
+          .setRegion(heir.region().name())
+          .addAllTableId(heir.tables())
+          .putAllAppliedSequence(heir.positions());
+    }
+    return request.build();
+  }
+
+  public static CountUnreceivedAnswer toProto(UnreceivedWrites unreceived) {
+    CountUnreceivedAnswer.Builder answer =
+        CountUnreceivedAnswer.newBuilder().setComplete(unreceived.isComplete());
+    unreceived
+        .byTable()
+        .forEach(
+            (table, writes) ->
+                answer
+                    .addWritesBuilder()
+                    .setTableId(table)
+                    .setCount(writes.count())
+                    .setNewest(writes.newest().packed()));
+    return answer.build();
+  }
+
+  public static FailBackAnswer toProto(Failback failback) {
+    return FailBackAnswer.newBuilder()
+        .setHomeVersion(failback.homeVersion())
+        .addAllTable(failback.tables().stream().map(TableName::toString).toList())
+        .build();
+  }
+
+  public static Outcome<FailoverRequest> fromProto(FailOverRequest request) {
+    return FieldPath.toOutcome(
+        () ->
+            new FailoverRequest(
+                new FailoverOrder(
+                    FieldPath.of("region").construct(() -> new Region(request.getRegion())),
+                    FieldPath.of("heir").construct(() -> optionalRegion(request.getHeir())),
+                    request.getIsolated()),
+                request.getDryRun(),
+                request.hasPlannedAt()
+                    ? OptionalInt.of(FieldPath.of("planned_at").nonNegative(request.getPlannedAt()))
+                    : OptionalInt.empty()));
+  }
+
+  public static Outcome<FailoverPlan> fromProto(FailOverAnswer answer) {
+    return FieldPath.toOutcome(
+        () ->
+            new FailoverPlan(
+                FieldPath.of("stage")
+                    .construct(() -> FailoverPlan.Stage.valueOf(answer.getStage().name())),
+                FieldPath.of("table")
+                    .construct(
+                        () -> answer.getTableList().stream().map(FailoverWire::heir).toList()),
+                answer.getControllerAnswers(),
+                answer.hasLeaseMillis()
+                    ? Optional.of(Duration.ofMillis(answer.getLeaseMillis()))
+                    : Optional.empty(),
+                answer.getHomeVersion()));
+  }
+
+  public static Outcome<Failback> fromProto(FailBackAnswer answer) {
+    return FieldPath.toOutcome(
+        () ->
+            FieldPath.of("table")
+                .construct(
+                    () ->
+                        new Failback(
+                            answer.getTableList().stream().map(TableName::parse).toList(),
+                            answer.getHomeVersion())));
+  }
+
+  public static Outcome<UnreceivedQuery> fromProto(CountUnreceivedRequest request) {
+    return FieldPath.toOutcome(
+        () ->
+            new UnreceivedQuery(
+                request.getPartition(),
+                FieldPath.of("heir")
+                    .construct(
+                        () -> request.getHeirList().stream().map(FailoverWire::heir).toList())));
+  }
+
+  public static Outcome<UnreceivedWrites> fromProto(CountUnreceivedAnswer answer) {
+    return FieldPath.toOutcome(
+        () -> {
+          Map<Integer, UnreceivedWrites.Writes> byTable = new HashMap<>();
+          for (CountUnreceivedAnswer.Writes writes : answer.getWritesList()) {
+            HlcTimestamp newest =
+                FieldPath.of("newest").construct(() -> new HlcTimestamp(writes.getNewest()));
+            byTable.put(
+                writes.getTableId(), new UnreceivedWrites.Writes(writes.getCount(), newest));
+          }
+          return new UnreceivedWrites(byTable, answer.getComplete());
+        });
+  }
+
+  private static FailoverPlan.TableHeir heir(TableHeir table) {
+    return new FailoverPlan.TableHeir(
+        TableName.parse(table.getTable()),
+        optionalRegion(table.getHeir()),
+        table.getStaysBecause());
+  }
+
+  private static UnreceivedQuery.Heir heir(CountUnreceivedRequest.Heir heir) {
+    return new UnreceivedQuery.Heir(
+        new Region(heir.getRegion()),
+        Set.copyOf(heir.getTableIdList()),
+        heir.getAppliedSequenceMap());
+  }
+
+  private static Optional<Region> optionalRegion(String name) {
+    return name.isEmpty() ? Optional.empty() : Optional.of(new Region(name));
+  }
+}

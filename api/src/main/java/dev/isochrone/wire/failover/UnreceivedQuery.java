@@ -1,0 +1,29 @@
+package dev.isochrone.wire.failover;
+
+import dev.isochrone.model.Region;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/** Asks a partition of a failed region for the writes that its heirs have not received. */
+public record UnreceivedQuery(int partition, List<Heir> heirs) {
+  public UnreceivedQuery {
+    heirs = List.copyOf(heirs);
+  }
+
+  /**
+   * What an heir inherits, and what it has.
+   *
+   * @param tables by id
+   * @param positions for each of its partitions, the last change that it has of the asked one
+   */
+  public record Heir(Region region, Set<Integer> tables, Map<Integer, Long> positions) {
+    public Heir {
+      tables = Set.copyOf(tables);
+      positions = Map.copyOf(positions);
+      if (positions.values().stream().anyMatch(position -> position < 0)) {
+        throw new IllegalArgumentException("a position must not be negative");
+      }
+    }
+  }
+}

@@ -1,0 +1,57 @@
+package dev.isochrone.cli.region;
+
+import dev.isochrone.cli.CommandOutput;
+import dev.isochrone.cli.ConnectionOptions;
+import dev.isochrone.cli.ExitCode;
+import dev.isochrone.cli.OutputOptions;
+import dev.isochrone.client.Failovers;
+import dev.isochrone.client.IsochroneClient;
+import dev.isochrone.model.Region;
+import dev.isochrone.model.table.TableName;
+import java.util.List;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code isochrone region failback}. */
+@Command(
+    name = "failback",
+    description = {
+      "Returns the rows that a failover took from a region, without losing a write.",
+      "Refused until the region is back and has handed in its late writes."
+    },
+    mixinStandardHelpOptions = true,
+    footerHeading = "%nExample:%n",
+    footer = "  isochrone region failback us-east --dry-run")
+final class FailbackCommand implements Callable<Integer> {
+  @Parameters(paramLabel = "REGION", description = "The region.")
+  private String name = "";
+
+  @Option(names = "--dry-run", description = "Only check, and show which tables return.")
+  private boolean isDryRun;
+
+  @Mixin private ConnectionOptions connection = new ConnectionOptions();
+  @Mixin private OutputOptions output = new OutputOptions();
+
+  @Override
+  public Integer call() throws Exception {
+    Region region = RemovalRunner.parse(name);
+    try (IsochroneClient client = connection.connect()) {
+      Failovers failovers = client.failovers();
+      List<TableName> tables =
+          isDryRun ? failovers.previewFailBack(region) : failovers.failBack(region);
+      CommandOutput result =
+          new CommandOutput()
+              .add("region", "region", region)
+              .json("tables", tables)
+              .json("failed_back", !isDryRun)
+              .text(
+                  isDryRun ? "would get back" : "got back",
+                  tables.isEmpty() ? "nothing; no failover holds rows of it" : tables);
+      output.print(isDryRun ? result.text("dry run", "nothing has changed") : result);
+      return ExitCode.DONE.number();
+    }
+  }
+}

@@ -1,0 +1,122 @@
+package dev.isochrone.cli.region;
+
+import dev.isochrone.cli.CommandOutput;
+import dev.isochrone.cli.ConnectionOptions;
+import dev.isochrone.cli.ExitCode;
+import dev.isochrone.cli.InputException;
+import dev.isochrone.cli.OutputOptions;
+import dev.isochrone.cli.OutputValue;
+import dev.isochrone.client.Failovers;
+import dev.isochrone.client.IsochroneClient;
+import dev.isochrone.model.table.LeasePolicy;
+import dev.isochrone.server.config.DurationText;
+import dev.isochrone.wire.failover.LeaseState;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code isochrone region leases}. */
+@Command(
+    name = "leases",
+    description = {
+      "Shows or sets region leases, which fence a region before its failover. They are off by default.",
+      "The cost: a region that reaches no majority of the voting controllers for one lease refuses writes and strong reads of its rows. Without any majority, all regions do, and leases can't be turned off."
+    },
+    mixinStandardHelpOptions = true,
+    footerHeading = "%nExample:%n",
+    footer = {
+      "  isochrone region leases --length 10s",
+      "  isochrone region leases --length 10s --automatic-after 1m",
+      "  isochrone region leases --off"
+    })
+final class LeasesCommand implements Callable<Integer> {
+  /** A shorter lease can run out while the controllers elect a leader. */
+  private static final Duration SAFE_LENGTH = Duration.ofSeconds(8);
+
+  @Option(
+      names = "--length",
+      paramLabel = "DURATION",
+      description = "Turn leases of this length on: 1s to 5m. A good one is 10s.")
+  private String length = "";
+
+  @Option(
+      names = "--automatic-after",
+      paramLabel = "DURATION",
+      description =
+          "With --length: fail a region over when it has not renewed its lease for this long, at least two leases (default: never). Its last writes are lost without a preview.")
+  private String automaticAfter = "";
+
+  @Option(names = "--off", description = "Turn leases off.")
+  private boolean isOff;
+
+  @Mixin private ConnectionOptions connection = new ConnectionOptions();
+  @Mixin private OutputOptions output = new OutputOptions();
+
+  @Override
+  public Integer call() throws Exception {
+    Optional<LeasePolicy.Settings> settings = settings();
+    try (IsochroneClient client = connection.connect()) {
+      Failovers failovers = client.failovers();
+      LeaseState state =
+          settings.isPresent() ? failovers.setLeases(settings.get()) : failovers.leases();
+      output.print(describe(state));
+      boolean isPending = state.policy().isOn() && !state.policy().isInForce();
+      return (isPending ? ExitCode.LATER : ExitCode.DONE).number();
+    }
+  }
+
+  private Optional<LeasePolicy.Settings> settings() throws InputException {
+    if (length.isEmpty() && automaticAfter.isEmpty()) {
+      return isOff ? Optional.of(LeasePolicy.Settings.OFF) : Optional.empty();
+    } else if (isOff || length.isEmpty()) {
+      throw new InputException("give either --off, or --length with or without --automatic-after");
+    }
+    try {
+      return Optional.of(
+          new LeasePolicy.Settings(
+              DurationText.parse(length),
+              automaticAfter.isEmpty() ? Duration.ZERO : DurationText.parse(automaticAfter)));
+    } catch (IllegalArgumentException e) {
+      throw new InputException(String.valueOf(e.getMessage()));
+    }
+  }
+
+  private static CommandOutput describe(LeaseState state) {
+    LeasePolicy policy = state.policy();
+    Duration length = policy.settings().length();
+    Duration after = policy.settings().automaticAfter();
+    CommandOutput result =
+        new CommandOutput()
+            .json("length_millis", length.toMillis())
+            .json("automatic_after_millis", after.toMillis())
+            .json("in_force", policy.isInForce())
+            .json("unaware_nodes", state.unaware());
+    if (!policy.isOn()) {
+      return result.text("leases", "off; a failover needs --isolated");
+    }
+    String lease = DurationText.of(length);
+    result
+        .text(
+            "leases",
+            lease
+                + (policy.isInForce()
+                    ? ", in force"
+                    : ", in force once these nodes know them: "
+                        + OutputValue.text(state.unaware())))
+        .text(
+            "failover",
+            after.isZero() ? "manual" : "automatic after " + DurationText.of(after) + " of silence")
+        .text(
+            "cost",
+            "a region that reaches no majority of the voting controllers for "
+                + lease
+                + " refuses writes and strong reads of its rows");
+    return length.compareTo(SAFE_LENGTH) < 0
+        ? result.text(
+            "warning", "a lease this short can run out while the controllers elect a leader")
+        : result;
+  }
+}

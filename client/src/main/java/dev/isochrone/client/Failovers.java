@@ -1,0 +1,356 @@
+package dev.isochrone.client;
+
+import dev.isochrone.api.v1.ClusterGrpc;
+import dev.isochrone.api.v1.FailBackRequest;
+import dev.isochrone.api.v1.FailoversGrpc;
+import dev.isochrone.api.v1.LeasesRequest;
+import dev.isochrone.api.v1.StatusRequest;
+import dev.isochrone.hlc.TimeLimit;
+import dev.isochrone.model.NodeId;
+import dev.isochrone.model.Region;
+import dev.isochrone.model.refusal.Outcome;
+import dev.isochrone.model.refusal.Refusal;
+import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.model.refusal.RefusalKind;
+import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.model.table.LeasePolicy;
+import dev.isochrone.model.table.TableName;
+import dev.isochrone.placement.Directory;
+import dev.isochrone.placement.NodeEntry;
+import dev.isochrone.placement.RegionEntry;
+import dev.isochrone.wire.cluster.NodeStatus;
+import dev.isochrone.wire.cluster.StatusWire;
+import dev.isochrone.wire.failover.Failback;
+import dev.isochrone.wire.failover.FailoverOrder;
+import dev.isochrone.wire.failover.FailoverPlan;
+import dev.isochrone.wire.failover.FailoverRequest;
+import dev.isochrone.wire.failover.FailoverWire;
+import dev.isochrone.wire.failover.LeaseState;
+import dev.isochrone.wire.failover.LeaseWire;
+import dev.isochrone.wire.failover.UnreceivedQuery;
+import dev.isochrone.wire.failover.UnreceivedWrites;
+import dev.isochrone.wire.grpc.Address;
+import io.grpc.MethodDescriptor;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Gives the rows of a region that does not answer to other regions, and back; for operators. See
+ * docs/operating/failover.md. Thread-safe.
+ *
+ * <pre>{@code
+ * FailoverPreview preview = client.failovers().preview(region, Optional.empty());
+ * client.failovers().failOver(FailoverOrder.of(region).isolated());
+ * }</pre>
+ */
+public final class Failovers {
+  private static final long POLL_MILLIS = 200;
+
+  /** Shorter than the time that a node waits for a controller in a region that is gone. */
+  private static final Duration ATTEMPT_MAX = Duration.ofMillis(2_500);
+
+  private final IsochroneClient client;
+
+  Failovers(IsochroneClient client) {
+    this.client = client;
+  }
+
+  /**
+   * Returns what {@link #failOver} would do and lose, and changes nothing. Waits two seconds for
+   * nodes that do not answer.
+   *
+   * @param to the heir; empty: the nearest region with a copy
+   * @throws RefusedException the region can't be failed over, or not now; the message says why
+   */
+  public FailoverPreview preview(Region region, Optional<Region> to)
+      throws RefusedException, InterruptedException {
+    return preview(survey(new FailoverOrder(region, to, /* isIsolated= */ false)));
+  }
+
+  /**
+   * Fails a region over, and waits until the other regions' nodes that answer know it. With region
+   * leases this takes up to a lease longer. Idempotent.
+   *
+   * @return the preview from right before the failover
+   * @throws RefusedException as {@link #preview}; or the order lacks a required statement. After
+   *     {@code OUTCOME_UNKNOWN} the failover may have happened, or may follow
+   */
+  public FailoverPreview failOver(FailoverOrder order)
+      throws RefusedException, InterruptedException {
+    FailoverSurvey survey = survey(order);
+    FailoverPreview preview = preview(survey);
+    List<NodeEntry> nodes = answering(survey.nodes(), order.region());
+    FailoverRequest request =
+        new FailoverRequest(
+            order, /* isDryRun= */ false, OptionalInt.of(survey.plan().homeVersion()));
+    FailoverPlan plan = send(request, nodes);
+    while (plan.stage() != FailoverPlan.Stage.DONE) {
+      pause();
+      plan = send(request, nodes);
+    }
+    awaitHomes(nodes, plan.homeVersion());
+    return preview;
+  }
+
+  /**
+   * Returns the tables with rows that {@link #failBack} would move, and changes nothing.
+   *
+   * @throws RefusedException as {@link #failBack} would
+   */
+  public List<TableName> previewFailBack(Region region)
+      throws RefusedException, InterruptedException {
+    return sendFailBack(region, /* isDryRun= */ true, refresh()).tables();
+  }
+
+  /**
+   * Returns the rows that failovers took from a region, without losing a write. Idempotent.
+   *
+   * @return the tables with such rows
+   * @throws RefusedException {@code REGION_BUSY} if the region has not handed in its late writes
+   *     within the client's timeout
+   */
+  public List<TableName> failBack(Region region) throws RefusedException, InterruptedException {
+    List<NodeEntry> nodes = refresh();
+    Failback failback = sendFailBack(region, /* isDryRun= */ false, nodes);
+    awaitHomes(nodes, failback.homeVersion());
+    return failback.tables();
+  }
+
+  /**
+   * Returns the state of region leases.
+   *
+   * @throws RefusedException the controllers have no leader, or can't be reached
+   */
+  public LeaseState leases() throws RefusedException, InterruptedException {
+    return sendLeases(LeasesRequest.getDefaultInstance(), refresh());
+  }
+
+  /**
+   * Sets region leases, and waits until they are in force, at most for the client's timeout. With
+   * leases, a region that reaches no majority of the voting controllers for the length of a lease
+   * refuses writes and strong reads of its rows. Idempotent.
+   *
+   * @throws RefusedException the controllers have no leader, or a failover waits for a lease
+   */
+  public LeaseState setLeases(LeasePolicy.Settings settings)
+      throws RefusedException, InterruptedException {
+    List<NodeEntry> nodes = refresh();
+    TimeLimit deadline = client.newDeadline();
+    LeaseState state =
+        sendLeases(
+            LeasesRequest.newBuilder().setSettings(LeaseWire.toProto(settings)).build(), nodes);
+    while (state.policy().isOn() && !state.policy().isInForce() && !deadline.isExpired()) {
+      pause();
+      state = sendLeases(LeasesRequest.getDefaultInstance(), nodes);
+    }
+    return state;
+  }
+
+  private LeaseState sendLeases(LeasesRequest request, List<NodeEntry> nodes)
+      throws RefusedException, InterruptedException {
+    return send(
+        FailoversGrpc.getLeasesMethod(),
+        request,
+        LeaseWire::fromProto,
+        !request.hasSettings(),
+        nodes);
+  }
+
+  /** Asks the controllers while the failed region's nodes still have time to answer. */
+  private FailoverSurvey survey(FailoverOrder order) throws RefusedException, InterruptedException {
+    Region region = order.region();
+    List<CompletableFuture<NodeStatus>> ofFailed = askStatus(region::equals);
+    List<NodeStatus> nodes = new ArrayList<>(answers(askStatus(other -> !other.equals(region))));
+    List<NodeEntry> answering = answering(nodes, region);
+    Map<NodeId, Directory> unused = client.fetchDirectories(answering, client.newDeadline());
+    Directory directory = client.directory();
+    FailoverPlan plan =
+        send(new FailoverRequest(order, /* isDryRun= */ true, OptionalInt.empty()), answering);
+    nodes.addAll(answers(ofFailed));
+    RegionEntry failed =
+        directory
+            .region(region)
+            .orElseThrow(
+                () ->
+                    Refusal.of(RefusalCode.REGION_BUSY, region + " has just joined; try again")
+                        .asException());
+    return new FailoverSurvey(directory, failed, plan, nodes);
+  }
+
+  private FailoverPreview preview(FailoverSurvey survey) {
+    TimeLimit deadline = TimeLimit.in(ATTEMPT_MAX, client.newDeadline().ticker());
+    Map<Integer, CompletableFuture<UnreceivedWrites>> pending = new HashMap<>();
+    Map<NodeId, CompletableFuture<?>> lastOfNode = new HashMap<>();
+    for (Map.Entry<UnreceivedQuery, NodeId> query : survey.queries().entrySet()) {
+      NodeEntry node = survey.failed().nodes().get(query.getValue());
+      if (node != null) { // A node counts on one thread, with a short queue.
+        CompletableFuture<UnreceivedWrites> count =
+            lastOfNode
+                .getOrDefault(node.id(), CompletableFuture.completedFuture(null))
+                .handle((done, failure) -> query.getKey())
+                .thenCompose(next -> count(next, node, deadline));
+        lastOfNode.put(node.id(), count);
+        pending.put(query.getKey().partition(), count);
+      }
+    }
+    Map<Integer, UnreceivedWrites> counts = new HashMap<>();
+    pending.forEach(
+        (partition, count) ->
+            answers(List.of(count)).forEach(answer -> counts.put(partition, answer)));
+    return survey.preview(counts);
+  }
+
+  private CompletableFuture<UnreceivedWrites> count(
+      UnreceivedQuery query, NodeEntry node, TimeLimit deadline) {
+    return client
+        .failoverCall(
+            FailoversGrpc.getCountUnreceivedMethod(),
+            FailoverWire.toProto(query),
+            FailoverWire::fromProto,
+            deadline)
+        .send(address(node));
+  }
+
+  private FailoverPlan send(FailoverRequest request, List<NodeEntry> nodes)
+      throws RefusedException, InterruptedException {
+    return send(
+        FailoversGrpc.getFailOverMethod(),
+        FailoverWire.toProto(request),
+        FailoverWire::fromProto,
+        request.isDryRun(),
+        nodes);
+  }
+
+  /** Asks the nodes in turn until the client's timeout, because an election may be under way. */
+  private <Q, A, V> V send(
+      MethodDescriptor<Q, A> method,
+      Q request,
+      Function<A, Outcome<V>> parser,
+      boolean isDryRun,
+      List<NodeEntry> nodes)
+      throws RefusedException, InterruptedException {
+    TimeLimit deadline = client.newDeadline();
+    boolean mayHaveHappened = false;
+    for (int attempt = 0; ; attempt++) {
+      try {
+        return IsochroneClient.join(
+            client
+                .failoverCall(method, request, parser, TimeLimit.in(ATTEMPT_MAX, deadline.ticker()))
+                .send(address(nodes.get(attempt % nodes.size()))));
+      } catch (RefusedException e) {
+        Refusal refusal = e.refusal();
+        if (refusal.kind() == RefusalKind.NEVER) {
+          throw e;
+        }
+        mayHaveHappened |=
+            refusal.kind() == RefusalKind.UNKNOWN || refusal.code() == RefusalCode.HOME_UNREACHABLE;
+        if (deadline.isExpired()) {
+          throw refusal.code() == RefusalCode.REGION_BUSY
+              ? e
+              : unanswered(refusal, mayHaveHappened && !isDryRun);
+        }
+      }
+      pause();
+    }
+  }
+
+  private static RefusedException unanswered(Refusal last, boolean mayHaveHappened) {
+    String why = "no answer from a majority of the voting controllers (" + last.message() + ")";
+    return mayHaveHappened
+        ? Refusal.of(RefusalCode.OUTCOME_UNKNOWN, why + "; it may have happened, so repeat it")
+            .asException()
+        : Refusal.of(RefusalCode.NO_LEADER, why + "; see 'isochrone status'").asException();
+  }
+
+  private Failback sendFailBack(Region region, boolean isDryRun, List<NodeEntry> nodes)
+      throws RefusedException, InterruptedException {
+    return send(
+        FailoversGrpc.getFailBackMethod(),
+        FailBackRequest.newBuilder().setRegion(region.name()).setDryRun(isDryRun).build(),
+        FailoverWire::fromProto,
+        isDryRun,
+        nodes);
+  }
+
+  /** Waits for the client's timeout at most: the change has happened, whatever the nodes know. */
+  private void awaitHomes(List<NodeEntry> nodes, int version) throws InterruptedException {
+    TimeLimit deadline = client.newDeadline();
+    while (!deadline.isExpired()
+        && client.fetchDirectories(nodes, deadline).values().stream()
+            .anyMatch(directory -> homeVersion(directory) < version)) {
+      pause();
+    }
+  }
+
+  /** Fetches the newest directory. Returns the nodes that answered; all if none did. */
+  private List<NodeEntry> refresh() {
+    List<NodeEntry> all = nodes(region -> true);
+    Set<NodeId> answered = client.fetchDirectories(all, client.newDeadline()).keySet();
+    return all.stream().filter(node -> answered.isEmpty() || answered.contains(node.id())).toList();
+  }
+
+  /** The nodes outside the region that answered; all nodes if none did. */
+  private List<NodeEntry> answering(List<NodeStatus> statuses, Region failed) {
+    Set<NodeId> answered = statuses.stream().map(NodeStatus::node).collect(Collectors.toSet());
+    List<NodeEntry> nodes =
+        nodes(region -> !region.equals(failed)).stream()
+            .filter(node -> answered.contains(node.id()))
+            .toList();
+    return nodes.isEmpty() ? nodes(region -> true) : nodes;
+  }
+
+  private List<CompletableFuture<NodeStatus>> askStatus(Predicate<Region> regions) {
+    TimeLimit deadline = FailoverCall.attemptDeadline(client.newDeadline());
+    return nodes(regions).stream()
+        .map(
+            node ->
+                client
+                    .failoverCall(
+                        ClusterGrpc.getStatusMethod(),
+                        StatusRequest.getDefaultInstance(),
+                        StatusWire::fromProto,
+                        deadline)
+                    .send(address(node)))
+        .toList();
+  }
+
+  private List<NodeEntry> nodes(Predicate<Region> regions) {
+    return client.directory().regions().values().stream()
+        .filter(region -> regions.test(region.region()))
+        .flatMap(region -> region.nodes().values().stream())
+        .toList();
+  }
+
+  private static <V> List<V> answers(List<CompletableFuture<V>> calls) {
+    return calls.stream()
+        .flatMap(
+            call ->
+                IsochroneClient.outcome(call).<Stream<V>>fold(Stream::of, refusal -> Stream.of()))
+        .toList();
+  }
+
+  private static List<Address> address(NodeEntry node) {
+    return List.of(Address.of(node.client()));
+  }
+
+  private static int homeVersion(Directory directory) {
+    return directory.overrides().versions().current();
+  }
+
+  private static void pause() throws InterruptedException {
+    boolean unused = new CountDownLatch(1).await(POLL_MILLIS, TimeUnit.MILLISECONDS);
+  }
+}

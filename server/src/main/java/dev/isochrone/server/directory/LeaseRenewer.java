@@ -1,0 +1,174 @@
+package dev.isochrone.server.directory;
+
+import dev.isochrone.api.internal.v1.FencingGrpc;
+import dev.isochrone.api.internal.v1.RenewLeaseAnswer;
+import dev.isochrone.api.internal.v1.RenewLeaseRequest;
+import dev.isochrone.hlc.TimeLimit;
+import dev.isochrone.model.ClusterId;
+import dev.isochrone.model.NodeId;
+import dev.isochrone.model.Region;
+import dev.isochrone.model.refusal.Outcome;
+import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.placement.Directory;
+import dev.isochrone.wire.EndpointWire;
+import dev.isochrone.wire.FieldPath;
+import dev.isochrone.wire.grpc.Address;
+import dev.isochrone.wire.grpc.Channels;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Drives a node's {@link RegionLease}: asks the leader of the global directory for grants. It asks
+ * the controller that granted last, and all that it knows if that one does not. Thread-safe; never
+ * blocks.
+ */
+public final class LeaseRenewer {
+  private static final Logger LOG = LoggerFactory.getLogger(LeaseRenewer.class);
+  private static final long TICK_MILLIS = 100;
+
+  /** Longer than two round trips around the world. */
+  private static final Duration ASK_ALL_AFTER = Duration.ofMillis(700);
+
+  private final RegionLease lease;
+  private final RenewLeaseRequest request;
+  private final Channels channels;
+  private final ScheduledExecutorService thread;
+
+  // Accessed by the thread only.
+  /** The region's controllers, and the voters that they have named. */
+  private final Set<Address> controllers;
+
+  private final Set<Address> unanswered = new HashSet<>();
+  private @Nullable Address leader;
+  private TimeLimit leaderLimit;
+  private boolean isTicking;
+  private boolean wasGranted;
+  private boolean hadLease = true;
+
+  /** The node that needs the lease. */
+  public record Holder(ClusterId cluster, Region region, NodeId node) {}
+
+  /**
+   * Creates a renewer; call {@link #start}.
+   *
+   * @param controllers those of the node's region
+   * @param thread a single one; its shutdown stops the renewer
+   */
+  public LeaseRenewer(
+      RegionLease lease,
+      Holder holder,
+      List<Address> controllers,
+      Channels channels,
+      ScheduledExecutorService thread) {
+    this.lease = lease;
+    this.request =
+        RenewLeaseRequest.newBuilder()
+            .setClusterId(holder.cluster().hex())
+            .setRegion(holder.region().name())
+            .setNode(holder.node().name())
+            .build();
+    this.controllers = new LinkedHashSet<>(controllers);
+    this.channels = channels;
+    this.thread = thread;
+    this.leaderLimit = TimeLimit.in(ASK_ALL_AFTER, channels.ticker());
+  }
+
+  /**
+   * Begins to ask, and the time for which a node without leases waits for its first grant.
+   *
+   * @param cache the node's; it has a directory
+   */
+  public void start(DirectoryCache cache) {
+    Runnable onChange =
+        () -> schedule(0, () -> onDirectory(cache.newest().orElseThrow().directory()));
+    cache.onChange(onChange);
+    onChange.run();
+    schedule(RegionLease.START_WAIT.toMillis(), lease::endStartWait);
+  }
+
+  private void onDirectory(Directory newest) {
+    lease.onPolicy(newest.overrides().versions().leases());
+    if (!isTicking) {
+      tick();
+    }
+  }
+
+  /** Without leases, the ticks end with the start. */
+  private void tick() {
+    if (lease.needsGrant()) {
+      Address last = leader;
+      if (last == null || (unanswered.contains(last) && leaderLimit.isExpired())) {
+        controllers.forEach(this::ask);
+      } else if (!unanswered.contains(last)) {
+        leaderLimit = TimeLimit.in(ASK_ALL_AFTER, channels.ticker());
+        ask(last);
+      }
+    }
+    logChange();
+    isTicking = lease.isActive();
+    if (isTicking) {
+      schedule(TICK_MILLIS, this::tick);
+    }
+  }
+
+  private void ask(Address controller) {
+    if (unanswered.add(controller)) {
+      long asked = channels.ticker().nanos();
+      var unused =
+          new ControllerClient(channels, List.of(controller))
+              .callAny(
+                  FencingGrpc.getRenewLeaseMethod(),
+                  request.toBuilder().setObeyedVersion(lease.obeyedVersion()).build())
+              .thenAccept(outcome -> schedule(0, () -> onAnswer(controller, asked, outcome)));
+    }
+  }
+
+  private void onAnswer(Address controller, long asked, Outcome<RenewLeaseAnswer> outcome) {
+    unanswered.remove(controller);
+    RenewLeaseAnswer answer =
+        outcome.fold(done -> done, why -> RenewLeaseAnswer.getDefaultInstance());
+    if (answer.getGranted()) {
+      leader = controller;
+      wasGranted = true;
+      lease.onGrant(asked, answer.getLastFailover());
+    } else if (controller.equals(leader)) {
+      leader = null;
+    }
+    if (outcome instanceof Outcome.Refused<RenewLeaseAnswer> refused
+        && refused.refusal().code() == RefusalCode.NOT_SUPPORTED) {
+      lease.endStartWait(); // With a controller of the first release, there are no failovers.
+    }
+    for (var voter : answer.getVoterList()) {
+      FieldPath.toOutcome(() -> Address.of(EndpointWire.read(voter, FieldPath.of("voter"))))
+          .map(controllers::add);
+    }
+  }
+
+  private void logChange() {
+    boolean hasLease = !wasGranted || lease.check(Integer.MAX_VALUE).isEmpty();
+    if (hadLease && !hasLease) {
+      LOG.warn(
+          "the region lease has run out; refusing writes and strong reads of rows with a home");
+    } else if (!hadLease && hasLease) {
+      LOG.warn("the region lease was renewed");
+    }
+    hadLease = hasLease;
+  }
+
+  private void schedule(long millis, Runnable task) {
+    try {
+      var unused = thread.schedule(task, millis, TimeUnit.MILLISECONDS);
+    } catch (RejectedExecutionException e) {
+      // The node stops.
+    }
+  }
+}

@@ -1,0 +1,137 @@
+package dev.isochrone.server.directory;
+
+import dev.isochrone.hlc.Ticker;
+import dev.isochrone.model.refusal.Refusal;
+import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.model.table.LeasePolicy;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/**
+ * Decides whether a node may serve writes and strong reads of its region's rows: docs/adr/0036. It
+ * uses no connection or thread. Thread-safe.
+ */
+public final class RegionLease {
+  /** How long a node without leases waits after its start for the chance to learn of a failover. */
+  static final Duration START_WAIT = Duration.ofSeconds(3);
+
+  /** The rest of a lease outlasts an election of the controllers. */
+  private static final int RENEWALS_PER_LEASE = 5;
+
+  private static final Optional<Refusal> STARTING =
+      refusal("this node has just started, and asks whether its region was failed over");
+  private static final Optional<Refusal> FAILED_OVER =
+      refusal("this region was failed over, and this node does not know yet where to");
+  private static final Optional<Refusal> EXPIRED =
+      refusal(
+          "this node has no region lease: it reaches no majority of the voting controllers, or its region is being failed over; see 'isochrone status'");
+
+  /**
+   * What a request is checked against.
+   *
+   * @param obeyed a newer policy takes over with the next grant, so that turning leases on stops no
+   *     request
+   * @param askedNanos when the node asked for its newest grant
+   * @param lastFailover the home version of the region's last failover that a grant has named
+   */
+  private record State(
+      boolean isStarting, LeasePolicy obeyed, OptionalLong askedNanos, int lastFailover) {}
+
+  private final Ticker ticker;
+  private volatile State state;
+  private volatile LeasePolicy newest;
+
+  /**
+   * Begins without a lease.
+   *
+   * @param policy that of the node's first directory
+   * @param mayBeFailedOver whether the node waits for a grant, or for {@link #endStartWait}
+   */
+  public RegionLease(LeasePolicy policy, boolean mayBeFailedOver, Ticker ticker) {
+    this.ticker = ticker;
+    this.newest = policy;
+    this.state = new State(mayBeFailedOver, policy, OptionalLong.empty(), /* lastFailover= */ 0);
+  }
+
+  /**
+   * Refuses a request that the node may not answer now. The process can pause at any time, so the
+   * last check must follow the request's effect.
+   *
+   * @param homeVersion that of the directory by which the request was routed
+   */
+  public Optional<Refusal> check(int homeVersion) {
+    State current = state;
+    if (homeVersion < current.lastFailover()) {
+      return FAILED_OVER;
+    } else if (current.obeyed().isOn()) {
+      return isYoungerThan(current, length(current)) ? Optional.empty() : EXPIRED;
+    }
+    return current.isStarting() ? STARTING : Optional.empty();
+  }
+
+  /** The version of the policy that this node obeys, also after a restart. */
+  public int obeyedVersion() {
+    return state.obeyed().version();
+  }
+
+  /** Whether the node may need a grant, now or later, with its present directory. */
+  public boolean isActive() {
+    return state.isStarting() || newest.isOn();
+  }
+
+  /** Whether the node should ask the leader of the global directory now. */
+  public boolean needsGrant() {
+    State current = state;
+    LeasePolicy policy = newest;
+    return policy.isOn()
+        ? policy.version() != current.obeyed().version()
+            || !isYoungerThan(current, length(current) / RENEWALS_PER_LEASE)
+        : current.isStarting();
+  }
+
+  /** Takes the policy of a newer directory, after that was saved. */
+  public synchronized void onPolicy(LeasePolicy policy) {
+    newest = policy;
+    if (!policy.isOn()) {
+      state = new State(state.isStarting(), policy, state.askedNanos(), state.lastFailover());
+    }
+  }
+
+  /**
+   * Takes the leader's confirmation that the region had no later failover than this one. Grants may
+   * arrive in any order.
+   *
+   * @param askedNanos the ticker's time before the request was sent
+   * @param lastFailover a home version; 0 if there was none
+   */
+  public synchronized void onGrant(long askedNanos, int lastFailover) {
+    long before = state.askedNanos().orElse(askedNanos);
+    state =
+        new State(
+            /* isStarting= */ false,
+            newest,
+            OptionalLong.of(askedNanos - before > 0 ? askedNanos : before),
+            Math.max(lastFailover, state.lastFailover()));
+  }
+
+  /** Lets a node without leases serve although its directory was not confirmed. */
+  public synchronized void endStartWait() {
+    state =
+        new State(
+            /* isStarting= */ false, state.obeyed(), state.askedNanos(), state.lastFailover());
+  }
+
+  private boolean isYoungerThan(State current, long nanos) {
+    return current.askedNanos().isPresent()
+        && ticker.nanos() - current.askedNanos().getAsLong() < nanos;
+  }
+
+  private static long length(State current) {
+    return current.obeyed().settings().length().toNanos();
+  }
+
+  private static Optional<Refusal> refusal(String why) {
+    return Optional.of(Refusal.later(RefusalCode.NOT_CONFIRMED, why, Duration.ofMillis(50)));
+  }
+}

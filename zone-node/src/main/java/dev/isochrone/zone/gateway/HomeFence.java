@@ -1,0 +1,17 @@
+package dev.isochrone.zone.gateway;
+
+import dev.isochrone.model.refusal.Refusal;
+import java.util.Optional;
+
+/**
+ * Keeps a node from serving rows that a failover may have taken from its region: docs/adr/0036.
+ * Thread-safe; never blocks.
+ */
+@FunctionalInterface
+public interface HomeFence {
+  /** For clusters without failovers. */
+  HomeFence NONE = homeVersion -> Optional.empty();
+
+  /** Refuses writes and strong reads that were routed by this home version, if it must now. */
+  Optional<Refusal> check(int homeVersion);
+}
