@@ -15,7 +15,9 @@ import dev.isochrone.model.request.Condition;
 import dev.isochrone.model.request.Consistency;
 import dev.isochrone.model.request.KeyForm;
 import dev.isochrone.model.request.ReadAnswer;
+import dev.isochrone.model.request.ReadLevel;
 import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.RegionEntry;
 import dev.isochrone.wire.comparison.ComparedRows;
 import dev.isochrone.wire.comparison.ComparisonQuery;
@@ -121,7 +123,8 @@ public final class RegionComparisons {
 
   /**
    * Writes a row in its home region once more as it is there, so that every region replaces its
-   * copy. The row gets a new version. Blocks for at most two requests.
+   * copy. If another region wrote the row before it moved, the newest version of all regions is
+   * written. The row gets a new version. Blocks for at most three requests.
    *
    * <p>A copy that is {@code EXTRA} or {@code NEWER} is kept: it may be all that is left of a
    * change that the home region lost.
@@ -135,7 +138,7 @@ public final class RegionComparisons {
   public void repair(Result found, RowDifference difference) throws RefusedException {
     TableSpec table = table(difference.key());
     if (table.placement().locality().isHomed()) {
-      rewrite(client.table(table.name().toString()), difference);
+      rewrite(table, found.home(), difference);
     } else {
       resend(found, difference);
     }
@@ -161,18 +164,23 @@ public final class RegionComparisons {
     Boolean unused = leaderAnswer(found.home(), found.partition(), answers).orThrow();
   }
 
-  private static void rewrite(Table table, RowDifference difference) throws RefusedException {
+  private void rewrite(TableSpec spec, Region writer, RowDifference difference)
+      throws RefusedException {
     if (difference.kind() == Kind.EXTRA || difference.kind() == Kind.NEWER) {
       throw Refusal.of(
               RefusalCode.INVALID_REQUEST, "kept, because its home region may have lost the change")
           .asException();
     }
     KeyForm key = new KeyForm.Typed(decode(difference.key()));
+    Table table = client.table(spec.name().toString());
     ReadAnswer atHome = table.get(key, Consistency.STRONG);
+    Region home = atHome.header().home().region();
+    // After a move, the wrong copy may be the one in the new home.
+    ReadAnswer newest = home.equals(writer) ? atHome : table.get(key, allCopies(spec, home));
     Condition isUnchanged = Condition.on(atHome.header().version());
     try {
-      if (atHome.document().isPresent()) {
-        table.put(key, atHome.document().get(), isUnchanged);
+      if (newest.document().isPresent()) {
+        table.put(key, newest.document().get(), isUnchanged);
       } else {
         table.delete(key, isUnchanged);
       }
@@ -182,6 +190,15 @@ public final class RegionComparisons {
       }
       // Somebody has just written the row, which replaces the copy, too.
     }
+  }
+
+  private ReadLevel allCopies(TableSpec table, Region home) {
+    Directory directory = client.directory();
+    return ReadLevel.regions(
+        (int)
+            directory.regions().keySet().stream()
+                .filter(region -> directory.holds(table, home, region))
+                .count());
   }
 
   private TableSpec table(StoredKey key) throws RefusedException {

@@ -28,6 +28,7 @@ import dev.isochrone.wire.ScanWire;
 import dev.isochrone.wire.grpc.Address;
 import dev.isochrone.wire.grpc.GrpcRefusals;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
@@ -245,7 +246,9 @@ public final class RowScan implements AutoCloseable {
       dispatcher.directories().onRefused(server, refusal, deadline.ticker());
     }
     Set<Region> regions = dispatcher.directories().directory().regions().keySet();
-    if (leaderReplicas().filter(home -> !regions.contains(home.id().region())).isPresent()) {
+    ScanRoute tried = Objects.requireNonNull(route);
+    if (leaderReplicas().filter(home -> !regions.contains(home.id().region())).isPresent()
+        || route().routedBy().homeEpoch() != tried.routedBy().homeEpoch()) {
       retryState = null; // The next stream goes to the rows' new home.
     } else {
       perform(retryState().onRefused(refusal), deadline);
@@ -282,8 +285,12 @@ public final class RowScan implements AutoCloseable {
     } catch (ExecutionException | TimeoutException e) {
       throw refresh.refusal().asException();
     }
-    route = route();
-    perform(retryState().restart(route.candidates()), deadline);
+    ScanRoute next = route();
+    if (route != null && next.routedBy().homeEpoch() != route.routedBy().homeEpoch()) {
+      retryState().onHomeChanged();
+    }
+    route = next;
+    perform(retryState().restart(next.candidates()), deadline);
   }
 
   private RetryState retryState() throws RefusedException {

@@ -90,18 +90,30 @@ final class FakeCluster implements AutoCloseable {
 
   /** Publishes a directory in which us-east has taken the rows of {@code cities} from eu-west. */
   void publishFailover() {
-    Directory old = directoryNow();
-    TableSpec cities = old.table(TableName.parse("cities")).orElseThrow();
     SortedMap<Region, Integer> lost = new TreeMap<>(Map.of(EU, HomeVersions.FIRST));
+    publishMove(
+        "cities",
+        new HomeOverrides.MovedHome(US, HomeVersions.FIRST, lost),
+        new HomeVersions(HomeVersions.FIRST, lost));
+  }
+
+  /** Publishes a directory in which the trips in FR have moved, at this home version. */
+  void publishMoveOfTrips(int homeVersion, Region to) {
+    publishMove(
+        "trips",
+        new HomeOverrides.MovedHome(to, homeVersion),
+        new HomeVersions(homeVersion, new TreeMap<>()));
+  }
+
+  private void publishMove(String table, HomeOverrides.MovedHome france, HomeVersions versions) {
+    Directory old = directoryNow();
     HomeOverrides overrides =
         new HomeOverrides(
-                Bytes.wrap(new byte[HomeOverrides.SECRET_BYTES_MIN]),
-                new TreeMap<>(),
-                new HomeVersions(HomeVersions.FIRST, lost))
+                Bytes.wrap(new byte[HomeOverrides.SECRET_BYTES_MIN]), new TreeMap<>(), versions)
             .withHomeValue(
-                cities,
+                old.table(TableName.parse(table)).orElseThrow(),
                 Key.of(new KeyPart.Text("FR")),
-                new HomeOverrides.MovedHome(US, HomeVersions.FIRST, lost));
+                france);
     directory =
         new Directory(
             old.version() + 1,

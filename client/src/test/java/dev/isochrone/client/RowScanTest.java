@@ -276,6 +276,43 @@ class RowScanTest {
     }
   }
 
+  @Test
+  void scan_homeIsFailedOverBetweenPages_continuesAtTheHeir() throws Exception {
+    scans("eu-1").then(stream -> page(stream, 1, true, 1, 2));
+    scans("us-1").then(stream -> lastPage(stream, 9, 3));
+    try (IsochroneClient client = connect();
+        RowScan scan = client.table("trips").scan(FRANCE)) {
+      assertThat(scan.next()).isPresent();
+      cluster.publishMoveOfTrips(3, FakeCluster.US);
+      cluster.crash("eu-1", "eu-2", "eu-3");
+
+      assertThat(ids(scan)).containsExactly(2L, 3L);
+    }
+    assertThat(scans("us-1").requests().get(0).resume()).contains(token(2));
+  }
+
+  @Test
+  void scan_homeMovesTwice_followsIt() throws Exception {
+    Refusal moved = Refusal.of(RefusalCode.RULE_CHANGED, "moved");
+    scans("eu-1")
+        .then(
+            stream -> {
+              cluster.publishMoveOfTrips(3, FakeCluster.US);
+              refuse(stream, moved);
+            })
+        .then(stream -> lastPage(stream, 1, 1));
+    scans("us-1")
+        .then(
+            stream -> {
+              cluster.publishMoveOfTrips(4, FakeCluster.EU);
+              refuse(stream, moved);
+            });
+    try (IsochroneClient client = connect();
+        RowScan scan = client.table("trips").scan(FRANCE)) {
+      assertThat(ids(scan)).containsExactly(1L);
+    }
+  }
+
   private IsochroneClient connect() throws RefusedException {
     return IsochroneClient.connect(cluster.config());
   }

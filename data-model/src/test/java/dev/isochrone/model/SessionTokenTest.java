@@ -29,6 +29,17 @@ class SessionTokenTest {
         .hasSize(2 * (1 + 16 + 1 + 4 + 8 + 4));
   }
 
+  @Test
+  void homeEpoch_versionsOfMovedRows_isGreatestAlsoAfterJoinAndText() throws RefusedException {
+    Stamp stamp = version(2, 1_000).stamp();
+    SessionToken unmoved = SessionToken.empty(HERE).with(new Version(2, stamp));
+    SessionToken moved = unmoved.with(new Version(5, stamp)).with(new Version(3, stamp));
+
+    assertThat(unmoved).isEqualTo(SessionToken.empty(HERE).with(new Version(1, stamp)));
+    assertThat(unmoved.homeEpoch()).isZero();
+    assertThat(SessionToken.parse(unmoved.join(moved).text()).orThrow().homeEpoch()).isEqualTo(5);
+  }
+
   @ForSeeds
   void parse_formattedToken_returnsSameToken(long seed) throws RefusedException {
     SessionToken token = randomToken(random(seed));

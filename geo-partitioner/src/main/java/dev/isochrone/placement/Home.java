@@ -18,4 +18,9 @@ public record Home(Region region, int ruleVersion, int epoch, SortedMap<Region, 
   public Home(Region region, int ruleVersion, int epoch) {
     this(region, ruleVersion, epoch, Collections.emptySortedMap());
   }
+
+  /** Whether the region is the home, or a former one. */
+  public boolean wasIn(Region other) {
+    return region.equals(other) || former.containsKey(other);
+  }
 }

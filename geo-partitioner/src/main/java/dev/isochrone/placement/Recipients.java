@@ -49,12 +49,14 @@ public record Recipients(Supplier<Directory> directory, Region sender) implement
   }
 
   /**
-   * Rows of another home go out only while that home departs. A pass that a new leader repeats can
-   * end after the removal, and its rows could arrive after their deletions were forgotten.
+   * Rows that were never its own go out only while that home departs. A pass that a new leader
+   * repeats can end after the removal, and its rows could arrive after their deletions were
+   * forgotten.
    */
   private boolean isRecipient(Directory directory, TableSpec table, StoredKey key, Region region) {
-    return Succession.home(directory, table, key)
-        .filter(home -> home.equals(sender) || directory.departure(home).isPresent())
+    return Succession.locate(directory, table, key)
+        .filter(home -> home.wasIn(sender) || directory.departure(home.region()).isPresent())
+        .map(Home::region)
         .filter(
             home ->
                 CopyPlan.recipients(directory, table, home).contains(region)

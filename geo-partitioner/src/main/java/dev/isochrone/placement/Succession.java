@@ -129,9 +129,14 @@ public final class Succession {
 
   /** The home of a stored row; empty if the table's rule gives it none. */
   public static Optional<Region> home(Directory directory, TableSpec table, StoredKey key) {
+    return locate(directory, table, key).map(Home::region);
+  }
+
+  /** The same with its epoch and former homes. */
+  public static Optional<Home> locate(Directory directory, TableSpec table, StoredKey key) {
     try {
       return HomeResolver.resolve(directory, table, KeyTuple.decode(key.tuple()), Optional.empty())
-          .fold(home -> Optional.of(home.region()), refusal -> Optional.empty());
+          .fold(Optional::of, refusal -> Optional.empty());
     } catch (FormatException e) {
       throw new IllegalArgumentException("a stored key of " + table.name() + " is damaged", e);
     }

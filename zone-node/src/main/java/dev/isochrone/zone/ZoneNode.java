@@ -14,7 +14,6 @@ import dev.isochrone.placement.NodeEntry;
 import dev.isochrone.placement.PartitionEntry;
 import dev.isochrone.placement.RegionEntry;
 import dev.isochrone.placement.Residency;
-import dev.isochrone.placement.Succession;
 import dev.isochrone.replication.Peer;
 import dev.isochrone.replication.driver.LinkListener;
 import dev.isochrone.replication.grpc.GrpcLinkTransport;
@@ -40,6 +39,7 @@ import dev.isochrone.zone.gateway.Gateway;
 import dev.isochrone.zone.grpc.GrpcRemoteClocks;
 import dev.isochrone.zone.grpc.MoveCalls;
 import dev.isochrone.zone.metrics.NodeMetrics;
+import dev.isochrone.zone.partition.DirectoryOwners;
 import dev.isochrone.zone.partition.PartitionReplica;
 import dev.isochrone.zone.partition.ResponseBatch;
 import dev.isochrone.zone.partition.WriteLimits;
@@ -250,7 +250,7 @@ public final class ZoneNode implements AutoCloseable {
         new PartitionLinks.Context(
             transport,
             Residency.of(nodeContext.directory(), config.region()),
-            (key, writer) -> Succession.owner(nodeContext.directory().get(), key, writer),
+            new DirectoryOwners(nodeContext.directory()),
             replicaContext.clock(),
             replicaContext.ticker(),
             linkListener(onFailure),

@@ -1,8 +1,10 @@
 package dev.isochrone.chaos.sim;
 
 import dev.isochrone.model.refusal.Outcome;
+import dev.isochrone.model.request.SessionToken;
 import dev.isochrone.model.row.CausalContext;
 import dev.isochrone.placement.Departure;
+import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.Residency;
 import dev.isochrone.region.directory.FlushRounds;
 import dev.isochrone.replication.LinkSource;
@@ -75,6 +77,21 @@ interface MutationPoints {
   /** A peer has told a link that the sender's region was removed. */
   default void onRegionRemoved(LinkedOutbox outbox, LinkSource sender) {
     outbox.onRegionRemoved(sender);
+  }
+
+  /** The directory by which a gateway serves a request for a row that moves. */
+  default Directory gatewayDirectory(Directory original, boolean isForWrite) {
+    return original;
+  }
+
+  /** The session token that a client sends. */
+  default SessionToken token(SessionToken original) {
+    return original;
+  }
+
+  /** Whether a client sends a write to the new home while its outcome at the old one is unknown. */
+  default boolean followsWithUnknownOutcome() {
+    return false;
   }
 
   /** The leader prepares its partition for the loss of a region. */

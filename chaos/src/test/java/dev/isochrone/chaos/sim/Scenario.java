@@ -18,7 +18,15 @@ public record Scenario(
     int replicas,
     int domainRegions,
     long faultMillis,
-    List<Step> steps) {
+    List<Step> steps,
+    Homes homes) {
+
+  /** What happens to the homes of rows, apart from steps. */
+  public enum Homes {
+    STAY,
+    /** Rows move while all regions run. */
+    MOVE
+  }
 
   /** A change of the set of regions. Only a loss does not wait for pending departures. */
   public enum Step {
@@ -56,6 +64,15 @@ public record Scenario(
           withSteps(List.of(1, 1, 1, 1), 4, Step.LEAVE, Step.JOIN, Step.LOSE),
           withSteps(List.of(1, 1), 2, Step.LEAVE));
 
+  /** Seeds from here on move homes. */
+  static final long FIRST_SEED_WITH_MOVES = 2_000_000;
+
+  private static final List<Scenario> WITH_MOVES =
+      List.of(
+          withHomes(Homes.MOVE, 1, 1, 1),
+          withHomes(Homes.MOVE, 1, 1),
+          withHomes(Homes.MOVE, 2, 1, 1));
+
   public Scenario {
     partitions = List.copyOf(partitions);
     steps = List.copyOf(steps);
@@ -63,16 +80,30 @@ public record Scenario(
 
   private Scenario(
       String name, List<Integer> partitions, int replicas, int domainRegions, long faultMillis) {
-    this(name, partitions, replicas, domainRegions, faultMillis, List.of());
+    this(name, partitions, replicas, domainRegions, faultMillis, List.of(), Homes.STAY);
   }
 
   private static Scenario withSteps(List<Integer> partitions, int domainRegions, Step... steps) {
     return new Scenario(
-        partitions + " " + List.of(steps), partitions, 3, domainRegions, 2_000, List.of(steps));
+        partitions + " " + List.of(steps),
+        partitions,
+        3,
+        domainRegions,
+        2_000,
+        List.of(steps),
+        Homes.STAY);
+  }
+
+  private static Scenario withHomes(Homes homes, Integer... partitions) {
+    List<Integer> counts = List.of(partitions);
+    return new Scenario(counts + " " + homes, counts, 3, counts.size(), 10_000, List.of(), homes);
   }
 
   /** Returns the scenario of a seed. Half of those without steps use the small one. */
   public static Scenario of(long seed) {
+    if (seed >= FIRST_SEED_WITH_MOVES) {
+      return WITH_MOVES.get((int) ((seed - FIRST_SEED_WITH_MOVES) % WITH_MOVES.size()));
+    }
     if (seed >= FIRST_SEED_WITH_STEPS) {
       return WITH_STEPS.get((int) ((seed - FIRST_SEED_WITH_STEPS) % WITH_STEPS.size()));
     }

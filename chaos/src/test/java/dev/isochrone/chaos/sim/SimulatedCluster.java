@@ -45,6 +45,7 @@ final class SimulatedCluster {
   private final FaultInjector faultInjector;
   private final SimulatedController controller;
   private final SimulatedOperator operator;
+  private final Optional<SimulatedHomes> homes;
   private final Arrivals arrivals = new Arrivals();
 
   SimulatedCluster(Scenario scenario, long seed, MutationPoints mutationPoints) {
@@ -60,6 +61,10 @@ final class SimulatedCluster {
     this.faultInjector = new FaultInjector(this);
     this.controller = new SimulatedController(this);
     this.operator = new SimulatedOperator(this, controller);
+    this.homes =
+        scenario.homes() == Scenario.Homes.STAY
+            ? Optional.empty()
+            : Optional.of(new SimulatedHomes(this));
   }
 
   /** Runs the simulation, and throws the first violation. */
@@ -67,16 +72,17 @@ final class SimulatedCluster {
     regions.forEach(region -> region.nodes().forEach(node -> node.learn(directory())));
     directory().members().forEach(SimulatedRegion::switchOn);
     scheduler.runUntil(START_MILLIS);
-    clients.start();
+    homes.ifPresentOrElse(SimulatedHomes::start, clients::start);
     faultInjector.start();
     scheduler.runUntil(START_MILLIS + scenario.faultMillis());
     if (!scenario.steps().isEmpty()) {
       takeSteps();
     }
-    clients.stop();
+    homes.ifPresentOrElse(SimulatedHomes::stop, clients::stop);
     faultInjector.stop();
     awaitConvergence();
-    new OutcomeChecker(this).check();
+    homes.ifPresentOrElse(
+        moving -> new HomeChecker(this, moving).check(), () -> new OutcomeChecker(this).check());
     scheduler.after(0, () -> {});
     scheduler.step(); // Throws the violations that the checker found.
   }
@@ -138,7 +144,7 @@ final class SimulatedCluster {
         }
       }
     }
-    return "";
+    return homes.map(SimulatedHomes::findObstacle).orElse("");
   }
 
   private String findObstacle(SimulatedReplica simulatedReplica) {
@@ -193,7 +199,8 @@ final class SimulatedCluster {
             ActiveRule.multiMaster(Tables.LWW, 1, 1, ConflictPolicy.LWW),
             ActiveRule.multiMaster(Tables.VECTOR, 1, 1, ConflictPolicy.VECTOR)),
         /* lastTableId= */ 0,
-        departuresFor(partition.region(), known.departures()));
+        departuresFor(partition.region(), known.departures()),
+        known.homes());
   }
 
   List<Departure> departuresFor(SimulatedRegion region, List<Departure> departures) {
@@ -205,6 +212,15 @@ final class SimulatedCluster {
   /** Returns the newest directory; nodes may have older ones. */
   SimulatedDirectory directory() {
     return controller.directory();
+  }
+
+  void publish(SimulatedDirectory next) {
+    controller.publish(next);
+  }
+
+  /** Returns the rows that move; empty if the scenario has none. */
+  Optional<SimulatedHomes> homes() {
+    return homes;
   }
 
   SimulatedRegion region(Origin origin) {

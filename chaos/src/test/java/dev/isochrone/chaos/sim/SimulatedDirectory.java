@@ -1,6 +1,7 @@
 package dev.isochrone.chaos.sim;
 
 import dev.isochrone.model.Origin;
+import dev.isochrone.model.table.HomeVersions;
 import dev.isochrone.placement.Departure;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,23 +20,28 @@ record SimulatedDirectory(
     int version,
     List<SimulatedRegion> members,
     List<Departure> departures,
-    SortedMap<Origin, Origin> heirs) {
+    SortedMap<Origin, Origin> heirs,
+    HomeVersions homes) {
 
   static SimulatedDirectory first(List<SimulatedRegion> members) {
-    return new SimulatedDirectory(1, members, List.of(), new TreeMap<>());
+    return new SimulatedDirectory(1, members, List.of(), new TreeMap<>(), HomeVersions.NONE);
   }
 
   SimulatedDirectory withMember(SimulatedRegion region) {
     List<SimulatedRegion> next = new ArrayList<>(members);
     next.add(region);
-    return new SimulatedDirectory(version + 1, next, departures, heirs);
+    return new SimulatedDirectory(version + 1, next, departures, heirs, homes);
   }
 
   SimulatedDirectory with(Departure departure) {
     List<Departure> next = new ArrayList<>(departures);
     next.removeIf(former -> former.origin().equals(departure.origin()));
     next.add(departure);
-    return new SimulatedDirectory(version + 1, members, next, heirs);
+    return new SimulatedDirectory(version + 1, members, next, heirs, homes);
+  }
+
+  SimulatedDirectory withHomes(HomeVersions next) {
+    return new SimulatedDirectory(version + 1, members, departures, heirs, next);
   }
 
   /** Ends all pending departures. */
@@ -43,7 +49,7 @@ record SimulatedDirectory(
     SortedMap<Origin, Origin> next = new TreeMap<>(heirs);
     pending().forEach(departure -> next.put(departure.origin(), heir.origin()));
     return new SimulatedDirectory(
-        version + 1, staying(), departures.stream().map(Departure::ended).toList(), next);
+        version + 1, staying(), departures.stream().map(Departure::ended).toList(), next, homes);
   }
 
   List<Departure> pending() {

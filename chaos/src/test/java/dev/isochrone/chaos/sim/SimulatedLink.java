@@ -9,6 +9,7 @@ import dev.isochrone.replication.Outbox;
 import dev.isochrone.replication.Peer;
 import dev.isochrone.replication.SenderAction;
 import dev.isochrone.replication.SenderEvent;
+import dev.isochrone.zone.partition.DirectoryOwners;
 import dev.isochrone.zone.partition.PeerCopier;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -52,11 +53,7 @@ final class SimulatedLink {
             links.replica(),
             peer.peer(),
             cluster.residency(),
-            cluster
-                .mutationPoints()
-                .owners(
-                    (key, writer) ->
-                        Optional.of(links.simulatedReplica().node().directory().home(writer))));
+            cluster.mutationPoints().owners(owners(cluster, links.simulatedReplica().node())));
     this.helloTemplate = new Hello(links.source(), peer.peer(), 0);
     this.sender =
         new LinkSender(
@@ -67,6 +64,14 @@ final class SimulatedLink {
             sessionsAbove,
             cluster.scheduler().nanos());
     this.nodeIndex = cluster.scheduler().random().nextInt(peer.nodes().size());
+  }
+
+  private static PeerCopier.Owners owners(SimulatedCluster cluster, SimulatedNode node) {
+    return cluster
+        .homes()
+        .<PeerCopier.Owners>map(
+            homes -> new DirectoryOwners(() -> homes.directory(node.directory())))
+        .orElse((key, writer) -> Optional.of(node.directory().home(writer)));
   }
 
   void start() {

@@ -34,6 +34,7 @@ final class SimulatedNode {
   private boolean diskFull;
   private int incarnation;
   private ClockBound bound;
+  private ResponseBatch responseBatch = new ResponseBatch();
   private @Nullable SimulatedDirectory directory;
 
   private static final class SavedBound implements ClockBound.Store {
@@ -89,9 +90,9 @@ final class SimulatedNode {
     isUp = true;
     int current = ++incarnation;
     bound = openBound();
+    responseBatch = new ResponseBatch();
     PartitionReplica.Context clocks =
-        new PartitionReplica.Context(
-            bound.clock(), cluster.scheduler()::nanos, new ResponseBatch());
+        new PartitionReplica.Context(bound.clock(), cluster.scheduler()::nanos, responseBatch);
     replicas.forEach(simulatedReplica -> simulatedReplica.open(clocks));
     region.sharedLog().ifPresent(log -> log.start(id));
     repeat(TICK_MILLIS, current, () -> replicas.forEach(SimulatedReplica::tick));
@@ -165,6 +166,10 @@ final class SimulatedNode {
 
   HybridClock clock() {
     return bound.clock();
+  }
+
+  ResponseBatch responseBatch() {
+    return responseBatch;
   }
 
   List<SimulatedReplica> replicas() {

@@ -17,7 +17,6 @@ import dev.isochrone.zone.store.record.PartitionMetadata;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
@@ -123,7 +122,9 @@ final class SimulatedReplica {
             clocks.clock()::now,
             cluster.scheduler()::nanos,
             // Multi-master rows keep their deletions, which the checkers compare.
-            asker -> CompletableFuture.completedFuture(Optional.empty()),
+            asker ->
+                CompletableFuture.completedFuture(
+                    cluster.homes().flatMap(homes -> homes.survey(node.region()))),
             new LongAdder());
     scheduleFlush(node.incarnation());
   }

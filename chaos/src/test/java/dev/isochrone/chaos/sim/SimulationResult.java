@@ -1,5 +1,6 @@
 package dev.isochrone.chaos.sim;
 
+import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -40,18 +41,23 @@ record SimulationResult(
         cluster.scheduler().traceHash(),
         cluster.scheduler().millis(),
         cluster.scheduler().events(),
-        cluster.clients().operations().size(),
+        operations(cluster).size(),
         count(cluster, Operation.Verdict.DONE),
         count(cluster, Operation.Verdict.UNKNOWN),
         cluster.faultInjector().faultCount(),
         cluster.scheduler().counts());
   }
 
+  private static List<Operation> operations(SimulatedCluster cluster) {
+    return cluster
+        .homes()
+        .map(homes -> homes.history().writes())
+        .orElse(cluster.clients().operations());
+  }
+
   private static int count(SimulatedCluster cluster, Operation.Verdict verdict) {
     return (int)
-        cluster.clients().operations().stream()
-            .filter(operation -> operation.hasVerdict(verdict))
-            .count();
+        operations(cluster).stream().filter(operation -> operation.hasVerdict(verdict)).count();
   }
 
   /** The combined results of many seeds. */

@@ -20,6 +20,7 @@ class SimulatorTest {
   private static final Logger LOG = LoggerFactory.getLogger(SimulatorTest.class);
   private static final int SEEDS = 300;
   private static final int SEEDS_WITH_STEPS = 12;
+  private static final int SEEDS_WITH_MOVES = 24;
 
   /**
    * Also checks that the simulation reaches the interesting situations, because otherwise it would
@@ -32,7 +33,7 @@ class SimulatorTest {
     SimulationResult.Tally tally = run(from, seeds);
 
     assertThat(tally.operations()).isGreaterThan(50 * seeds);
-    if (seeds >= SEEDS) {
+    if (seeds >= SEEDS && from < Scenario.FIRST_SEED_WITH_MOVES) {
       assertThat(tally.count("crashes")).as("crashes").isGreaterThan(seeds);
       assertThat(tally.count("led")).as("leaders").isGreaterThan(3 * seeds);
       assertThat(tally.count("installed")).as("installed states").isGreaterThan(10);
@@ -75,6 +76,24 @@ class SimulatorTest {
                 "HOME_MOVING",
                 "writes lost with their region",
                 "writes of heirs"))
+        .allSatisfy(event -> assertThat(tally.count(event)).as(event).isPositive());
+  }
+
+  @Test
+  void run_whileHomesMove_keepsAllInvariants() {
+    SimulationResult.Tally tally = run(Scenario.FIRST_SEED_WITH_MOVES, SEEDS_WITH_MOVES);
+
+    assertThat(
+            List.of(
+                "moves back",
+                "moves to a new home",
+                "first writes of new homes",
+                "writes that a former home confirmed",
+                "HOME_MOVED",
+                "HOME_MOVING",
+                "STRONG reads",
+                "SESSION reads",
+                "forgotten"))
         .allSatisfy(event -> assertThat(tally.count(event)).as(event).isPositive());
   }
 

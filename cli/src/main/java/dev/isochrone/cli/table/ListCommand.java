@@ -8,7 +8,6 @@ import dev.isochrone.cli.TableColumns;
 import dev.isochrone.cli.status.StatusResponses;
 import dev.isochrone.client.IsochroneClient;
 import dev.isochrone.model.table.TableSpec;
-import dev.isochrone.placement.Directory;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -32,16 +31,12 @@ final class ListCommand implements Callable<Integer> {
     try (IsochroneClient client = connection.connect()) {
       RowCounts live = RowCounts.of(StatusResponses.request(client));
       output.print(
-          new CommandOutput()
-              .table(
-                  "tables",
-                  columns(client.directory(), live),
-                  client.directory().tables().values()));
+          new CommandOutput().table("tables", columns(live), client.directory().tables().values()));
     }
     return ExitCode.DONE.number();
   }
 
-  private static TableColumns<TableSpec> columns(Directory directory, RowCounts live) {
+  private static TableColumns<TableSpec> columns(RowCounts live) {
     return new TableColumns<TableSpec>()
         .add("TABLE", "table", TableSpec::name)
         .json("id", TableSpec::id)
@@ -53,8 +48,8 @@ final class ListCommand implements Callable<Integer> {
         .json("copies", table -> table.placement().copies())
         .json("consistency", table -> table.placement().reads().label())
         .json("max_staleness_millis", TablePrinter::stalenessMaxMillis)
-        .text("ROWS", table -> live.total(table.name(), directory.homes(table)))
-        .text("BY HOME", table -> live.byHome(table.name(), directory.homes(table)))
-        .json("live_rows", table -> live.counts(table.name(), directory.homes(table)));
+        .text("ROWS", table -> live.total(table))
+        .text("BY HOME", table -> live.byHome(table))
+        .json("live_rows", table -> live.counts(table));
   }
 }

@@ -4,28 +4,33 @@ import dev.isochrone.cli.status.StatusResponses;
 import dev.isochrone.cli.status.StatusResponses.ReplicaReport;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.table.TableName;
-import dev.isochrone.placement.Departure;
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.RegionEntry;
 import dev.isochrone.wire.cluster.ReplicaStatus;
-import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * Live rows of a table by home region, as counted by the nodes of that region.
+ * Live rows of a table by home region, as counted by the nodes of that region. Nodes count a row
+ * for the region that wrote it last, also if it has moved since.
  *
  * @param byRegion row counts by region; a region is missing if a partition has no replica that
  *     responded
- * @param ofRemoved by table, the rows whose newest version is of a removed region; nodes don't
- *     count them by their new homes
+ * @param ofRemoved by table, the rows whose newest version is of a removed or failed-over region;
+ *     nodes don't count them by their new homes
  */
 record RowCounts(
+    Directory directory,
     SortedMap<Region, SortedMap<TableName, Long>> byRegion,
     SortedMap<TableName, SortedMap<Region, Long>> ofRemoved) {
   private static final Comparator<ReplicaStatus> MOST_CURRENT =
@@ -36,7 +41,12 @@ record RowCounts(
   static RowCounts of(StatusResponses responses) {
     SortedMap<Region, SortedMap<TableName, Long>> byRegion = new TreeMap<>();
     SortedMap<TableName, SortedMap<Region, Long>> ofRemoved = new TreeMap<>();
-    for (RegionEntry region : responses.directory().regions().values()) {
+    Directory directory = responses.directory();
+    Set<Region> gone = new TreeSet<>(directory.overrides().versions().failovers().keySet());
+    directory.departures().stream()
+        .filter(departure -> !departure.isPending())
+        .forEach(departure -> gone.add(departure.region()));
+    for (RegionEntry region : directory.regions().values()) {
       List<ReplicaStatus> replicas =
           region.layout().partitions().stream()
               .flatMap(
@@ -46,22 +56,20 @@ record RowCounts(
                           .max(MOST_CURRENT)
                           .stream())
               .toList();
-      if (replicas.size() < region.layout().partitions().size()) {
+      if (gone.contains(region.region()) || replicas.size() < region.layout().partitions().size()) {
         continue;
       }
       byRegion.put(region.region(), writtenBy(region.region(), replicas));
-      for (Departure departure : responses.directory().departures()) {
-        if (!departure.isPending()) {
-          writtenBy(departure.region(), replicas)
-              .forEach(
-                  (table, rows) ->
-                      ofRemoved
-                          .computeIfAbsent(table, any -> new TreeMap<>())
-                          .merge(departure.region(), rows, Math::max));
-        }
+      for (Region former : gone) {
+        writtenBy(former, replicas)
+            .forEach(
+                (table, rows) ->
+                    ofRemoved
+                        .computeIfAbsent(table, any -> new TreeMap<>())
+                        .merge(former, rows, Math::max));
       }
     }
-    return new RowCounts(byRegion, ofRemoved);
+    return new RowCounts(directory, byRegion, ofRemoved);
   }
 
   private static SortedMap<TableName, Long> writtenBy(Region writer, List<ReplicaStatus> replicas) {
@@ -77,6 +85,26 @@ record RowCounts(
     return ofRemoved.getOrDefault(table, Collections.emptySortedMap());
   }
 
+  private SortedSet<Region> formerHomes(TableSpec table) {
+    SortedSet<Region> former = new TreeSet<>();
+    directory
+        .overrides()
+        .byTable()
+        .getOrDefault(table.id(), Collections.emptySortedMap())
+        .values()
+        .forEach(moved -> former.addAll(moved.former().keySet()));
+    return former;
+  }
+
+  /** Returns the present and former homes that count their own rows. */
+  private SortedSet<Region> homes(TableSpec table) {
+    SortedSet<Region> homes = formerHomes(table);
+    homes.retainAll(directory.regions().keySet());
+    homes.addAll(directory.homes(table));
+    homes.removeAll(directory.overrides().versions().failovers().keySet());
+    return homes;
+  }
+
   /** Returns the number of rows with this home region; empty if the region did not respond. */
   OptionalLong count(TableName table, Region home) {
     SortedMap<TableName, Long> rows = byRegion.get(home);
@@ -84,9 +112,10 @@ record RowCounts(
   }
 
   /** Returns the sum over all home regions; {@code ?} if one did not respond. */
-  String total(TableName table, Collection<Region> homes) {
+  String total(TableSpec spec) {
+    TableName table = spec.name();
     long sum = inherited(table).values().stream().mapToLong(Long::longValue).sum();
-    for (Region home : homes) {
+    for (Region home : homes(spec)) {
       OptionalLong count = count(table, home);
       if (count.isEmpty()) {
         return "?";
@@ -97,8 +126,10 @@ record RowCounts(
   }
 
   /** Formats the counts by home region, such as {@code eu-west 9,552, us-east ?}. */
-  String byHome(TableName table, Collection<Region> homes) {
-    return homes.stream()
+  String byHome(TableSpec spec) {
+    TableName table = spec.name();
+    return (formerHomes(spec).isEmpty() ? "" : "last written in ")
+        + homes(spec).stream()
             .map(
                 home -> {
                   OptionalLong count = count(table, home);
@@ -111,9 +142,10 @@ record RowCounts(
   }
 
   /** Returns the counts of all regions that responded, and of removed ones. */
-  SortedMap<Region, Long> counts(TableName table, Collection<Region> homes) {
+  SortedMap<Region, Long> counts(TableSpec spec) {
+    TableName table = spec.name();
     SortedMap<Region, Long> counts = new TreeMap<>(inherited(table));
-    homes.forEach(home -> count(table, home).ifPresent(count -> counts.put(home, count)));
+    homes(spec).forEach(home -> count(table, home).ifPresent(count -> counts.put(home, count)));
     return counts;
   }
 

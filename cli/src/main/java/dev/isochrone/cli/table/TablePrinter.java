@@ -3,7 +3,6 @@ package dev.isochrone.cli.table;
 import dev.isochrone.cli.CommandOutput;
 import dev.isochrone.cli.OutputValue;
 import dev.isochrone.cli.TableColumns;
-import dev.isochrone.model.Region;
 import dev.isochrone.model.request.ReadLevel;
 import dev.isochrone.model.table.Column;
 import dev.isochrone.model.table.DomainName;
@@ -18,7 +17,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.SortedSet;
 
 /** Prints a table definition. */
 final class TablePrinter {
@@ -42,7 +40,6 @@ final class TablePrinter {
   /** Formats the table and its number of rows as text and JSON. */
   static CommandOutput output(Directory directory, TableSpec table, RowCounts live) {
     TableSpec.Placement placement = table.placement();
-    SortedSet<Region> homes = directory.homes(table);
     Optional<String> policy = placement.policy().map(OptionValues::format);
     CommandOutput output =
         new CommandOutput()
@@ -67,8 +64,8 @@ final class TablePrinter {
         .text("consistency", reads(placement.reads()))
         .json("consistency", placement.reads().label())
         .json("max_staleness_millis", stalenessMaxMillis(table))
-        .text("rows", live.total(table.name(), homes) + ": " + live.byHome(table.name(), homes))
-        .json("live_rows", live.counts(table.name(), homes));
+        .text("rows", live.total(table) + ": " + live.byHome(table))
+        .json("live_rows", live.counts(table));
   }
 
   /** Returns the maximum staleness of reads by default; empty without a limit. */

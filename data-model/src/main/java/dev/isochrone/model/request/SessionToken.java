@@ -1,6 +1,9 @@
 package dev.isochrone.model.request;
 
+import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.ClusterId;
+import dev.isochrone.model.Origin;
+import dev.isochrone.model.Stamp;
 import dev.isochrone.model.Version;
 import dev.isochrone.model.bytes.ByteReader;
 import dev.isochrone.model.bytes.ByteWriter;
@@ -12,6 +15,7 @@ import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.row.CausalContext;
 import dev.isochrone.model.row.RecordCodec;
+import dev.isochrone.model.table.HomeVersions;
 import java.util.Base64;
 import java.util.HexFormat;
 import java.util.Optional;
@@ -32,6 +36,12 @@ public record SessionToken(ClusterId cluster, CausalContext seen) {
   /** Maximum size of a token. It has room for far more origins than can exist. */
   public static final int BYTES_MAX = 1 << 14;
 
+  /**
+   * The entry of this origin, which no region has, is the home epoch. So clients that know nothing
+   * of moves keep it when they join tokens.
+   */
+  private static final Origin OF_HOME_EPOCH = new Origin(Integer.MAX_VALUE);
+
   private static final int FORMAT = 1;
   private static final int CRC_BYTES = 4;
   private static final int CLUSTER_BYTES = 16;
@@ -43,7 +53,20 @@ public record SessionToken(ClusterId cluster, CausalContext seen) {
 
   /** The token after the session has read or written this version. */
   public SessionToken with(Version version) {
-    return new SessionToken(cluster, seen.with(version.stamp()));
+    CausalContext next = seen.with(version.stamp());
+    return new SessionToken(
+        cluster,
+        version.homeEpoch() < HomeVersions.FIRST
+            ? next
+            : next.with(new Stamp(new HlcTimestamp(version.homeEpoch()), OF_HOME_EPOCH)));
+  }
+
+  /**
+   * The greatest home epoch that the session has seen of a moved row; 0 if it has seen none. A node
+   * with an older home version may not know who wrote the session's rows.
+   */
+  public long homeEpoch() {
+    return seen.upTo().getOrDefault(OF_HOME_EPOCH, HlcTimestamp.MIN).packed();
   }
 
   /**

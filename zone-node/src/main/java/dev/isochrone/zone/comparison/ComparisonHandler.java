@@ -155,6 +155,14 @@ public final class ComparisonHandler {
     for (Region region : List.of(query.home(), query.copy())) {
       if (context.gateway().directory().departure(region).isPresent()) {
         return Optional.of(region + " is leaving the cluster");
+      } else if (context
+          .gateway()
+          .directory()
+          .overrides()
+          .versions()
+          .failovers()
+          .containsKey(region)) {
+        return Optional.of(region + " was failed over, and its late writes are not settled yet");
       }
     }
     return context.links().apply(query.partition()).stream()

@@ -1,6 +1,7 @@
 package dev.isochrone.zone.comparison;
 
 import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.Stamp;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.model.key.StoredKeyRange;
@@ -163,7 +164,7 @@ final class CopyComparison {
         .forEach(
             atHome -> {
               RowSummary atCopy = unmatched.remove(atHome.key());
-              rows += atHome.isDeleted() ? 0 : 1;
+              rows += atHome.isDeleted() || atHome.otherHome().isPresent() ? 0 : 1;
               add(atHome, atCopy == null ? RowSummary.absent(atHome.key()) : atCopy, homes, copies);
             });
     unmatched.forEach((key, atCopy) -> add(RowSummary.absent(key), atCopy, homes, copies));
@@ -178,12 +179,26 @@ final class CopyComparison {
     if (atHome.isDeleted() && atCopy.isDeleted()) {
       return; // Regions may forget deleted rows at different times.
     }
+    if ((atHome.isNewerThan(atCopy) ? atHome : atCopy).otherHome().isPresent()
+        && !missesDeletion(atHome, atCopy, copies)) {
+      return; // That home compares the row.
+    }
     boolean hasHome = atHome.siblings().isEmpty() && atCopy.siblings().isEmpty();
     Optional<Kind> difference =
         hasHome
             ? difference(atHome, atCopy, homes.frontier(), copies.frontier())
             : atHome.siblings().difference(atCopy.siblings(), copies.frontiers());
     difference.ifPresent(kind -> differences.add(new RowDifference(atHome.key(), kind)));
+  }
+
+  /** Whether the copy lacks a later home's deletion. That home's digests can't show it. */
+  private static boolean missesDeletion(RowSummary atHome, RowSummary atCopy, RowList copies) {
+    return atHome.isDeleted()
+        && atHome.isNewerThan(atCopy)
+        && atHome
+            .otherHome()
+            .filter(writer -> copies.frontiers().covers(new Stamp(atHome.at(), writer)))
+            .isPresent();
   }
 
   /** What is wrong with the copy of a row, if changes on their way can't explain it. */

@@ -7,6 +7,7 @@ import dev.isochrone.placement.PartitionEntry;
 import dev.isochrone.placement.RegionEntry;
 import dev.isochrone.placement.SlotRange;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 
@@ -24,7 +25,7 @@ record CopySpan(int partition, SlotSpan span) {
       Directory directory, Region home, PartitionEntry partition, RegionEntry copy) {
     List<CopySpan> spans = new ArrayList<>();
     for (TableSpec table : directory.tables().values()) {
-      if (directory.homes(table).contains(home) && directory.holds(table, home, copy.region())) {
+      if (hasBeenHome(directory, table, home) && directory.holds(table, home, copy.region())) {
         for (PartitionEntry copies : copy.layout().partitions()) {
           for (SlotRange slots : common(partition, copies)) {
             spans.add(new CopySpan(copies.id(), SlotSpan.of(table.id(), slots)));
@@ -34,6 +35,18 @@ record CopySpan(int partition, SlotSpan span) {
     }
     spans.sort(Comparator.comparing(span -> span.span().keys().from()));
     return spans;
+  }
+
+  /** A former home answers for a row until the next one has written it. */
+  private static boolean hasBeenHome(Directory directory, TableSpec table, Region region) {
+    return directory.homes(table).contains(region)
+        || directory
+            .overrides()
+            .byTable()
+            .getOrDefault(table.id(), Collections.emptySortedMap())
+            .values()
+            .stream()
+            .anyMatch(moved -> moved.former().containsKey(region));
   }
 
   private static List<SlotRange> common(PartitionEntry one, PartitionEntry other) {

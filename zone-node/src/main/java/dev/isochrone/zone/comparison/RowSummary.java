@@ -2,6 +2,7 @@ package dev.isochrone.zone.comparison;
 
 import com.google.common.hash.Hashing;
 import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.Origin;
 import dev.isochrone.model.Version;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.key.StoredKey;
@@ -17,6 +18,8 @@ import java.util.Optional;
  *
  * @param hash a hash of the record; equal versions have equal records
  * @param siblings the versions of a multi-master row, which have no such order
+ * @param otherHome the writer of the version, if the row has moved and that is not the compared
+ *     region
  */
 public record RowSummary(
     StoredKey key,
@@ -24,8 +27,9 @@ public record RowSummary(
     HlcTimestamp at,
     boolean isDeleted,
     long hash,
-    SiblingSummary siblings) {
-  static RowSummary of(KeyedRow row, Optional<ConflictPolicy> policy) {
+    SiblingSummary siblings,
+    Optional<Origin> otherHome) {
+  static RowSummary of(KeyedRow row, Optional<ConflictPolicy> policy, boolean isOfOtherHome) {
     StoredRow stored = row.row();
     Version version = stored.version();
     return new RowSummary(
@@ -34,7 +38,8 @@ public record RowSummary(
         version.stamp().at(),
         RecordCodec.isTombstone(stored.record()),
         hashOf(stored.record()),
-        policy.map(merging -> SiblingSummary.of(row, merging)).orElse(SiblingSummary.NONE));
+        policy.map(merging -> SiblingSummary.of(row, merging)).orElse(SiblingSummary.NONE),
+        isOfOtherHome ? Optional.of(version.stamp().origin()) : Optional.empty());
   }
 
   static long hashOf(Bytes record) {
@@ -43,7 +48,8 @@ public record RowSummary(
 
   /** A row that the region does not have: older than every version. */
   static RowSummary absent(StoredKey key) {
-    return new RowSummary(key, 0, HlcTimestamp.MIN, /* isDeleted= */ true, 0, SiblingSummary.NONE);
+    return new RowSummary(
+        key, 0, HlcTimestamp.MIN, /* isDeleted= */ true, 0, SiblingSummary.NONE, Optional.empty());
   }
 
   boolean isAbsent() {

@@ -9,6 +9,7 @@ import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.row.CausalContext;
 import dev.isochrone.model.row.OriginPartition;
 import dev.isochrone.model.row.RecordCodec;
+import dev.isochrone.model.table.HomeVersions;
 import dev.isochrone.placement.Departure;
 import dev.isochrone.zone.partition.OriginFrontier;
 import dev.isochrone.zone.scan.Scan;
@@ -95,8 +96,11 @@ public final class StoredRows implements RowSource {
               && listed.size() < limits.listRowsMax()
               && keyBytes <= limits.listKeyBytesMax()) {
             KeyedRow row = rows.next();
-            if (scope.contains(row, snapshot.metadata())) {
-              RowSummary summary = RowSummary.of(row, RowScope.policy(row, snapshot.metadata()));
+            boolean isOwn = scope.contains(row, snapshot.metadata());
+            // The version of a later home explains why a side no longer has the compared one.
+            if (isOwn || row.row().version().homeEpoch() >= HomeVersions.FIRST) {
+              RowSummary summary =
+                  RowSummary.of(row, RowScope.policy(row, snapshot.metadata()), !isOwn);
               listed.add(summary);
               keyBytes += row.key().bytes().length() + summary.siblings().bytesMax();
             }

@@ -88,7 +88,7 @@ final class FollowerReads {
         || replicaStaleness.isCaughtUp(
             row,
             replica,
-            request.header().sessionToken().orElseThrow().seen()); // Checked by validateSession.
+            request.header().sessionToken().orElseThrow()); // Checked by validateSession.
   }
 
   private static boolean isFreshEnough(Outcome<ReadAnswer> outcome, ReadLevel level) {

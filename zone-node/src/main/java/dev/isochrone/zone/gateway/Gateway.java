@@ -420,7 +420,9 @@ public final class Gateway {
       LocatedRow row, ReadRequest request, PartitionReplica replica, boolean confirmed) {
     Optional<Refusal> incomplete = firstCopy.checkRead(row, replica);
     if (incomplete.isEmpty() && confirmed && locator.isLocal(row.home().region())) {
-      incomplete = row.checkOwned(replica);
+      incomplete =
+          row.checkOwned(replica)
+              .or(() -> replicaStaleness.checkSession(row, request.header(), replica));
     }
     if (incomplete.isPresent()) {
       return Outcome.refused(incomplete.get());

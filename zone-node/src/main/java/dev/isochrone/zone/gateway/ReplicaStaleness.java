@@ -18,6 +18,7 @@ import dev.isochrone.placement.Home;
 import dev.isochrone.placement.RegionEntry;
 import dev.isochrone.zone.idle.IdleNotice;
 import dev.isochrone.zone.idle.IdlePeriods;
+import dev.isochrone.zone.partition.HomeRefusals;
 import dev.isochrone.zone.partition.OriginFrontier;
 import dev.isochrone.zone.partition.Ownership;
 import dev.isochrone.zone.partition.PartitionReplica;
@@ -27,7 +28,9 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** Computes how stale this node's replicas may be. Thread-safe; never blocks. */
 public final class ReplicaStaleness {
@@ -59,11 +62,16 @@ public final class ReplicaStaleness {
   }
 
   /**
-   * The regions that may write a row: its home region, or for a multi-master table every region
-   * that may hold its rows.
+   * The regions that may have written a row: its present and former homes, or for a multi-master
+   * table every region that may hold its rows.
    */
   public Collection<Region> writersOf(TableSpec table, Home home) {
-    return table.placement().locality().isHomed() ? List.of(home.region()) : writersOf(table);
+    if (!table.placement().locality().isHomed()) {
+      return writersOf(table);
+    }
+    return home.former().isEmpty()
+        ? List.of(home.region())
+        : Stream.concat(Stream.of(home.region()), home.former().keySet().stream()).toList();
   }
 
   /** The regions that write a multi-master table. */
@@ -156,20 +164,56 @@ public final class ReplicaStaleness {
   }
 
   /** Whether a follower is known to have everything that a session has seen of a row. */
-  boolean isCaughtUp(LocatedRow row, PartitionReplica replica, CausalContext seen) {
-    Collection<Region> writers = writersOf(row, replica.metadata());
-    // A freeze that arrives in between adds writers.
-    return isCaughtUp(writers, replica, seen, /* confirmed= */ false)
-        && writers.containsAll(writersOf(row, replica.metadata()));
+  boolean isCaughtUp(LocatedRow row, PartitionReplica replica, SessionToken token) {
+    return isCaughtUp(
+        row.directory(),
+        metadata -> writersOf(row, metadata),
+        replica,
+        token,
+        /* confirmed= */ false);
   }
 
   /**
-   * Whether a replica is known to have everything that a session has seen of the writes of these
-   * regions.
+   * Refuses a read on a confirmed leader if its session has seen a move that the node has not, and
+   * may have seen a write of the row's next home.
+   */
+  Optional<Refusal> checkSession(LocatedRow row, RequestHeader header, PartitionReplica leader) {
+    return header
+        .sessionToken()
+        .filter(token -> row.isHomed() && token.homeEpoch() > row.homeVersion())
+        .filter(
+            token ->
+                !isCaughtUp(
+                    row.directory().regions().keySet(),
+                    leader,
+                    token.seen(),
+                    /* confirmed= */ true))
+        .map(token -> HomeRefusals.ROUTED_BEFORE_FREEZE);
+  }
+
+  /**
+   * Whether a replica is known to have everything that a session has seen of some rows.
    *
+   * @param located the directory that named the rows' homes
+   * @param writers the regions of which a replica in a state may lack writes to the rows
    * @param confirmed as for {@link #staleness}
    */
   public boolean isCaughtUp(
+      Directory located,
+      Function<PartitionMetadata, Collection<Region>> writers,
+      PartitionReplica replica,
+      SessionToken token,
+      boolean confirmed) {
+    Collection<Region> counted =
+        token.homeEpoch() > located.overrides().versions().current()
+            ? located.regions().keySet() // The rows may have moved anywhere.
+            : writers.apply(replica.metadata());
+    // A freeze that arrives in between adds writers.
+    return isCaughtUp(counted, replica, token.seen(), confirmed)
+        && counted.containsAll(writers.apply(replica.metadata()));
+  }
+
+  private boolean isCaughtUp(
       Collection<Region> writers,
       PartitionReplica replica,
       CausalContext causalContext,

@@ -26,6 +26,7 @@ import dev.isochrone.zone.retention.PartitionProgress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -100,7 +101,8 @@ final class CopiesWire {
               .setHomeEpoch(row.homeEpoch())
               .setAt(row.at().packed())
               .setDeleted(row.isDeleted())
-              .setHash(row.hash()));
+              .setHash(row.hash())
+              .setOtherHome(row.otherHome().map(Origin::number).orElse(0)));
     }
     return proto.build();
   }
@@ -117,7 +119,10 @@ final class CopiesWire {
                     new HlcTimestamp(row.getAt()),
                     row.getDeleted(),
                     row.getHash(),
-                    siblings(row)));
+                    siblings(row),
+                    Optional.of(row.getOtherHome())
+                        .filter(number -> number != 0)
+                        .map(Origin::new)));
           }
           return new RowSource.RowList(
               new HlcTimestamp(answer.getFrontier()),

@@ -1,8 +1,10 @@
 package dev.isochrone.zone.partition;
 
 import dev.isochrone.model.Origin;
+import dev.isochrone.model.Version;
 import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.model.refusal.Outcome;
+import dev.isochrone.model.table.HomeVersions;
 import dev.isochrone.placement.Residency;
 import dev.isochrone.replication.Peer;
 import dev.isochrone.zone.store.record.ActiveRule;
@@ -19,11 +21,19 @@ import java.util.concurrent.CompletableFuture;
  * far the copy has come, so that the next leader continues. Used by one thread.
  */
 public final class PeerCopier {
-  /** Says which region sends the rows of a departed one. */
+  /** Says which regions send rows that have changed their home. */
   @FunctionalInterface
   public interface Owners {
     /** The region that answers for a version: {@link dev.isochrone.placement.Succession#owner}. */
     Optional<Origin> of(StoredKey key, Origin writer);
+
+    /**
+     * Whether a region sends a peer a moved row although another region wrote this version. It must
+     * if it may have written an earlier one.
+     */
+    default boolean sendsMoved(Origin sender, Peer peer, StoredKey key, Version version) {
+      return true;
+    }
   }
 
   private final PartitionReplica replica;
@@ -82,6 +92,10 @@ public final class PeerCopier {
     Departures departures = metadata.tables().departures();
     Origin owner =
         departures.contains(writer) ? owners.of(row.key(), writer).orElse(writer) : writer;
-    return owner.equals(self) || departures.contains(owner);
+    Version version = row.row().version();
+    return owner.equals(self)
+        || departures.contains(owner)
+        || (version.homeEpoch() >= HomeVersions.FIRST
+            && owners.sendsMoved(self, peer, row.key(), version));
   }
 }

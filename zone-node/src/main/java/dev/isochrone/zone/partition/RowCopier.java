@@ -23,7 +23,8 @@ record RowCopier(PartitionRows rows, OutboxAppender outbox, RoutingRules rules) 
 
   /**
    * Appends a row for peers that get a copy of all rows. A row with a home is left to the region
-   * that wrote it, unless that has departed.
+   * that wrote it, unless that has departed or the row has moved. The version of another home may
+   * have replaced one of this region that the peer lacks.
    *
    * @return the number of bytes that were appended
    */
@@ -77,6 +78,8 @@ record RowCopier(PartitionRows rows, OutboxAppender outbox, RoutingRules rules) 
       changes.add(Change.copy(1, key, row.record()));
     } else if (isOwn(writer)) {
       changes.add(new Change(1, key, row.record()));
+    } else if (row.version().homeEpoch() >= HomeVersions.FIRST) {
+      changes.add(Change.copy(1, key, row.record()));
     }
     for (ConflictRecord conflict : conflicts(key)) {
       if (isSentByAll(conflict)) {

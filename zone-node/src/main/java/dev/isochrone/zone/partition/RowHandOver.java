@@ -72,15 +72,16 @@ public final class RowHandOver {
 
   /**
    * The rules for this partition's links. They decide nothing about tables with a number of copies
-   * while the directory lacks a departure that the log has, because it lacks its learners, too.
+   * while the directory lacks a departure that the log has, because it lacks its learners, too. Nor
+   * do they pick rows by homes that have moved since.
    */
   public Residency waitingForDirectory(Residency residency) {
     return new Residency() {
       @Override
       public Decision of(int tableId, Region peer) {
-        return lacksLearners(tableId)
-            ? new Decision(Permission.UNKNOWN_TABLE, Optional.empty())
-            : residency.of(tableId, peer);
+        Decision unknown = new Decision(Permission.UNKNOWN_TABLE, Optional.empty());
+        Decision decision = lacksLearners(tableId) ? unknown : residency.of(tableId, peer);
+        return decision.permission() == Permission.SOME_ROWS && lacksMove() ? unknown : decision;
       }
 
       @Override
@@ -88,6 +89,11 @@ public final class RowHandOver {
         return residency.isRecipient(key, peer);
       }
     };
+  }
+
+  private boolean lacksMove() {
+    return replica.metadata().tables().freeze().homeVersion()
+        > directory.get().overrides().versions().current();
   }
 
   private boolean lacksLearners(int tableId) {

@@ -13,10 +13,10 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * The time up to which a partition may forget deletions in multi-master tables: docs/adr/0027 and
- * 0033.
+ * The time up to which a partition may forget deletions of multi-master rows and moved rows:
+ * docs/adr/0027 and 0033.
  *
- * <p>Every region sends these rows, with versions of all regions. A first survey shows that all
+ * <p>Several regions send these rows, also with versions of others. A first survey shows that all
  * regions have the deletions up to some time, so none puts an older version into its outbox any
  * more. A later one shows that what the outboxes had by then can't arrive here any more. Not
  * thread-safe.

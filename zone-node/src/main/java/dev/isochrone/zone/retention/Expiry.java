@@ -4,10 +4,12 @@ import com.google.common.collect.Comparators;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.Origin;
 import dev.isochrone.model.Stamp;
+import dev.isochrone.model.Version;
 import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.model.row.ConflictCodec;
 import dev.isochrone.model.row.RecordCodec;
 import dev.isochrone.model.table.ConflictPolicy;
+import dev.isochrone.model.table.HomeVersions;
 import dev.isochrone.zone.store.kv.ColumnFamily;
 import dev.isochrone.zone.store.kv.StoreException;
 import dev.isochrone.zone.store.record.ActiveRule;
@@ -20,7 +22,8 @@ import java.time.Duration;
  *
  * @param rows deleted rows whose deletion is not after this time
  * @param conflicts conflict records whose later write is not after this time
- * @param multiMaster like {@code rows}, for multi-master tables
+ * @param multiMaster like {@code rows}, for multi-master tables and moved rows: several regions
+ *     send their versions
  * @param otherLww the same for deletions of other regions in {@code lww} tables. They stay twice as
  *     long, so that their writer forgets them first: it would report a conflict with a write that
  *     found no trace of the row
@@ -51,13 +54,14 @@ record Expiry(
     Stamp stamp = row.version().stamp();
     return rule.isDropped()
         || (RecordCodec.isTombstone(row.record())
-            && !stamp.at().isAfter(newestExpired(rule, stamp.origin().equals(self))));
+            && !stamp.at().isAfter(newestExpired(rule, row.version(), self)));
   }
 
-  private HlcTimestamp newestExpired(ActiveRule rule, boolean isOwn) {
+  private HlcTimestamp newestExpired(ActiveRule rule, Version version, Origin self) {
+    boolean isOwn = version.stamp().origin().equals(self);
     return rule.policy()
         .map(policy -> policy == ConflictPolicy.LWW && !isOwn ? otherLww : multiMaster)
-        .orElse(rows);
+        .orElse(version.homeEpoch() < HomeVersions.FIRST ? rows : multiMaster);
   }
 
   /**

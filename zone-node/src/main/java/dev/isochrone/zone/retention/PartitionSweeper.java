@@ -99,8 +99,9 @@ public final class PartitionSweeper {
   }
 
   private boolean needsHorizon(PartitionMetadata metadata) {
+    boolean hasMoves = metadata.tables().freeze().homeVersion() > 0;
     return !config.deletedRows().isZero()
         && metadata.tables().rules().values().stream()
-            .anyMatch(rule -> !rule.isDropped() && rule.policy().isPresent());
+            .anyMatch(rule -> !rule.isDropped() && (rule.policy().isPresent() || hasMoves));
   }
 }

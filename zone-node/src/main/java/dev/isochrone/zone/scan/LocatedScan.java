@@ -5,6 +5,7 @@ import dev.isochrone.model.request.Consistency;
 import dev.isochrone.model.request.ReadLevel;
 import dev.isochrone.model.scan.ScanRequest;
 import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.Home;
 import dev.isochrone.placement.Layout;
 import dev.isochrone.placement.RangeLocation;
@@ -13,9 +14,15 @@ import java.util.Optional;
 /**
  * A scan and the location of its rows.
  *
+ * @param directory the one in which the rows were located
  * @param segment the current segment of the scan in this region
  */
-record LocatedScan(ScanRequest request, TableSpec table, RangeLocation place, ScanSegment segment) {
+record LocatedScan(
+    Directory directory,
+    ScanRequest request,
+    TableSpec table,
+    RangeLocation place,
+    ScanSegment segment) {
   /** The partition of this region that holds the next rows. */
   int partition() {
     return segment.partition();
@@ -23,7 +30,8 @@ record LocatedScan(ScanRequest request, TableSpec table, RangeLocation place, Sc
 
   /** The same scan, continued at this slot. */
   LocatedScan atSlot(Layout layout, Slot slot) {
-    return new LocatedScan(request, table, place, ScanSegment.at(layout, place.keys(), slot));
+    return new LocatedScan(
+        directory, request, table, place, ScanSegment.at(layout, place.keys(), slot));
   }
 
   /** The requested consistency, or the table's default. */

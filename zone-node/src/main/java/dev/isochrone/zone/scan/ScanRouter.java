@@ -8,8 +8,10 @@ import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.request.AnswerHeader;
 import dev.isochrone.model.request.Consistency;
+import dev.isochrone.model.request.RequestHeader;
 import dev.isochrone.model.scan.ScanHeader;
 import dev.isochrone.model.scan.ScanRequest;
+import dev.isochrone.model.table.HomeVersions;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.Home;
@@ -20,6 +22,7 @@ import dev.isochrone.zone.gateway.DepartingHomes;
 import dev.isochrone.zone.gateway.TableLookup;
 import dev.isochrone.zone.partition.DepartureRefusals;
 import dev.isochrone.zone.partition.DroppedTable;
+import dev.isochrone.zone.partition.HomeRefusals;
 import dev.isochrone.zone.partition.PartitionReplica;
 import dev.isochrone.zone.store.kv.StoreException;
 import dev.isochrone.zone.store.memory.StoreSnapshot;
@@ -57,6 +60,7 @@ final class ScanRouter {
         .map(
             rangeLocation ->
                 new LocatedScan(
+                    directory,
                     request,
                     table,
                     rangeLocation,
@@ -85,7 +89,7 @@ final class ScanRouter {
   Outcome<ServingReplica> chooseReplica(LocatedScan scan) {
     Optional<Refusal> refusal =
         checkMoving(scan)
-            .or(() -> checkRouting(scan))
+            .or(() -> checkDirectoryAndRouting(scan))
             .or(() -> checkConsistency(scan))
             .or(
                 () ->
@@ -234,6 +238,17 @@ final class ScanRouter {
     return Optional.of(Refusal.of(RefusalCode.NOT_SUPPORTED, message));
   }
 
+  /** Lets a caller wait that knows of a move that this node does not; any copy can be eventual. */
+  private static Optional<Refusal> checkDirectoryAndRouting(LocatedScan scan) {
+    int epoch = scan.request().header().routedBy().map(RequestHeader.RoutedBy::homeEpoch).orElse(0);
+    if (epoch < HomeVersions.FIRST || epoch <= scan.directory().overrides().versions().current()) {
+      return checkRouting(scan);
+    }
+    return scan.level().consistency() == Consistency.EVENTUAL
+        ? Optional.empty()
+        : Optional.of(HomeRefusals.ROUTED_BEFORE_FREEZE);
+  }
+
   /**
    * Refuses a scan that was routed by another version of the home rule or by another home epoch.
    */
@@ -281,6 +296,13 @@ final class ScanRouter {
    * @throws StoreException the partition's store can't be read at the moment
    */
   Outcome<Scan.OpenSegment> open(LocatedScan scan, ServingReplica serving) {
+    Optional<Refusal> notOwned =
+        scan.isLeaderRequired() && isHome(scan)
+            ? scanStaleness.checkOwned(scan, serving.replica().metadata())
+            : Optional.empty();
+    if (notOwned.isPresent()) {
+      return Outcome.refused(notOwned.get());
+    }
     // Computed before the snapshot: changes that arrive in between only make the rows fresher than
     // reported.
     Optional<Duration> staleness =

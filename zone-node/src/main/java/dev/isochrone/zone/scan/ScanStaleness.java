@@ -9,20 +9,26 @@ import dev.isochrone.model.request.Consistency;
 import dev.isochrone.model.request.ReadLevel;
 import dev.isochrone.model.request.SessionToken;
 import dev.isochrone.model.row.CausalContext;
+import dev.isochrone.model.table.HomeVersions;
+import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.Home;
 import dev.isochrone.placement.RegionEntry;
 import dev.isochrone.zone.gateway.DepartingHomes;
 import dev.isochrone.zone.gateway.ReplicaStaleness;
+import dev.isochrone.zone.partition.Ownership;
 import dev.isochrone.zone.partition.PartitionReplica;
 import dev.isochrone.zone.store.record.Cursor;
 import dev.isochrone.zone.store.record.PartitionMetadata;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /**
  * Decides whether a local replica is fresh enough to serve a scan. If the rows have several homes,
@@ -44,7 +50,8 @@ final class ScanStaleness {
    * @param confirmed a majority confirmed that the replica leads
    */
   Optional<Duration> staleness(LocatedScan scan, PartitionReplica replica, boolean confirmed) {
-    return replicaStaleness().staleness(writers(scan), replica, confirmed);
+    PartitionMetadata metadata = replica.metadata();
+    return replicaStaleness().staleness(writers(scan, metadata, confirmed), metadata, confirmed);
   }
 
   /** Whether this region holds copies of all scanned rows, however stale. */
@@ -57,7 +64,11 @@ final class ScanStaleness {
 
   /** Whether a replica has a copy of all rows that its region should have received. */
   boolean hasCopy(LocatedScan scan, PartitionReplica replica) {
-    return replicaStaleness().hasCopy(writers(scan), replica)
+    return homes(scan, directoryOf(scan)).stream()
+            .allMatch(
+                home ->
+                    replicaStaleness()
+                        .hasCopy(replicaStaleness().writersOf(scan.table(), home), replica))
         && !DepartingHomes.mayLackRows(scan.table(), context.gateway().directory(), replica);
   }
 
@@ -67,28 +78,44 @@ final class ScanStaleness {
     return level.consistency() == Consistency.SESSION
         ? replicaStaleness()
             .isCaughtUp(
-                writers(scan),
+                scan.directory(),
+                metadata -> writers(scan, metadata, confirmed),
                 replica,
-                scan.request()
-                    .header()
-                    .sessionToken()
-                    .orElseThrow()
-                    .seen(), // Checked by validateSession.
+                scan.request().header().sessionToken().orElseThrow(), // Checked by validateSession.
                 confirmed)
         : staleness(scan, replica, confirmed).filter(level::allows).isPresent();
   }
 
+  /** Refuses rows of one partition key that are at home here, but may be moving in or out. */
+  Optional<Refusal> checkOwned(LocatedScan scan, PartitionMetadata metadata) {
+    return scan.home()
+        .filter(home -> isHomed(scan))
+        .flatMap(new Ownership(localRegion(), scan.directory(), metadata)::check);
+  }
+
   /**
-   * Redirects the client to the rows' home region, if all rows have the same one and it is not this
-   * region.
+   * Redirects the client to the home region that all rows share. Without one, it names the heir of
+   * a failed region, because only the heir's copy does not wait for that region.
    */
   Optional<Refusal> redirectHome(LocatedScan scan) {
-    Collection<Region> writers = writers(scan);
-    return isHomed(scan) && writers.size() == 1 && !writers.contains(localRegion())
-        ? Optional.of(
-            Refusal.notCaughtUp(
-                localRegion(), writers.iterator().next(), scan.home().map(Home::epoch).orElse(0)))
-        : Optional.empty();
+    Directory directory = directoryOf(scan);
+    List<Home> homes = homes(scan, directory);
+    return homes.stream()
+        .filter(home -> isHomed(scan))
+        .filter(home -> homes.size() == 1 || isHeirWithAllRows(home, scan.table(), directory))
+        .map(Home::region)
+        .filter(region -> !region.equals(localRegion()))
+        .findFirst()
+        .map(
+            region ->
+                Refusal.notCaughtUp(localRegion(), region, scan.home().map(Home::epoch).orElse(0)));
+  }
+
+  private static boolean isHeirWithAllRows(Home home, TableSpec table, Directory directory) {
+    HomeVersions versions = directory.overrides().versions();
+    return home.former().entrySet().stream()
+            .anyMatch(former -> versions.isForced(former.getKey(), former.getValue()))
+        && directory.holdsAll(table, home.region());
   }
 
   /** The refusal if the local replica is too stale. */
@@ -133,7 +160,7 @@ final class ScanStaleness {
 
   private CausalContext receivedContext(LocatedScan scan, PartitionMetadata metadata) {
     SortedMap<Origin, HlcTimestamp> upTo = new TreeMap<>();
-    for (Region writer : writers(scan)) {
+    for (Region writer : writers(scan, metadata, /* confirmed= */ false)) {
       Optional<Origin> origin =
           context.gateway().directory().region(writer).map(RegionEntry::origin);
       HlcTimestamp last =
@@ -156,10 +183,31 @@ final class ScanStaleness {
         .reduce(HlcTimestamp.MIN, HlcTimestamp::max);
   }
 
-  private Collection<Region> writers(LocatedScan scan) {
-    return scan.home()
-        .map(home -> replicaStaleness().writersOf(scan.table(), home))
-        .orElseGet(() -> context.gateway().directory().homes(scan.table()));
+  /** The regions of which a replica in this state may lack writes to the scanned rows. */
+  private Collection<Region> writers(
+      LocatedScan scan, PartitionMetadata metadata, boolean confirmed) {
+    Directory directory = directoryOf(scan);
+    if (!isHomed(scan)) {
+      return replicaStaleness().writersOf(scan.table());
+    }
+    if (confirmed
+        && scan.home().map(Home::region).equals(Optional.of(localRegion()))
+        && checkOwned(scan, metadata).isEmpty()) {
+      return List.of(localRegion());
+    }
+    Ownership ownership = new Ownership(localRegion(), directory, metadata);
+    Set<Region> writers = new TreeSet<>();
+    homes(scan, directory).forEach(home -> writers.addAll(ownership.writers(home)));
+    return writers;
+  }
+
+  private static List<Home> homes(LocatedScan scan, Directory directory) {
+    return scan.home().map(List::of).orElseGet(() -> TableHomes.of(directory, scan.table()));
+  }
+
+  /** A scan of a table can last long, so each of its segments looks the homes up again. */
+  private Directory directoryOf(LocatedScan scan) {
+    return scan.home().isPresent() ? scan.directory() : context.gateway().directory();
   }
 
   private ReplicaStaleness replicaStaleness() {

@@ -140,6 +140,28 @@ class CopyComparisonTest {
   }
 
   @Test
+  void compare_writesOfNextHomeHaveReachedOneSide_findsOnlyWhatIsWrong() throws RefusedException {
+    for (int i = 1; i <= 3; i++) {
+      write(key(i, 4), i, false);
+    }
+    plant(key(4, 4), Kind.MISSING);
+    for (RegionRows region : List.of(home, copy)) {
+      region.writer = RegionRows.NEXT_HOME;
+      region.epoch = 3;
+    }
+    time++;
+    copy.apply(time, new Write(key(1, 4), time, 9, false));
+    home.apply(time, new Write(key(2, 4), time, 9, false), new Write(key(3, 4), time, 0, true));
+
+    assertThat(compare(() -> {}, new Random(1))).isEqualTo(planted);
+
+    copy.nextHomeFrontier = time;
+    copy.apply(time);
+    planted.put(key(3, 4), Kind.OLDER); // The next home finds the other row.
+    assertThat(compare(() -> {}, new Random(1))).isEqualTo(planted);
+  }
+
+  @Test
   void compare_onlyOneSideKnowsOfRemoval_isRefused() {
     home.apply(time);
     depart(GONE.ended(), copy);

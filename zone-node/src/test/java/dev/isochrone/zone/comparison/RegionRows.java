@@ -21,8 +21,10 @@ import dev.isochrone.zone.store.record.Departures;
 import dev.isochrone.zone.store.record.Digest;
 import dev.isochrone.zone.store.record.PartitionIdentity;
 import dev.isochrone.zone.store.record.PartitionMetadata;
+import dev.isochrone.zone.store.record.PeerProgress;
 import dev.isochrone.zone.store.record.StoredRow;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
@@ -32,12 +34,19 @@ final class RegionRows implements AutoCloseable {
 
   private static final OriginPartition OTHER = new OriginPartition(new Origin(2), 0);
 
+  static final Origin NEXT_HOME = new Origin(3);
   static final RowScope SCOPE = new RowScope(HOME, 0, (key, writer) -> Optional.of(writer));
 
   Departures departures = Departures.NONE;
 
   /** The origin of the next versions. */
   Origin writer = HOME.origin();
+
+  /** The home epoch of the next versions. */
+  int epoch = 1;
+
+  /** The frontier of {@link #NEXT_HOME}. */
+  long nextHomeFrontier;
 
   final PartitionStore store = Stores.inMemory();
   private final boolean isHome;
@@ -65,7 +74,7 @@ final class RegionRows implements AutoCloseable {
   }
 
   private StoredRow row(Write write) {
-    Version version = new Version(1, new Stamp(new HlcTimestamp(write.at()), writer));
+    Version version = new Version(epoch, new Stamp(new HlcTimestamp(write.at()), writer));
     RowVersion row =
         new RowVersion(
             version,
@@ -84,6 +93,9 @@ final class RegionRows implements AutoCloseable {
     if (!isHome) {
       cursors.put(HOME, new Cursor(index, frontier, 1, 1, 0));
     }
+    cursors.put(
+        new OriginPartition(NEXT_HOME, 0),
+        new Cursor(0, new HlcTimestamp(nextHomeFrontier), 1, 1, 0));
     return new PartitionMetadata(
         new LogPosition(1, index),
         Optional.of(new PartitionIdentity(isHome ? HOME : OTHER, 1, List.of(SlotRange.ALL))),
@@ -92,7 +104,7 @@ final class RegionRows implements AutoCloseable {
         Digest.ZERO,
         new PartitionMetadata.Tables(
             cursors,
-            new TreeMap<>(),
+            new TreeMap<>(Map.of(NEXT_HOME, new PeerProgress(PeerProgress.State.ACTIVE, 0))),
             new TreeMap<>(),
             new TreeMap<>(),
             departures,

@@ -13,30 +13,44 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.Origin;
 import dev.isochrone.model.Region;
+import dev.isochrone.model.Stamp;
+import dev.isochrone.model.Version;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.key.Key;
 import dev.isochrone.model.key.KeyPart;
 import dev.isochrone.model.refusal.Outcome;
+import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.request.Consistency;
 import dev.isochrone.model.request.OpenedSession;
+import dev.isochrone.model.request.ReadLevel;
 import dev.isochrone.model.request.RequestHeader;
 import dev.isochrone.model.request.RequestHeader.RoutedBy;
 import dev.isochrone.model.request.SessionSequence;
+import dev.isochrone.model.request.SessionToken;
 import dev.isochrone.model.request.WriteAnswer;
 import dev.isochrone.model.row.ChangeBatch;
 import dev.isochrone.model.row.Freeze;
 import dev.isochrone.model.row.OriginPartition;
+import dev.isochrone.model.scan.ScanHeader;
+import dev.isochrone.model.scan.ScanPage;
+import dev.isochrone.model.scan.ScanRange;
+import dev.isochrone.model.scan.ScanRequest;
 import dev.isochrone.model.table.HomeVersions;
+import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.HomeOverrides;
 import dev.isochrone.zone.TwoRegions;
 import dev.isochrone.zone.partition.Command;
+import dev.isochrone.zone.scan.Scan;
+import dev.isochrone.zone.scan.ScanManager;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
@@ -49,6 +63,9 @@ import org.junit.jupiter.api.Test;
 class GatewayMoveTest {
   private static final int VERSION = HomeVersions.FIRST;
   private static final RoutedBy BEFORE = new RoutedBy(1, 1);
+
+  private static final ReadLevel STRONG = ReadLevel.of(Consistency.STRONG);
+  private static final ReadLevel RECENT = ReadLevel.within(Duration.ofSeconds(1));
 
   private GatewayFixture node;
 
@@ -162,14 +179,138 @@ class GatewayMoveTest {
         .isEqualTo(RefusalCode.RULE_CHANGED);
   }
 
+  @Test
+  void tableScan_afterFailover_doesNotWaitForTheFailedRegion() throws RefusedException {
+    receiveFromAll(at(-5_000), Freeze.NONE);
+    learnOfFailover(ASIA, EU);
+    assertThat(scanCode(ScanRange.ALL, RECENT, header())).isEqualTo(RefusalCode.STALE);
+
+    freeze();
+
+    assertThat(scan(ScanRange.ALL, RECENT, header()).orThrow().staleness()).contains(Duration.ZERO);
+  }
+
+  @Test
+  void tableScan_allRowsHaveMovedAway_namesTheirHome() {
+    learnOfFailover(EU, ASIA);
+    freeze();
+    receiveFromAll(at(-5_000), Freeze.NONE);
+
+    Refusal refusal =
+        refusal(CompletableFuture.completedFuture(scan(ScanRange.ALL, RECENT, header())));
+
+    assertThat(refusal.code()).isEqualTo(RefusalCode.NOT_CAUGHT_UP);
+    assertThat(refusal.region()).contains(ASIA);
+  }
+
+  @Test
+  void scan_callerKnowsOfALaterMove_waitsUnlessItIsEventual() {
+    RequestHeader ahead = routedBy(new RoutedBy(1, VERSION));
+
+    assertThat(scanCode(rangeOf(LYON), STRONG, ahead)).isEqualTo(RefusalCode.HOME_MOVING);
+    assertThat(scan(rangeOf(LYON), ReadLevel.EVENTUAL, ahead)).isInstanceOf(Outcome.Done.class);
+  }
+
+  /** Nothing but the token says that Asia has written a row of Europe. */
+  @Test
+  void session_hasSeenAMoveThatTheNodeHasNot_waitsForAllRegions() {
+    receiveFromAll(at(-5_000), Freeze.NONE);
+    SessionToken token =
+        SessionToken.empty(TwoRegions.CLUSTER)
+            .with(new Version(VERSION, new Stamp(at(0), new Origin(2))));
+    RequestHeader inSession = header().withSessionToken(token);
+
+    assertThat(code(node.read(LYON, Consistency.SESSION, inSession)))
+        .isEqualTo(RefusalCode.HOME_MOVING);
+    assertThat(scanCode(rangeOf(LYON), ReadLevel.of(Consistency.SESSION), inSession))
+        .isEqualTo(RefusalCode.STALE);
+
+    receiveFromAll(at(0), Freeze.NONE);
+    assertThat(done(node.read(LYON, Consistency.SESSION, inSession)).isFound()).isFalse();
+  }
+
+  @Test
+  void newRegion_lacksTheCopyFromAFormerHome_doesNotAnswerThatRowsAreMissing() {
+    node.joinLater();
+    Directory joined = node.gateway.directory();
+    learnOfMove("IN", ASIA, EU);
+    node.learnOf(
+        new Directory(
+            9,
+            joined.cluster(),
+            joined.regions(),
+            joined.tables(),
+            joined.domains(),
+            node.gateway.directory().overrides(),
+            joined.lastTableId(),
+            List.of(),
+            joined.joinedLater(),
+            joined.copyPlan()));
+
+    assertThat(code(node.read(DELHI, Consistency.EVENTUAL, header())))
+        .isEqualTo(RefusalCode.NOT_READY);
+    assertThat(scanCode(rangeOf(DELHI), ReadLevel.EVENTUAL, header())).isEqualTo(RefusalCode.STALE);
+  }
+
+  private Outcome<ScanHeader> scan(ScanRange range, ReadLevel level, RequestHeader header) {
+    ScanRequest request =
+        new ScanRequest(
+            header,
+            TwoRegions.CITIES,
+            range,
+            Optional.of(level),
+            new ScanRequest.Limits(0, 0),
+            Optional.empty());
+    try (ScanManager scans = node.scans()) {
+      return scans
+          .open(request, end -> {})
+          .join()
+          .fold(
+              opened -> {
+                try (Scan scan = opened) {
+                  return scan.next().map(ScanPage::header);
+                }
+              },
+              Outcome::refused);
+    }
+  }
+
+  private RefusalCode scanCode(ScanRange range, ReadLevel level, RequestHeader header) {
+    return code(CompletableFuture.completedFuture(scan(range, level, header)));
+  }
+
+  private static ScanRange rangeOf(String key) {
+    return ScanRange.of(Key.of(new KeyPart.Text(key.substring(0, 2))));
+  }
+
+  private void learnOfFailover(Region from, Region to) {
+    Directory known = node.gateway.directory();
+    TableSpec cities = known.table(TwoRegions.CITIES).orElseThrow();
+    Bytes secret = Bytes.wrap(new byte[HomeOverrides.SECRET_BYTES_MIN]);
+    SortedMap<Region, Integer> failed = new TreeMap<>(Map.of(from, VERSION));
+    SortedMap<Bytes, HomeOverrides.MovedHome> moved = new TreeMap<>();
+    moved.put(
+        new HomeOverrides(secret, new TreeMap<>()).tokenOfRuleHome(cities, from),
+        new HomeOverrides.MovedHome(to, VERSION, failed));
+    learnOf(
+        new HomeOverrides(
+            secret, new TreeMap<>(Map.of(cities.id(), moved)), new HomeVersions(VERSION, failed)));
+  }
+
   private void assertIsMoving(String key) {
+    assertThat(scanCode(rangeOf(key), STRONG, header())).isEqualTo(RefusalCode.HOME_MOVING);
     assertThat(code(node.write(key, header()))).isEqualTo(RefusalCode.HOME_MOVING);
     assertThat(code(node.read(key, Consistency.STRONG, header())))
         .isEqualTo(RefusalCode.HOME_MOVING);
   }
 
   private Optional<Duration> staleness(String key) {
-    return done(node.read(key, Consistency.EVENTUAL, header())).header().staleness();
+    Optional<Duration> ofGet =
+        done(node.read(key, Consistency.EVENTUAL, header())).header().staleness();
+    assertThat(scan(rangeOf(key), ReadLevel.EVENTUAL, header()).map(ScanHeader::staleness))
+        .as("of a scan")
+        .isEqualTo(Outcome.done(ofGet));
+    return ofGet;
   }
 
   private static <T> RefusalCode code(CompletableFuture<Outcome<T>> outcome) {
@@ -223,6 +364,11 @@ class GatewayMoveTest {
                 known.table(TwoRegions.CITIES).orElseThrow(),
                 Key.of(new KeyPart.Text(country)),
                 new HomeOverrides.MovedHome(to, VERSION, new TreeMap<>(Map.of(from, VERSION))));
+    learnOf(overrides);
+  }
+
+  private void learnOf(HomeOverrides overrides) {
+    Directory known = node.gateway.directory();
     node.learnOf(
         new Directory(
             known.version() + 1,

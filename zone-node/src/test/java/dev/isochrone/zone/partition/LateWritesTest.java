@@ -144,7 +144,7 @@ class LateWritesTest {
     third.copyTo(old, 1);
 
     assertThat(third.store.outbox().slice(0, 1_000, /* withCopies= */ true).changes())
-        .containsExactly(Change.conflictCopy(1, heir.conflicts().get(0)));
+        .endsWith(Change.conflictCopy(2, heir.conflicts().get(0)));
   }
 
   @Test

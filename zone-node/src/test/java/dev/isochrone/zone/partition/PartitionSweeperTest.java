@@ -11,6 +11,7 @@ import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.hlc.HybridClock;
 import dev.isochrone.hlc.TimeLimit;
 import dev.isochrone.model.Origin;
+import dev.isochrone.model.Version;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.model.refusal.Outcome;
@@ -199,6 +200,21 @@ class PartitionSweeperTest {
 
     receive(Entries.change(2, 6, Entries.version(wallMillis, PEER), 6), /* settled= */ 1);
     sweep();
+
+    assertThat(replica.store().newest(Entries.key(5))).isEmpty();
+  }
+
+  /** A former home may still be sending an older version. */
+  @Test
+  void step_deletionOfMovedRow_waitsForSurveyOfAllRegions() {
+    Version moved = new Version(3, Entries.version(wallMillis, PEER).stamp());
+    receive(Entries.deletion(1, 5, moved), /* settled= */ 1);
+    wallMillis += 2 * HOUR_MILLIS;
+    sweepForHalfAnHour();
+    assertThat(replica.store().newest(Entries.key(5))).isPresent();
+
+    peerComplete = HlcTimestamp.of(wallMillis, 0);
+    sweepForHalfAnHour();
 
     assertThat(replica.store().newest(Entries.key(5))).isEmpty();
   }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.Origin;
 import dev.isochrone.model.Region;
+import dev.isochrone.model.Version;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.row.OriginPartition;
@@ -109,6 +110,25 @@ class RegionCopyTest {
     assertThat(regions.peerHas(5)).isTrue();
     assertThat(frontier()).isGreaterThan(before);
     assertThat(regions.home.metadata().lineage().loss()).isEmpty();
+  }
+
+  /** Otherwise the frontier would pass the home's own version of the row, which the peer lacks. */
+  @Test
+  void copy_nextHomeHasReplacedRow_peerGetsThatVersion() {
+    Version moved = new Version(3, Entries.version(regions.wallMillis, OTHER).stamp());
+    regions
+        .home
+        .receive(
+            Entries.from(OTHER, 0, regions.wallMillis, Entries.change(1, 4, moved, 44)).batch())
+        .join();
+    regions.home.note(new Command.PeerBehind(PEER));
+    regions.replicate();
+
+    copy();
+    regions.replicate();
+
+    assertThat(regions.peer.store().newest(Entries.key(4)).map(row -> row.version()))
+        .contains(moved);
   }
 
   /** Another leader may have begun the copy again, after rows that the step does not contain. */

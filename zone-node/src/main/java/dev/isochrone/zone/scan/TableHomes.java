@@ -1,0 +1,39 @@
+package dev.isochrone.zone.scan;
+
+import dev.isochrone.model.Region;
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.placement.Directory;
+import dev.isochrone.placement.Home;
+import dev.isochrone.placement.HomeOverrides;
+import java.util.Collections;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/** Finds the homes that rows of a table have now. Pure. */
+final class TableHomes {
+  private TableHomes() {}
+
+  /**
+   * One home for each region. It stands for all rows there: its former homes are those of any of
+   * them, each with the last version at which it lost one. Its epoch means nothing.
+   */
+  static List<Home> of(Directory directory, TableSpec table) {
+    HomeOverrides overrides = directory.overrides();
+    SortedMap<Region, SortedMap<Region, Integer>> former = new TreeMap<>();
+    for (Region region : directory.homes(table)) {
+      if (overrides.findRuleHome(table, region).isEmpty()) {
+        former.put(region, new TreeMap<>());
+      }
+    }
+    for (HomeOverrides.MovedHome moved :
+        overrides.byTable().getOrDefault(table.id(), Collections.emptySortedMap()).values()) {
+      SortedMap<Region, Integer> ofRegion =
+          former.computeIfAbsent(moved.home(), any -> new TreeMap<>());
+      moved.former().forEach((region, version) -> ofRegion.merge(region, version, Math::max));
+    }
+    return former.entrySet().stream()
+        .map(home -> new Home(home.getKey(), table.versions().rule(), 0, home.getValue()))
+        .toList();
+  }
+}
