@@ -3,8 +3,11 @@ package dev.isochrone.placement;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.model.table.TableSpec;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Supplier;
 
 /**
@@ -24,8 +27,9 @@ public record Recipients(Supplier<Directory> directory, Region sender) implement
       return new Decision(Permission.UNKNOWN_TABLE, decision.domain());
     } else if (decision.permission() != Permission.MAY_HOLD || limited.isEmpty()) {
       return decision;
-    } else if (!current.departures().isEmpty()) { // The sender may pass on rows of other homes.
-      return new Decision(Permission.SOME_ROWS, decision.domain());
+    } else if (!current.departures().isEmpty()
+        || current.overrides().byTable().containsKey(tableId)) {
+      return new Decision(Permission.SOME_ROWS, decision.domain()); // It sends rows of other homes.
     }
     return current.holds(limited.get(), sender, region)
         ? decision
@@ -49,13 +53,14 @@ public record Recipients(Supplier<Directory> directory, Region sender) implement
   }
 
   /**
-   * Rows that were never its own go out only while that home departs. A pass that a new leader
-   * repeats can end after the removal, and its rows could arrive after their deletions were
+   * Rows that were never its own go out only while one of their homes departs. A pass that a new
+   * leader repeats can end after the removal, and its rows could arrive after their deletions were
    * forgotten.
    */
   private boolean isRecipient(Directory directory, TableSpec table, StoredKey key, Region region) {
+    List<Region> departing = directory.departures().stream().map(Departure::region).toList();
     return Succession.locate(directory, table, key)
-        .filter(home -> home.wasIn(sender) || directory.departure(home.region()).isPresent())
+        .filter(home -> home.wasIn(sender) || departing.stream().anyMatch(home::wasIn))
         .map(Home::region)
         .filter(
             home ->
@@ -76,17 +81,22 @@ public record Recipients(Supplier<Directory> directory, Region sender) implement
 
   /**
    * Whether a region has to send its rows of this home once more, because learners lack them. A
-   * home sends its own rows; if it is lost, every region sends what it has.
+   * home sends its own rows, and former homes send theirs, which it may still lack. If one of them
+   * is lost, every region sends what it has.
    */
   public static boolean handsOver(
       Directory directory, TableSpec table, Region home, Region sender) {
-    Optional<Departure> departure = directory.departure(home);
-    if (table.placement().copies().isAll()
-        || !(home.equals(sender) || departure.filter(Departure::isSealed).isPresent())) {
+    Set<Region> writers = new TreeSet<>(Set.of(home));
+    directory.overrides().byTable().getOrDefault(table.id(), new TreeMap<>()).values().stream()
+        .filter(moved -> moved.home().equals(home))
+        .forEach(moved -> writers.addAll(moved.former().keySet()));
+    boolean isLost =
+        directory.departures().stream().anyMatch(d -> d.isSealed() && writers.contains(d.region()));
+    if (table.placement().copies().isAll() || !(writers.contains(sender) || isLost)) {
       return false;
     }
     Set<Region> regions = CopyPlan.recipients(directory, table, home);
-    if (departure.isPresent() && Succession.spreads(directory, table)) {
+    if (directory.departure(home).isPresent() && Succession.spreads(directory, table)) {
       for (Region next : directory.homes(Succession.staying(directory, table))) {
         regions.addAll(CopyPlan.recipients(directory, table, next));
       }

@@ -61,7 +61,8 @@ public final class Succession {
       return directory.homes(staying(directory, table));
     }
     // Departures end in the order of names, so the last home of such a rule has all rows.
-    Region last = isSpreading(table.placement().rule()) ? directory.homes(table).last() : home;
+    HomeRule rule = table.placement().rule();
+    Region last = isSpreading(rule) && rule.homes().contains(home) ? rule.homes().last() : home;
     return new TreeSet<>(
         heir(directory, table, last, preferredHeirs.apply(last)).stream().toList());
   }
@@ -74,7 +75,8 @@ public final class Succession {
         && rule.homes().stream().anyMatch(home -> directory.departure(home).isEmpty());
   }
 
-  private static boolean isSpreading(HomeRule rule) {
+  /** Whether the rule gives the rows of a removed region to all its other regions. */
+  public static boolean isSpreading(HomeRule rule) {
     return rule instanceof HomeRule.ByHash || rule instanceof HomeRule.ByLocation;
   }
 

@@ -15,6 +15,7 @@ import dev.isochrone.region.directory.CommandResult;
 import dev.isochrone.region.directory.DirectoryVersion;
 import dev.isochrone.region.directory.GlobalDirectoryCommand.BeginDeparture;
 import dev.isochrone.region.directory.GlobalDirectoryState;
+import dev.isochrone.region.directory.HomeSuccession;
 import dev.isochrone.wire.cluster.PendingRemovals;
 import dev.isochrone.wire.cluster.RemovalOrder;
 import dev.isochrone.wire.cluster.RemovalPreview;
@@ -129,6 +130,7 @@ public final class RegionRemover {
     if (departing.isEmpty()) {
       return done(new Plan(draft, preview(begun, List.of())));
     }
+    HomeSuccession succession = HomeSuccession.ofPending(begun);
     boolean isRepeated = begun.version() == state.version();
     return calls
         .survey(directory)
@@ -143,7 +145,9 @@ public final class RegionRemover {
               return done(
                   new Plan(
                       command(order, origin.get(), survey.sharedUpTo()),
-                      preview(begun, survey.changes(begun.departures()::preferredHeir))));
+                      preview(
+                          begun,
+                          survey.changes(table -> succession.newHomes(table, order.region())))));
             })
         .thenCompose(plan -> checkSameRegions(directory, plan));
   }

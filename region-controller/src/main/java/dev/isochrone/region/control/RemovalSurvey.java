@@ -4,11 +4,11 @@ import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.model.table.HomeVersions;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.PartitionEntry;
 import dev.isochrone.placement.RegionEntry;
-import dev.isochrone.placement.Succession;
 import dev.isochrone.wire.cluster.NodeStatus;
 import dev.isochrone.wire.cluster.RemovalPreview;
 import dev.isochrone.wire.cluster.ReplicaStatus;
@@ -18,6 +18,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -109,15 +110,14 @@ record RemovalSurvey(Directory directory, RegionEntry departing, List<NodeStatus
   }
 
   /** The consequences for each table that the region may write. */
-  List<RemovalPreview.TableChange> changes(Function<Region, Optional<Region>> preferredHeirs) {
+  List<RemovalPreview.TableChange> changes(Function<TableSpec, List<Region>> newHomes) {
     return directory.tables().values().stream()
         .filter(table -> directory.homes(table).contains(departing.region()))
-        .map(table -> change(table, preferredHeirs))
+        .map(table -> change(table, newHomes.apply(table)))
         .toList();
   }
 
-  private RemovalPreview.TableChange change(
-      TableSpec table, Function<Region, Optional<Region>> preferredHeirs) {
+  private RemovalPreview.TableChange change(TableSpec table, List<Region> newHomes) {
     List<RegionEntry> holders =
         DepartureCalls.survivors(directory).stream()
             .filter(region -> directory.holds(table, departing.region(), region.region()))
@@ -126,8 +126,10 @@ record RemovalSurvey(Directory directory, RegionEntry departing, List<NodeStatus
     List<RegionEntry> counting = isLost ? holders : List.of(departing);
     return new RemovalPreview.TableChange(
         table.name(),
-        newHomes(table, preferredHeirs),
-        count(counting, table, departing.region()::equals),
+        newHomes,
+        hasMovedHomes(table)
+            ? Optional.empty()
+            : count(counting, table, departing.region()::equals),
         count(counting, table, writer -> directory.region(writer).isEmpty()).orElse(0L),
         isLost
             ? Optional.of(
@@ -135,12 +137,15 @@ record RemovalSurvey(Directory directory, RegionEntry departing, List<NodeStatus
             : Optional.empty());
   }
 
-  private List<Region> newHomes(
-      TableSpec table, Function<Region, Optional<Region>> preferredHeirs) {
-    if (!table.placement().locality().isHomed()) {
-      return List.of();
-    }
-    return List.copyOf(Succession.newHomes(directory, table, departing.region(), preferredHeirs));
+  /** Replicas count rows by the region that wrote them, which a move does not change. */
+  private boolean hasMovedHomes(TableSpec table) {
+    return directory
+        .overrides()
+        .byTable()
+        .getOrDefault(table.id(), new TreeMap<>())
+        .values()
+        .stream()
+        .anyMatch(moved -> moved.epoch() >= HomeVersions.FIRST);
   }
 
   /** The greatest count among the regions of which all partitions answered. */

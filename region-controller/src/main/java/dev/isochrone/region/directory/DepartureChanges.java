@@ -115,12 +115,14 @@ record DepartureChanges(GlobalDirectoryState state) {
       return CommandResult.done(state);
     }
     CopyPlan plan = CopyPlan.afterDepartures(state.directory(), state.departures()::preferredHeir);
-    return CommandResult.done(remove(departures).with(plan));
+    return CommandResult.done(
+        remove(departures)
+            .with(HomeSuccession.ofPending(state).correct(plan, /* hasEnded= */ true)));
   }
 
   private GlobalDirectoryState withLearners() {
-    return state.with(
-        CopyPlan.duringDepartures(state.directory(), state.departures()::preferredHeir));
+    CopyPlan plan = CopyPlan.duringDepartures(state.directory(), state.departures()::preferredHeir);
+    return state.with(HomeSuccession.ofPending(state).correct(plan, /* hasEnded= */ false));
   }
 
   private Optional<Refusal> checkCluster(BeginDeparture begin) {
@@ -148,6 +150,15 @@ record DepartureChanges(GlobalDirectoryState state) {
           RefusalCode.INVALID_REQUEST,
           region
               + " has the last vote in the global directory, and regions that joined later can't get one; keep it, or export the tables to a new cluster");
+    } else if (remaining.stream().allMatch(state.homes()::isFailedOver)) {
+      return refuse(
+          RefusalCode.REGION_BUSY,
+          "all other regions are failed over; start "
+              + remaining
+              + " again, and wait until that has ended");
+    } else if (begin.heir().filter(state.homes()::isFailedOver).isPresent()) {
+      return refuse(
+          RefusalCode.INVALID_REQUEST, begin.heir().get() + " is failed over; choose another heir");
     } else if (begin.heir().isPresent() && !remaining.contains(begin.heir().get())) {
       return refuse(
           RefusalCode.INVALID_REQUEST,
@@ -172,6 +183,9 @@ record DepartureChanges(GlobalDirectoryState state) {
                 + table.name()
                 + " has no region left without "
                 + region
+                + (state.homes().versions().failovers().isEmpty()
+                    ? ""
+                    : ", except failed-over ones")
                 + "; export the table if you can, and drop it");
       }
     }

@@ -7,15 +7,19 @@ import dev.isochrone.model.home.MovedScope;
 import dev.isochrone.model.home.ScopeId;
 import dev.isochrone.model.table.HomeRule;
 import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.placement.CopyPlan;
 import dev.isochrone.placement.Departure;
 import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.Succession;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /**
  * The home rules and moved homes after regions are removed. Pure functions.
@@ -24,7 +28,7 @@ import java.util.TreeMap;
  * rule. If they had been moved, the joined scope moves once more, to the home that it has: so no
  * epoch falls, and the region that had the rows hands them over as after any move.
  */
-final class HomeSuccession {
+public final class HomeSuccession {
   private final GlobalDirectoryState state;
   private final Directory directory;
   private final HomeScopes scopes;
@@ -42,6 +46,78 @@ final class HomeSuccession {
     this.scopes = new HomeScopes(state);
     this.ending = ending.stream().map(Departure::region).toList();
     this.version = state.homes().versions().next().current();
+  }
+
+  /** Plans the end of the pending departures. */
+  public static HomeSuccession ofPending(GlobalDirectoryState state) {
+    return new HomeSuccession(state, state.departures().pending());
+  }
+
+  /** The homes afterwards of the rows that a departing region has, or that its rule gives it. */
+  public List<Region> newHomes(TableSpec table, Region region) {
+    if (!table.placement().locality().isHomed()) {
+      return List.of();
+    }
+    SortedSet<Region> homes = new TreeSet<>();
+    MovedScope own = scopes.ofRuleHome(table, region);
+    if (table.placement().rule().homes().contains(region)) {
+      receivers(table, region).forEach(receiver -> homes.add(replacement(table, receiver)));
+    } else if (scopes.ruleHomes(table).contains(region)) {
+      homes.add(replacement(table, region));
+    }
+    if (scopes.homedIn(table, region).stream().anyMatch(other -> !other.equals(own))) {
+      homes.add(heir(table, region));
+    }
+    return List.copyOf(homes);
+  }
+
+  /**
+   * Corrects a plan that expects the rows of a removed region at its heir, or where the rule
+   * spreads them. If moved homes send them elsewhere, all regions with any rows of the table get
+   * all.
+   *
+   * @param hasEnded whether those regions have got the rows
+   */
+  CopyPlan correct(CopyPlan plan, boolean hasEnded) {
+    SortedMap<Integer, SortedMap<Region, CopyPlan.Entry>> byTable = new TreeMap<>(plan.byTable());
+    for (TableSpec table : state.tables().values()) {
+      SortedMap<Region, CopyPlan.Entry> entries = byTable.get(table.id());
+      if (entries != null && isDiverted(table)) {
+        byTable.put(table.id(), pooled(table, entries, hasEnded));
+      }
+    }
+    return new CopyPlan(byTable);
+  }
+
+  private boolean isDiverted(TableSpec table) {
+    HomeRule rule = table.placement().rule();
+    return !state.homes().of(table.name()).isEmpty()
+        && ending.stream()
+            .filter(region -> rule.homes().contains(region))
+            .map(region -> replacement(table, region))
+            .anyMatch(
+                next -> Succession.isSpreading(rule) || !replacement(table, next).equals(next));
+  }
+
+  private SortedMap<Region, CopyPlan.Entry> pooled(
+      TableSpec table, SortedMap<Region, CopyPlan.Entry> entries, boolean hasEnded) {
+    SortedSet<Region> all = new TreeSet<>(entries.keySet());
+    for (CopyPlan.Entry entry : entries.values()) {
+      all.addAll(entry.holders());
+      all.addAll(entry.learners());
+    }
+    ending.forEach(region -> all.add(heir(table, region)));
+    all.removeAll(ending);
+    SortedMap<Region, CopyPlan.Entry> pooled = new TreeMap<>();
+    for (Region home : hasEnded ? all : entries.keySet()) {
+      SortedSet<Region> others = new TreeSet<>(all);
+      others.remove(home);
+      SortedSet<Region> holders =
+          hasEnded ? new TreeSet<>(others) : Objects.requireNonNull(entries.get(home)).holders();
+      others.removeAll(holders);
+      pooled.put(home, new CopyPlan.Entry(holders, others));
+    }
+    return pooled;
   }
 
   Region heir(TableSpec table, Region region) {
@@ -92,8 +168,7 @@ final class HomeSuccession {
 
   /** The regions to which the rewritten rule gives the rows of a removed one. */
   private Set<Region> receivers(TableSpec table, Region region) {
-    HomeRule rule = table.placement().rule();
-    return rule instanceof HomeRule.ByHash || rule instanceof HomeRule.ByLocation
+    return Succession.isSpreading(table.placement().rule())
         ? rewrite(table).placement().rule().homes()
         : Set.of(replacement(table, region));
   }

@@ -45,7 +45,7 @@ class RemovalSurveyTest {
 
     assertThat(survey.checkLost()).isEmpty();
     assertThat(survey.sharedUpTo()).isEqualTo(new HlcTimestamp(20));
-    assertThat(survey.changes(region -> Optional.of(US)))
+    assertThat(survey.changes(table -> List.of(US)))
         .containsExactly(
             new RemovalPreview.TableChange(
                 TableName.parse("rows"),

@@ -7,6 +7,9 @@ import dev.isochrone.model.Coordinates;
 import dev.isochrone.model.Origin;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.bytes.FormatException;
+import dev.isochrone.model.home.HomeScope;
+import dev.isochrone.model.home.MoveReason;
+import dev.isochrone.model.home.ScopePath;
 import dev.isochrone.model.key.Key;
 import dev.isochrone.model.key.KeyPart;
 import dev.isochrone.model.key.StoredKey;
@@ -31,6 +34,8 @@ import dev.isochrone.placement.Succession;
 import dev.isochrone.region.format.GlobalStateCodec;
 import dev.isochrone.testing.ForSeeds;
 import dev.isochrone.wire.cluster.DirectoryWire;
+import dev.isochrone.wire.home.ScopePaths;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -46,8 +51,8 @@ import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
 /**
- * Regions join, leave and are lost at random, also several at once. A map for each region stands
- * for its rows; the directory and {@link Recipients} are the product's.
+ * Homes move, and regions join, leave and are lost at random, also several at once. A map for each
+ * region stands for its rows; the directory and {@link Recipients} are the product's.
  */
 class CopyPlanPropertyTest {
   private static final int FIRST_REGIONS = 5;
@@ -82,12 +87,35 @@ class CopyPlanPropertyTest {
     }
     for (int step = 0; step < 4; step++) {
       write();
+      moveHomes();
       if (random.nextInt(3) == 0) {
         join();
       } else {
         depart();
       }
       check();
+    }
+  }
+
+  /** The directory refuses most moves. The last write of the old home is sent after the move. */
+  private void moveHomes() throws RefusedException {
+    for (int i = 0; i < 20; i++) {
+      Row row = any(rows);
+      TableSpec table = table(row);
+      Region from = home(row);
+      HomeScope scope =
+          random.nextBoolean() ? HomeScope.key(row.key()) : HomeScope.region(any(staying()));
+      HomeRequest request = new HomeRequest("r" + ++version, Integer.MAX_VALUE, Instant.EPOCH);
+      ScopePath path = ScopePaths.of(directory, table, scope).orThrow();
+      GlobalDirectoryCommand move =
+          new GlobalDirectoryCommand.MoveHome(
+              request, table.name(), table.id(), path, any(staying()), MoveReason.OPERATOR);
+      if (state.apply(move).refusal().isEmpty()) {
+        store(from).put(row, version);
+        newest.put(row, version);
+        apply(move);
+        send(from, row, stores.keySet());
+      }
     }
   }
 

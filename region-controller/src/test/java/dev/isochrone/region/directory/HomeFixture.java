@@ -158,7 +158,7 @@ final class HomeFixture {
     }
   }
 
-  private static <T> T valueOf(Outcome<T> outcome) {
+  static <T> T valueOf(Outcome<T> outcome) {
     try {
       return outcome.orThrow();
     } catch (RefusedException e) {
