@@ -62,6 +62,7 @@ import picocli.CommandLine.Spec;
       ResidencyCommand.class,
       RegionCommand.class,
       StatusCommand.class,
+      HotCommand.class,
       LeaderCommand.class,
       LogCommand.class,
       DebugCommand.class,

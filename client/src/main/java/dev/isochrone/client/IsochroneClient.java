@@ -261,6 +261,11 @@ public final class IsochroneClient implements AutoCloseable {
     return new Failovers(this);
   }
 
+  /** Finds hot keys, and rows that other regions write. */
+  public Traffic traffic() {
+    return new Traffic(this);
+  }
+
   /** Ends upgrades. */
   public Upgrades upgrades() {
     return new Upgrades(this);

@@ -5,6 +5,8 @@ import dev.isochrone.api.v1.CreateDomainRequest;
 import dev.isochrone.api.v1.CreateTableRequest;
 import dev.isochrone.api.v1.DropDomainRequest;
 import dev.isochrone.api.v1.DropTableRequest;
+import dev.isochrone.api.v1.FollowingGrpc;
+import dev.isochrone.api.v1.SetFollowUsersRequest;
 import dev.isochrone.api.v1.TableAnswer;
 import dev.isochrone.api.v1.TablesGrpc;
 import dev.isochrone.hlc.TimeLimit;
@@ -13,12 +15,14 @@ import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.table.Column;
 import dev.isochrone.model.table.DomainName;
+import dev.isochrone.model.table.FollowUsers;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.NodeEntry;
 import dev.isochrone.placement.ResidencyDomain;
 import dev.isochrone.wire.cluster.DirectoryWire;
+import dev.isochrone.wire.cluster.FollowUsersWire;
 import dev.isochrone.wire.cluster.TableWire;
 import io.grpc.MethodDescriptor;
 import java.util.Collections;
@@ -80,6 +84,21 @@ public final class Schema {
             .setTable(table.toString())
             .setTableId(client.findTable(table).id())
             .setColumn(TableWire.toProto(column))
+            .build(),
+        Schema::table);
+  }
+
+  /**
+   * Sets whether and when the rows of a table follow their users.
+   *
+   * @throws RefusedException {@code NO_SUCH_TABLE}; or it is a multi-master table
+   */
+  public TableSpec setFollowUsers(TableName table, FollowUsers settings) throws RefusedException {
+    return change(
+        FollowingGrpc.getSetFollowUsersMethod(),
+        SetFollowUsersRequest.newBuilder()
+            .setTableId(client.findTable(table).id())
+            .setFollowUsers(FollowUsersWire.toProto(settings))
             .build(),
         Schema::table);
   }

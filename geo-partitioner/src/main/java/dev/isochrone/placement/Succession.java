@@ -96,12 +96,7 @@ public final class Succession {
    */
   public static TableSpec without(TableSpec table, Region region, Region heir) {
     TableSpec.Placement old = table.placement();
-    return new TableSpec(
-        table.id(),
-        table.name(),
-        table.key(),
-        table.partitionKeyColumns(),
-        table.columns(),
+    return table.with(
         new TableSpec.Placement(
             old.locality(),
             without(old.rule(), region, heir),
@@ -109,8 +104,8 @@ public final class Succession {
             old.policy(),
             old.residency(),
             old.copies(),
-            old.reads()),
-        table.versions());
+            old.reads(),
+            old.followUsers()));
   }
 
   /**

@@ -164,6 +164,9 @@ public final class RegionController implements AutoCloseable {
       cleanup.add(waits);
       RegionRemover remover = createRemover(resources, controlPlane);
       RegionFailovers failovers = createFailovers(resources, controlPlane, ticker);
+      LoadControl load =
+          LoadControl.of(
+              controlPlane, regionDirectory, config.balance(), resources.channels(), ticker);
       RpcServer server =
           RpcServer.listen(
               listenConfig(config, resources.tls()),
@@ -178,12 +181,14 @@ public final class RegionController implements AutoCloseable {
                   new HomeDirectoryService(new HomeMover(controlPlane, PhysicalClock.system())),
                   new FencingService(
                       failovers, config.voters().stream().map(ControllerEntry::internal).toList()),
+                  load.service(),
                   monitoring.servers()));
       cleanup.add(server);
       RegionController controller =
           new RegionController(resources, controlPlane, regionDirectory, monitoring, waits, server);
       controller.startReconciling(
-          controller.createReconciler(globalDirectory, ticker), remover, failovers);
+          controller.createReconciler(globalDirectory, ticker),
+          List.of(remover::advance, failovers::advance, load::advance));
       server.announceServing();
       cleanup.release();
       return controller;
@@ -334,8 +339,7 @@ public final class RegionController implements AutoCloseable {
     reconcileScheduler.shutdownNow();
   }
 
-  private void startReconciling(
-      ControllerReconciler reconciler, RegionRemover remover, RegionFailovers failovers) {
+  private void startReconciling(ControllerReconciler reconciler, List<Runnable> drivers) {
     long intervalMillis = resources.config().reconcileInterval().toMillis();
     var unused =
         resources
@@ -344,8 +348,7 @@ public final class RegionController implements AutoCloseable {
                 () -> {
                   try {
                     reconciler.reconcile();
-                    remover.advance();
-                    failovers.advance();
+                    drivers.forEach(Runnable::run);
                   } catch (RefusedException | RuntimeException | Error e) {
                     resources.failureListener().accept(e);
                   }

@@ -5,6 +5,7 @@ import dev.isochrone.model.Endpoint;
 import dev.isochrone.model.NodeId;
 import dev.isochrone.model.Region;
 import dev.isochrone.region.directory.DepartureRecords;
+import dev.isochrone.region.load.BalanceConfig;
 import dev.isochrone.wire.grpc.Address;
 import dev.isochrone.wire.tls.TlsConfig;
 import java.nio.file.Path;
@@ -29,6 +30,7 @@ import java.util.Set;
  * @param reconcileInterval interval of {@link ControllerReconciler}
  * @param replaceAfter the silence after which another node takes over a node's partitions; zero:
  *     never
+ * @param balance when uneven load is evened out
  * @param listenAddresses addresses to bind; other servers use those in {@code controllers}
  * @param tls TLS for ports and calls; empty for plaintext on loopback
  */
@@ -40,6 +42,7 @@ public record RegionControllerConfig(
     GroupConfig group,
     Duration reconcileInterval,
     Duration replaceAfter,
+    BalanceConfig balance,
     ListenAddresses listenAddresses,
     Optional<TlsConfig> tls) {
 
@@ -115,6 +118,7 @@ public record RegionControllerConfig(
         group,
         reconcileInterval,
         REPLACE_AFTER,
+        BalanceConfig.DEFAULT,
         reachableAddresses(find(controllers, controller)),
         Optional.empty());
   }
@@ -129,6 +133,7 @@ public record RegionControllerConfig(
         group,
         reconcileInterval,
         replaceAfter,
+        balance,
         listenAddresses,
         tlsConfig);
   }
@@ -143,6 +148,22 @@ public record RegionControllerConfig(
         group,
         reconcileInterval,
         silence,
+        balance,
+        listenAddresses,
+        tls);
+  }
+
+  /** The same configuration with another answer to uneven load. */
+  public RegionControllerConfig withBalance(BalanceConfig other) {
+    return new RegionControllerConfig(
+        controller,
+        dataDir,
+        clusterName,
+        controllers,
+        group,
+        reconcileInterval,
+        replaceAfter,
+        other,
         listenAddresses,
         tls);
   }
@@ -157,6 +178,7 @@ public record RegionControllerConfig(
         group,
         reconcileInterval,
         replaceAfter,
+        balance,
         addresses,
         tls);
   }
@@ -181,6 +203,7 @@ public record RegionControllerConfig(
             group,
             reconcileInterval,
             replaceAfter,
+            balance,
             listenAddresses,
             tls);
   }

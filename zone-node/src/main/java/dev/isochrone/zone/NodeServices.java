@@ -38,6 +38,7 @@ import dev.isochrone.zone.grpc.DataService;
 import dev.isochrone.zone.grpc.DeparturesService;
 import dev.isochrone.zone.grpc.DirectoryCopyService;
 import dev.isochrone.zone.grpc.FailoversService;
+import dev.isochrone.zone.grpc.FollowingService;
 import dev.isochrone.zone.grpc.ForwardingService;
 import dev.isochrone.zone.grpc.GroupMembers;
 import dev.isochrone.zone.grpc.GrpcRequestForwarder;
@@ -52,6 +53,7 @@ import dev.isochrone.zone.grpc.ScanService;
 import dev.isochrone.zone.grpc.StatesService;
 import dev.isochrone.zone.grpc.TablesService;
 import dev.isochrone.zone.grpc.TermsService;
+import dev.isochrone.zone.grpc.TrafficServices;
 import dev.isochrone.zone.grpc.UpgradesService;
 import dev.isochrone.zone.metrics.NodeMetrics;
 import dev.isochrone.zone.scan.ScanLimits;
@@ -279,6 +281,8 @@ record NodeServices(
                 new ClocksService(cluster, self, params.physicalClock(), clocks.ticker()),
                 new DeparturesService(
                     params.region(), gateway, replicas, replicas::hasHandedOver, view),
+                new TrafficServices.ForControllers(params.region().region(), gateway, replicas),
+                new LeadersService(new LeaderTransferHandler(localNode(params), replicas)),
                 comparisons.forNodes(),
                 lasting.replication(),
                 lasting.idle().forNodes(),
@@ -338,6 +342,9 @@ record NodeServices(
                 gateway, replicas, comparisons.threads(), params.nodeContext().controllerClient()),
             new UpgradesService(
                 gateway.directory().cluster().id(), params.nodeContext().controllerClient()),
+            new FollowingService(
+                gateway.directory().cluster().id(), params.nodeContext().controllerClient()),
+            new TrafficServices.ForClients(params.region().region(), gateway),
             diagnostics,
             comparisons.forClients(),
             new LinksService(

@@ -9,6 +9,7 @@ import dev.isochrone.model.table.Column;
 import dev.isochrone.model.table.ConflictPolicy;
 import dev.isochrone.model.table.Copies;
 import dev.isochrone.model.table.DomainName;
+import dev.isochrone.model.table.FollowUsers;
 import dev.isochrone.model.table.HomeRule;
 import dev.isochrone.model.table.KeyColumn;
 import dev.isochrone.model.table.KeyType;
@@ -41,6 +42,9 @@ public final class TableWire {
     table.placement().policy().ifPresent(policy -> proto.setConflictPolicyValue(policy.number()));
     table.placement().residency().ifPresent(domain -> proto.setResidency(domain.name()));
     table.placement().chosenReads().map(ReadLevelWire::toProto).ifPresent(proto::setConsistency);
+    if (!table.placement().followUsers().equals(FollowUsers.OFF)) {
+      proto.setFollowUsers(FollowUsersWire.toProto(table.placement().followUsers()));
+    }
     Copies copies = table.placement().copies();
     if (!copies.isAll()) {
       proto.setCopiesElsewhere(copies.elsewhere());
@@ -119,11 +123,15 @@ public final class TableWire {
         table.hasCopiesElsewhere() ? copies(table, path.field("copies_elsewhere")) : Copies.ALL;
     Optional<ReadLevel> reads =
         ReadLevelWire.read(table.getConsistency(), path.field("consistency"));
+    FollowUsers followUsers =
+        table.hasFollowUsers()
+            ? FollowUsersWire.read(table.getFollowUsers(), path.field("follow_users"))
+            : FollowUsers.OFF;
     return path.construct(
         () -> {
           TableSpec.Placement placement =
               new TableSpec.Placement(locality, rule, partitioning, policy, residency, copies);
-          return reads.map(placement::withReadLevel).orElse(placement);
+          return reads.map(placement::withReadLevel).orElse(placement).with(followUsers);
         });
   }
 

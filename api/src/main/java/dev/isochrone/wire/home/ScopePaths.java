@@ -31,14 +31,23 @@ import java.util.stream.Collectors;
 /** Replaces the keys and values of scopes by tokens, which may leave a residency domain. Pure. */
 public final class ScopePaths {
   private final Directory directory;
+  private final Directory unmoved;
   private final TableSpec table;
   private final HomeOverrides tokens;
 
   /** The index of the only column that the rule reads. */
   private final Optional<Integer> column;
 
-  private ScopePaths(Directory directory, TableSpec table) {
+  /** Prepares for many scopes of one table. */
+  public ScopePaths(Directory directory, TableSpec table) {
     this.directory = directory;
+    this.unmoved =
+        new Directory(
+            directory.version(),
+            directory.cluster(),
+            directory.regions(),
+            directory.tables(),
+            directory.domains());
     this.table = table;
     this.tokens = HomeOverrides.of(directory.cluster().id());
     List<KeyColumn> read = table.placement().rule().columns();
@@ -51,7 +60,12 @@ public final class ScopePaths {
 
   /** Refuses a scope that does not fit the table, or whose rows have no home. */
   public static Outcome<ScopePath> of(Directory directory, TableSpec table, HomeScope scope) {
-    return FieldPath.toOutcome(() -> new ScopePaths(directory, table).path(scope));
+    return new ScopePaths(directory, table).find(scope);
+  }
+
+  /** The same for this directory and table. */
+  public Outcome<ScopePath> find(HomeScope scope) {
+    return FieldPath.toOutcome(() -> path(scope));
   }
 
   private ScopePath path(HomeScope scope) throws RefusedException {
@@ -130,13 +144,6 @@ public final class ScopePaths {
   /** Also checks the key. Empty if only a moved home gives the row a home. */
   private Optional<Region> ruleHome(Key key) throws RefusedException {
     RowPlace unused = Placement.place(directory, table, key).orThrow();
-    Directory unmoved =
-        new Directory(
-            directory.version(),
-            directory.cluster(),
-            directory.regions(),
-            directory.tables(),
-            directory.domains());
     return Placement.place(unmoved, table, key)
         .fold(place -> Optional.of(place.home().region()), refusal -> Optional.empty());
   }

@@ -41,6 +41,7 @@ class ArchitectureTest {
     "dev.isochrone.consensus.simulation..",
     "dev.isochrone.region.directory..",
     "dev.isochrone.region.format..",
+    "dev.isochrone.region.load..",
     "dev.isochrone.client.retry..",
     "dev.isochrone.client.routing..",
     "dev.isochrone.chaos.history..",

@@ -7,10 +7,13 @@ import dev.isochrone.cli.InputException;
 import dev.isochrone.cli.OutputOptions;
 import dev.isochrone.client.IsochroneClient;
 import dev.isochrone.model.table.Column;
+import dev.isochrone.model.table.FollowUsers;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.server.config.FollowUsersPart;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -21,20 +24,22 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "alter",
     description = {
-      "Adds columns to a table.",
-      "Existing rows don't have them. A column that already exists with the same type is"
-          + " left unchanged."
+      "Adds columns to a table, or changes whether its rows follow their users.",
+      "Existing rows don't have new columns. A column that already exists with the same type is"
+          + " left unchanged, and so is every --follow option that is not given."
     },
     mixinStandardHelpOptions = true,
-    footerHeading = "%nExample:%n",
-    footer = "  isochrone table alter cities --add-column mayor:string")
+    footerHeading = "%nExamples:%n",
+    footer = {
+      "  isochrone table alter cities --add-column mayor:string",
+      "  isochrone table alter users --follow-users dry-run --follow-period 30m"
+    })
 final class AlterCommand implements Callable<Integer> {
   @Parameters(paramLabel = "NAME", description = "The table.")
   private String name = "";
 
   @Option(
       names = "--add-column",
-      required = true,
       split = ",",
       paramLabel = "COLUMN[:TYPE]",
       description =
@@ -42,6 +47,7 @@ final class AlterCommand implements Callable<Integer> {
               + " uuid, timestamp, date, list or map.")
   private List<String> added = List.of();
 
+  @Mixin private FollowOptions follow = new FollowOptions();
   @Mixin private ConnectionOptions connection = new ConnectionOptions();
   @Mixin private OutputOptions output = new OutputOptions();
 
@@ -51,6 +57,10 @@ final class AlterCommand implements Callable<Integer> {
     for (String text : added) {
       columns.add(ColumnText.column("--add-column", text));
     }
+    Optional<FollowUsersPart> following = follow.toPart();
+    if (columns.isEmpty() && following.isEmpty()) {
+      throw new InputException("nothing to change: give --add-column or --follow-users");
+    }
     try (IsochroneClient client = connection.connect()) {
       TableName table = client.table(name).name();
       TableSpec before =
@@ -58,11 +68,14 @@ final class AlterCommand implements Callable<Integer> {
               .directory()
               .table(table)
               .orElseThrow(); // client.table() has checked that it exists.
-      if (before.columns().isEmpty()) {
+      if (!columns.isEmpty() && before.columns().isEmpty()) {
         throw new InputException(
             table + " declares no columns, so it already accepts documents with any fields");
       }
       TableSpec after = before;
+      if (following.isPresent()) {
+        after = client.schema().setFollowUsers(table, followUsers(before, following.get()));
+      }
       for (Column column : columns) {
         after = client.schema().addColumn(table, column);
       }
@@ -77,9 +90,22 @@ final class AlterCommand implements Callable<Integer> {
                       || directory
                           .table(tableSpec.id())
                           .filter(spec -> spec.columns().containsAll(columns))
+                          .filter(
+                              spec ->
+                                  following.isEmpty()
+                                      || spec.placement().equals(tableSpec.placement()))
                           .isPresent()));
     }
     return ExitCode.DONE.number();
+  }
+
+  private static FollowUsers followUsers(TableSpec table, FollowUsersPart changes)
+      throws InputException {
+    try {
+      return changes.applyTo(table.placement().followUsers());
+    } catch (IllegalArgumentException e) {
+      throw new InputException(String.valueOf(e.getMessage()));
+    }
   }
 
   private void print(TableSpec before, TableSpec after, SchemaPropagation schemaPropagation) {
@@ -92,9 +118,15 @@ final class AlterCommand implements Callable<Integer> {
         new CommandOutput()
             .add("table", "table", after.name())
             .json("id", after.id())
-            .text("added", newColumns.isEmpty() ? "none: the columns already exist" : newColumns)
-            .json("added", newColumns)
-            .text("columns", TablePrinter.columns(after));
+            .json("added", newColumns);
+    if (!added.isEmpty()) {
+      result
+          .text("added", newColumns.isEmpty() ? "none: the columns already exist" : newColumns)
+          .text("columns", TablePrinter.columns(after));
+    }
+    if (follow.toPart().isPresent()) {
+      TablePrinter.addFollowUsers(result, after.placement().followUsers());
+    }
     schemaPropagation.addTo(result);
     output.print(result);
   }

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /**
@@ -127,6 +128,8 @@ final class TableOptions {
       description = "For bounded-staleness: maximum age of the returned rows, such as 500ms or 5s.")
   private @Nullable String maxStaleness;
 
+  @Mixin private FollowOptions follow = new FollowOptions();
+
   /** Returns whether no option was given. */
   boolean isEmpty() {
     return key.isEmpty()
@@ -141,7 +144,8 @@ final class TableOptions {
         && copies == null
         && consistency == null
         && maxStaleness == null
-        && partitioning == null;
+        && partitioning == null
+        && follow.toPart().isEmpty();
   }
 
   /** Returns the table definition with the defaults that depend on other options. */
@@ -166,7 +170,8 @@ final class TableOptions {
           residency,
           copies,
           consistency == null && maxStaleness != null ? Consistency.BOUNDED_STALENESS : consistency,
-          maxStaleness);
+          maxStaleness,
+          follow.toPart().orElse(null));
     } catch (IllegalArgumentException e) {
       throw new InputException(String.valueOf(e.getMessage()));
     }

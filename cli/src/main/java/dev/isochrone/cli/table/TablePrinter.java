@@ -6,6 +6,7 @@ import dev.isochrone.cli.TableColumns;
 import dev.isochrone.model.request.ReadLevel;
 import dev.isochrone.model.table.Column;
 import dev.isochrone.model.table.DomainName;
+import dev.isochrone.model.table.FollowUsers;
 import dev.isochrone.model.table.KeyColumn;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.Directory;
@@ -58,14 +59,44 @@ final class TablePrinter {
         .add("partitioning", "partitioning", OptionValues.format(placement.partitioning()))
         .json("policy", policy);
     placement.residency().ifPresent(domain -> output.text("residency", domain(domain, directory)));
-    return output
+    output
         .json("residency", placement.residency())
         .add("copies", "copies", placement.copies())
         .text("consistency", reads(placement.reads()))
         .json("consistency", placement.reads().label())
-        .json("max_staleness_millis", stalenessMaxMillis(table))
+        .json("max_staleness_millis", stalenessMaxMillis(table));
+    if (!placement.followUsers().equals(FollowUsers.OFF)) {
+      addFollowUsers(output, placement.followUsers());
+    }
+    return output
         .text("rows", live.total(table) + ": " + live.byHome(table))
         .json("live_rows", live.counts(table));
+  }
+
+  /** Adds whether and when rows follow their users. */
+  static void addFollowUsers(CommandOutput output, FollowUsers settings) {
+    CommandOutput json =
+        new CommandOutput()
+            .json("mode", OptionValues.format(settings.mode()))
+            .json("by", OptionValues.format(settings.unit()))
+            .json("period_millis", settings.period().toMillis())
+            .json("majority", settings.majorityPercent())
+            .json("writes", settings.writesMin())
+            .json("cool_down_millis", settings.coolDown().toMillis())
+            .json("moves_per_hour", settings.movesPerHourMax());
+    output
+        .text(
+            "follow users",
+            "%s, by %s: %d %% of the writes and at least %d for %s; cool-down %s; %d moves per hour"
+                .formatted(
+                    OptionValues.format(settings.mode()),
+                    OptionValues.format(settings.unit()),
+                    settings.majorityPercent(),
+                    settings.writesMin(),
+                    DurationText.of(settings.period()),
+                    DurationText.of(settings.coolDown()),
+                    settings.movesPerHourMax()))
+        .json("follow_users", json.toJson());
   }
 
   /** Returns the maximum staleness of reads by default; empty without a limit. */

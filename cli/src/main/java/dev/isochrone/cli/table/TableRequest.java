@@ -112,6 +112,7 @@ record TableRequest(TableName name, TablePart part, String source) {
     addIfDifferent(differences, "residency", placement.residency(), other.residency());
     addIfDifferent(differences, "copies", placement.copies(), other.copies());
     addIfDifferent(differences, "consistency", placement.reads(), other.reads());
+    addIfDifferent(differences, "follow-users", placement.followUsers(), other.followUsers());
     return differences;
   }
 

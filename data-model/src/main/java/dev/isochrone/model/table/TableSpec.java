@@ -37,6 +37,7 @@ public record TableSpec(
    * @param residency the domain that the rows must not leave; empty if they may be stored anywhere
    * @param copies the number of regions that store a copy of each row
    * @param reads the consistency of reads that do not specify one
+   * @param followUsers the only part that can change after the table was created
    */
   public record Placement(
       TableLocality locality,
@@ -45,7 +46,8 @@ public record TableSpec(
       Optional<ConflictPolicy> policy,
       Optional<DomainName> residency,
       Copies copies,
-      ReadLevel reads) {
+      ReadLevel reads,
+      FollowUsers followUsers) {
     public Placement {
       boolean oneRegion =
           locality == TableLocality.REGIONAL_BY_TABLE || locality == TableLocality.GLOBAL;
@@ -65,7 +67,23 @@ public record TableSpec(
         throw new IllegalArgumentException(
             "all regions write the rows of a multi-master table, so all have copies");
       }
+      if (!locality.isHomed() && followUsers.isObserved()) {
+        throw new IllegalArgumentException(
+            "the rows of a multi-master table have no home that could follow their users");
+      }
       checkDefaultReads(locality, reads.consistency());
+    }
+
+    /** Placement whose rows don't follow their users. */
+    public Placement(
+        TableLocality locality,
+        HomeRule rule,
+        Partitioning partitioning,
+        Optional<ConflictPolicy> policy,
+        Optional<DomainName> residency,
+        Copies copies,
+        ReadLevel reads) {
+      this(locality, rule, partitioning, policy, residency, copies, reads, FollowUsers.OFF);
     }
 
     private static void checkDefaultReads(TableLocality locality, Consistency byDefault) {
@@ -131,17 +149,24 @@ public record TableSpec(
     /** A copy with this residency domain. */
     public Placement withResidency(DomainName domain) {
       return new Placement(
-          locality, rule, partitioning, policy, Optional.of(domain), copies, reads);
+          locality, rule, partitioning, policy, Optional.of(domain), copies, reads, followUsers);
     }
 
     /** A copy with this number of copies. */
     public Placement with(Copies other) {
-      return new Placement(locality, rule, partitioning, policy, residency, other, reads);
+      return new Placement(
+          locality, rule, partitioning, policy, residency, other, reads, followUsers);
+    }
+
+    /** A copy whose rows follow their users like this. */
+    public Placement with(FollowUsers other) {
+      return new Placement(locality, rule, partitioning, policy, residency, copies, reads, other);
     }
 
     /** A copy with this default consistency of reads. */
     public Placement withReadLevel(ReadLevel byDefault) {
-      return new Placement(locality, rule, partitioning, policy, residency, copies, byDefault);
+      return new Placement(
+          locality, rule, partitioning, policy, residency, copies, byDefault, followUsers);
     }
 
     /**
@@ -232,6 +257,11 @@ public record TableSpec(
 
   private Optional<Refusal> notSupported(String reason) {
     return Optional.of(Refusal.of(RefusalCode.NOT_SUPPORTED, name + ": " + reason));
+  }
+
+  /** A copy with another placement. */
+  public TableSpec with(Placement other) {
+    return new TableSpec(id, name, key, partitionKeyColumns, columns, other, versions);
   }
 
   /** The columns of the partition key. */

@@ -5,6 +5,7 @@ import static dev.isochrone.server.config.YamlFile.required;
 import dev.isochrone.model.NodeId;
 import dev.isochrone.region.RegionControllerConfig;
 import dev.isochrone.region.RegionControllerConfig.ListenAddresses;
+import dev.isochrone.region.load.BalanceConfig;
 import dev.isochrone.server.config.ConfigException;
 import dev.isochrone.server.config.EnvironmentOverrides;
 import dev.isochrone.server.config.LogPart;
@@ -33,6 +34,7 @@ import org.jspecify.annotations.Nullable;
  * @param listen addresses to bind; absent: those in the cluster's file
  * @param replaceAfter the silence after which another node takes over a node's partitions; 0s:
  *     never; absent: 30m. The controller that leads the region decides, so all should have the same
+ * @param balance absent: the defaults
  * @param engine absent: a data directory in memory is refused
  * @param http address of metrics and health pages; absent: none
  * @param log absent: text, warnings and errors
@@ -44,6 +46,7 @@ public record ControllerFile(
     String cluster,
     @Nullable Listen listen,
     @Nullable Duration replaceAfter,
+    @Nullable Balance balance,
     @Nullable Engine engine,
     @Nullable Http http,
     @Nullable LogPart log,
@@ -54,6 +57,20 @@ public record ControllerFile(
     private ListenAddresses orElse(ListenAddresses defaults) {
       return new ListenAddresses(
           internal == null ? defaults.internal() : internal, raft == null ? defaults.raft() : raft);
+    }
+  }
+
+  /** The keys of {@link BalanceConfig}. */
+  public record Balance(@Nullable Duration after, @Nullable Integer minRequests) {
+    public Balance {
+      BalanceConfig unused =
+          config(after, minRequests); // Checks them, so that errors name the line.
+    }
+
+    private static BalanceConfig config(@Nullable Duration after, @Nullable Integer minRequests) {
+      return new BalanceConfig(
+          after == null ? BalanceConfig.DEFAULT.after() : after,
+          minRequests == null ? BalanceConfig.DEFAULT.requestsPerSecondMin() : minRequests);
     }
   }
 
@@ -136,6 +153,11 @@ public record ControllerFile(
                   controllerFile.replaceAfter == null
                       ? RegionControllerConfig.REPLACE_AFTER
                       : controllerFile.replaceAfter)
+              .withBalance(
+                  controllerFile.balance == null
+                      ? BalanceConfig.DEFAULT
+                      : Balance.config(
+                          controllerFile.balance.after(), controllerFile.balance.minRequests()))
               .withTls(tls),
           http,
           LogPart.config(controllerFile.log),

@@ -33,6 +33,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.IntSupplier;
+import java.util.stream.Stream;
 
 /**
  * Executes what concerns the nodes of a region: registrations, reports and moves. Thread-safe.
@@ -48,6 +49,7 @@ public final class RegionNodes {
   private final Function<ClusterId, Optional<Refusal>> checkCluster;
   private final IntSupplier formatLevel;
   private final LogReports logReports = new LogReports();
+  private volatile List<String> loadNotes = List.of();
 
   /**
    * How the controller watches nodes.
@@ -243,7 +245,10 @@ public final class RegionNodes {
                           presence.silence().entrySet().stream()
                               .map(node -> place(state, node.getKey(), node.getValue()))
                               .toList(),
-                          Upkeep.of(state, presence, watch.replaceAfter()).notes());
+                          Stream.concat(
+                                  Upkeep.of(state, presence, watch.replaceAfter()).notes().stream(),
+                                  loadNotes.stream())
+                              .toList());
                     }));
   }
 
@@ -338,6 +343,11 @@ public final class RegionNodes {
     return mayUseNewFormats()
         ? Upkeep.of(state, presence(state), watch.replaceAfter()).step()
         : Optional.empty();
+  }
+
+  /** Replaces what {@link #list} says about uneven load. */
+  void noteLoad(List<String> notes) {
+    loadNotes = List.copyOf(notes);
   }
 
   /** Forgets which nodes answered; called while this controller does not lead the region. */

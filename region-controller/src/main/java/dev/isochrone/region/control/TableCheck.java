@@ -5,6 +5,7 @@ import dev.isochrone.model.document.ValueType;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.table.Column;
+import dev.isochrone.model.table.FollowUsers;
 import dev.isochrone.model.table.KeyColumn;
 import dev.isochrone.model.table.KeyType;
 import dev.isochrone.model.table.TableSpec;
@@ -31,12 +32,27 @@ final class TableCheck {
       TableSpec table = create.definition();
       return table
           .checkCreatable()
+          .or(() -> check(state, table.placement()))
           .or(() -> table.key().stream().flatMap(key -> check(state, key).stream()).findFirst())
           .or(() -> table.columns().stream().flatMap(c -> check(state, c).stream()).findFirst());
+    } else if (command instanceof GlobalDirectoryCommand.SetPlacement set) {
+      return check(state, set.placement());
     }
     return command instanceof GlobalDirectoryCommand.AddColumn add
         ? check(state, add.column())
         : Optional.empty();
+  }
+
+  private static Optional<Refusal> check(
+      GlobalDirectoryState state, TableSpec.Placement placement) {
+    return placement.followUsers().equals(FollowUsers.OFF)
+            || state.formatLevel() > FormatLevel.FIRST
+        ? Optional.empty()
+        : Optional.of(
+            Refusal.of(
+                RefusalCode.NOT_SUPPORTED,
+                "servers may still go back to the first release, in which rows can't follow their"
+                    + " users. Upgrade all servers, then run 'isochrone upgrade finalize'"));
   }
 
   private static Optional<Refusal> check(GlobalDirectoryState state, KeyColumn column) {

@@ -94,9 +94,7 @@ public sealed interface GlobalDirectoryCommand {
    */
   record AddColumn(TableName table, int id, Column column) implements GlobalDirectoryCommand {}
 
-  /**
-   * Changes locality, home rule, policy or residency. Refused in this release: rows can't be moved.
-   */
+  /** Changes whether the rows follow their users. Refused if anything else differs. */
   record SetPlacement(TableName table, int id, TableSpec.Placement placement)
       implements GlobalDirectoryCommand {}
 

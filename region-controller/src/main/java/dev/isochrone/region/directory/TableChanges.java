@@ -2,6 +2,7 @@ package dev.isochrone.region.directory;
 
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.table.Column;
+import dev.isochrone.model.table.FollowUsers;
 import dev.isochrone.model.table.HomeRule;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
@@ -99,14 +100,17 @@ final class TableChanges {
   }
 
   /**
-   * Changing the placement of an existing table is not supported. It may have rows as soon as it is
+   * Only changes whether the rows follow their users. The table may have rows as soon as it is
    * known, and the directory can't prove that it has none: a distant node may just have accepted a
    * write.
    */
   private CommandResult<GlobalDirectoryState> setPlacement(
       TableSpec table, TableSpec.Placement placement) {
-    return table.placement().equals(placement)
-        ? CommandResult.done(state)
+    if (table.placement().equals(placement)) {
+      return CommandResult.done(state);
+    }
+    return table.placement().with(FollowUsers.OFF).equals(placement.with(FollowUsers.OFF))
+        ? withTable(table.with(placement), state.numbers())
         : state.refused(
             RefusalCode.NOT_SUPPORTED,
             table.name()

@@ -11,6 +11,7 @@ import dev.isochrone.model.table.Column;
 import dev.isochrone.model.table.ConflictPolicy;
 import dev.isochrone.model.table.Copies;
 import dev.isochrone.model.table.DomainName;
+import dev.isochrone.model.table.FollowUsers;
 import dev.isochrone.model.table.HomeRule;
 import dev.isochrone.model.table.KeyColumn;
 import dev.isochrone.model.table.KeyType;
@@ -31,6 +32,7 @@ final class TableCodecs {
   private static final int COPIES = 2;
 
   private static final int READS = 4;
+  private static final int FOLLOW_USERS = 8;
 
   private TableCodecs() {}
 
@@ -89,15 +91,20 @@ final class TableCodecs {
         out, placement.policy(), (to, policy) -> to.u8(policy.number()));
     Copies copies = placement.copies();
     Optional<ReadLevel> reads = placement.chosenReads();
+    boolean hasFollowUsers = !placement.followUsers().equals(FollowUsers.OFF);
     out.u8(
         (placement.residency().isPresent() ? RESIDENCY : 0)
             | (copies.isAll() ? 0 : COPIES)
-            | (reads.isPresent() ? READS : 0));
+            | (reads.isPresent() ? READS : 0)
+            | (hasFollowUsers ? FOLLOW_USERS : 0));
     placement.residency().ifPresent(domain -> out.string(domain.name()));
     if (!copies.isAll()) {
       out.u8(copies.elsewhere());
     }
     reads.ifPresent(level -> reads(out, level));
+    if (hasFollowUsers) {
+      followUsers(out, placement.followUsers());
+    }
   }
 
   static TableSpec.Placement placement(ByteReader in) throws FormatException {
@@ -113,7 +120,7 @@ final class TableCodecs {
                 CodecSupport.enumConstant(
                     from, ConflictPolicy.values(), ConflictPolicy::number, "conflict policy"));
     int flags = in.u8();
-    if (flags > (RESIDENCY | COPIES | READS)) {
+    if (flags > (RESIDENCY | COPIES | READS | FOLLOW_USERS)) {
       throw FormatException.malformed("unknown flags of a placement: " + flags);
     }
     Optional<DomainName> residency =
@@ -121,7 +128,32 @@ final class TableCodecs {
     Copies copies = (flags & COPIES) == 0 ? Copies.ALL : new Copies(in.u8());
     TableSpec.Placement placement =
         new TableSpec.Placement(locality, rule, partitioning, policy, residency, copies);
-    return (flags & READS) == 0 ? placement : placement.withReadLevel(reads(in));
+    placement = (flags & READS) == 0 ? placement : placement.withReadLevel(reads(in));
+    return (flags & FOLLOW_USERS) == 0 ? placement : placement.with(followUsers(in));
+  }
+
+  private static void followUsers(ByteWriter out, FollowUsers settings) {
+    out.u8(settings.mode().number()).u8(settings.unit().number());
+    out.u64(settings.period().toMillis()).u8(settings.majorityPercent()).u32(settings.writesMin());
+    out.u64(settings.coolDown().toMillis()).u32(settings.movesPerHourMax());
+  }
+
+  private static FollowUsers followUsers(ByteReader in) throws FormatException {
+    FollowUsers settings =
+        new FollowUsers(
+            CodecSupport.enumConstant(
+                in, FollowUsers.Mode.values(), FollowUsers.Mode::number, "mode"),
+            CodecSupport.enumConstant(
+                in, FollowUsers.Unit.values(), FollowUsers.Unit::number, "unit"),
+            Duration.ofMillis(in.u64()),
+            in.u8(),
+            in.u32(),
+            Duration.ofMillis(in.u64()),
+            in.u32());
+    if (settings.equals(FollowUsers.OFF)) {
+      throw FormatException.malformed("a placement names the default of follow-users");
+    }
+    return settings;
   }
 
   private static void reads(ByteWriter out, ReadLevel level) {

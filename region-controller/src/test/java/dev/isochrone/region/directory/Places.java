@@ -118,7 +118,7 @@ public final class Places {
   }
 
   /** The same cluster after all regions have placed their partitions. */
-  static GlobalDirectoryState allPlaced() {
+  public static GlobalDirectoryState allPlaced() {
     return published(running(), ASIA);
   }
 

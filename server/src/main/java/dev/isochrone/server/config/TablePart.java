@@ -11,6 +11,7 @@ import dev.isochrone.model.table.Column;
 import dev.isochrone.model.table.ConflictPolicy;
 import dev.isochrone.model.table.Copies;
 import dev.isochrone.model.table.DomainName;
+import dev.isochrone.model.table.FollowUsers;
 import dev.isochrone.model.table.HomeRule;
 import dev.isochrone.model.table.KeyColumn;
 import dev.isochrone.model.table.KeyType;
@@ -43,6 +44,7 @@ import org.jspecify.annotations.Nullable;
  *     the home region; absent: all
  * @param consistency default consistency of reads; absent: the strongest that the table supports
  * @param maxStaleness required for {@code bounded-staleness} and absent otherwise
+ * @param followUsers absent: rows don't follow their users
  */
 public record TablePart(
     @Nullable Integer id,
@@ -56,7 +58,8 @@ public record TablePart(
     @Nullable String residency,
     @Nullable String copies,
     @Nullable Consistency consistency,
-    @Nullable String maxStaleness) {
+    @Nullable String maxStaleness,
+    @Nullable FollowUsersPart followUsers) {
 
   /** A key column. */
   public record KeyPart(String name, KeyType type) {
@@ -133,7 +136,8 @@ public record TablePart(
         table.placement().residency().map(DomainName::name).orElse(null),
         table.placement().copies().isAll() ? null : table.placement().copies().toString(),
         table.placement().chosenReads().map(ReadLevel::consistency).orElse(null),
-        table.placement().reads().stalenessMax().map(DurationText::of).orElse(null));
+        table.placement().reads().stalenessMax().map(DurationText::of).orElse(null),
+        FollowUsersPart.of(table.placement().followUsers()));
   }
 
   /** The same table without its id, to create another table like it. */
@@ -150,7 +154,8 @@ public record TablePart(
         residency,
         copies,
         consistency,
-        maxStaleness);
+        maxStaleness,
+        followUsers);
   }
 
   /**
@@ -184,12 +189,13 @@ public record TablePart(
   private TableSpec.Placement placement(HomeRule rule) {
     TableSpec.Placement placement =
         new TableSpec.Placement(
-            locality,
-            rule,
-            partitioning,
-            Optional.ofNullable(policy),
-            Optional.ofNullable(residency).map(DomainName::new),
-            copies == null ? Copies.ALL : Copies.parse(copies));
+                locality,
+                rule,
+                partitioning,
+                Optional.ofNullable(policy),
+                Optional.ofNullable(residency).map(DomainName::new),
+                copies == null ? Copies.ALL : Copies.parse(copies))
+            .with(followUsers == null ? FollowUsers.OFF : followUsers.applyTo(FollowUsers.OFF));
     return consistency == null
         ? placement
         : placement.withReadLevel(

@@ -20,6 +20,7 @@ import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import dev.isochrone.model.document.ValueType;
 import dev.isochrone.model.request.Consistency;
 import dev.isochrone.model.table.ConflictPolicy;
+import dev.isochrone.model.table.FollowUsers;
 import dev.isochrone.model.table.KeyType;
 import dev.isochrone.model.table.Partitioning;
 import dev.isochrone.model.table.TableLocality;
@@ -218,6 +219,8 @@ public final class YamlFile {
     registerEnum(module, Partitioning.class);
     registerEnum(module, ConflictPolicy.class);
     registerEnum(module, Consistency.class);
+    registerEnum(module, FollowUsers.Mode.class);
+    registerEnum(module, FollowUsers.Unit.class);
     return YAMLMapper.builder()
         .addModule(module)
         .propertyNamingStrategy(PropertyNamingStrategies.KEBAB_CASE)

@@ -25,6 +25,7 @@ import dev.isochrone.placement.RowPlace;
 import dev.isochrone.zone.partition.DepartureRefusals;
 import dev.isochrone.zone.partition.PartitionReplica;
 import dev.isochrone.zone.partition.ResponseBatch;
+import dev.isochrone.zone.traffic.TrafficMeter;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -56,6 +57,7 @@ public final class Gateway {
   private final RowLocator locator;
   private final ReplicatedWrites writes;
   private final RegionReads regionReads;
+  private final TrafficMeter traffic;
 
   /**
    * The clocks and the response batch that the gateway uses.
@@ -101,6 +103,7 @@ public final class Gateway {
     this.replicas = replicas;
     this.forwarder = forwarder;
     this.sessionIds = sessionIds;
+    this.traffic = new TrafficMeter(clocks.ticker());
     this.locator = new RowLocator(localNode.region(), directory);
     this.writes = new ReplicatedWrites(localNode.region().region(), directory);
     this.regionReads = new RegionReads(directory, locator, this::read, forwarder);
@@ -152,6 +155,10 @@ public final class Gateway {
    */
   public Outcome<OpenedSession> openSession(RequestHeader request) {
     return answers.openSession(request, sessionIds);
+  }
+
+  public TrafficMeter traffic() {
+    return traffic;
   }
 
   public Ticker ticker() {
@@ -295,6 +302,7 @@ public final class Gateway {
     if (refusal.isPresent()) {
       return completed(Outcome.refused(refusal.get()));
     }
+    traffic.onWrite(row.table(), places, header.callerRegion());
     int homeVersion = isAtFormerHome ? FormerHomeWrites.HOME_VERSION : row.homeVersion();
     return WriteCommandBuilder.build(row.table(), places, homeVersion, request)
         .fold(
@@ -427,6 +435,7 @@ public final class Gateway {
     if (incomplete.isPresent()) {
       return Outcome.refused(incomplete.get());
     }
+    traffic.onRead(row.place());
     // Computed before the read: changes that arrive in between only make the row fresher than
     // reported.
     Optional<Duration> staleness = replicaStaleness.staleness(row, replica, confirmed);

@@ -1,0 +1,31 @@
+package dev.isochrone.wire.traffic;
+
+import dev.isochrone.model.Region;
+import dev.isochrone.model.home.ScopePath;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * From which regions a node took writes since its last report, for tables that follow their users.
+ * It has no keys.
+ *
+ * @param until the node's monotonic clock; the next report begins there
+ * @param isComplete whether the report covers all the time since the last one
+ */
+public record NodeWriters(long until, boolean isComplete, List<Writes> writes) {
+  /** Rows that move together, as they were when they were written. */
+  public record Rows(int tableId, ScopePath path, Region home, int epoch) {}
+
+  /**
+   * The writes of some rows from one region.
+   *
+   * @param caller empty if the callers named no region of the cluster
+   * @param observed the writes in the node's sample
+   * @param estimated the writes that these stand for
+   */
+  public record Writes(Rows rows, Optional<Region> caller, long observed, long estimated) {}
+
+  public NodeWriters {
+    writes = List.copyOf(writes);
+  }
+}

@@ -1,0 +1,81 @@
+package dev.isochrone.region.load;
+
+import dev.isochrone.model.NodeId;
+import dev.isochrone.model.refusal.Refusal;
+import dev.isochrone.placement.Directory;
+import dev.isochrone.region.load.FollowPolicy.Decision;
+import dev.isochrone.region.load.FollowPolicy.Move;
+import dev.isochrone.wire.traffic.NodeWriters;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+
+/**
+ * Gives the {@link FollowPolicy} only rounds in which all nodes have reported all their writes, and
+ * not long ago. A round that fails is repeated from the same point, so a lost answer leaves no gap.
+ * Not thread-safe.
+ */
+public final class WriterRounds {
+  /** Older answers are dropped: the controller may have been paused. */
+  static final Duration AGE_MAX = Duration.ofSeconds(5);
+
+  private final FollowPolicy policy;
+  private final Map<NodeId, Long> since = new HashMap<>();
+
+  /**
+   * The answers to one question.
+   *
+   * @param asked all nodes that take writes
+   */
+  public record Round(
+      Collection<NodeId> asked, long askedNanos, Map<NodeId, NodeWriters> answers) {}
+
+  public WriterRounds(FollowPolicy policy) {
+    this.policy = policy;
+  }
+
+  /** By node, where its next report must begin. */
+  public Map<NodeId, Long> since() {
+    return Map.copyOf(since);
+  }
+
+  /** Forgets all reports. */
+  public void restart() {
+    since.clear();
+    policy.restart();
+  }
+
+  /**
+   * Takes a round.
+   *
+   * @param check as in {@link FollowPolicy#decide}
+   */
+  public Decision decide(
+      Directory directory, Round round, long nanos, Function<Move, Optional<Refusal>> check) {
+    List<NodeId> silent =
+        round.asked().stream().filter(node -> !round.answers().containsKey(node)).toList();
+    if (!silent.isEmpty()) {
+      return Decision.paused("the nodes " + silent + " don't report their writes");
+    } else if (nanos - round.askedNanos() > AGE_MAX.toNanos()) {
+      return Decision.paused("the reports of the nodes are too slow");
+    }
+    boolean hasGap =
+        !since.keySet().equals(round.answers().keySet())
+            || !round.answers().values().stream().allMatch(NodeWriters::isComplete);
+    since.clear();
+    round.answers().forEach((node, answer) -> since.put(node, answer.until()));
+    if (hasGap) {
+      policy.restart();
+      return Decision.paused(FollowPolicy.STARTING);
+    }
+    return policy.decide(
+        directory,
+        round.answers().values().stream().flatMap(answer -> answer.writes().stream()).toList(),
+        nanos,
+        check);
+  }
+}
