@@ -27,8 +27,8 @@ enum MutatedClass {
   /** A repeated write is applied again. */
   SESSIONS_FORGOTTEN(
       "zone-node/src/main/java/dev/isochrone/zone/partition/PartitionState.java",
-      "return write.session().isPresent()\n",
-      "return write.session().isPresent() && write.mutations().isEmpty()\n"),
+      "write.session().isPresent()\n",
+      "write.session().isPresent() && write.mutations().isEmpty()\n"),
   /** Some writes are acknowledged but not stored. */
   WRITES_SWALLOWED(
       "zone-node/src/main/java/dev/isochrone/zone/partition/RowApplier.java",
@@ -47,9 +47,8 @@ enum MutatedClass {
   /** Some changes of other regions are marked as applied, but are not applied. */
   CHANGES_SWALLOWED(
       "zone-node/src/main/java/dev/isochrone/zone/partition/PartitionState.java",
-      "Optional<Refusal> refusal = rows.applyRemote(batch, cursor.sequence(), routingRules());",
-      "Optional<Refusal> refusal = batch.interval().to() % 5 == 0 ? Optional.empty()"
-          + " : rows.applyRemote(batch, cursor.sequence(), routingRules());"),
+      "rows.applyRemote(remote, ",
+      "batch.interval().to() % 5 == 0 ? Optional.empty() : rows.applyRemote(remote, "),
   /** Changes are acknowledged when they arrive, before they are in the log. */
   ACKNOWLEDGED_ON_RECEIPT(
       "cross-region-replicator/src/main/java/dev/isochrone/replication/driver/RegionInbox.java",
@@ -87,8 +86,38 @@ enum MutatedClass {
   /** The heir of a departed region refuses writes to the rows that it inherits. */
   INHERITANCE_REFUSED(
       "zone-node/src/main/java/dev/isochrone/zone/partition/RoutingRules.java",
-      "&& !departures.byOrigin().isEmpty());",
-      "&& false);"),
+      "|| !departures.byOrigin().isEmpty()));",
+      "|| false));"),
+  /** A new home serves rows without the last writes of the old one. */
+  FREEZES_NOT_AWAITED(
+      "zone-node/src/main/java/dev/isochrone/zone/partition/Ownership.java",
+      "entry.origin()) >= version;",
+      "entry.origin()) >= 0;"),
+
+  /** A new home takes the freeze of an earlier move for that of this one. */
+  OLD_FREEZES_SUFFICE(
+      "zone-node/src/main/java/dev/isochrone/zone/partition/Ownership.java",
+      "entry.origin()) >= version;",
+      "entry.origin()) > 0;"),
+
+  /** What a failed region wrote too late leaves no record. */
+  LATE_WRITES_UNRECORDED(
+      "zone-node/src/main/java/dev/isochrone/zone/partition/LateRows.java",
+      "changes.shareConflict(ConflictRecord.late(key, late, winner, now.at()));",
+      ""),
+
+  /** Rows that return after a failover don't wait for the heir's last writes. */
+  HEIR_FORGOTTEN(
+      "region-controller/src/main/java/dev/isochrone/region/directory/HomeChanges.java",
+      "former.put(present.home(), next.current());",
+      "if (reason != MoveReason.FAILBACK) { former.put(present.home(), next.current()); }"),
+
+  /** A node serves after its region's lease has ended. */
+  LEASES_NEVER_END(
+      "server/src/main/java/dev/isochrone/server/directory/RegionLease.java",
+      "? Optional.empty() : EXPIRED;",
+      "? Optional.empty() : Optional.empty();"),
+
   /** Each region keeps the version it received first. */
   FIRST_ONE_WINS(
       "conflict-resolution/src/main/java/dev/isochrone/conflict/VersionMerger.java",

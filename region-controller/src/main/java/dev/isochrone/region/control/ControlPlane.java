@@ -13,6 +13,7 @@ import dev.isochrone.region.directory.DirectoryVersion;
 import dev.isochrone.region.directory.DirectoryView;
 import dev.isochrone.region.directory.GlobalDirectoryCommand;
 import dev.isochrone.region.directory.GlobalDirectoryState;
+import dev.isochrone.region.directory.MovedHomes;
 import dev.isochrone.region.directory.RegionDirectoryCommand;
 import dev.isochrone.region.directory.RegionDirectoryState;
 import dev.isochrone.region.directory.RegionSpec;
@@ -22,12 +23,16 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Executes the requests of operators, nodes and other controllers against the directories.
  * Thread-safe.
  */
 public final class ControlPlane {
+  private static final Logger LOG = LoggerFactory.getLogger(ControlPlane.class);
+
   private static final Duration RETRY_DELAY = Duration.ofMillis(500);
 
   private final ControllerIdentity identity;
@@ -196,7 +201,16 @@ public final class ControlPlane {
     if (refusal.isPresent()) {
       return refused(refusal.get());
     } else if (TableCheck.check(globalDirectory.state(), command).isEmpty()) {
-      return revertGuard.propose(command);
+      MovedHomes before = global().homes();
+      return revertGuard
+          .propose(command)
+          .thenApply(
+              outcome -> {
+                if (outcome instanceof Outcome.Done<GlobalDirectoryState> done) {
+                  HomeEvents.between(before, done.value().homes()).forEach(LOG::info);
+                }
+                return outcome;
+              });
     }
     return revertGuard // This controller's state may be old.
         .confirm()
@@ -212,7 +226,16 @@ public final class ControlPlane {
 
   /** Changes the global directory on behalf of another controller. */
   public CompletableFuture<Outcome<GlobalDirectoryState>> submit(GlobalDirectoryCommand command) {
-    return revertGuard.propose(command);
+    MovedHomes before = global().homes();
+    return revertGuard
+        .propose(command)
+        .thenApply(
+            outcome -> {
+              if (outcome instanceof Outcome.Done<GlobalDirectoryState> done) {
+                HomeEvents.between(before, done.value().homes()).forEach(LOG::info);
+              }
+              return outcome;
+            });
   }
 
   /**

@@ -168,25 +168,28 @@ public final class DrillRun {
     long from = enterPhase(Phase.Kind.FAULTS, drill.roundDuration().multipliedBy(drill.rounds()));
     ClusterRoles roles = new ClusterRoles(params.deployment(), regions, observer, params.ticker());
     Schedule schedule = Schedule.of(drill.faults());
-    StepKills stepKills = new StepKills(params, recorder, provenance.seed(), this::addCheckResult);
-    try (Nemesis nemesis =
-        new Nemesis(
-            params.deployment(),
-            roles,
-            recorder,
-            workloads::setIntensity,
-            params.events(),
-            new DiskFaults(params.deployment(), this::addCheckResult),
-            new ClusterChanges(
+    StepKills stepKills =
+        new StepKills(params, regions, recorder, provenance.seed(), this::addCheckResult);
+    try (HomeChanges homes = new HomeChanges(params, regions, workloads, this::addCheckResult);
+        Nemesis nemesis =
+            new Nemesis(
                 params.deployment(),
-                observer,
-                workloads,
+                roles,
+                recorder,
+                workloads::setIntensity,
+                params.events(),
+                new DiskFaults(params.deployment(), this::addCheckResult),
+                new ClusterChanges(
+                    params.deployment(),
+                    observer,
+                    workloads,
+                    stepKills,
+                    params.ticker(),
+                    params.stopSignal(),
+                    this::addCheckResult),
+                homes,
                 stepKills,
-                params.ticker(),
-                params.stopSignal(),
-                this::addCheckResult),
-            stepKills,
-            params.stopSignal())) {
+                params.stopSignal())) {
       for (int round = 0; round < drill.rounds() && !params.stopSignal().isRequested(); round++) {
         if (round > 0) {
           awaitKilledServers();

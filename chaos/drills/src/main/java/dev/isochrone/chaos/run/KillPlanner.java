@@ -35,6 +35,7 @@ final class KillPlanner {
   record Kill(Server server, Protocol.Step step) {}
 
   private final Protocol protocol;
+  private final List<Region> regions;
   private final Predicate<Server> isRunning;
 
   /** The steps without a kill, and whether their counterpart is the first choice. */
@@ -43,7 +44,17 @@ final class KillPlanner {
   private final SortedMap<Region, Server> leaders = new TreeMap<>();
   private final Set<Server> away = new HashSet<>();
 
-  KillPlanner(Protocol protocol, RandomGenerator random, Predicate<Server> isRunning) {
+  /**
+   * Creates a planner for which no step has a kill yet.
+   *
+   * @param regions in the order of their letters
+   */
+  KillPlanner(
+      Protocol protocol,
+      List<Region> regions,
+      RandomGenerator random,
+      Predicate<Server> isRunning) {
+    this.regions = List.copyOf(regions);
     this.protocol = protocol;
     this.isRunning = isRunning;
     protocol.steps().forEach(step -> open.put(step, random.nextBoolean()));
@@ -63,9 +74,9 @@ final class KillPlanner {
     }
     for (Protocol.Step step : protocol.steps()) {
       Matcher matcher = step.line().matcher(line);
-      if (open.containsKey(step) && matcher.find()) {
+      if (open.containsKey(step) && matcher.find() && isActor(step, server, named(matcher))) {
         Optional<Server> victim =
-            candidates(step, server, matcher.group(1)).stream().filter(this::canKill).findFirst();
+            candidates(step, server, named(matcher)).stream().filter(this::canKill).findFirst();
         if (victim.isPresent()) {
           open.remove(step);
           away.add(victim.get());
@@ -76,15 +87,30 @@ final class KillPlanner {
     return Optional.empty();
   }
 
-  private List<Server> candidates(Protocol.Step step, Server actor, String namedRegion) {
+  private static Optional<Region> named(Matcher line) {
+    return line.groupCount() == 0 ? Optional.empty() : Optional.of(new Region(line.group(1)));
+  }
+
+  private boolean isActor(Protocol.Step step, Server server, Optional<Region> named) {
+    return step.actor() == Protocol.Actor.ANY
+        || (server.region().equals(regions.get(step.actor() == Protocol.Actor.A ? 0 : 1))
+            && named.map(otherHome(step)::equals).orElse(true));
+  }
+
+  private Region otherHome(Protocol.Step step) {
+    return regions.get(step.actor() == Protocol.Actor.A ? 1 : 0);
+  }
+
+  private List<Server> candidates(Protocol.Step step, Server actor, Optional<Region> named) {
     List<Server> candidates = new ArrayList<>(List.of(actor));
     for (Server leader : leaders.values()) {
-      boolean isNamed = leader.region().name().equals(namedRegion);
+      boolean isNamed = named.equals(Optional.of(leader.region()));
       boolean isCounterpart =
           switch (step.counterpart()) {
             case NONE -> false;
             case NAMED_REGION -> isNamed;
             case THIRD_REGION -> !isNamed;
+            case OTHER_HOME -> leader.region().equals(otherHome(step));
           };
       if (isCounterpart && !leader.equals(actor)) {
         candidates.add(leader);

@@ -37,6 +37,7 @@ final class Nemesis implements AutoCloseable {
   private final RunEvents events;
   private final DiskFaults diskFaults;
   private final ClusterChanges changes;
+  private final HomeChanges homes;
   private final StepKills stepKills;
   private final StopSignal stopSignal;
   private final TreeMap<Integer, ActiveFault> activeFaults = new TreeMap<>();
@@ -56,6 +57,7 @@ final class Nemesis implements AutoCloseable {
       RunEvents events,
       DiskFaults diskFaults,
       ClusterChanges changes,
+      HomeChanges homes,
       StepKills stepKills,
       StopSignal stopSignal) {
     this.deployment = deployment;
@@ -65,6 +67,7 @@ final class Nemesis implements AutoCloseable {
     this.events = events;
     this.diskFaults = diskFaults;
     this.changes = changes;
+    this.homes = homes;
     this.stepKills = stepKills;
     this.stopSignal = stopSignal;
   }
@@ -133,6 +136,8 @@ final class Nemesis implements AutoCloseable {
       FaultRemoval removal = changes.begin(change.change(), change.targets().resolve(roles));
       roles.nextRound(); // The leader may have changed meanwhile.
       return removal;
+    } else if (fault instanceof Fault.ChangeHomes change) {
+      return homes.begin(change);
     } else if (fault instanceof Fault.RestartInTurn restartInTurn) {
       restartInTurn(restartInTurn.targets().resolve(roles));
       return () -> {};

@@ -6,6 +6,7 @@ import dev.isochrone.chaos.scenario.Protocol;
 import dev.isochrone.hlc.TimeLimit;
 import dev.isochrone.local.deployment.LocalDeployment;
 import dev.isochrone.local.deployment.LocalDeployment.Server;
+import dev.isochrone.model.Region;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -38,6 +39,7 @@ final class StepKills {
 
   private final DrillRun.Params params;
   private final LocalDeployment deployment;
+  private final List<Region> regions;
   private final Recorder recorder;
   private final RandomGenerator random;
   private final Consumer<CheckResult> checkResults;
@@ -46,9 +48,14 @@ final class StepKills {
   private final List<Future<?>> kills = new CopyOnWriteArrayList<>();
 
   StepKills(
-      DrillRun.Params params, Recorder recorder, long seed, Consumer<CheckResult> checkResults) {
+      DrillRun.Params params,
+      List<Region> regions,
+      Recorder recorder,
+      long seed,
+      Consumer<CheckResult> checkResults) {
     this.params = params;
     this.deployment = params.deployment();
+    this.regions = regions;
     this.recorder = recorder;
     this.random = RandomGeneratorFactory.of("L64X128MixRandom").create(seed);
     this.checkResults = checkResults;
@@ -61,7 +68,7 @@ final class StepKills {
    * @return waits for the last steps and restarts, and checks that no step was left out
    */
   Nemesis.FaultRemoval begin(Protocol protocol, Set<String> leaders) {
-    KillPlanner planner = new KillPlanner(protocol, random, this::isRunning);
+    KillPlanner planner = new KillPlanner(protocol, regions, random, this::isRunning);
     Map<Server, LogFollower> logs = new HashMap<>();
     for (Server server : deployment.servers()) {
       log(server, logs).skipToEnd();

@@ -59,6 +59,13 @@ final class WorkloadGroup implements AutoCloseable {
     workloads.forEach(workload -> workload.onRemoved(region, lostAfter));
   }
 
+  /** Returns the workloads whose rows have homes. */
+  List<DrillWorkload> homed() {
+    return workloads.stream()
+        .filter(workload -> workload.table().placement().locality().isHomed())
+        .toList();
+  }
+
   void stop() throws InterruptedException {
     for (DrillWorkload workload : workloads) {
       workload.stop();

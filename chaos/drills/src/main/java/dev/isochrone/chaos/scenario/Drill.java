@@ -41,6 +41,10 @@ public record Drill(
     if (rounds < 1 || rounds > ROUNDS_MAX) {
       throw new IllegalArgumentException("rounds must be between 1 and " + ROUNDS_MAX);
     }
+    if (rounds * faults.stream().filter(timed -> timed.fault() instanceof Fault.FailOver).count()
+        > 1) {
+      throw new IllegalArgumentException("a drill can fail over only once, and in a single round");
+    }
     if (calibration.isNegative()) {
       throw new IllegalArgumentException("the calibration time must not be negative");
     }

@@ -1,6 +1,7 @@
 package dev.isochrone.chaos.scenario;
 
 import dev.isochrone.local.proxy.Toxic;
+import dev.isochrone.model.table.LeasePolicy;
 import java.time.Duration;
 import java.util.List;
 
@@ -78,6 +79,62 @@ public sealed interface Fault {
       String verb() {
         return verb;
       }
+    }
+  }
+
+  /** An operator changes where rows have their home. Regions are numbered: 0 is A. */
+  sealed interface ChangeHomes extends Fault {}
+
+  /**
+   * The rows that the tables' rules give to a region move to another one, and back at the end.
+   *
+   * @param waits whether the round waits until the new home serves the rows
+   */
+  record MoveRows(int from, int to, boolean waits) implements ChangeHomes {
+    public MoveRows {
+      requireTwoRegions(from, to);
+    }
+
+    @Override
+    public int requiredRegions() {
+      return Math.max(from, to) + 1;
+    }
+  }
+
+  /**
+   * An heir gets the rows of a region, which other faults kill or cut off. Ends when the region is
+   * back and has handed in its late writes.
+   */
+  record FailOver(int region, int heir) implements ChangeHomes {
+    public FailOver {
+      requireTwoRegions(region, heir);
+    }
+
+    /** The other regions need a majority of the votes. */
+    @Override
+    public int requiredRegions() {
+      return Math.max(3, Math.max(region, heir) + 1);
+    }
+  }
+
+  /** A region gets back the rows that a failover took from it. */
+  record FailBack(int region) implements ChangeHomes {
+    @Override
+    public int requiredRegions() {
+      return Math.max(3, region + 1);
+    }
+  }
+
+  /** Regions need leases to serve their rows. Begins when all nodes obey that. */
+  record UseLeases(Duration length) implements ChangeHomes {
+    public UseLeases {
+      LeasePolicy.Settings unused = new LeasePolicy.Settings(length, Duration.ZERO);
+    }
+  }
+
+  private static void requireTwoRegions(int from, int to) {
+    if (from == to) {
+      throw new IllegalArgumentException("rows need another region as their home, such as B for A");
     }
   }
 
@@ -180,6 +237,7 @@ public sealed interface Fault {
    */
   default boolean waitsForCluster() {
     return this instanceof ChangeCluster
+        || this instanceof ChangeHomes
         || this instanceof RestartInTurn
         || this instanceof KillAtSteps;
   }

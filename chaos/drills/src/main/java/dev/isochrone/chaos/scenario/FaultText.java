@@ -46,6 +46,20 @@ final class FaultText {
                   new Fault.ChangeCluster(
                       ServerSelector.parse(matcher.group(2)), change(matcher.group(1)))),
           new Syntax(
+              "move rows of ([A-Z]) to ([A-Z])( without waiting)?",
+              matcher ->
+                  new Fault.MoveRows(
+                      region(matcher.group(1)),
+                      region(matcher.group(2)),
+                      /* waits= */ matcher.group(3) == null)),
+          new Syntax(
+              "fail over ([A-Z]) to ([A-Z])",
+              matcher -> new Fault.FailOver(region(matcher.group(1)), region(matcher.group(2)))),
+          new Syntax(
+              "use leases of (\\w+)",
+              matcher -> new Fault.UseLeases(DurationText.parse(matcher.group(1)))),
+          new Syntax("fail back ([A-Z])", matcher -> new Fault.FailBack(region(matcher.group(1)))),
+          new Syntax(
               "restart (.+) in turn",
               matcher -> new Fault.RestartInTurn(ServerSelector.parse(matcher.group(1)))),
           new Syntax(
@@ -93,7 +107,7 @@ final class FaultText {
             + "' is not a fault; use 'kill leader of A', 'kill at every step of a copy', 'unplug leader of A', 'pause leader of A', 'empty"
             + " disk of follower of A', 'lose logs of follower of A', 'revert disk of follower of A', 'replace"
             + " follower of A', 'drain follower of A', 'double follower of A', 'lose disk of"
-            + " controllers of A', 'join region like A', 'outlast A', 'remove region A', 'lose region A', 'restart nodes of A in turn', 'move clock of leader of A 1h ahead', 'press 3 times', 'refuse A from others', 'cut A from others', 'slow A from B by 150ms~20ms', 'narrow A from"
+            + " controllers of A', 'join region like A', 'outlast A', 'remove region A', 'lose region A', 'move rows of A to B', 'fail over A to B', 'fail back A', 'use leases of 4s', 'restart nodes of A in turn', 'move clock of leader of A 1h ahead', 'press 3 times', 'refuse A from others', 'cut A from others', 'slow A from B by 150ms~20ms', 'narrow A from"
             + " B to 250KB/s', 'slice A from B into 64B every 100us' or 'reset A from B after 2s';"
             + " those from 'cut' on may end with 'one way'");
   }
@@ -113,6 +127,18 @@ final class FaultText {
       };
     } else if (fault instanceof Fault.ChangeCluster change) {
       return change.change().verb() + " " + change.targets();
+    } else if (fault instanceof Fault.MoveRows move) {
+      return "move rows of "
+          + letter(move.from())
+          + " to "
+          + letter(move.to())
+          + (move.waits() ? "" : " without waiting");
+    } else if (fault instanceof Fault.FailOver failOver) {
+      return "fail over " + letter(failOver.region()) + " to " + letter(failOver.heir());
+    } else if (fault instanceof Fault.FailBack failBack) {
+      return "fail back " + letter(failBack.region());
+    } else if (fault instanceof Fault.UseLeases leases) {
+      return "use leases of " + DurationText.of(leases.length());
     } else if (fault instanceof Fault.RestartInTurn restartInTurn) {
       return "restart " + restartInTurn.targets() + " in turn";
     } else if (fault instanceof Fault.SetClock setClock) {
@@ -185,6 +211,14 @@ final class FaultText {
   /** The size of the pieces varies by up to a half, as in a real network. */
   private static Toxic slicer(String bytes, String micros) {
     return new Toxic.Slicer(number(bytes), number(bytes) / 2, number(micros));
+  }
+
+  private static int region(String letter) {
+    return letter.charAt(0) - 'A';
+  }
+
+  private static char letter(int region) {
+    return (char) ('A' + region);
   }
 
   private static int number(String digits) {

@@ -2,6 +2,7 @@ package dev.isochrone.chaos.scenario;
 
 import static dev.isochrone.chaos.scenario.Protocol.Counterpart.NAMED_REGION;
 import static dev.isochrone.chaos.scenario.Protocol.Counterpart.NONE;
+import static dev.isochrone.chaos.scenario.Protocol.Counterpart.OTHER_HOME;
 import static dev.isochrone.chaos.scenario.Protocol.Counterpart.THIRD_REGION;
 
 import java.util.Arrays;
@@ -42,14 +43,48 @@ public enum Protocol {
       step("seal", "sealed REGION, and takes nothing more", THIRD_REGION),
       relay(),
       round(1, THIRD_REGION),
-      removed());
+      removed()),
+
+  /** Rows move from A to B: docs/adr/0035. */
+  MOVE(
+      "a move",
+      homeVersion("move", "operator"),
+      freeze("old home freezes", Actor.A, OTHER_HOME),
+      received("new home has the last write", Actor.B, OTHER_HOME)),
+
+  /** B gets the rows of A, which returns later: docs/adr/0035. */
+  FAILOVER(
+      "a failover",
+      homeVersion("failover", "failover"),
+      freeze("heir freezes", Actor.B, NONE),
+      freeze("failed region freezes", Actor.A, NONE),
+      received("heir has the late writes", Actor.B, NONE),
+      step("failover ends", "region REGION has handed in its late writes", NONE)),
+
+  /** The rows of A return from B. */
+  FAILBACK(
+      "a failback",
+      homeVersion("failback", "failback"),
+      freeze("old home freezes", Actor.B, OTHER_HOME),
+      received("new home has the last write", Actor.A, OTHER_HOME));
 
   /**
    * One step.
    *
-   * @param line finds the step in a log; its first group is a region
+   * @param line finds the step in a log; its first group, if it has one, is a region
    */
-  public record Step(String name, Pattern line, Counterpart counterpart) {}
+  public record Step(String name, Pattern line, Counterpart counterpart, Actor actor) {
+    private Step by(Actor other) {
+      return new Step(name, line, counterpart, other);
+    }
+  }
+
+  /** The region whose line counts. A line of A or B may only name the other one. */
+  public enum Actor {
+    ANY,
+    A,
+    B
+  }
 
   /** The partition leader that may be killed instead of the server that took a step. */
   public enum Counterpart {
@@ -57,7 +92,9 @@ public enum Protocol {
     /** That of the region that the line names. */
     NAMED_REGION,
     /** That of a region that the line does not name. */
-    THIRD_REGION
+    THIRD_REGION,
+    /** That of B for a step of A, and that of A for a step of B. */
+    OTHER_HOME
   }
 
   private final String text;
@@ -111,7 +148,20 @@ public enum Protocol {
     return step("removal", "region REGION is removed;", THIRD_REGION);
   }
 
+  private static Step homeVersion(String change, String reason) {
+    return step(change + " is recorded", "home version \\d+ is recorded \\(" + reason, NONE);
+  }
+
+  private static Step freeze(String name, Actor actor, Counterpart counterpart) {
+    return step(name, "partition \\d+: froze home version", counterpart).by(actor);
+  }
+
+  private static Step received(String name, Actor actor, Counterpart counterpart) {
+    return step(name, "has all that REGION wrote before home", counterpart).by(actor);
+  }
+
   private static Step step(String name, String line, Counterpart counterpart) {
-    return new Step(name, Pattern.compile(line.replace("REGION", "\\b([\\w-]+)")), counterpart);
+    return new Step(
+        name, Pattern.compile(line.replace("REGION", "\\b([\\w-]+)")), counterpart, Actor.ANY);
   }
 }

@@ -1,9 +1,12 @@
 package dev.isochrone.chaos.workload;
 
+import dev.isochrone.chaos.check.FailedRegion;
 import dev.isochrone.chaos.result.CheckResult;
 import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.Region;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.table.TableName;
+import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.RegionEntry;
 import java.util.List;
 import java.util.Map;
@@ -42,6 +45,15 @@ public interface DrillWorkload extends AutoCloseable {
    * @param lostAfter by table, the time after which its writes may be lost
    */
   void onRemoved(RegionEntry region, Map<TableName, HlcTimestamp> lostAfter);
+
+  /** Returns the workload's table, without the id that the cluster gave it. */
+  TableSpec table();
+
+  /** Notes that the rows which the table's rule gives to a region have a new home epoch. */
+  void onMoved(Region ruleHome, int epoch);
+
+  /** Notes that a region was failed over, and has handed in its late writes. */
+  void onFailoverEnded(FailedRegion region);
 
   /** Stops the workers, and returns when all operations have ended. */
   void stop() throws InterruptedException;

@@ -1,6 +1,7 @@
 package dev.isochrone.chaos.workload;
 
 import dev.isochrone.chaos.check.ConflictState;
+import dev.isochrone.chaos.check.FailoverChecker;
 import dev.isochrone.chaos.check.ReplicaDump;
 import dev.isochrone.chaos.history.VersionedValue;
 import dev.isochrone.client.RowScan;
@@ -20,6 +21,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedSet;
+import java.util.function.UnaryOperator;
 
 /** Reads the final rows of a workload's table in one region, and converts them for the checkers. */
 final class FinalState {
@@ -82,14 +84,35 @@ final class FinalState {
 
   /** Returns the region's conflict log. */
   List<ConflictState.LossRecord> losses() throws RefusedException {
-    List<ConflictState.LossRecord> losses = new ArrayList<>();
+    return conflicts().stream().map(this::loss).toList();
+  }
+
+  /**
+   * Returns the conflict log of a table with homes.
+   *
+   * @param historyKey finds the key in the history for that of a row
+   */
+  List<FailoverChecker.LateWrite> lateWrites(UnaryOperator<String> historyKey)
+      throws RefusedException {
+    return conflicts().stream()
+        .map(
+            conflict ->
+                new FailoverChecker.LateWrite(
+                    historyKey.apply(context.historyKey(KeyText.format(conflict.key()))),
+                    AnswerConverter.version(conflict.loser().version()),
+                    conflict.document().map(AnswerConverter::value)))
+        .toList();
+  }
+
+  private List<Conflict> conflicts() throws RefusedException {
+    List<Conflict> conflicts = new ArrayList<>();
     Bytes from = Bytes.EMPTY;
     do {
       ConflictPage page = table.conflicts(from, /* max= */ 0);
-      page.conflicts().forEach(conflict -> losses.add(loss(conflict)));
+      conflicts.addAll(page.conflicts());
       from = page.next();
     } while (!from.isEmpty());
-    return losses;
+    return conflicts;
   }
 
   private ConflictState.LossRecord loss(Conflict conflict) {

@@ -48,6 +48,16 @@ final class InsertWorkload implements WorkloadDefinition {
   }
 
   @Override
+  public boolean hasHome(String key, Region region) {
+    return key.equals(context.historyKey(region.name()));
+  }
+
+  @Override
+  public String historyKeyOf(String row) {
+    return row.substring(0, row.lastIndexOf('/'));
+  }
+
+  @Override
   public List<WorkerPool.Worker> workers() {
     return context.regions().stream()
         .map(context::newWorker)

@@ -78,6 +78,11 @@ final class RegisterWorkload implements WorkloadDefinition {
   }
 
   @Override
+  public boolean hasHome(String key, Region region) {
+    return region.equals(context.regions().get(0));
+  }
+
+  @Override
   public List<WorkerPool.Worker> workers() {
     List<WorkerPool.Worker> workers = new ArrayList<>();
     for (Region region : context.regions()) {

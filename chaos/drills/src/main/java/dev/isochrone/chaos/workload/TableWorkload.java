@@ -1,5 +1,6 @@
 package dev.isochrone.chaos.workload;
 
+import dev.isochrone.chaos.check.FailedRegion;
 import dev.isochrone.chaos.check.Figures;
 import dev.isochrone.chaos.check.RemovedRegion;
 import dev.isochrone.chaos.check.Verdict;
@@ -9,9 +10,11 @@ import dev.isochrone.client.Schema;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.hlc.Ticker;
 import dev.isochrone.model.NodeId;
+import dev.isochrone.model.Region;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.table.TableName;
+import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.RegionEntry;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,11 +27,13 @@ final class TableWorkload implements DrillWorkload {
   private final WorkloadContext context;
   private final WorkloadDefinition definition;
   private final WorkerPool pool;
+  private final HomeChecks homes;
   private boolean closed;
 
   TableWorkload(WorkloadContext context, WorkloadDefinition definition) {
     this.context = context;
     this.definition = definition;
+    this.homes = new HomeChecks(context, definition);
     this.pool = new WorkerPool(context.name(), definition.workers(), Ticker.system());
   }
 
@@ -68,6 +73,21 @@ final class TableWorkload implements DrillWorkload {
   }
 
   @Override
+  public TableSpec table() {
+    return definition.table();
+  }
+
+  @Override
+  public void onMoved(Region ruleHome, int epoch) {
+    homes.onMoved(ruleHome, epoch);
+  }
+
+  @Override
+  public void onFailoverEnded(FailedRegion region) {
+    homes.onFailoverEnded(region);
+  }
+
+  @Override
   public void stop() throws InterruptedException {
     pool.stop();
   }
@@ -78,7 +98,7 @@ final class TableWorkload implements DrillWorkload {
     results.add(
         context.checkResult("every operation has an outcome", context.executor().verdict()));
     try {
-      results.addAll(definition.check(context.excusedHistory()));
+      results.addAll(definition.check(homes.check(context.excusedHistory(), results::add)));
     } catch (RefusedException e) {
       String reason = e.refusal().code() + ", " + e.refusal().message();
       results.add(

@@ -2,6 +2,7 @@ package dev.isochrone.chaos.workload;
 
 import dev.isochrone.chaos.history.History;
 import dev.isochrone.chaos.result.CheckResult;
+import dev.isochrone.model.Region;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.table.TableSpec;
 import java.util.List;
@@ -9,6 +10,16 @@ import java.util.List;
 /** Table, workers and checks of a workload. */
 interface WorkloadDefinition {
   TableSpec table();
+
+  /** Returns whether the table's rule gives the rows of this key of the history to the region. */
+  default boolean hasHome(String key, Region region) {
+    return false;
+  }
+
+  /** Returns the key under which the history has a row's operations. */
+  default String historyKeyOf(String row) {
+    return row;
+  }
 
   /** Creates the workers. Called once. */
   List<WorkerPool.Worker> workers();

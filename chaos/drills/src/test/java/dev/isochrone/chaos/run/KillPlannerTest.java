@@ -29,12 +29,15 @@ class KillPlannerTest {
     KillPlanner planner = planner(protocol, /* prefersCounterpart= */ false, server -> true);
 
     for (Protocol.Step step : protocol.steps()) {
-      String line = ProductLines.step(step.name(), AWAY);
+      Server actor = step.actor() == Protocol.Actor.B ? AP : EU;
+      String named = actor.equals(AP) ? "eu" : AWAY;
+      String line = ProductLines.step(step.name(), named);
       assertThat(planner.verdict()).isInstanceOf(Verdict.Inconclusive.class);
-      assertThat(step.line().matcher(line).results().map(match -> match.group(1)))
-          .containsExactly(AWAY);
-      assertThat(planner.onLine(EU, line)).contains(new KillPlanner.Kill(EU, step));
-      assertThat(planner.onLine(EU, ProductLines.nodeServes())).isEmpty();
+      assertThat(step.line().matcher(line).results())
+          .singleElement()
+          .matches(match -> match.groupCount() == 0 || match.group(1).equals(named));
+      assertThat(planner.onLine(actor, line)).contains(new KillPlanner.Kill(actor, step));
+      assertThat(planner.onLine(actor, ProductLines.nodeServes())).isEmpty();
       assertThat(planner.onLine(US, line)).isEmpty();
     }
 
@@ -85,13 +88,31 @@ class KillPlannerTest {
             Verdict.Inconclusive.class, open -> assertThat(open.reason()).contains("[removal]"));
   }
 
+  @Test
+  void onLine_move_countsOnlyLinesOfOldAndNewHome() {
+    KillPlanner planner = planner(Protocol.MOVE, /* prefersCounterpart= */ true, server -> true);
+    String received = "new home has the last write";
+
+    assertThat(victim(planner, US, "old home freezes")).isEmpty();
+    assertThat(victim(planner, AP, "old home freezes")).isEmpty();
+    assertThat(planner.onLine(AP, ProductLines.step(received, "us"))).isEmpty();
+    assertThat(victim(planner, EU, "old home freezes")).contains(AP);
+    assertThat(planner.onLine(AP, ProductLines.step(received, "eu")).orElseThrow().server())
+        .isEqualTo(EU);
+  }
+
   private static Optional<Server> victim(KillPlanner planner, Server actor, String step) {
     return planner.onLine(actor, ProductLines.step(step, AWAY)).map(KillPlanner.Kill::server);
   }
 
   private static KillPlanner planner(
       Protocol protocol, boolean prefersCounterpart, Predicate<Server> isRunning) {
-    KillPlanner planner = new KillPlanner(protocol, () -> prefersCounterpart ? -1L : 0L, isRunning);
+    KillPlanner planner =
+        new KillPlanner(
+            protocol,
+            List.of(EU.region(), AP.region(), US.region()),
+            () -> prefersCounterpart ? -1L : 0L,
+            isRunning);
     List.of(AP, EU, US).forEach(planner::onLeader);
     return planner;
   }

@@ -2,6 +2,7 @@ package dev.isochrone.chaos.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.isochrone.model.home.MoveReason;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -11,8 +12,9 @@ import java.nio.file.Path;
 final class ProductLines {
   private static final String NODE = "zone-node/src/main/java/dev/isochrone/zone/";
   private static final String COMMANDS = "cli/src/main/java/dev/isochrone/cli/server/";
-  private static final String DRIVER =
-      "region-controller/src/main/java/dev/isochrone/region/control/DepartureDriver.java";
+  private static final String CONTROL =
+      "region-controller/src/main/java/dev/isochrone/region/control/";
+  private static final String DRIVER = CONTROL + "DepartureDriver.java";
 
   private ProductLines() {}
 
@@ -37,6 +39,18 @@ final class ProductLines {
               regions,
               name.charAt(name.length() - 1));
       case "removal" -> line(DRIVER, "region {} is removed; its rows have new homes", region);
+      case "move is recorded" -> homeVersion(MoveReason.OPERATOR);
+      case "failover is recorded" -> homeVersion(MoveReason.FAILOVER);
+      case "failback is recorded" -> homeVersion(MoveReason.FAILBACK);
+      case "old home freezes", "heir freezes", "failed region freezes" ->
+          partition("froze home version %s", 3);
+      case "new home has the last write", "heir has the late writes" ->
+          partition("has all that %s wrote before home version %s", region, 3);
+      case "failover ends" ->
+          line(
+              CONTROL + "FailoverEnder.java",
+              "region {} has handed in its late writes; its failover ends",
+              region);
       default -> throw new AssertionError("no line for the step " + name);
     };
   }
@@ -51,6 +65,16 @@ final class ProductLines {
 
   static String controllerServes() {
     return line(COMMANDS + "ControllerCommand.java", " serves servers at ");
+  }
+
+  private static String homeVersion(MoveReason reason) {
+    return line(
+        CONTROL + "HomeEvents.java",
+        "home version %s is recorded (%s): rows move from %s to %s",
+        3,
+        reason.text(),
+        "[a]",
+        "[b]");
   }
 
   private static String partition(String format, Object... values) {

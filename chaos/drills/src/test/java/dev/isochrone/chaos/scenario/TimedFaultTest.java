@@ -24,6 +24,11 @@ class TimedFaultTest {
         "for 8s, lose logs of leader of B",
         "for 8s, revert disk of leader of A and nodes of B",
         "for 8s, replace follower of A",
+        "for 8s, move rows of A to B",
+        "for 8s, move rows of A to B without waiting, flapping 500ms",
+        "for 8s, fail over A to C",
+        "for 8s, fail back A",
+        "for 8s, use leases of 4s",
         "for 8s, restart nodes of A in turn",
         "after 2s, for 1500ms, pause nodes of A and controllers of B",
         "for 10s, press 3 times",
@@ -58,6 +63,7 @@ class TimedFaultTest {
   @ValueSource(
       strings = {
         "kill leader of A",
+        "for 8s, move rows of A to A",
         "for 0s, kill leader of A",
         "for 8s, kill",
         "for 8s, kill at every step of a dance",

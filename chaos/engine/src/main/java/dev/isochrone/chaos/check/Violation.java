@@ -73,6 +73,8 @@ public enum Violation {
   TWO_LEADERS,
   /** A region took a write after the row's next home had taken one. */
   TWO_HOMES,
+  /** A failover lost a write that its preview did not name, or the preview counted wrongly. */
+  LOSS_UNANNOUNCED,
   /** A node joined a partition with a disk that is not its own. */
   FOREIGN_DISK_JOINED,
 

@@ -36,8 +36,8 @@ import java.util.TreeSet;
  * 0..10   p1    add s=a               20..30  p1    see s=a,b
  * </pre>
  *
- * {@code v7@2} is a version of origin 2; without it, of origin 1. {@code p1/s} is process 1 in
- * session {@code s}.
+ * {@code v7@2} is a version of origin 2; without it, of origin 1. {@code v7@2#3} has home epoch 3.
+ * {@code p1/s} is process 1 in session {@code s}.
  */
 public final class TextHistory {
   private TextHistory() {}
@@ -53,9 +53,10 @@ public final class TextHistory {
 
   /** Parses a version such as {@code v7@2}. */
   public static ObservedVersion version(String text) {
-    String[] parts = text.substring(1).split("@", -1);
-    int origin = parts.length == 1 ? 1 : Integer.parseInt(parts[1]);
-    return new ObservedVersion(1, new HybridTime(Long.parseLong(parts[0]), 0), origin);
+    String[] parts = text.substring(1).split("[@#]", -1);
+    int origin = parts.length < 2 ? 1 : Integer.parseInt(parts[1]);
+    int epoch = parts.length < 3 ? 1 : Integer.parseInt(parts[2]);
+    return new ObservedVersion(epoch, new HybridTime(Long.parseLong(parts[0]), 0), origin);
   }
 
   /** Parses versions such as {@code v7,v8@2}. */

@@ -1,0 +1,278 @@
+package dev.isochrone.chaos.run;
+
+import dev.isochrone.chaos.check.FailedRegion;
+import dev.isochrone.chaos.check.Findings;
+import dev.isochrone.chaos.check.Violation;
+import dev.isochrone.chaos.history.HybridTime;
+import dev.isochrone.chaos.result.CheckResult;
+import dev.isochrone.chaos.scenario.Fault;
+import dev.isochrone.chaos.workload.DrillWorkload;
+import dev.isochrone.client.FailoverPreview;
+import dev.isochrone.client.IsochroneClient;
+import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.hlc.TimeLimit;
+import dev.isochrone.model.Region;
+import dev.isochrone.model.home.HomeMove;
+import dev.isochrone.model.home.HomeScope;
+import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.model.request.Consistency;
+import dev.isochrone.model.request.ReadAnswer;
+import dev.isochrone.model.table.HomeRule;
+import dev.isochrone.model.table.HomeVersions;
+import dev.isochrone.model.table.LeasePolicy;
+import dev.isochrone.model.table.TableName;
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.placement.Directory;
+import dev.isochrone.wire.failover.FailoverOrder;
+import dev.isochrone.wire.failover.LeaseState;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Moves the homes of the workloads' rows and fails regions over, as an operator does, and tells the
+ * workloads what to expect. Not thread-safe.
+ */
+final class HomeChanges implements AutoCloseable {
+  /** The controllers may have to elect a leader first, and servers to start again. */
+  private static final Duration ORDER_MAX = Duration.ofMinutes(3);
+
+  private static final Duration RETRY_INTERVAL = Duration.ofMillis(50);
+  private static final String CLUSTER = "cluster";
+
+  private final DrillRun.Params params;
+  private final List<Region> regions;
+  private final WorkloadGroup workloads;
+  private final Consumer<CheckResult> checkResults;
+  private @Nullable IsochroneClient client;
+
+  /** Calls of an operator. */
+  private interface Order<T> {
+    T give(IsochroneClient operator) throws IOException, RefusedException, InterruptedException;
+  }
+
+  /**
+   * Creates an instance that connects when it is first used.
+   *
+   * @param regions in the order of their letters
+   */
+  HomeChanges(
+      DrillRun.Params params,
+      List<Region> regions,
+      WorkloadGroup workloads,
+      Consumer<CheckResult> checkResults) {
+    this.params = params;
+    this.regions = regions;
+    this.workloads = workloads;
+    this.checkResults = checkResults;
+  }
+
+  /** Begins a change, and returns its end. */
+  Nemesis.FaultRemoval begin(Fault.ChangeHomes change) throws IOException {
+    if (change instanceof Fault.MoveRows move) {
+      Region from = regions.get(move.from());
+      move(from, regions.get(move.to()), move.waits());
+      return () -> move(from, from, move.waits());
+    } else if (change instanceof Fault.FailOver failOver) {
+      return failOver(regions.get(failOver.region()), regions.get(failOver.heir()));
+    } else if (change instanceof Fault.FailBack failBack) {
+      failBack(regions.get(failBack.region()));
+      return () -> {};
+    } else if (change instanceof Fault.UseLeases leases) {
+      return useLeases(leases.length());
+    }
+    throw new AssertionError(change);
+  }
+
+  private void move(Region ruleHome, Region to, boolean waits) throws IOException {
+    for (DrillWorkload workload : workloadsWithRowsOf(ruleHome)) {
+      TableSpec table = workload.table();
+      HomeScope scope =
+          hasRegionColumn(table) ? HomeScope.value(ruleHome.name()) : HomeScope.region(ruleHome);
+      HomeMove move =
+          order("the move to " + to, operator -> operator.homes().move(table.name(), scope, to));
+      if (!move.isUnchanged()) {
+        workload.onMoved(ruleHome, move.homeVersion());
+      }
+    }
+    if (waits) {
+      awaitHome(ruleHome, to);
+    }
+  }
+
+  /** Waits until a region serves the rows. If it never does, the workloads' checks fail. */
+  private void awaitHome(Region ruleHome, Region home) throws IOException {
+    TimeLimit deadline = TimeLimit.in(ORDER_MAX, params.ticker());
+    for (DrillWorkload workload : workloadsWithRowsOf(ruleHome)) {
+      TableSpec table = workload.table();
+      String key = hasRegionColumn(table) ? ruleHome + "/probe" : "probe";
+      while (!deadline.isExpired()
+          && !params.stopSignal().isRequested()
+          && !order("a read", operator -> isServed(operator, table.name(), key, home))) {
+        // Each attempt waits.
+      }
+    }
+  }
+
+  private boolean isServed(IsochroneClient operator, TableName table, String key, Region home)
+      throws InterruptedException {
+    try {
+      ReadAnswer answer = operator.table(table.toString()).get(key, Consistency.STRONG);
+      if (answer.header().served().region().equals(home)) {
+        return true;
+      }
+    } catch (RefusedException e) {
+      // The caller repeats the read.
+    }
+    params.stopSignal().sleep(RETRY_INTERVAL);
+    return false;
+  }
+
+  private List<DrillWorkload> workloadsWithRowsOf(Region ruleHome) {
+    return workloads.homed().stream()
+        .filter(
+            workload ->
+                hasRegionColumn(workload.table())
+                    || workload.table().placement().rule().equals(new HomeRule.Pinned(ruleHome)))
+        .toList();
+  }
+
+  private static boolean hasRegionColumn(TableSpec table) {
+    return table.placement().rule() instanceof HomeRule.ByRegionColumn;
+  }
+
+  private Nemesis.FaultRemoval failOver(Region region, Region heir) throws IOException {
+    boolean isDown = isDown(region);
+    return order(
+        "the failover of " + region,
+        operator -> {
+          long orderedNanos = params.ticker().nanos();
+          FailoverPreview preview =
+              operator.failovers().failOver(FailoverOrder.of(region).to(heir).isolated());
+          Directory directory = operator.directory();
+          int origin = directory.region(region).orElseThrow().origin().number();
+          int epoch = versions(directory).current();
+          awaitHome(region, heir);
+          return () -> {
+            awaitEnd(region);
+            // Without a lease, a region that runs serves until it hears of the failover.
+            long fencedNanos =
+                isDown || preview.lease().isPresent() ? orderedNanos : params.ticker().nanos();
+            for (FailoverPreview.TableChange table : preview.tables()) {
+              FailedRegion failed =
+                  new FailedRegion(
+                      region.name(), origin, epoch, named(table), orderedNanos, fencedNanos);
+              for (DrillWorkload workload : workloadsOf(table.table())) {
+                workload.onMoved(region, epoch);
+                workload.onFailoverEnded(failed);
+              }
+            }
+          };
+        });
+  }
+
+  private boolean isDown(Region region) throws IOException {
+    return params.deployment().serverStates().stream()
+        .noneMatch(state -> state.server().region().equals(region) && state.pid().isPresent());
+  }
+
+  private static FailedRegion.Preview named(FailoverPreview.TableChange table) {
+    FailoverPreview.Loss loss = table.lost();
+    return new FailedRegion.Preview(
+        table.completeUpTo().map(HomeChanges::time).orElse(new HybridTime(0, 0)),
+        loss.isExact() ? OptionalLong.of(loss.count()) : OptionalLong.empty(),
+        loss.newest().map(HomeChanges::time));
+  }
+
+  private static HybridTime time(HlcTimestamp time) {
+    return HybridTime.parse(time.toString());
+  }
+
+  /** The preview of a failback waits until the failover has ended. */
+  private void awaitEnd(Region region) throws IOException {
+    Optional<List<TableName>> unused =
+        check("failover ends", region, operator -> operator.failovers().previewFailBack(region));
+  }
+
+  private void failBack(Region region) throws IOException {
+    Optional<List<TableName>> tables =
+        check("failback is accepted", region, operator -> operator.failovers().failBack(region));
+    if (tables.isPresent()) {
+      int epoch = order("a look-up", operator -> versions(operator.directory()).current());
+      tables.get().stream()
+          .flatMap(table -> workloadsOf(table).stream())
+          .forEach(workload -> workload.onMoved(region, epoch));
+      awaitHome(region, region);
+    }
+  }
+
+  private Nemesis.FaultRemoval useLeases(Duration length) throws IOException {
+    LeasePolicy.Settings before =
+        order(
+            "the question for leases",
+            operator -> operator.failovers().leases().policy().settings());
+    setLeases(new LeasePolicy.Settings(length, Duration.ZERO));
+    return () -> setLeases(before);
+  }
+
+  private void setLeases(LeasePolicy.Settings settings) throws IOException {
+    LeaseState unused =
+        order("the change of leases", operator -> operator.failovers().setLeases(settings));
+  }
+
+  private List<DrillWorkload> workloadsOf(TableName table) {
+    return workloads.homed().stream()
+        .filter(workload -> workload.table().name().equals(table))
+        .toList();
+  }
+
+  private static HomeVersions versions(Directory directory) {
+    return directory.overrides().versions();
+  }
+
+  /** Gives an order whose refusal fails a check. Returns empty after a refusal. */
+  private <T> Optional<T> check(String question, Region region, Order<T> order) throws IOException {
+    Findings findings = new Findings();
+    Optional<T> answer =
+        order(
+            "the check '" + question + "'",
+            operator -> {
+              try {
+                return Optional.of(order.give(operator));
+              } catch (RefusedException e) {
+                findings.add(Violation.UNAVAILABLE, region.name(), e.refusal().message());
+                return Optional.empty();
+              }
+            });
+    checkResults.accept(new CheckResult(CLUSTER, question, findings.verdict()));
+    return answer;
+  }
+
+  private <T> T order(String what, Order<T> order) throws IOException {
+    try {
+      if (client == null) {
+        Region near = regions.get(regions.size() - 1);
+        client =
+            IsochroneClient.connect(
+                params.deployment().clientConfig().withRegion(near).withTimeout(ORDER_MAX));
+      }
+      return order.give(client);
+    } catch (RefusedException e) {
+      throw new IOException(what + " was refused: " + e.getMessage(), e);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new IOException("interrupted during " + what, e);
+    }
+  }
+
+  @Override
+  public void close() {
+    if (client != null) {
+      client.close();
+    }
+  }
+}

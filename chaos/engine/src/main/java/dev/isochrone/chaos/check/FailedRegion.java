@@ -1,0 +1,53 @@
+package dev.isochrone.chaos.check;
+
+import dev.isochrone.chaos.history.HybridTime;
+import dev.isochrone.chaos.history.ObservedVersion;
+import dev.isochrone.chaos.history.Operation;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/**
+ * A region whose rows were taken from it by a failover, and that came back.
+ *
+ * @param epoch the home epoch that the failover gave to its rows
+ * @param orderedNanos when the failover was ordered
+ * @param fencedNanos requests that begin later must not be served by the region's old epoch
+ */
+public record FailedRegion(
+    String name, int origin, int epoch, Preview preview, long orderedNanos, long fencedNanos) {
+
+  /**
+   * What the preview said about one table.
+   *
+   * @param lostAfter the region's writes after this time may be lost
+   * @param count the writes that the heir lacked; empty unless the region could count all of them
+   * @param newest the time of the last counted write
+   */
+  public record Preview(HybridTime lostAfter, OptionalLong count, Optional<HybridTime> newest) {
+    /** The preview of a region that does not answer. */
+    public Preview(HybridTime lostAfter) {
+      this(lostAfter, OptionalLong.empty(), Optional.empty());
+    }
+  }
+
+  /** Returns whether the preview named this version. */
+  boolean isNamed(ObservedVersion version) {
+    return isOwn(version) && version.at().compareTo(preview.lostAfter()) > 0;
+  }
+
+  /** Returns whether the preview may have counted this version. */
+  boolean isCountable(ObservedVersion version) {
+    return isNamed(version)
+        && preview.newest().filter(time -> version.at().compareTo(time) <= 0).isPresent();
+  }
+
+  /** Returns whether the region acknowledged this write, and was not fenced when it began. */
+  boolean tookBeforeFence(Operation write) {
+    return write.writtenVersion().filter(this::isOwn).isPresent()
+        && write.invokedNanos() < fencedNanos;
+  }
+
+  private boolean isOwn(ObservedVersion version) {
+    return version.origin() == origin && version.homeEpoch() < epoch;
+  }
+}

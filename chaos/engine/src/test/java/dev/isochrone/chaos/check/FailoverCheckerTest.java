@@ -1,0 +1,156 @@
+package dev.isochrone.chaos.check;
+
+import static dev.isochrone.chaos.check.Verdicts.assertPassed;
+import static dev.isochrone.chaos.check.Verdicts.violations;
+import static dev.isochrone.chaos.histories.TextHistory.history;
+import static dev.isochrone.chaos.histories.TextHistory.version;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.isochrone.chaos.check.FailoverChecker.LateWrite;
+import dev.isochrone.chaos.check.linear.LinearizabilityChecker;
+import dev.isochrone.chaos.check.linear.SearchLimits;
+import dev.isochrone.chaos.history.FaultEvent;
+import dev.isochrone.chaos.history.History;
+import dev.isochrone.chaos.history.HybridTime;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class FailoverCheckerTest {
+  private static final FailedRegion REGION =
+      new FailedRegion(
+          "a",
+          1,
+          3,
+          new FailedRegion.Preview(new HybridTime(1, 0)),
+          /* orderedNanos= */ 100,
+          /* fencedNanos= */ 200);
+  private static final History INSERTS =
+      history(
+          """
+          0..10    p1 add s=early v1
+          20..30   p1 add s=arrived v2
+          40..50   p1 add s=late v3
+          60..?    p1 add s=unknown
+          60..!70  p2 add s=refused
+          60..120  p3 add s=repeated v9@2#3
+          """);
+  private static final LateWrite LATE = record("v3", "late");
+
+  @Test
+  void check_recordsOfLostAndUnansweredWrites_passesAndCounts() {
+    Verdict verdict =
+        checker(LATE, record("v4", "unknown"), record("v5", "repeated")).check(INSERTS);
+
+    assertPassed(verdict);
+    assertThat(verdict.figures().values())
+        .containsEntry("named", 2L)
+        .containsEntry("lost", 1L)
+        .containsEntry("records", 3L);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "v1, early, LOSS_UNANNOUNCED",
+    "v9@2#3, repeated, LOSS_UNANNOUNCED",
+    "v4, refused, RECORDED_OF_NOBODY",
+    "v4, invented, RECORDED_OF_NOBODY",
+    "v4, late, RECORDED_OF_NOBODY",
+    "v3, late, RECORDED_TWICE"
+  })
+  void check_wrongRecord_fails(String version, String value, Violation violation) {
+    assertThat(violations(checker(LATE, record(version, value)).check(INSERTS)))
+        .containsExactly(violation);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0, false", "1, true", "2, true", "3, false"})
+  void check_previewHasCount_mustFitHistory(long count, boolean fits) {
+    FailedRegion.Preview preview =
+        new FailedRegion.Preview(
+            new HybridTime(1, 0), OptionalLong.of(count), Optional.of(new HybridTime(3, 0)));
+    FailoverChecker checker =
+        new FailoverChecker(
+            new FailedRegion("a", 1, 3, preview, 100, 200),
+            new TreeMap<>(Map.of("b", List.of(LATE, record("v4", "unknown")))));
+
+    assertThat(checker.check(INSERTS) instanceof Verdict.Passed).isEqualTo(fits);
+  }
+
+  @Test
+  void check_regionLacksRecord_fails() {
+    FailoverChecker checker =
+        new FailoverChecker(REGION, new TreeMap<>(Map.of("a", List.of(), "b", List.of(LATE))));
+
+    assertThat(violations(checker.check(INSERTS))).containsExactly(Violation.RECORDS_DIFFER);
+  }
+
+  @Test
+  void check_heirIsSlowOrSilent_failsUnlessServerWasKilledOrOldHomeServes() {
+    History slow = history("0..11000000000 p1 add s=a v9@2#3");
+    History disturbed =
+        new History(
+            slow.provenance(), slow.operations(), List.of(new FaultEvent(101, "kill", "b", true)));
+
+    FailoverChecker fenced =
+        new FailoverChecker(
+            new FailedRegion("a", 1, 3, REGION.preview(), 100, 100), new TreeMap<>());
+
+    assertThat(violations(fenced.check(slow))).containsExactly(Violation.UNAVAILABLE);
+    assertThat(violations(checker().check(history("0..10 p1 add s=a v1"))))
+        .containsExactly(Violation.UNAVAILABLE);
+    assertPassed(fenced.check(disturbed));
+    assertPassed(checker().check(slow));
+  }
+
+  @Test
+  void survivors_missingElements_mustBeExactlyTheRecords() {
+    assertPassed(checkSet(checker(LATE), "early", "arrived", "repeated"));
+    assertThat(violations(checkSet(checker(), "early", "arrived", "repeated")))
+        .containsExactly(Violation.ELEMENT_LOST);
+    assertThat(violations(checkSet(checker(LATE), "early", "arrived", "late", "repeated")))
+        .containsExactly(Violation.ELEMENT_OF_A_REFUSAL);
+  }
+
+  @Test
+  void survivors_failedRegionServesUntilItsFence_areLinearizable() {
+    String lines =
+        """
+        0..10     p1 put s=early v1
+        20..30    p1 put s=late v3
+        40..50    p1 get s=late v3
+        60..70    p1 cas s=b if v1 miss v3
+        110..120  p2 get s=early v1
+        130..140  p2 put s=new v9@2#3
+        150..160  p1 get s=early v1
+        """;
+
+    assertPassed(checkRegister(checker(LATE), lines));
+    assertThat(violations(LinearizabilityChecker.ofRegisters(history(lines), SearchLimits.DEFAULT)))
+        .contains(Violation.NOT_LINEARIZABLE);
+    assertThat(violations(checkRegister(checker(LATE), lines + "210..220 p1 get s=early v1")))
+        .contains(Violation.NOT_LINEARIZABLE);
+  }
+
+  private static Verdict checkSet(FailoverChecker checker, String... elements) {
+    return SetChecker.check(checker.survivors(INSERTS), Map.of("s", List.of(elements)));
+  }
+
+  private static Verdict checkRegister(FailoverChecker checker, String lines) {
+    return LinearizabilityChecker.ofRegisters(
+        checker.survivors(history(lines)), SearchLimits.DEFAULT);
+  }
+
+  private static FailoverChecker checker(LateWrite... records) {
+    return new FailoverChecker(REGION, new TreeMap<>(Map.of("b", List.of(records))));
+  }
+
+  private static LateWrite record(String version, String value) {
+    return new LateWrite("s", version(version), Optional.of(value));
+  }
+}
