@@ -92,7 +92,7 @@ class RemovalSurveyTest {
         List.of(nodes));
   }
 
-  private static RegionEntry region(Region region, int origin) {
+  static RegionEntry region(Region region, int origin) {
     NodeEntry node = Places.node(region, 0).entry();
     return new RegionEntry(
         region,
@@ -101,13 +101,17 @@ class RemovalSurveyTest {
         new TreeMap<>(Map.of(node.id(), node)));
   }
 
-  private static NodeStatus node(Region region, ReplicaStatus... replicas) {
+  static NodeStatus node(Region region, ReplicaStatus... replicas) {
     return new NodeStatus(
         region, Places.node(region, 0).entry().id(), HlcTimestamp.MIN, List.of(replicas));
   }
 
   /** A follower with five rows of the lost region, and these frontiers of its partitions. */
   private static ReplicaStatus replica(int partition, long... frontiers) {
+    return replica(partition, /* receivedFreeze= */ 0, frontiers);
+  }
+
+  static ReplicaStatus replica(int partition, int receivedFreeze, long[] frontiers) {
     return new ReplicaStatus(
         partition,
         new ReplicaStatus.Leadership(1, false, Optional.empty()),
@@ -122,7 +126,8 @@ class RemovalSurveyTest {
                         new OriginPartition(LOST.origin(), i),
                         1,
                         new HlcTimestamp(frontiers[i]),
-                        Duration.ZERO))
+                        Duration.ZERO,
+                        receivedFreeze))
             .toList(),
         List.of(new ReplicaStatus.RowCount(TableName.parse("rows"), ASIA, 5)),
         new ReplicaStatus.Storage(0, 0, 0, 0),

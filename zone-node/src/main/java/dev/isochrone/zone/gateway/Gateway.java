@@ -107,8 +107,7 @@ public final class Gateway {
     this.locator = new RowLocator(localNode.region(), directory);
     this.writes = new ReplicatedWrites(localNode.region().region(), directory);
     this.regionReads = new RegionReads(directory, locator, this::read, forwarder);
-    this.replicaStaleness =
-        new ReplicaStaleness(localNode.region().region(), directory, clocks.clock());
+    this.replicaStaleness = new ReplicaStaleness(localNode, directory, clocks.clock());
     this.firstCopy = new FirstCopy(localNode.region().region(), directory, replicaStaleness);
     this.followerReads =
         new FollowerReads(localNode.region().region(), directory, replicas, replicaStaleness);

@@ -37,12 +37,14 @@ public final class ReplicaStaleness {
   private static final Optional<Duration> FRESH = Optional.of(Duration.ZERO);
 
   private final Region localRegion;
+  private final HomeFence fence;
   private final Supplier<Directory> directory;
   private final HybridClock clock;
   private final IdlePeriods idlePeriods = new IdlePeriods();
 
-  ReplicaStaleness(Region localRegion, Supplier<Directory> directory, HybridClock clock) {
-    this.localRegion = localRegion;
+  ReplicaStaleness(LocalNode localNode, Supplier<Directory> directory, HybridClock clock) {
+    this.localRegion = localNode.region().region();
+    this.fence = localNode.fence();
     this.directory = directory;
     this.clock = clock;
   }
@@ -85,8 +87,17 @@ public final class ReplicaStaleness {
   /** The regions of which a replica in this state may lack writes to the row. */
   private Collection<Region> writersOf(LocatedRow row, PartitionMetadata metadata) {
     return row.isHomed()
-        ? new Ownership(localRegion, row.directory(), metadata).writers(row.home())
+        ? writersOf(new Ownership(localRegion, row.directory(), metadata), row.home())
         : writersOf(row.table());
+  }
+
+  /** The same for the rows of a home. Any region may be the heir of one that is fenced. */
+  public Collection<Region> writersOf(Ownership ownership, Home home) {
+    Directory located = ownership.directory();
+    boolean isFenced =
+        home.region().equals(localRegion)
+            && fence.check(located.overrides().versions().current()).isPresent();
+    return isFenced ? located.regions().keySet() : ownership.writers(home);
   }
 
   /**

@@ -47,6 +47,7 @@ import dev.isochrone.zone.store.PartitionStore;
 import dev.isochrone.zone.store.StoreConfig;
 import dev.isochrone.zone.store.kv.MemoryEngine;
 import java.io.IOException;
+import java.lang.annotation.Target;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -77,6 +78,7 @@ final class GatewayFixture implements AutoCloseable {
   final PartitionReplica replica;
   final Gateway gateway;
   boolean isDiskFull;
+  HomeFence fence = HomeFence.NONE;
   long wallMillis = 1_000_000;
   final ResponseBatch responseBatch = new ResponseBatch();
   private Directory directory =
@@ -89,7 +91,7 @@ final class GatewayFixture implements AutoCloseable {
     replica.tick(); // Writes the preamble to the log.
     gateway =
         new Gateway(
-            new LocalNode(TwoRegions.SELF, region),
+            new LocalNode(TwoRegions.SELF, () -> region, version -> fence.check(version)),
             () -> directory,
             new Gateway.Clocks(clock, () -> 0, responseBatch),
             partition -> partition == 0 ? Optional.of(replica) : Optional.empty(),

@@ -1,0 +1,124 @@
+package dev.isochrone.zone.gateway;
+
+import static dev.isochrone.zone.gateway.GatewayFixture.DEADLINE;
+import static dev.isochrone.zone.gateway.GatewayFixture.LYON;
+import static dev.isochrone.zone.gateway.GatewayFixture.done;
+import static dev.isochrone.zone.gateway.GatewayFixture.header;
+import static dev.isochrone.zone.gateway.GatewayFixture.refusal;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.Origin;
+import dev.isochrone.model.refusal.Refusal;
+import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.model.request.Condition;
+import dev.isochrone.model.request.Consistency;
+import dev.isochrone.model.request.KeyForm;
+import dev.isochrone.model.request.WriteAnswer;
+import dev.isochrone.model.request.WriteRequest;
+import dev.isochrone.wire.failover.UnreceivedQuery;
+import dev.isochrone.wire.failover.UnreceivedWrites;
+import dev.isochrone.zone.TwoRegions;
+import dev.isochrone.zone.failover.UnreceivedCounter;
+import dev.isochrone.zone.partition.LinkedOutbox;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** A node of a region that may be failed over. */
+class GatewayFailoverTest {
+  private static final Refusal FENCED = Refusal.of(RefusalCode.NOT_CONFIRMED, "no lease");
+
+  private GatewayFixture node;
+
+  @BeforeEach
+  void open() throws IOException {
+    node = GatewayFixture.open();
+  }
+
+  @AfterEach
+  void close() {
+    node.close();
+  }
+
+  @Test
+  void fenced_refusesWritesAndStrongReads_butNotMultiMasterWrites() {
+    node.fence = version -> Optional.of(FENCED);
+
+    assertThat(refusal(node.write(LYON, header()))).isEqualTo(FENCED);
+    assertThat(refusal(node.read(LYON, Consistency.STRONG, header()))).isEqualTo(FENCED);
+    assertThat(done(node.read(LYON, Consistency.EVENTUAL, header())).document()).isEmpty();
+    visit();
+  }
+
+  @Test
+  void write_leaseRunsOutWhileItIsLogged_isUnknown() {
+    node.fence =
+        version ->
+            node.replica.metadata().outbox().last() == 0 ? Optional.empty() : Optional.of(FENCED);
+
+    assertThat(refusal(node.write(LYON, header())).code()).isEqualTo(RefusalCode.OUTCOME_UNKNOWN);
+  }
+
+  @Test
+  void staleness_fenced_countsThePossibleHeirs() {
+    done(node.replica.receive(GatewayFixture.closedIn(new Origin(2), node.wallMillis - 5_000)));
+    node.fence = version -> Optional.of(FENCED);
+
+    assertThat(done(node.read(LYON, Consistency.EVENTUAL, header())).header().staleness())
+        .contains(Duration.ofSeconds(5));
+  }
+
+  @Test
+  void count_namesTheWritesOfInheritedTablesAfterTheHeirsPosition() {
+    done(node.write("FR/1", header()));
+    done(node.write("FR/2", header()));
+    WriteAnswer last = done(node.write("FR/3", header()));
+    visit();
+
+    HlcTimestamp newest = last.header().version().orElseThrow().stamp().at();
+    assertThat(count(Map.of(0, 1L)))
+        .isEqualTo(new UnreceivedWrites(Map.of(1, new UnreceivedWrites.Writes(2, newest)), true));
+    assertThat(count(Map.of(0, 9L))).isEqualTo(new UnreceivedWrites(Map.of(), true));
+    assertThat(count(Map.of(7, 1L)).isComplete()).isFalse();
+  }
+
+  @Test
+  void count_outboxNoLongerHasAllChanges_isIncomplete() {
+    done(node.write("FR/1", header()));
+    done(node.write("FR/2", header()));
+    node.replica.recordAck(new Origin(2), 1);
+
+    UnreceivedWrites counted = count(Map.of(0, 0L));
+
+    assertThat(counted.isComplete()).isFalse();
+    assertThat(counted.byTable().values())
+        .extracting(UnreceivedWrites.Writes::count)
+        .containsExactly(1L);
+  }
+
+  private UnreceivedWrites count(Map<Integer, Long> positions) {
+    return UnreceivedCounter.count(
+        node.gateway.directory(),
+        new LinkedOutbox(node.replica, () -> false).withoutCopies(),
+        List.of(new UnreceivedQuery.Heir(TwoRegions.ASIA, Set.of(1), positions)),
+        DEADLINE);
+  }
+
+  private void visit() {
+    WriteRequest request =
+        WriteRequest.of(
+            header(),
+            GatewayFixture.VISITS,
+            new KeyForm.Text("1"),
+            Optional.of(GatewayFixture.CITY),
+            Condition.None.NONE);
+    done(node.gateway.write(request, DEADLINE));
+  }
+}
