@@ -74,8 +74,8 @@ public enum RefusalCode {
   NOT_CONFIRMED(
       204,
       LATER,
-      "No majority of the replicas confirmed that the leader still leads.",
-      "Try again; check the zones of the home region."),
+      "No majority of the replicas confirmed that the leader still leads, or the node can't rule out a failover of its region.",
+      "Try again; check the zones of the home region and, with region leases, the controllers."),
   HOME_UNREACHABLE(
       205,
       LATER,
