@@ -97,7 +97,6 @@ public final class ScanManager implements AutoCloseable {
    * @return the scan, which the caller must close; never completes exceptionally
    */
   public CompletableFuture<Outcome<Scan>> open(ScanRequest request, Consumer<Refusal> onEnd) {
-    int homeVersion = context.gateway().directory().overrides().versions().current();
     Outcome<LocatedScan> located = router.locate(request);
     if (located instanceof Outcome.Refused<LocatedScan> refused) {
       return CompletableFuture.completedFuture(refused.as());
@@ -110,11 +109,12 @@ public final class ScanManager implements AutoCloseable {
     if (!scanPermits.tryAcquire()) {
       return CompletableFuture.completedFuture(Outcome.refused(tooMany()));
     }
-    return open(scan, ((Outcome.Done<ServingReplica>) serving).value(), homeVersion, onEnd);
+    return open(scan, ((Outcome.Done<ServingReplica>) serving).value(), onEnd);
   }
 
   private CompletableFuture<Outcome<Scan>> open(
-      LocatedScan scan, ServingReplica serving, int homeVersion, Consumer<Refusal> onEnd) {
+      LocatedScan scan, ServingReplica serving, Consumer<Refusal> onEnd) {
+    int homeVersion = scan.directory().overrides().versions().current();
     HomeFence fence =
         scan.table().placement().locality().isHomed()
             ? context.localNode().fence()

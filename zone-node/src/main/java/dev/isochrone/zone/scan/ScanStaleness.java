@@ -197,7 +197,8 @@ final class ScanStaleness {
     }
     Ownership ownership = new Ownership(localRegion(), directory, metadata);
     Set<Region> writers = new TreeSet<>();
-    homes(scan, directory).forEach(home -> writers.addAll(ownership.writers(home)));
+    homes(scan, directory)
+        .forEach(home -> writers.addAll(replicaStaleness().writersOf(ownership, home)));
     return writers;
   }
 
