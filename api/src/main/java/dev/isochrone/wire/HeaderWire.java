@@ -42,7 +42,8 @@ public final class HeaderWire {
           .setExpectedTableId(routedBy.tableId())
           .setRuleVersion(routedBy.ruleVersion())
           .setHomeEpoch(routedBy.homeEpoch())
-          .setRepeatsUnknown(routedBy.repeatsUnknown());
+          .setRepeatsUnknown(routedBy.repeatsUnknown())
+          .setFollowsMoves(routedBy.followsMoves());
     }
     if (header.session().isPresent()) {
       SessionSequence sequence = header.session().get();
@@ -113,7 +114,8 @@ public final class HeaderWire {
             "required if home_epoch or expected_table_id is set");
     return rule == 0
         ? Optional.empty()
-        : Optional.of(new RoutedBy(table, rule, epoch, header.getRepeatsUnknown()));
+        : Optional.of(
+            new RoutedBy(table, rule, epoch, header.getRepeatsUnknown(), header.getFollowsMoves()));
   }
 
   private static Optional<SessionSequence> session(

@@ -29,7 +29,8 @@ record Preambles(RegionEntry region, boolean hasControllers) {
         directory.tables().values().stream().map(Preambles::rule).toList(),
         hasControllers ? directory.lastTableId() : 0,
         directory.departures(),
-        directory.overrides().versions());
+        directory.overrides().versions(),
+        directory.overrides().versions().failovers().getOrDefault(region.region(), 0));
   }
 
   /** The regions that receive this one's changes. */

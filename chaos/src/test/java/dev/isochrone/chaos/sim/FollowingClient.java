@@ -300,7 +300,8 @@ final class FollowingClient {
   private static RequestHeader header(
       Home home, boolean isUnknown, Optional<SessionSequence> sequence) {
     RequestHeader.RoutedBy routedBy =
-        new RequestHeader.RoutedBy(Tables.HOMED, home.ruleVersion(), home.epoch(), isUnknown);
+        new RequestHeader.RoutedBy(
+            Tables.HOMED, home.ruleVersion(), home.epoch(), isUnknown, /* followsMoves= */ true);
     return new RequestHeader(
         "r-1", Optional.empty(), /* noForward= */ true, Optional.of(routedBy), sequence);
   }

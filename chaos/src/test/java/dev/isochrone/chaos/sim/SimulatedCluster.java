@@ -200,7 +200,8 @@ final class SimulatedCluster {
             ActiveRule.multiMaster(Tables.VECTOR, 1, 1, ConflictPolicy.VECTOR)),
         /* lastTableId= */ 0,
         departuresFor(partition.region(), known.departures()),
-        known.homes());
+        known.homes(),
+        known.homes().failovers().getOrDefault(partition.region().peer().region(), 0));
   }
 
   List<Departure> departuresFor(SimulatedRegion region, List<Departure> departures) {

@@ -73,7 +73,8 @@ public record Route(
    * request that was routed by other versions.
    */
   public RoutedBy routedBy() {
-    return new RoutedBy(table.id(), rowPlace.home().ruleVersion(), rowPlace.home().epoch());
+    return new RoutedBy(table.id(), rowPlace.home().ruleVersion(), rowPlace.home().epoch())
+        .followingMoves();
   }
 
   /** The replicas of the row's partition in the region that serves this client. */

@@ -85,7 +85,8 @@ public record ScanRoute(
       IntSupplier rotation) {
     Region home = partitionKey.home().region();
     RoutedBy routedBy =
-        new RoutedBy(table.id(), table.versions().rule(), partitionKey.home().epoch());
+        new RoutedBy(table.id(), table.versions().rule(), partitionKey.home().epoch())
+            .followingMoves();
     if (level.isNearElseHome() || level.consistency() == Consistency.EVENTUAL) {
       List<Endpoint> nearest =
           routes.nearestFirst(table, home, partitionKey.slot(), rotation.getAsInt());

@@ -1,6 +1,7 @@
 package dev.isochrone.model.request;
 
 import dev.isochrone.model.Region;
+import dev.isochrone.model.table.HomeVersions;
 import java.util.Optional;
 
 /**
@@ -31,16 +32,26 @@ public record RequestHeader(
    *     unknown
    * @param repeatsUnknown whether an earlier attempt of this write has an unknown outcome. If the
    *     row has moved since, its former home says whether that attempt took effect
+   * @param followsMoves whether the caller's directory shows it every move. That of the first
+   *     release doesn't, so such callers keep an old epoch for rows that are back at their home
    */
-  public record RoutedBy(int tableId, int ruleVersion, int homeEpoch, boolean repeatsUnknown) {
+  public record RoutedBy(
+      int tableId, int ruleVersion, int homeEpoch, boolean repeatsUnknown, boolean followsMoves) {
     /** Creates the routing of a first attempt. */
     public RoutedBy(int tableId, int ruleVersion, int homeEpoch) {
-      this(tableId, ruleVersion, homeEpoch, /* repeatsUnknown= */ false);
+      this(tableId, ruleVersion, homeEpoch, /* repeatsUnknown= */ false, /* followsMoves= */ false);
     }
 
     /** The same routing after an attempt with an unknown outcome. */
     public RoutedBy repeatingUnknown() {
-      return new RoutedBy(tableId, ruleVersion, homeEpoch, /* repeatsUnknown= */ true);
+      return new RoutedBy(
+          tableId, ruleVersion, homeEpoch, /* repeatsUnknown= */ true, followsMoves);
+    }
+
+    /** The same routing by a caller that sees every move. */
+    public RoutedBy followingMoves() {
+      return new RoutedBy(
+          tableId, ruleVersion, homeEpoch, repeatsUnknown, /* followsMoves= */ true);
     }
 
     /** Creates the routing of a caller that does not name the table's id. */
@@ -82,6 +93,21 @@ public record RequestHeader(
       boolean noForward,
       Optional<RoutedBy> routedBy) {
     this(requestId, callerRegion, noForward, routedBy, Optional.empty());
+  }
+
+  /**
+   * Whether the caller's routing is valid for a row with this epoch. An older epoch is, if the
+   * caller can't see all moves, unless the request would be forwarded to a home that the caller did
+   * not choose.
+   */
+  public boolean isRoutedFor(int ruleVersion, int homeEpoch) {
+    if (routedBy.isEmpty()) {
+      return true;
+    }
+    RoutedBy by = routedBy.get();
+    boolean mayMissMove = !by.followsMoves() && noForward && homeEpoch >= HomeVersions.FIRST;
+    return by.ruleVersion() == ruleVersion
+        && (by.homeEpoch() == homeEpoch || (mayMissMove && by.homeEpoch() < homeEpoch));
   }
 
   /** The request id as text, as it appears in logs. */

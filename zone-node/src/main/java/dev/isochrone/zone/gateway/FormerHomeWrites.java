@@ -31,7 +31,7 @@ final class FormerHomeWrites {
         && header.session().isPresent()
         && header
             .routedBy()
-            .filter(by -> by.repeatsUnknown() && by.homeEpoch() < lostAt)
+            .filter(by -> by.repeatsUnknown() && by.followsMoves() && by.homeEpoch() < lostAt)
             .isPresent()
         && !row.directory().overrides().versions().isForced(region, lostAt);
   }

@@ -296,7 +296,13 @@ public final class Gateway {
     refusal =
         isAtFormerHome
             ? FormerHomeWrites.checkFrozen(localRegion(), first, replica.get().metadata())
-            : firstCopy.checkWrite(row, replica.get()).or(() -> row.checkOwned(replica.get()));
+            : firstCopy
+                .checkWrite(row, replica.get())
+                .or(() -> row.checkOwned(replica.get()))
+                .or(
+                    () ->
+                        row.checkSessionAfterMove(
+                            header, replica.get(), clocks.clock().offsetMax()));
     refusal = refusal.or(() -> fenced.check(row));
     if (refusal.isPresent()) {
       return completed(Outcome.refused(refusal.get()));

@@ -1,5 +1,6 @@
 package dev.isochrone.zone.gateway;
 
+import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
@@ -13,6 +14,7 @@ import dev.isochrone.placement.RowPlace;
 import dev.isochrone.zone.partition.HomeRefusals;
 import dev.isochrone.zone.partition.Ownership;
 import dev.isochrone.zone.partition.PartitionReplica;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -59,6 +61,23 @@ record LocatedRow(Directory directory, TableSpec table, RowPlace place, Partitio
         : Optional.empty();
   }
 
+  /**
+   * Refuses a write that a former home may have applied already: its caller names no home, so the
+   * write may have been forwarded there, and its session is older than the move.
+   *
+   * @param offsetMax of the clock that dated the session
+   */
+  Optional<Refusal> checkSessionAfterMove(
+      RequestHeader header, PartitionReplica leader, Duration offsetMax) {
+    if (header.routedBy().isPresent() || header.session().isEmpty() || home().former().isEmpty()) {
+      return Optional.empty();
+    }
+    HlcTimestamp moved = new Ownership(home().region(), directory, leader.metadata()).lastFreeze();
+    return header.session().get().opened().millis() > moved.millis() + offsetMax.toMillis()
+        ? Optional.empty()
+        : Optional.of(HomeRefusals.SESSION_BEFORE_MOVE);
+  }
+
   /** Refuses a caller that knows of a move that this node does not. */
   Optional<Refusal> checkNotBehind(RequestHeader header) {
     return header
@@ -82,7 +101,7 @@ record LocatedRow(Directory directory, TableSpec table, RowPlace place, Partitio
   private Optional<Refusal> checkSameRouting(RequestHeader header) {
     return header
         .routedBy()
-        .filter(by -> by.ruleVersion() != home().ruleVersion() || by.homeEpoch() != home().epoch())
+        .filter(by -> !header.isRoutedFor(home().ruleVersion(), home().epoch()))
         .map(
             by ->
                 Refusal.of(

@@ -348,8 +348,17 @@ public sealed interface Command {
     }
   }
 
-  /** Refuses later writes of rows with a home that an older home version routed: docs/adr/0035. */
-  record FreezeHomes(int homeVersion, boolean hasFailovers) implements Command {
+  /**
+   * Refuses later writes of rows with a home that an older home version routed: docs/adr/0035.
+   *
+   * @param failedOverAt the version of this region's open failover; 0 if it has none
+   */
+  record FreezeHomes(int homeVersion, boolean hasFailovers, int failedOverAt) implements Command {
+    /** The freeze in a region that is not failed over. */
+    public FreezeHomes(int homeVersion, boolean hasFailovers) {
+      this(homeVersion, hasFailovers, 0);
+    }
+
     /** The freeze of a version that marks no failover. */
     public FreezeHomes(int homeVersion) {
       this(homeVersion, /* hasFailovers= */ false);

@@ -87,7 +87,10 @@ final class CommandCodec {
             case KEEP_UNDECIDED -> new Command.KeepUndecided();
             case HAND_OVER -> new Command.HandOver(rows(body));
             case FREEZE, FREEZE_WITH_FAILOVERS ->
-                new Command.FreezeHomes(body.nonNegativeInt("home version"), kind != FREEZE);
+                new Command.FreezeHomes(
+                    body.nonNegativeInt("home version"),
+                    kind != FREEZE,
+                    kind == FREEZE || body.remaining() == 0 ? 0 : body.nonNegativeInt("failover"));
             case CLASSIFIED_REMOTE -> classifiedRemote(body);
             case SETTLE -> settle(body);
             default -> throw new FormatException(Problem.NEWER_FORMAT, "command of kind " + kind);
@@ -318,9 +321,10 @@ final class CommandCodec {
 
     @Override
     public Bytes freeze(Command.FreezeHomes freeze) {
+      ByteWriter out = new ByteWriter().u32(freeze.homeVersion());
       return framed(
           freeze.hasFailovers() ? FREEZE_WITH_FAILOVERS : FREEZE,
-          new ByteWriter().u32(freeze.homeVersion()));
+          freeze.failedOverAt() == 0 ? out : out.u32(freeze.failedOverAt()));
     }
 
     @Override

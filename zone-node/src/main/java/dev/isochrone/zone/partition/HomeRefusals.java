@@ -30,6 +30,12 @@ public final class HomeRefusals {
           RefusalCode.HOME_MOVED,
           "the row has another home now, and no attempt of this write took effect here; refresh the directory");
 
+  /** For a write in a session that the row's former home may know. */
+  public static final Refusal SESSION_BEFORE_MOVE =
+      Refusal.of(
+          RefusalCode.SESSION_EXPIRED,
+          "the row has moved, and its new home can't tell what this session wrote before; open a new one");
+
   private HomeRefusals() {}
 
   /** For requests at a new home that still lacks writes of a former one. */

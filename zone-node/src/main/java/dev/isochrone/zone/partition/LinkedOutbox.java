@@ -174,7 +174,7 @@ public final class LinkedOutbox implements PeerAckListener {
     @Override
     public OutboxSlice read(long from, int bytesMax) {
       OutboxSlice slice = readChanges(from, bytesMax);
-      return slice.with(replica.metadata().tables().freeze());
+      return slice.with(metadataOf(slice).tables().freeze());
     }
 
     private OutboxSlice readChanges(long from, int bytesMax) {
@@ -214,15 +214,21 @@ public final class LinkedOutbox implements PeerAckListener {
      */
     private OutboxSlice withTime(OutboxSlice slice, Lineage lineage) {
       long to = slice.to() - lineage.offset();
-      PartitionMetadata metadata = replica.metadata();
-      while (metadata.outbox().last() < to) { // Apply publishes them right after the changes.
-        LockSupport.parkNanos(METADATA_WAIT_NANOS);
-        metadata = replica.metadata();
-      }
-      return to > endOfCopy(metadata)
+      return to > endOfCopy(metadataOf(slice))
           ? slice
           : new OutboxSlice(
               slice.from(), slice.to(), slice.endsInsideEntry(), HlcTimestamp.MIN, slice.changes());
+    }
+
+    /** Metadata that covers the slice's changes. Apply publishes it right after them. */
+    private PartitionMetadata metadataOf(OutboxSlice slice) {
+      PartitionMetadata metadata = replica.metadata();
+      while (!slice.closed().equals(HlcTimestamp.MIN)
+          && metadata.outbox().last() < slice.to() - metadata.lineage().offset()) {
+        LockSupport.parkNanos(METADATA_WAIT_NANOS);
+        metadata = replica.metadata();
+      }
+      return metadata;
     }
 
     /** The last sequence of the peer's copy; -1 if it gets none. */

@@ -20,6 +20,7 @@ import java.util.TreeSet;
  *
  * @param lastTableId tables up to this id that have no rule here were dropped; 0: unknown
  * @param homeVersions the log must freeze the current one
+ * @param failedOverAt the version of the open failover of the partition's region; 0 if it has none
  */
 public record LogPreamble(
     PartitionIdentity identity,
@@ -27,7 +28,8 @@ public record LogPreamble(
     List<ActiveRule> rules,
     int lastTableId,
     List<Departure> departures,
-    HomeVersions homeVersions) {
+    HomeVersions homeVersions,
+    int failedOverAt) {
   public LogPreamble {
     peers = List.copyOf(peers);
     rules = List.copyOf(rules);
@@ -41,7 +43,7 @@ public record LogPreamble(
       List<ActiveRule> rules,
       int lastTableId,
       List<Departure> departures) {
-    this(identity, peers, rules, lastTableId, departures, HomeVersions.NONE);
+    this(identity, peers, rules, lastTableId, departures, HomeVersions.NONE, 0);
   }
 
   /** A preamble that does not say which tables were dropped and which regions departed. */
@@ -99,7 +101,8 @@ public record LogPreamble(
         .forEach(departure -> commands.add(new Command.Depart(departure)));
     if (metadata.tables().freeze().homeVersion() < homeVersions.current()) {
       commands.add(
-          new Command.FreezeHomes(homeVersions.current(), !homeVersions.failovers().isEmpty()));
+          new Command.FreezeHomes(
+              homeVersions.current(), !homeVersions.failovers().isEmpty(), failedOverAt));
     }
     return commands;
   }

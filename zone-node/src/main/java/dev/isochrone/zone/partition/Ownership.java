@@ -1,5 +1,6 @@
 package dev.isochrone.zone.partition;
 
+import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.table.HomeVersions;
@@ -69,6 +70,15 @@ public record Ownership(Region region, Directory directory, PartitionMetadata me
       heard = Math.max(heard, cursor.heardFreeze());
     }
     return heard > versions().current();
+  }
+
+  /** A time after all writes that the replica has got from former homes. */
+  public HlcTimestamp lastFreeze() {
+    HlcTimestamp last = metadata.tables().freeze().at();
+    for (Cursor cursor : metadata.tables().cursors().values()) {
+      last = last.max(cursor.freezes().received().at());
+    }
+    return last;
   }
 
   /** Whether no write that the former home took before this version can change the rows here. */

@@ -457,6 +457,9 @@ public final class PartitionState {
       if (identity.isEmpty()) {
         return refused(RefusalCode.NOT_READY, "the partition is not initialized yet");
       }
+      if (command.failedOverAt() > freeze.homeVersion()) {
+        sessions.forgetResults(); // The heir may lack these writes, so no retry is told "done".
+      }
       freeze =
           freeze.later(new Freeze(command.homeVersion(), time.closed(), command.hasFailovers()));
       return ApplyResult.Acknowledged.NOTED;

@@ -260,7 +260,9 @@ final class ScanRouter {
         .filter(
             by ->
                 by.ruleVersion() != rule
-                    || scan.home().filter(home -> home.epoch() != by.homeEpoch()).isPresent())
+                    || scan.home()
+                        .filter(home -> !scan.request().header().isRoutedFor(rule, home.epoch()))
+                        .isPresent())
         .map(
             by ->
                 Refusal.of(

@@ -184,6 +184,18 @@ public final class SessionTable {
     }
   }
 
+  /** Drops all results. Their sequences are refused from now on, like those that were confirmed. */
+  public void forgetResults() {
+    for (Session session : live.values()) {
+      if (!session.results.isEmpty()) {
+        raiseFloor(session, session.results.lastKey() + 1);
+        updateDigest(session);
+        session.isChanged = true;
+        changed.add(session.id);
+      }
+    }
+  }
+
   /** Completes a log entry with this timestamp, and ends idle sessions. */
   public void endEntry(HlcTimestamp at) {
     usedByEntry.sort(Comparator.comparingLong(session -> session.id));

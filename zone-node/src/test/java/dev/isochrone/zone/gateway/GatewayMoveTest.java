@@ -62,7 +62,7 @@ import org.junit.jupiter.api.Test;
  */
 class GatewayMoveTest {
   private static final int VERSION = HomeVersions.FIRST;
-  private static final RoutedBy BEFORE = new RoutedBy(1, 1);
+  private static final RoutedBy BEFORE = new RoutedBy(1, 1).followingMoves();
 
   private static final ReadLevel STRONG = ReadLevel.of(Consistency.STRONG);
   private static final ReadLevel RECENT = ReadLevel.within(Duration.ofSeconds(1));
@@ -295,6 +295,60 @@ class GatewayMoveTest {
     learnOf(
         new HomeOverrides(
             secret, new TreeMap<>(Map.of(cities.id(), moved)), new HomeVersions(VERSION, failed)));
+  }
+
+  @Test
+  void repeatedWrite_afterTheFailoverHasEnded_isNotConfirmed() {
+    OpenedSession session = node.openSession();
+    done(node.write(LYON, attempt(session, 1, BEFORE)));
+    done(node.replica.record(new Command.FreezeHomes(VERSION, /* hasFailovers= */ true, VERSION)));
+    learnOfMove("FR", EU, ASIA);
+
+    assertThat(code(node.write(LYON, attempt(session, 1, BEFORE.repeatingUnknown()))))
+        .isEqualTo(RefusalCode.ANSWER_FORGOTTEN);
+  }
+
+  @Test
+  void newHome_whileLaterFreezesOutrunTheLink_getsItsRows() {
+    learnOfMove("IN", ASIA, EU);
+    receiveFromAll(at(-30), new Freeze(VERSION, at(-20)));
+    assertIsMoving(DELHI);
+
+    receiveFromAll(at(-20), new Freeze(VERSION + 1, at(-10)));
+
+    assertThat(done(node.write(DELHI, header())).header().home().region()).isEqualTo(EU);
+  }
+
+  @Test
+  void newHome_callerOfTheFirstRelease_isServedWithAnOlderEpoch() {
+    learnOfMove("IN", ASIA, EU);
+    receiveFromAll(at(0), new Freeze(VERSION, at(0)));
+    OpenedSession session = node.openSession();
+
+    assertThat(code(node.write(DELHI, attempt(session, 1, BEFORE))))
+        .isEqualTo(RefusalCode.RULE_CHANGED);
+    assertThat(
+            done(node.write(DELHI, attempt(session, 1, new RoutedBy(1, 1))))
+                .header()
+                .home()
+                .region())
+        .isEqualTo(EU);
+  }
+
+  @Test
+  void newHome_unroutedWriteInAnOlderSession_isRefused() {
+    OpenedSession older = node.openSession();
+    learnOfMove("IN", ASIA, EU);
+    receiveFromAll(at(0), new Freeze(VERSION, at(0)));
+    node.wallMillis += 1_000;
+
+    assertThat(code(node.write(DELHI, GatewayFixture.inSession(older, 1))))
+        .isEqualTo(RefusalCode.SESSION_EXPIRED);
+    assertThat(
+            done(node.write(DELHI, GatewayFixture.inSession(node.openSession(), 1)))
+                .header()
+                .version())
+        .isPresent();
   }
 
   private void assertIsMoving(String key) {

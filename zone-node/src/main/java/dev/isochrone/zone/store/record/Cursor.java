@@ -12,8 +12,6 @@ import dev.isochrone.model.row.Freeze;
  * @param layoutVersion layout version of the origin region, as of its last batch
  * @param partitions number of partitions of the origin region, as of its last batch
  * @param settled every peer of the origin has applied its outbox up to this sequence
- * @param heardFreeze the greatest home version that it is known to have frozen
- * @param receivedFreeze the greatest one whose earlier changes have all arrived
  */
 public record Cursor(
     long sequence,
@@ -21,14 +19,13 @@ public record Cursor(
     long layoutVersion,
     int partitions,
     long settled,
-    int heardFreeze,
-    int receivedFreeze) {
+    Freezes freezes) {
   public static final Cursor NONE = new Cursor(0, HlcTimestamp.MIN, 0, 0, 0);
 
   /** The cursor of a partition that has frozen no version. */
   public Cursor(
       long sequence, HlcTimestamp frontier, long layoutVersion, int partitions, long settled) {
-    this(sequence, frontier, layoutVersion, partitions, settled, 0, 0);
+    this(sequence, frontier, layoutVersion, partitions, settled, Freezes.NONE);
   }
 
   /** The cursor after a batch that leaves no gap. */
@@ -36,14 +33,45 @@ public record Cursor(
     // A former leader may still send a part of what this partition has; its time says nothing.
     boolean isOutdated = batch.interval().to() < sequence;
     HlcTimestamp reached = isOutdated ? frontier : frontier.max(batch.closed());
-    Freeze freeze = batch.freeze();
     return new Cursor(
         Math.max(sequence, batch.interval().to()),
         reached,
         batch.source().layoutVersion(),
         batch.source().partitions(),
         Math.max(settled, batch.settled()),
-        Math.max(heardFreeze, freeze.homeVersion()),
-        Math.max(receivedFreeze, freeze.at().isAfter(reached) ? 0 : freeze.homeVersion()));
+        freezes.after(batch.freeze(), reached));
+  }
+
+  /** The greatest home version that the partition is known to have frozen. */
+  public int heardFreeze() {
+    return freezes.heard();
+  }
+
+  /** The greatest home version whose earlier changes have all arrived. */
+  public int receivedFreeze() {
+    return freezes.received().homeVersion();
+  }
+
+  /**
+   * What is known of the other partition's freezes.
+   *
+   * @param awaited the first one that was named after {@code received}, or that one itself. Batches
+   *     name only the newest, which a link with a backlog may never reach
+   */
+  public record Freezes(int heard, Freeze awaited, Freeze received) {
+    public static final Freezes NONE = new Freezes(0, Freeze.NONE, Freeze.NONE);
+
+    Freezes after(Freeze named, HlcTimestamp frontier) {
+      if (named.homeVersion() <= received.homeVersion() && awaited.equals(received)) {
+        return this;
+      }
+      Freeze reached = awaited.at().isAfter(frontier) ? received : awaited;
+      reached = named.at().isAfter(frontier) ? reached : reached.later(named);
+      boolean isStillAwaited = awaited.homeVersion() > reached.homeVersion();
+      return new Freezes(
+          Math.max(heard, named.homeVersion()),
+          isStillAwaited ? awaited : reached.later(named),
+          reached);
+    }
   }
 }

@@ -6,6 +6,7 @@ import dev.isochrone.model.bytes.ByteWriter;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.model.bytes.FormatException.Problem;
+import dev.isochrone.model.row.Freeze;
 import dev.isochrone.model.row.OriginPartition;
 import dev.isochrone.zone.store.kv.ColumnFamily;
 import dev.isochrone.zone.store.kv.KvChange;
@@ -115,7 +116,8 @@ record MapStore<K extends Comparable<K>, V>(
     out.u64(cursor.sequence()).hlc(cursor.frontier());
     out.u64(cursor.layoutVersion()).u32(cursor.partitions()).u64(cursor.settled());
     if (cursor.heardFreeze() > 0) { // The first release can't read these.
-      out.u32(cursor.heardFreeze()).u32(cursor.receivedFreeze());
+      cursor.freezes().awaited().write(out.u32(cursor.heardFreeze()));
+      cursor.freezes().received().write(out);
     }
   }
 
@@ -126,8 +128,10 @@ record MapStore<K extends Comparable<K>, V>(
         in.nonNegativeLong("layout version"),
         in.nonNegativeInt("origin partitions"),
         in.nonNegativeLong("settled"),
-        in.remaining() == 0 ? 0 : in.nonNegativeInt("heard freeze"),
-        in.remaining() == 0 ? 0 : in.nonNegativeInt("received freeze"));
+        in.remaining() == 0
+            ? Cursor.Freezes.NONE
+            : new Cursor.Freezes(
+                in.nonNegativeInt("heard freeze"), Freeze.read(in), Freeze.read(in)));
   }
 
   private static void write(ByteWriter out, PeerProgress peer) {
