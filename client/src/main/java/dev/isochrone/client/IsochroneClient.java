@@ -1,7 +1,6 @@
 package dev.isochrone.client;
 
 import dev.isochrone.api.v1.ClusterGrpc;
-import dev.isochrone.api.v1.ConflictsGrpc;
 import dev.isochrone.api.v1.LinksGrpc;
 import dev.isochrone.api.v1.StatusRequest;
 import dev.isochrone.client.routing.Route;
@@ -10,7 +9,6 @@ import dev.isochrone.hlc.Ticker;
 import dev.isochrone.hlc.TimeLimit;
 import dev.isochrone.model.NodeId;
 import dev.isochrone.model.Region;
-import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
@@ -32,11 +30,6 @@ import dev.isochrone.wire.cluster.NodeStatus;
 import dev.isochrone.wire.cluster.RowLocationQuery;
 import dev.isochrone.wire.cluster.StatusWire;
 import dev.isochrone.wire.cluster.Whereabouts;
-import dev.isochrone.wire.conflict.Conflict;
-import dev.isochrone.wire.conflict.ConflictListQuery;
-import dev.isochrone.wire.conflict.ConflictPage;
-import dev.isochrone.wire.conflict.ConflictQuery;
-import dev.isochrone.wire.conflict.ConflictsWire;
 import dev.isochrone.wire.grpc.Address;
 import dev.isochrone.wire.grpc.ChannelConfig;
 import dev.isochrone.wire.grpc.Channels;
@@ -371,25 +364,8 @@ public final class IsochroneClient implements AutoCloseable {
             .send(servers));
   }
 
-  ConflictPage conflicts(TableName table, Bytes from, int max) throws RefusedException {
-    return join(
-        failoverCall(
-                ConflictsGrpc.getListMethod(),
-                ConflictsWire.toProto(
-                    new ConflictListQuery(newHeader(), table, from, Math.max(0, max))),
-                ConflictsWire::fromProto,
-                newDeadline())
-            .send(servingNodes(table)));
-  }
-
-  Optional<Conflict> conflict(TableName table, Bytes id) throws RefusedException {
-    return join(failoverCall(
-                ConflictsGrpc.getShowMethod(),
-                ConflictsWire.toProto(new ConflictQuery(newHeader(), table, id)),
-                ConflictsWire::fromProto,
-                newDeadline())
-            .send(servingNodes(table)))
-        .conflict();
+  ConflictCalls conflicts(TableName table) {
+    return new ConflictCalls(this, dispatcher.directories(), table);
   }
 
   /**
@@ -407,7 +383,7 @@ public final class IsochroneClient implements AutoCloseable {
         .toList();
   }
 
-  private RequestHeader newHeader() {
+  RequestHeader newHeader() {
     return new RequestHeader(
         dispatcher.requestIds().get(),
         dispatcher.callerRegion(),

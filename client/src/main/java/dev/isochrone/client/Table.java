@@ -15,6 +15,7 @@ import dev.isochrone.model.request.RowWrite;
 import dev.isochrone.model.request.WriteAnswer;
 import dev.isochrone.model.request.WriteConcern;
 import dev.isochrone.model.request.WriteRequest;
+import dev.isochrone.model.row.Settlement;
 import dev.isochrone.model.scan.ScanRange;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.wire.cluster.Whereabouts;
@@ -430,12 +431,29 @@ public final class Table {
    * @param max maximum number of conflicts; 0: the node decides
    */
   public ConflictPage conflicts(Bytes from, int max) throws RefusedException {
-    return client.conflicts(name, from, max);
+    return client.conflicts(name).list(from, max);
   }
 
   /** Returns a conflict by its {@link Conflict#id}; empty if the node does not know it. */
   public Optional<Conflict> conflict(Bytes id) throws RefusedException {
-    return client.conflict(name, id);
+    return client.conflicts(name).show(id);
+  }
+
+  /**
+   * Replays or drops a lost version; a second call changes nothing. Empty if the record is gone.
+   *
+   * @throws RefusedException {@code CONDITION_FAILED} if the row has changed, or the conflict was
+   *     withdrawn or settled otherwise
+   */
+  public Optional<Conflict> settle(Conflict conflict, Settlement settlement)
+      throws RefusedException, InterruptedException {
+    return client.conflicts(name).settle(conflict, settlement);
+  }
+
+  /** Settles all open conflicts one after the other, the oldest write first. */
+  public SettledConflicts settleAll(Settlement settlement)
+      throws RefusedException, InterruptedException {
+    return client.conflicts(name).settleAll(settlement);
   }
 
   /** Returns the location of a row, as the nearest node that answers knows it. */

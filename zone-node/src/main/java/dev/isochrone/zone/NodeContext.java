@@ -129,6 +129,16 @@ public record NodeContext(
   }
 
   /**
+   * What this node may write; 0 until a controller has said that. Without controllers, limits of
+   * the outbox end the first level.
+   */
+  int formatLevel(DiskWatermarks disk) {
+    return controllers
+        .map(access -> access.formatLevel().getAsInt())
+        .orElse(disk.outbox().isPresent() ? FormatLevel.FIRST + 1 : FormatLevel.FIRST);
+  }
+
+  /**
    * What outboxes keep for regions that are away. Empty if nothing may be dropped, because servers
    * of the first release may still have to read the logs. Without controllers, an operator says so
    * by configuring limits.

@@ -26,6 +26,7 @@ import dev.isochrone.wire.tls.Credentials;
 import dev.isochrone.zone.clocks.RemoteClockProber;
 import dev.isochrone.zone.comparison.ComparisonRounds;
 import dev.isochrone.zone.gateway.ClusterView;
+import dev.isochrone.zone.gateway.ConflictSettler;
 import dev.isochrone.zone.gateway.ConflictView;
 import dev.isochrone.zone.gateway.Gateway;
 import dev.isochrone.zone.gateway.LeaderTransferHandler;
@@ -317,8 +318,13 @@ record NodeServices(
       ComparisonServices comparisons)
       throws IOException {
     Gateway gateway = context.gateway();
-    ConflictView conflicts =
-        ConflictView.of(localNode, gateway, resources.clockBound().clock(), replicas);
+    ConflictSettler conflicts =
+        new ConflictSettler(
+            localNode,
+            gateway,
+            ConflictView.of(localNode, gateway, resources.clockBound().clock(), replicas),
+            replicas,
+            () -> params.nodeContext().formatLevel(params.config().disk()));
     return RpcServer.listen(
         listenConfig(params.nodeContext().listenAt().client())
             .withTls(resources.tls(), ListenConfig.Callers.CLIENTS),

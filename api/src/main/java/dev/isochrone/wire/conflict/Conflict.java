@@ -5,18 +5,22 @@ import dev.isochrone.model.Version;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.document.Document;
 import dev.isochrone.model.key.Key;
+import dev.isochrone.model.row.Settlement;
 import dev.isochrone.model.table.ConflictPolicy;
 import java.util.Optional;
 
 /**
  * A version that lost a conflict: another version replaced it, and its writer had not seen the
- * loser.
+ * loser. In a table with home regions that happens only in a failover.
  *
  * @param id opaque; the same in all regions
  * @param document what the loser had written; empty if it was a delete
  * @param winner the version that replaced it
  * @param withdrawn whether it turned out later that a writer in another region had seen the loser
  *     and replaced it deliberately, so that nothing was lost
+ * @param late whether the loser reached the heir of its row after a failover; the policy says
+ *     nothing then
+ * @param settled {@code DROP} or {@code REPLAY}, once an operator has done so
  */
 public record Conflict(
     Bytes id,
@@ -25,7 +29,33 @@ public record Conflict(
     Optional<Document> document,
     Writing winner,
     Policy policy,
-    boolean withdrawn) {
+    boolean withdrawn,
+    boolean late,
+    Optional<Settlement> settled) {
+
+  /** A conflict in a multi-master table that nobody has settled. */
+  public Conflict(
+      Bytes id,
+      Key key,
+      Writing loser,
+      Optional<Document> document,
+      Writing winner,
+      Policy policy,
+      boolean withdrawn) {
+    this(id, key, loser, document, winner, policy, withdrawn, /* late= */ false, Optional.empty());
+  }
+
+  /** Whether the version is lost, and can still be replayed or dropped. */
+  public boolean isOpen() {
+    return !withdrawn && settled.isEmpty();
+  }
+
+  /** The conflict after this settlement. */
+  public Conflict settledBy(Settlement settlement) {
+    Settlement done = settlement == Settlement.DROP ? settlement : Settlement.REPLAY;
+    return new Conflict(
+        id, key, loser, document, winner, policy, withdrawn, late, Optional.of(done));
+  }
 
   /**
    * A version and the region in which it was written.

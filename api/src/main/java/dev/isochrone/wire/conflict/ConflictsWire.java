@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import dev.isochrone.api.v1.ConflictsHeader;
 import dev.isochrone.api.v1.ListConflictsAnswer;
 import dev.isochrone.api.v1.ListConflictsRequest;
+import dev.isochrone.api.v1.SettleConflictRequest;
 import dev.isochrone.api.v1.ShowConflictAnswer;
 import dev.isochrone.api.v1.ShowConflictRequest;
 import dev.isochrone.hlc.HlcTimestamp;
@@ -16,6 +17,7 @@ import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.request.AnswerHeader;
 import dev.isochrone.model.request.KeyForm;
+import dev.isochrone.model.row.Settlement;
 import dev.isochrone.model.table.ConflictPolicy;
 import dev.isochrone.wire.DocumentWire;
 import dev.isochrone.wire.FieldPath;
@@ -81,6 +83,36 @@ public final class ConflictsWire {
                 HeaderWire.read(request.getHeader(), HEADER, requestIds),
                 RequestWire.table(request.getTable()),
                 bytes(request.getId())));
+  }
+
+  public static SettleConflictRequest toProto(SettleOrder order) {
+    return SettleConflictRequest.newBuilder()
+        .setHeader(HeaderWire.toProto(order.conflict().header()))
+        .setTable(order.conflict().table().toString())
+        .setId(bytes(order.conflict().id()))
+        .setSettlementValue(order.settlement().number())
+        .build();
+  }
+
+  /**
+   * Reads an order to settle a conflict.
+   *
+   * @param requestIds generates an id for a request without one
+   */
+  public static Outcome<SettleOrder> fromProto(
+      SettleConflictRequest request, Supplier<String> requestIds) {
+    return FieldPath.toOutcome(
+        () ->
+            new SettleOrder(
+                new ConflictQuery(
+                    HeaderWire.read(request.getHeader(), HEADER, requestIds),
+                    RequestWire.table(request.getTable()),
+                    bytes(request.getId())),
+                settlement(request.getSettlementValue(), FieldPath.of("settlement"))));
+  }
+
+  private static Settlement settlement(int number, FieldPath path) throws RefusedException {
+    return path.enumConstant(Settlement.values(), Settlement::number, number);
   }
 
   /**
@@ -159,7 +191,9 @@ public final class ConflictsWire {
             .setWinner(writing(conflict.winner()))
             .setPolicyValue(conflict.policy().policy().number())
             .setPolicyVersion(conflict.policy().version())
-            .setWithdrawn(conflict.withdrawn());
+            .setWithdrawn(conflict.withdrawn())
+            .setLate(conflict.late())
+            .setSettledValue(conflict.settled().map(Settlement::number).orElse(0));
     proto.getKeyBuilder().setPacked(bytes(KeyTuple.encode(conflict.key())));
     conflict.document().map(ConflictsWire::packed).ifPresent(proto::setDocument);
     return proto.build();
@@ -192,7 +226,11 @@ public final class ConflictsWire {
                 .enumConstant(
                     ConflictPolicy.values(), ConflictPolicy::number, conflict.getPolicyValue()),
             policyVersion),
-        conflict.getWithdrawn());
+        conflict.getWithdrawn(),
+        conflict.getLate(),
+        conflict.getSettledValue() == 0
+            ? Optional.empty()
+            : Optional.of(settlement(conflict.getSettledValue(), path.field("settled"))));
   }
 
   private static dev.isochrone.api.v1.Conflict.Writing writing(Conflict.Writing writing) {

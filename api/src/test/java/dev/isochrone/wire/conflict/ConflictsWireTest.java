@@ -11,6 +11,7 @@ import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.request.AnswerHeader;
+import dev.isochrone.model.row.Settlement;
 import dev.isochrone.model.table.ConflictPolicy;
 import dev.isochrone.testing.ForSeeds;
 import dev.isochrone.wire.Samples;
@@ -35,6 +36,11 @@ class ConflictsWireTest {
         .isEqualTo(list);
     assertThat(ConflictsWire.fromProto(ConflictsWire.toProto(show), () -> "given").orThrow())
         .isEqualTo(show);
+    for (Settlement settlement : Settlement.values()) {
+      SettleOrder order = new SettleOrder(show, settlement);
+      assertThat(ConflictsWire.fromProto(ConflictsWire.toProto(order), () -> "given").orThrow())
+          .isEqualTo(order);
+    }
   }
 
   @ForSeeds
@@ -42,7 +48,10 @@ class ConflictsWireTest {
     Samples samples = new Samples(seed);
     Answered header = answered(samples);
     ConflictPage page =
-        new ConflictPage(header, List.of(conflict(samples), conflict(samples)), samples.bytes(20));
+        new ConflictPage(
+            header,
+            List.of(conflict(samples), conflict(samples).settledBy(Settlement.DROP)),
+            samples.bytes(20));
     ConflictResult result = new ConflictResult(header, samples.optional(() -> conflict(samples)));
 
     assertThat(ConflictsWire.fromProto(ConflictsWire.toProto(page)).orThrow()).isEqualTo(page);

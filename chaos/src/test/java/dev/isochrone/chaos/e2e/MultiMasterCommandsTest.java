@@ -122,6 +122,8 @@ class MultiMasterCommandsTest {
         runSuccessfully(
             cluster, EU, "conflicts show visits " + firstMatch(ID, lists.get(0)) + " -o json");
     assertThat(shown).contains("\"key\":\"ann\"", "\"row\":{\"from\":\"eu\"}", "\"found\":true");
+    // Without controllers, nothing says that no server of the first release is left.
+    assertThat(run(cluster, EU, "conflicts drop visits --all").err()).contains("upgrade finalize");
   }
 
   private static void put(InProcessCluster cluster, Region region, String from) {

@@ -6,6 +6,7 @@ import dev.isochrone.cli.TableColumns;
 import dev.isochrone.cli.TokenFormat;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.key.KeyText;
+import dev.isochrone.model.row.Settlement;
 import dev.isochrone.wire.conflict.Conflict;
 import java.time.Instant;
 import java.util.Locale;
@@ -13,6 +14,8 @@ import java.util.Optional;
 
 /** Prints conflict records as text or JSON. */
 final class ConflictPrinter {
+  private static final String LATE = "failover: the write reached the row's new home too late";
+
   private static final TableColumns<Conflict.Writing> WRITING =
       new TableColumns<Conflict.Writing>()
           .json("version", Conflict.Writing::version)
@@ -49,7 +52,11 @@ final class ConflictPrinter {
           .text("lost", conflict.document().map(DocumentJson::text).orElse("a deletion"))
           .text("written", written(conflict.loser()))
           .text("replaced", written(conflict.winner()))
-          .text("policy", policy(conflict) + ", version " + conflict.policy().version())
+          .text(
+              "policy",
+              conflict.late()
+                  ? LATE
+                  : policy(conflict) + ", version " + conflict.policy().version())
           .text("state", state(conflict))
           .json(COLUMNS.toJson(conflict));
     }
@@ -61,11 +68,20 @@ final class ConflictPrinter {
   }
 
   private static String policy(Conflict conflict) {
-    return conflict.policy().policy().name().toLowerCase(Locale.ROOT);
+    return conflict.late()
+        ? "failover"
+        : conflict.policy().policy().name().toLowerCase(Locale.ROOT);
   }
 
   private static String state(Conflict conflict) {
-    return conflict.withdrawn() ? "withdrawn" : "recorded";
+    return conflict
+        .settled()
+        .map(ConflictPrinter::state)
+        .orElse(conflict.withdrawn() ? "withdrawn" : "recorded");
+  }
+
+  static String state(Settlement settlement) {
+    return settlement.state().name().toLowerCase(Locale.ROOT);
   }
 
   private static String region(Conflict.Writing writing) {

@@ -9,13 +9,19 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "conflicts",
     description = {
-      "Shows conflicts in multi-master tables: versions that were replaced by a writer who"
-          + " had not seen them.",
+      "Shows, replays and drops lost writes: versions in multi-master tables that were replaced by"
+          + " a writer who had not seen them, and writes that a failover left behind.",
       "Each conflict is recorded once and is identical in all regions."
     },
     mixinStandardHelpOptions = true,
     synopsisSubcommandLabel = "COMMAND",
-    subcommands = {ListCommand.class, ShowCommand.class, HelpCommand.class})
+    subcommands = {
+      ListCommand.class,
+      ShowCommand.class,
+      ReplayCommand.class,
+      DropCommand.class,
+      HelpCommand.class
+    })
 public final class ConflictsCommand implements Runnable {
   @Spec private CommandSpec spec;
 

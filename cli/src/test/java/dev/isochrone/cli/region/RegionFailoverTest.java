@@ -108,7 +108,40 @@ class RegionFailoverTest {
       assertThat(back.header().served().region().name()).isEqualTo(failed);
       assertThat(back.document()).contains(row("replicated"));
       assertThat(users.get(key(3), Consistency.STRONG).document()).isEmpty();
+      settleLateWrites(users);
     }
+  }
+
+  /** The heir has written the second of three rows with late writes. */
+  private void settleLateWrites(Table users) throws Exception {
+    for (String region : REGIONS) {
+      eventually(
+          () ->
+              assertThat(done(run("conflicts list users --region %s", region)).lines())
+                  .filteredOn(line -> line.contains("recorded"))
+                  .hasSize(3));
+    }
+    assertRefused(run("conflicts replay users"), ExitCode.INPUT, "--all");
+    Command all = run("conflicts replay users --all");
+    assertThat(all.out()).as("%s", all).containsPattern("replayed +2\nskipped +1");
+    assertThat(all.code()).isEqualTo(ExitCode.READ_AGAIN.number());
+    assertThat(users.get(key(3), Consistency.STRONG).document()).contains(row("late"));
+
+    String id =
+        done(run("conflicts list users --region %s", failed))
+            .lines()
+            .filter(line -> line.startsWith(key(2)))
+            .findAny()
+            .orElseThrow()
+            .replaceAll(".* ", "");
+    assertRefused(run("conflicts replay users %s", id), ExitCode.READ_AGAIN, "has changed");
+    assertThat(done(run("conflicts drop users %s", id))).contains("failover", "dropped");
+    assertThat(users.get(key(2), Consistency.STRONG).document()).contains(row("heir"));
+    eventually(
+        () ->
+            assertThat(done(run("conflicts list users --region %s", third)))
+                .contains("dropped", "replayed")
+                .doesNotContain("recorded"));
   }
 
   @Test

@@ -18,6 +18,7 @@ import dev.isochrone.model.request.RequestHeader;
 import dev.isochrone.model.row.ConflictId;
 import dev.isochrone.model.row.ConflictRecord;
 import dev.isochrone.model.row.RowVersion;
+import dev.isochrone.model.row.Settlement;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.Layout;
@@ -33,10 +34,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.IntFunction;
+import java.util.stream.Stream;
 
 /**
  * Lists the conflict records of this node's replicas: row versions that lost against concurrent
- * ones. Thread-safe; reads may block on the disk.
+ * ones, or came too late after a failover. Thread-safe; reads may block on the disk.
  */
 public final class ConflictView {
   /** Maximum number of records in a page. */
@@ -174,7 +176,7 @@ public final class ConflictView {
     return localNode.region().layout();
   }
 
-  private TableSpec table(TableName name) throws RefusedException {
+  TableSpec table(TableName name) throws RefusedException {
     Optional<TableSpec> table = gateway.directory().table(name);
     if (table.isEmpty()) {
       throw Refusal.of(RefusalCode.NO_SUCH_TABLE, "there is no table " + name).asException();
@@ -226,7 +228,11 @@ public final class ConflictView {
           document,
           writing(record.winner()),
           new Conflict.Policy(record.policy(), record.policyVersion()),
-          record.state() == ConflictRecord.State.WITHDRAWN);
+          record.state() == ConflictRecord.State.WITHDRAWN,
+          record.arrivedLate().isPresent(),
+          Stream.of(Settlement.DROP, Settlement.REPLAY)
+              .filter(settlement -> settlement.state() == record.state())
+              .findAny());
     } catch (FormatException e) {
       throw Refusal.of(
               RefusalCode.CORRUPT, "a stored conflict record is corrupt; read from another replica")

@@ -3,12 +3,15 @@ package dev.isochrone.zone.grpc;
 import dev.isochrone.api.v1.ConflictsGrpc;
 import dev.isochrone.api.v1.ListConflictsAnswer;
 import dev.isochrone.api.v1.ListConflictsRequest;
+import dev.isochrone.api.v1.SettleConflictRequest;
 import dev.isochrone.api.v1.ShowConflictAnswer;
 import dev.isochrone.api.v1.ShowConflictRequest;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.wire.conflict.ConflictResult;
 import dev.isochrone.wire.conflict.ConflictsWire;
+import dev.isochrone.zone.gateway.ConflictSettler;
 import dev.isochrone.zone.gateway.ConflictView;
 import dev.isochrone.zone.scan.ScanManager;
 import io.grpc.stub.StreamObserver;
@@ -18,11 +21,12 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * {@code isochrone.v1.Conflicts}: reads conflict records. Reads may block on the disk, so they run
- * on the threads of scans.
+ * {@code isochrone.v1.Conflicts}: reads and settles conflict records. Reads may block on the disk,
+ * so they run on the threads of scans.
  */
 public final class ConflictsService extends ConflictsGrpc.ConflictsImplBase {
   private final ConflictView view;
+  private final ConflictSettler settler;
   private final ScanManager readExecutor;
   private final Supplier<String> requestIds;
 
@@ -32,8 +36,9 @@ public final class ConflictsService extends ConflictsGrpc.ConflictsImplBase {
    * @param readExecutor runs the reads
    */
   public ConflictsService(
-      ConflictView view, ScanManager readExecutor, Supplier<String> requestIds) {
-    this.view = view;
+      ConflictSettler settler, ScanManager readExecutor, Supplier<String> requestIds) {
+    this.view = settler.view();
+    this.settler = settler;
     this.readExecutor = readExecutor;
     this.requestIds = requestIds;
   }
@@ -51,6 +56,24 @@ public final class ConflictsService extends ConflictsGrpc.ConflictsImplBase {
   public void show(ShowConflictRequest request, StreamObserver<ShowConflictAnswer> observer) {
     UnaryResponses.send(
         read(ConflictsWire.fromProto(request, requestIds), view::show),
+        observer,
+        request.getHeader().getRequestId(),
+        ConflictsWire::toProto);
+  }
+
+  @Override
+  public void settle(SettleConflictRequest request, StreamObserver<ShowConflictAnswer> observer) {
+    UnaryResponses.send(
+        read(
+                ConflictsWire.fromProto(request, requestIds),
+                order -> Outcome.done(settler.settle(order)))
+            .thenCompose(
+                begun ->
+                    begun.fold(
+                        settled -> settled,
+                        refusal ->
+                            CompletableFuture.completedFuture(
+                                Outcome.<ConflictResult>refused(refusal)))),
         observer,
         request.getHeader().getRequestId(),
         ConflictsWire::toProto);

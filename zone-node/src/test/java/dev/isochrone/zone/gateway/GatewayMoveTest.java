@@ -30,6 +30,7 @@ import dev.isochrone.model.request.RequestHeader.RoutedBy;
 import dev.isochrone.model.request.SessionSequence;
 import dev.isochrone.model.request.SessionToken;
 import dev.isochrone.model.request.WriteAnswer;
+import dev.isochrone.model.request.WriteConcern;
 import dev.isochrone.model.row.ChangeBatch;
 import dev.isochrone.model.row.Freeze;
 import dev.isochrone.model.row.OriginPartition;
@@ -177,6 +178,19 @@ class GatewayMoveTest {
 
     assertThat(code(node.write(LYON, attempt(session, 1, BEFORE.repeatingUnknown()))))
         .isEqualTo(RefusalCode.RULE_CHANGED);
+  }
+
+  @Test
+  void writeConcern_regionWasFailedOverMeanwhile_isNotReportedAsMet() {
+    var answer =
+        node.gateway.write(
+            GatewayFixture.batch(header(), GatewayFixture.put(LYON)).withConcern(WriteConcern.ALL),
+            GatewayFixture.DEADLINE);
+    learnOfMove("FR", EU, ASIA, Map.of(EU, VERSION));
+
+    node.replica.recordAck(new Origin(2), node.replica.metadata().outbox().last());
+
+    assertThat(code(answer)).isEqualTo(RefusalCode.OUTCOME_UNKNOWN);
   }
 
   @Test

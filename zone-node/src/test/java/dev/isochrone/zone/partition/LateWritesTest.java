@@ -94,15 +94,29 @@ class LateWritesTest {
     heir.put(0, document(3));
     third.follow(FAILED_OVER);
 
-    third.apply(
-        new Command.Depart(new Departure(OLD, old.origin, Departure.Stage.LOST, HlcTimestamp.MIN)));
-    third.apply(new Command.Relay(1, Member.step(2)));
+    relayOld();
     heir.receive(third);
     third.receive(heir);
 
     assertThat(third.losers()).containsExactly(late);
     assertThat(third.document(1)).isEmpty();
     assertThat(third.metadata().digest()).isEqualTo(heir.metadata().digest());
+  }
+
+  @Test
+  void receive_heirHadLaterVersionFromRelay_recordsNothing() {
+    old.put(0, document(1));
+    old.put(0, document(2));
+    third.receive(old);
+    relayOld();
+    heir.receive(third);
+    heir.follow(FAILED_OVER);
+    old.follow(FAILED_OVER);
+
+    heir.receive(old);
+
+    assertThat(heir.cursor(old)).isEqualTo(2);
+    assertThat(heir.conflicts()).isEmpty();
   }
 
   @Test
@@ -209,6 +223,12 @@ class LateWritesTest {
     heir.apply(new Command.FreezeHomes(4));
 
     assertThat(refusal(settle(0, Settlement.REPLAY)).code()).isEqualTo(RefusalCode.HOME_MOVING);
+  }
+
+  private void relayOld() {
+    third.apply(
+        new Command.Depart(new Departure(OLD, old.origin, Departure.Stage.LOST, HlcTimestamp.MIN)));
+    third.apply(new Command.Relay(1, Member.step(2)));
   }
 
   private ApplyResult settle(int conflict, Settlement settlement) {

@@ -25,6 +25,7 @@ import dev.isochrone.model.row.ConflictRecord;
 import dev.isochrone.model.row.OriginPartition;
 import dev.isochrone.model.row.RecordCodec;
 import dev.isochrone.model.row.RowVersion;
+import dev.isochrone.model.row.Settlement;
 import dev.isochrone.model.row.SiblingCodec;
 import dev.isochrone.model.row.SiblingSet;
 import dev.isochrone.model.table.ConflictPolicy;
@@ -94,6 +95,32 @@ class MultiMasterStateTest {
     assertThat(outboxAfter(1)).containsExactly(Change.conflict(2, lost));
     assertThat(state.metadata().time().announced().sequence()).isEqualTo(2);
     assertThat(state.metadata().time().announced().closed()).isEqualTo(at(20));
+  }
+
+  @Test
+  void lww_loserIsReplayed_becomesTheRowAndStaysSettled() throws Exception {
+    apply(entry(10, write(LWW_ROW, Optional.empty())));
+    RowVersion local = row(LWW_ROW).newest();
+    apply(
+        entry(20, Entries.from(REMOTE, 0, 15, remoteChange(1, LWW_ROW, B15, CausalContext.EMPTY))));
+    ConflictId id = new ConflictId(LWW_ROW, A10);
+
+    apply(entry(30, new Command.Settle(id, Settlement.REPLAY, new Mutation.RoutedBy(1, 0))));
+    apply(
+        entry(
+            40,
+            Entries.from(
+                REMOTE,
+                1,
+                35,
+                remoteChange(
+                    2, LWW_ROW, new Stamp(at(16), REMOTE), CausalContext.EMPTY.with(A10)))));
+
+    assertThat(row(LWW_ROW).newest().version().stamp()).isEqualTo(new Stamp(at(30), LOCAL));
+    assertThat(row(LWW_ROW).newest().payload()).isEqualTo(local.payload());
+    assertThat(conflict(A10).orElseThrow().state()).isEqualTo(ConflictRecord.State.REPLAYED);
+    assertThat(conflict(B15)).isEmpty();
+    assertThat(outboxAfter(3)).containsExactly(Change.conflictCopy(4, conflict(A10).orElseThrow()));
   }
 
   /** Each of them was within its share while there were two regions. */

@@ -19,6 +19,7 @@ import dev.isochrone.model.request.Condition;
 import dev.isochrone.model.row.CausalContext;
 import dev.isochrone.model.row.Change;
 import dev.isochrone.model.row.ChangeBatch;
+import dev.isochrone.model.row.Freeze;
 import dev.isochrone.model.row.OriginPartition;
 import dev.isochrone.model.row.RowVersion;
 import dev.isochrone.model.table.ConflictPolicy;
@@ -38,6 +39,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.LongAdder;
 import org.junit.jupiter.api.AfterEach;
@@ -307,6 +309,37 @@ class PartitionSweeperTest {
     sweep();
 
     assertThat(replica.store().newest(key)).isEmpty();
+  }
+
+  @Test
+  void step_lateWrite_keepsItsTombstoneUntilTheRecordExpires() {
+    Change late = Entries.change(1, 3, Entries.version(wallMillis, PEER), 3);
+    replica.record(new Command.FreezeHomes(3)).join();
+    wallMillis += 10 * HOUR_MILLIS;
+    ChangeBatch batch =
+        new ChangeBatch(
+            new ChangeBatch.Source(new OriginPartition(PEER, 0), 1, 1),
+            ChangeBatch.Interval.complete(0, 1),
+            false,
+            HlcTimestamp.of(wallMillis, 0),
+            /* settled= */ 1,
+            List.of(late),
+            new Freeze(3, HlcTimestamp.of(wallMillis, 0)));
+    var candidate = new LateChanges.Candidate(1, 3, 3, new TreeMap<>());
+    replica.receive(new Command.Remote(batch, new LateChanges(3, List.of(candidate)))).join();
+    replica.recordAck(PEER, replica.metadata().outbox().last());
+
+    wallMillis += 2 * HOUR_MILLIS;
+    receive(Entries.change(2, 4, Entries.version(wallMillis, PEER), 4), /* settled= */ 2);
+    peerComplete = HlcTimestamp.of(wallMillis, 0);
+    sweepForHalfAnHour();
+    assertThat(replica.store().conflicts().hasAny(late.key())).isTrue();
+    assertThat(replica.store().newest(late.key())).isPresent();
+
+    wallMillis += HOUR_MILLIS;
+    sweepForHalfAnHour();
+    assertThat(storedKeys(ColumnFamily.CONFLICTS)).isZero();
+    assertThat(replica.store().newest(late.key())).isEmpty();
   }
 
   private void sweepForHalfAnHour() {

@@ -1,0 +1,135 @@
+package dev.isochrone.client;
+
+import dev.isochrone.api.v1.ConflictsGrpc;
+import dev.isochrone.client.routing.Route;
+import dev.isochrone.client.routing.RoutingTable;
+import dev.isochrone.hlc.TimeLimit;
+import dev.isochrone.model.Version;
+import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.model.key.Key;
+import dev.isochrone.model.refusal.Outcome;
+import dev.isochrone.model.refusal.Refusal;
+import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.model.refusal.RefusalKind;
+import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.model.request.KeyForm;
+import dev.isochrone.model.row.Settlement;
+import dev.isochrone.model.table.TableName;
+import dev.isochrone.wire.conflict.Conflict;
+import dev.isochrone.wire.conflict.ConflictListQuery;
+import dev.isochrone.wire.conflict.ConflictPage;
+import dev.isochrone.wire.conflict.ConflictQuery;
+import dev.isochrone.wire.conflict.ConflictsWire;
+import dev.isochrone.wire.conflict.SettleOrder;
+import dev.isochrone.wire.grpc.Address;
+import io.grpc.MethodDescriptor;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+
+/** Reads and settles the conflicts of a table. Thread-safe. */
+record ConflictCalls(IsochroneClient client, ClientDirectoryCache directories, TableName table) {
+  private static final long RETRY_MILLIS = 100;
+
+  /** A conflict without its document, so that all of a table fit into memory. */
+  private record Lost(Bytes id, Key key, Version version) {
+    Lost(Conflict conflict) {
+      this(conflict.id(), conflict.key(), conflict.loser().version());
+    }
+  }
+
+  ConflictPage list(Bytes from, int max) throws RefusedException {
+    return call(
+        ConflictsGrpc.getListMethod(),
+        ConflictsWire.toProto(
+            new ConflictListQuery(client.newHeader(), table, from, Math.max(0, max))),
+        ConflictsWire::fromProto);
+  }
+
+  Optional<Conflict> show(Bytes id) throws RefusedException {
+    return call(
+            ConflictsGrpc.getShowMethod(),
+            ConflictsWire.toProto(new ConflictQuery(client.newHeader(), table, id)),
+            ConflictsWire::fromProto)
+        .conflict();
+  }
+
+  private <Q, A, V> V call(MethodDescriptor<Q, A> method, Q request, Function<A, Outcome<V>> parser)
+      throws RefusedException {
+    return IsochroneClient.join(
+        client
+            .failoverCall(method, request, parser, client.newDeadline())
+            .send(client.servingNodes(table)));
+  }
+
+  SettledConflicts settleAll(Settlement settlement) throws RefusedException, InterruptedException {
+    List<Lost> open = new ArrayList<>();
+    Bytes next = Bytes.EMPTY;
+    do {
+      ConflictPage page = list(next, 0);
+      page.conflicts().stream().filter(Conflict::isOpen).map(Lost::new).forEach(open::add);
+      next = page.next();
+    } while (!next.isEmpty());
+    open.sort(Comparator.comparing(Lost::version));
+    int settled = 0;
+    List<Bytes> skipped = new ArrayList<>();
+    for (Lost lost : open) {
+      try {
+        settled += settle(lost, settlement).isPresent() ? 1 : 0;
+      } catch (RefusedException e) {
+        if (e.refusal().code() != RefusalCode.CONDITION_FAILED) {
+          throw e;
+        }
+        skipped.add(lost.id());
+      }
+    }
+    return new SettledConflicts(settled, skipped);
+  }
+
+  Optional<Conflict> settle(Conflict conflict, Settlement settlement)
+      throws RefusedException, InterruptedException {
+    return settle(new Lost(conflict), settlement);
+  }
+
+  /** Asks the replicas of the row's home until their leader answers. */
+  private Optional<Conflict> settle(Lost lost, Settlement settlement)
+      throws RefusedException, InterruptedException {
+    SettleOrder order =
+        new SettleOrder(new ConflictQuery(client.newHeader(), table, lost.id()), settlement);
+    TimeLimit deadline = client.newDeadline();
+    while (true) {
+      Route route =
+          Route.find(directories.routingTable(), table, new KeyForm.Typed(lost.key())).orThrow();
+      List<Address> nodes = route.homeReplicas().leaderFirst().stream().map(Address::of).toList();
+      try {
+        return IsochroneClient.join(
+                client
+                    .failoverCall(
+                        ConflictsGrpc.getSettleMethod(),
+                        ConflictsWire.toProto(order),
+                        ConflictsWire::fromProto,
+                        deadline)
+                    .send(nodes))
+            .conflict();
+      } catch (RefusedException e) {
+        RefusalKind kind = e.refusal().kind();
+        if (kind == RefusalKind.NEVER || kind == RefusalKind.READ_AGAIN) {
+          throw e;
+        } else if (deadline.isExpired()) {
+          // A node that did not answer may have logged it.
+          throw Refusal.of(
+                  RefusalCode.OUTCOME_UNKNOWN,
+                  "the conflict may be settled; repeat the request. " + e.refusal().message())
+              .asException();
+        }
+      }
+      boolean unused = new CountDownLatch(1).await(RETRY_MILLIS, TimeUnit.MILLISECONDS);
+      Outcome<RoutingTable> unusedRoutes =
+          IsochroneClient.outcome(directories.fetch(client.servingNodes(table).get(0), deadline));
+    }
+  }
+}
