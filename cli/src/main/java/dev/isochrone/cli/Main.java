@@ -7,6 +7,7 @@ import dev.isochrone.cli.conflict.ConflictsCommand;
 import dev.isochrone.cli.debug.DebugCommand;
 import dev.isochrone.cli.debug.LogCommand;
 import dev.isochrone.cli.demo.DemoCommand;
+import dev.isochrone.cli.home.HomeCommand;
 import dev.isochrone.cli.local.LocalCommand;
 import dev.isochrone.cli.region.LeaderCommand;
 import dev.isochrone.cli.region.RegionCommand;
@@ -61,6 +62,7 @@ import picocli.CommandLine.Spec;
       TableCommand.class,
       ResidencyCommand.class,
       RegionCommand.class,
+      HomeCommand.class,
       StatusCommand.class,
       HotCommand.class,
       LeaderCommand.class,

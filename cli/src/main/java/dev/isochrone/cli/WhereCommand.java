@@ -7,6 +7,7 @@ import dev.isochrone.model.NodeId;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.table.HomeRule;
+import dev.isochrone.model.table.HomeVersions;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.wire.cluster.RegionCopy;
 import dev.isochrone.wire.cluster.Whereabouts;
@@ -93,8 +94,10 @@ final class WhereCommand implements Callable<Integer> {
   /** Describes the rule that selects the row's home region. */
   static String rule(TableSpec table, int homeEpoch) {
     HomeRule rule = table.placement().rule();
-    if (homeEpoch > 1) {
-      return "moved there " + (homeEpoch == 2 ? "once" : homeEpoch - 1 + " times");
+    if (homeEpoch >= HomeVersions.FIRST) {
+      return "moved there at home version " + homeEpoch + "; see 'isochrone home list'";
+    } else if (homeEpoch > 1) {
+      return "heir of the removed region that the key names";
     } else if (rule instanceof HomeRule.ByRegionColumn byRegionColumn) {
       return "by-region-column: " + byRegionColumn.column() + " names it";
     } else if (rule instanceof HomeRule.ByValue byValue) {

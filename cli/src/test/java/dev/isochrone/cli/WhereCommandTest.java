@@ -32,9 +32,10 @@ class WhereCommandTest {
   }
 
   @Test
-  void rule_movedHome_saysHowOften() {
-    assertThat(WhereCommand.rule(DemoTable.cities(), 2)).isEqualTo("moved there once");
-    assertThat(WhereCommand.rule(BenchTable.table(), 4)).isEqualTo("moved there 3 times");
+  void rule_movedHome_saysWhy() {
+    assertThat(WhereCommand.rule(DemoTable.cities(), 2)).startsWith("heir of");
+    assertThat(WhereCommand.rule(BenchTable.table(), 4))
+        .startsWith("moved there at home version 4");
   }
 
   private static String by(HomeRule rule) {

@@ -1,9 +1,12 @@
 package dev.isochrone.client;
 
+import dev.isochrone.api.v1.ClusterGrpc;
 import dev.isochrone.api.v1.HomesGrpc;
 import dev.isochrone.api.v1.ListHomesRequest;
 import dev.isochrone.api.v1.MoveHomeRequest;
+import dev.isochrone.api.v1.StatusRequest;
 import dev.isochrone.hlc.TimeLimit;
+import dev.isochrone.model.NodeId;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.home.HomeChange;
 import dev.isochrone.model.home.HomeMove;
@@ -16,14 +19,23 @@ import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.Directory;
+import dev.isochrone.placement.NodeEntry;
+import dev.isochrone.wire.cluster.NodeStatus;
+import dev.isochrone.wire.cluster.StatusWire;
 import dev.isochrone.wire.grpc.Address;
 import dev.isochrone.wire.home.HomeListing;
 import dev.isochrone.wire.home.HomesWire;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /**
  * Moves rows to other home regions. Reads and writes go on meanwhile, and all clients follow by
@@ -67,6 +79,40 @@ public final class Homes {
     return planned.isUnchanged()
         ? planned
         : send(table, request(table, scope, to).setHomeVersion(planned.homeVersion()).build());
+  }
+
+  /**
+   * Waits until all partitions of the new home serve the rows. This client must reach their nodes.
+   *
+   * @throws RefusedException {@code NOT_READY} after the timeout, with what the move waits for; it
+   *     goes on
+   */
+  public void await(HomeMove move, Duration timeout) throws RefusedException, InterruptedException {
+    TimeLimit deadline = TimeLimit.in(timeout, client.newDeadline().ticker());
+    while (true) {
+      List<NodeEntry> nodes = nodesOf(move.to());
+      Map<NodeId, Directory> directories = client.fetchDirectories(nodes, client.newDeadline());
+      Optional<String> obstacle = new HomeArrival(move, directories, status(nodes)).findObstacle();
+      if (obstacle.isEmpty()) {
+        return;
+      } else if (deadline.isExpired()) {
+        throw Refusal.of(
+                RefusalCode.NOT_READY,
+                "the directory has the move, and the rows wait for "
+                    + obstacle.get()
+                    + "; see 'isochrone status'")
+            .asException();
+      }
+      pause();
+    }
+  }
+
+  /** The regions of a move of which no node answers this client. The rows would wait for them. */
+  public List<Region> silentRegions(HomeMove move) {
+    return Stream.of(move.from(), move.to())
+        .distinct()
+        .filter(region -> client.fetchDirectories(nodesOf(region), client.newDeadline()).isEmpty())
+        .toList();
   }
 
   /** The moved homes of all tables. Rows that have moved back are listed too. */
@@ -131,8 +177,36 @@ public final class Homes {
               : e;
         }
       }
-      boolean unused = new CountDownLatch(1).await(RETRY_MILLIS, TimeUnit.MILLISECONDS);
+      pause();
     }
+  }
+
+  private List<NodeEntry> nodesOf(Region region) {
+    return client.directory().region(region).stream()
+        .flatMap(entry -> entry.nodes().values().stream())
+        .toList();
+  }
+
+  /** Of those that answer. */
+  private List<NodeStatus> status(List<NodeEntry> nodes) {
+    TimeLimit deadline = FailoverCall.attemptDeadline(client.newDeadline());
+    List<CompletableFuture<List<NodeStatus>>> calls = new ArrayList<>();
+    for (NodeEntry node : nodes) {
+      calls.add(
+          client
+              .failoverCall(
+                  ClusterGrpc.getStatusMethod(),
+                  StatusRequest.getDefaultInstance(),
+                  StatusWire::fromProto,
+                  deadline)
+              .send(List.of(Address.of(node.client())))
+              .handle((status, failure) -> Stream.ofNullable(status).toList()));
+    }
+    return calls.stream().flatMap(call -> call.join().stream()).toList();
+  }
+
+  private static void pause() throws InterruptedException {
+    boolean unused = new CountDownLatch(1).await(RETRY_MILLIS, TimeUnit.MILLISECONDS);
   }
 
   /** A key stays in its residency domain. The nodes that serve this client come first. */

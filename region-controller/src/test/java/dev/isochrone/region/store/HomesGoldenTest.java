@@ -1,0 +1,84 @@
+package dev.isochrone.region.store;
+
+import static dev.isochrone.region.directory.Places.EU;
+import static dev.isochrone.region.directory.Places.US;
+
+import dev.isochrone.model.Region;
+import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.model.home.HomeChange;
+import dev.isochrone.model.home.MoveReason;
+import dev.isochrone.model.home.MovedScope;
+import dev.isochrone.model.home.ScopeId;
+import dev.isochrone.model.home.ScopePath;
+import dev.isochrone.model.table.HomeVersions;
+import dev.isochrone.model.table.TableName;
+import dev.isochrone.region.directory.GlobalDirectoryCommand;
+import dev.isochrone.region.directory.GlobalDirectoryCommand.EndFailover;
+import dev.isochrone.region.directory.GlobalDirectoryCommand.FailBack;
+import dev.isochrone.region.directory.GlobalDirectoryCommand.FailOver;
+import dev.isochrone.region.directory.GlobalDirectoryCommand.MoveHome;
+import dev.isochrone.region.directory.GlobalDirectoryState;
+import dev.isochrone.region.directory.HomeRequest;
+import dev.isochrone.region.directory.MovedHomes;
+import dev.isochrone.region.directory.Places;
+import dev.isochrone.region.format.GlobalDirectoryCommandCodec;
+import dev.isochrone.region.format.GlobalStateCodec;
+import java.time.Instant;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+
+/** The golden files of moved homes; see {@link DirectoryGoldenTest}. */
+class HomesGoldenTest {
+  private static final TableName ORDERS = TableName.parse("orders");
+  private static final Instant TIME = Instant.parse("2026-01-01T00:00:00Z");
+  private static final Bytes TOKEN = hex("00112233445566778899aabbccddeeff");
+
+  @Test
+  void commands() throws Exception {
+    HomeRequest request = new HomeRequest("r1", 3, TIME);
+    ScopePath key =
+        new ScopePath(
+            new ScopeId(ScopeId.Kind.KEY, TOKEN, Optional.empty()),
+            Optional.of(hex("ffeeddccbbaa99887766554433221100")),
+            Optional.of(US));
+
+    require("move-home", new MoveHome(request, ORDERS, 7, key, EU, MoveReason.FOLLOWS_USERS));
+    require("fail-over", new FailOver(request, US, Optional.of(EU)));
+    require("end-failover", new EndFailover(US, 4));
+    require("fail-back", new FailBack(request, US));
+  }
+
+  @Test
+  void state() throws Exception {
+    SortedMap<Region, Integer> us = new TreeMap<>(Map.of(US, 4));
+    ScopeId nl = new ScopeId(ScopeId.Kind.VALUE, TOKEN, Optional.of("NL"));
+    MovedScope moved =
+        new MovedScope(ORDERS, nl, EU, 4, us, MoveReason.FAILOVER, Optional.of(TIME), List.of(US));
+    Optional<HomeChange.Rows> rows = Optional.of(new HomeChange.Rows(ORDERS, nl));
+    HomeChange change =
+        new HomeChange(3, "r1", TIME, MoveReason.OPERATOR, rows, List.of(EU), List.of(US));
+
+    DirectoryGoldenTest.require(
+        "global-state-homes",
+        new GlobalStateCodec(),
+        GlobalDirectoryState.EMPTY.toBuilder()
+            .version(12)
+            .cluster(Optional.of(Places.CLUSTER))
+            .formatLevel(2)
+            .homes(MovedHomes.of(new HomeVersions(4, us), List.of(moved), List.of(change)))
+            .build());
+  }
+
+  private static void require(String name, GlobalDirectoryCommand command) throws Exception {
+    DirectoryGoldenTest.require("global-" + name, new GlobalDirectoryCommandCodec(), command);
+  }
+
+  private static Bytes hex(String digits) {
+    return Bytes.wrap(HexFormat.of().parseHex(digits));
+  }
+}
