@@ -9,6 +9,7 @@ import dev.isochrone.cli.debug.LogCommand;
 import dev.isochrone.cli.demo.DemoCommand;
 import dev.isochrone.cli.home.HomeCommand;
 import dev.isochrone.cli.local.LocalCommand;
+import dev.isochrone.cli.partition.PartitionCommand;
 import dev.isochrone.cli.region.LeaderCommand;
 import dev.isochrone.cli.region.RegionCommand;
 import dev.isochrone.cli.replication.ReplicationCommand;
@@ -66,6 +67,7 @@ import picocli.CommandLine.Spec;
       StatusCommand.class,
       HotCommand.class,
       LeaderCommand.class,
+      PartitionCommand.class,
       LogCommand.class,
       DebugCommand.class,
       ReplicationCommand.class,

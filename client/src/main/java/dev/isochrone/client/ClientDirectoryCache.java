@@ -9,6 +9,7 @@ import dev.isochrone.hlc.TimeLimit;
 import dev.isochrone.model.Endpoint;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.refusal.Refusal;
+import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.NodeEntry;
 import dev.isochrone.wire.cluster.ClusterDescription;
@@ -36,6 +37,9 @@ final class ClientDirectoryCache implements AutoCloseable {
   /** While a region does not answer, the client asks this often whether its rows moved. */
   private static final Duration CHECK_INTERVAL = Duration.ofMillis(250);
 
+  /** While it is redirected, the client asks this often whether partitions have changed. */
+  private static final Duration REDIRECT_INTERVAL = Duration.ofSeconds(1);
+
   private final Channels channels;
   private final List<Address> endpoints;
   private final AtomicReference<@Nullable CompletableFuture<RoutingTable>> fetching =
@@ -49,6 +53,9 @@ final class ClientDirectoryCache implements AutoCloseable {
 
   @GuardedBy("this")
   private int checks;
+
+  @GuardedBy("this")
+  private @Nullable TimeLimit nextRedirectCheck;
 
   /**
    * Starts with this first version of the directory.
@@ -75,7 +82,7 @@ final class ClientDirectoryCache implements AutoCloseable {
     return new FailoverCall<>(
             channels,
             ClusterGrpc.getDescribeMethod(),
-            DescribeRequest.newBuilder().setKnownVersion(knownVersion).build(),
+            DescribeRequest.newBuilder().setKnownVersion(knownVersion).setKnowsSplits(true).build(),
             ClusterWire::fromProto,
             deadline)
         .send(servers);
@@ -160,19 +167,29 @@ final class ClientDirectoryCache implements AutoCloseable {
           default -> false;
         };
     if (mayDepart) {
-      nodeToAsk(server, ticker)
-          .ifPresent(
-              node -> {
-                var unused =
-                    describe(
-                            channels,
-                            List.of(Address.of(node)),
-                            directory().version(),
-                            TimeLimit.in(FETCH_MAX, ticker))
-                        .thenAccept(
-                            description -> description.directory().ifPresent(this::updateIfNewer));
-              });
+      nodeToAsk(server, ticker).ifPresent(node -> ask(node, ticker));
     }
+    if (refusal.code() == RefusalCode.NOT_LEADER && isRedirectCheckDue(ticker)) {
+      ask(server, ticker); // The partition may have been split, or have moved.
+    }
+  }
+
+  private void ask(Endpoint node, Ticker ticker) {
+    var unused =
+        describe(
+                channels,
+                List.of(Address.of(node)),
+                directory().version(),
+                TimeLimit.in(FETCH_MAX, ticker))
+            .thenAccept(description -> description.directory().ifPresent(this::updateIfNewer));
+  }
+
+  private synchronized boolean isRedirectCheckDue(Ticker ticker) {
+    if (nextRedirectCheck != null && !nextRedirectCheck.isExpired()) {
+      return false;
+    }
+    nextRedirectCheck = TimeLimit.in(REDIRECT_INTERVAL, ticker);
+    return true;
   }
 
   /** The next node outside the server's region; empty if one was just asked. */

@@ -244,6 +244,11 @@ public final class IsochroneClient implements AutoCloseable {
     return new Homes(this);
   }
 
+  /** Shows and splits partitions. */
+  public Partitions partitions() {
+    return new Partitions(moves());
+  }
+
   /** Removes regions. */
   public RegionRemovals removals() {
     return new RegionRemovals(this);
@@ -323,10 +328,7 @@ public final class IsochroneClient implements AutoCloseable {
             LinkWire::fromProto);
   }
 
-  /**
-   * Sends a request to all nodes of a region in parallel, because only the leader among them can
-   * handle it.
-   */
+  /** Sends a request that only a leader can handle to all nodes of a region in parallel. */
   <Q, A, V> List<Outcome<V>> askEach(
       RegionEntry region,
       MethodDescriptor<Q, A> method,

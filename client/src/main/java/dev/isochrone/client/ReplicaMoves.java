@@ -98,7 +98,7 @@ public final class ReplicaMoves {
         NodeReportWire::fromProto);
   }
 
-  private RegionEntry find(Region region) throws RefusedException {
+  RegionEntry find(Region region) throws RefusedException {
     return client
         .directory()
         .region(region)
@@ -121,7 +121,7 @@ public final class ReplicaMoves {
                     .asException());
   }
 
-  private <Q, A, V> V ask(
+  <Q, A, V> V ask(
       RegionEntry region, MethodDescriptor<Q, A> method, Q request, Function<A, Outcome<V>> parser)
       throws RefusedException {
     List<Address> nodes =

@@ -140,7 +140,7 @@ public final class LinkReceiver {
       refuse(
           Refusal.of(
               RefusalCode.INVALID_REQUEST, "the stream must start with a hello, not with a batch"));
-    } else if (!batch.source().equals(hello.orElseThrow().from().source())) {
+    } else if (!batch.source().origin().equals(hello.orElseThrow().from().source().origin())) {
       refuse(
           Refusal.of(
               RefusalCode.INVALID_REQUEST,

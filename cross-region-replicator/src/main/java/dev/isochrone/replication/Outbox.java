@@ -1,5 +1,7 @@
 package dev.isochrone.replication;
 
+import dev.isochrone.model.row.ChangeBatch;
+
 /** Changes of a partition that peer regions have not acknowledged yet. Thread-safe. */
 public interface Outbox {
   /** The latest watermark that apply published. Cheap. */
@@ -18,5 +20,13 @@ public interface Outbox {
   /** Whether the peer has all rows up to what it acknowledged, and gets no copy of them. */
   default boolean hasPeerAllRows() {
     return true;
+  }
+
+  /**
+   * The sender as a batch names it. It knows of every split before the times that were read before
+   * this call.
+   */
+  default ChangeBatch.Source current(ChangeBatch.Source atStart) {
+    return atStart;
   }
 }

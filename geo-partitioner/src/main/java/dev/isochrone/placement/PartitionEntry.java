@@ -10,8 +10,15 @@ import java.util.List;
  * @param slots the partition's slots of hash-partitioned tables, ascending
  * @param replicas the nodes that store the partition, ascending
  * @param log the id of the first partition that has the same log
+ * @param parent the partition that it was split from; its own id if the region began with it
  */
-public record PartitionEntry(int id, List<SlotRange> slots, List<NodeId> replicas, int log) {
+public record PartitionEntry(
+    int id, List<SlotRange> slots, List<NodeId> replicas, int log, int parent) {
+  /** Creates a partition that the region began with. */
+  public PartitionEntry(int id, List<SlotRange> slots, List<NodeId> replicas, int log) {
+    this(id, slots, replicas, log, id);
+  }
+
   /** Creates a partition with its own log. */
   public PartitionEntry(int id, List<SlotRange> slots, List<NodeId> replicas) {
     this(id, slots, replicas, id);
@@ -20,8 +27,8 @@ public record PartitionEntry(int id, List<SlotRange> slots, List<NodeId> replica
   public PartitionEntry {
     slots = List.copyOf(slots);
     replicas = replicas.stream().sorted().toList();
-    if (log < 0 || log > id) {
-      throw new IllegalArgumentException("partition " + id + " can't have the log " + log);
+    if (log < 0 || log > id || parent < 0 || parent > id) {
+      throw new IllegalArgumentException("partition " + id + " follows a later log or parent");
     }
     if (id < 0 || replicas.isEmpty() || replicas.stream().distinct().count() != replicas.size()) {
       throw new IllegalArgumentException("partition " + id + " has invalid replicas: " + replicas);
@@ -36,11 +43,15 @@ public record PartitionEntry(int id, List<SlotRange> slots, List<NodeId> replica
 
   /** A copy that shares the log of another partition. */
   public PartitionEntry withLog(int other) {
-    return new PartitionEntry(id, slots, replicas, other);
+    return new PartitionEntry(id, slots, replicas, other, parent);
+  }
+
+  public boolean isChild() {
+    return parent != id;
   }
 
   /** A copy on other nodes. */
   PartitionEntry on(List<NodeId> nodes) {
-    return new PartitionEntry(id, slots, nodes, log);
+    return new PartitionEntry(id, slots, nodes, log, parent);
   }
 }

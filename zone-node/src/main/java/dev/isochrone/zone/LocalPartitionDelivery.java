@@ -8,12 +8,15 @@ import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.row.ChangeBatch;
 import dev.isochrone.model.row.OriginPartition;
 import dev.isochrone.placement.Directory;
+import dev.isochrone.placement.Layout;
+import dev.isochrone.placement.PartitionEntry;
 import dev.isochrone.replication.Inbox;
 import dev.isochrone.replication.driver.PartitionDelivery;
 import dev.isochrone.zone.gateway.Gateway;
 import dev.isochrone.zone.partition.ApplyResult;
 import dev.isochrone.zone.partition.DepartureRefusals;
 import dev.isochrone.zone.partition.LateChangeFinder;
+import dev.isochrone.zone.partition.OwnSlots;
 import dev.isochrone.zone.partition.PartitionReplica;
 import dev.isochrone.zone.store.record.Cursor;
 import java.util.Optional;
@@ -25,20 +28,24 @@ import java.util.function.Supplier;
 final class LocalPartitionDelivery implements PartitionDelivery {
   private final Region region;
   private final Supplier<Directory> directory;
+  private final Layout layout;
   private final Gateway.Replicas replicas;
   private final IntFunction<Optional<Endpoint>> leaders;
 
   /**
    * Delivers to this node's replicas.
    *
+   * @param layout the one by which the batches were split
    * @param leaders finds the leader of a partition that this node does not lead, if known
    */
   LocalPartitionDelivery(
       Region region,
+      Layout layout,
       Supplier<Directory> directory,
       Gateway.Replicas replicas,
       IntFunction<Optional<Endpoint>> leaders) {
     this.region = region;
+    this.layout = layout;
     this.directory = directory;
     this.replicas = replicas;
     this.leaders = leaders;
@@ -66,9 +73,21 @@ final class LocalPartitionDelivery implements PartitionDelivery {
     if (replica.get().metadata().tables().departures().isSealed(origin.origin())) {
       return refused(DepartureRefusals.SEALED);
     }
-    return batch.isPresent()
-        ? receive(replica.get(), batch.get())
-        : CompletableFuture.completedFuture(progress(replica.get(), origin));
+    // Before a split, a part of the new layout would move the cursor past rows of the child. After
+    // it, an answer to one of the old layout would let the sender forget what the child lacks.
+    PartitionEntry expected = layout.partitions().get(partition);
+    if (OwnSlots.checkSame(replica.get(), expected).isPresent()) {
+      return refused(OwnSlots.SPLITTING);
+    }
+    CompletableFuture<Outcome<Inbox.Applied>> answer =
+        batch.isPresent()
+            ? receive(replica.get(), batch.get())
+            : CompletableFuture.completedFuture(progress(replica.get(), origin));
+    return answer.thenApply(
+        outcome ->
+            OwnSlots.checkSame(replica.get(), expected).isPresent()
+                ? Outcome.refused(OwnSlots.SPLITTING)
+                : outcome);
   }
 
   private CompletableFuture<Outcome<Inbox.Applied>> receive(

@@ -61,6 +61,7 @@ final class LogMover implements AutoCloseable {
   // Accessed by the scheduler's thread only.
   private long lastRunNanos;
   private final LogDivision division;
+  private final SplitRunner splits;
   private final Map<Integer, MemberMover> movers = new HashMap<>();
   private final LeaderSpreading leaders;
 
@@ -77,6 +78,9 @@ final class LogMover implements AutoCloseable {
     this.scheduler = scheduler;
     this.division =
         new LogDivision(context.replicas().logs(), context.notes(), context.replicas()::find);
+    this.splits =
+        new SplitRunner(
+            context.replicas()::find, context.replicas().disk()::isFull, context.ticker());
     this.leaders = new LeaderSpreading(context.self(), context.ticker());
     this.lastRunNanos = context.ticker().nanos();
   }
@@ -128,6 +132,13 @@ final class LogMover implements AutoCloseable {
             LOG.warn("log {}", partition.log(), e);
           }
         }
+      }
+    }
+    try {
+      splits.run(region.layout());
+    } catch (RuntimeException e) {
+      if (log(region.layout().partitions().size() - 1, "waits for its split to go on: " + e)) {
+        LOG.warn("a step of a split failed", e);
       }
     }
     try {
@@ -199,7 +210,9 @@ final class LogMover implements AutoCloseable {
       if (isStaying && !group.status().alive()) {
         // It was removed, and shall join again. Another failure would have ended the process.
         boolean unused = context.replicas().tryClose(log);
-      } else if (group.isLeader() && region.moves().containsKey(log)) {
+      } else if (group.isLeader()
+          && region.moves().containsKey(log)
+          && !splits.holds(region.layout(), log)) {
         lead(region, log, group);
       }
     }
@@ -239,7 +252,10 @@ final class LogMover implements AutoCloseable {
         movers.computeIfAbsent(
             log,
             number -> new MemberMover(member -> checkReady(number, member), e -> log(number, e)));
-    boolean hasMoved = mover.advance(group, PartitionLogs.members(region, region.target(log)));
+    // The move of a split changes no members, so it does not wait for one that is down.
+    boolean hasMoved =
+        region.hosts(log).equals(region.target(log))
+            || mover.advance(group, PartitionLogs.members(region, region.target(log)));
     CompletableFuture<?> lastReport = reports.get(log);
     if (hasMoved && (lastReport == null || lastReport.isDone())) {
       Move move = Optional.ofNullable(region.moves().get(log)).orElseThrow(); // Checked by run.

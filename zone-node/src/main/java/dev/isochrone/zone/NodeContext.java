@@ -153,8 +153,7 @@ public record NodeContext(
   }
 
   /**
-   * The node's region as of the node's start. Its origin, slots and replicas do not change while
-   * the node runs.
+   * The node's region as of the node's start. Its origin does not change while the node runs.
    *
    * @throws IOException the region was removed
    */

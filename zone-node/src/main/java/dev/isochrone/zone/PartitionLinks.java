@@ -89,11 +89,14 @@ final class PartitionLinks implements PartitionReplica.Listener, AutoCloseable {
   /** Used by the thread that calls {@link #tick}. */
   private long limitsCheckedNanos;
 
-  @GuardedBy("this") private @Nullable LinkSet links;
+  @GuardedBy("this")
+  private @Nullable LinkSet links;
 
-  @GuardedBy("this") private List<Peer> linked = List.of();
+  @GuardedBy("this")
+  private List<Peer> linked = List.of();
 
-  @GuardedBy("this") private boolean closed;
+  @GuardedBy("this")
+  private boolean closed;
 
   /**
    * Creates the links of a partition.
@@ -114,7 +117,8 @@ final class PartitionLinks implements PartitionReplica.Listener, AutoCloseable {
     this.handOver = new RowHandOver(replica, directory, source.region());
     this.residency = handOver.waitingForDirectory(context.residency());
     this.source = source;
-    this.peers = peers;
+    // A child has nothing to send until it has copied all its rows.
+    this.peers = () -> replica.splitPlan().isAdopting(replica.metadata()) ? List.of() : peers.get();
     this.context = context;
   }
 

@@ -1,36 +1,37 @@
 package dev.isochrone.zone;
 
-import dev.isochrone.model.row.OriginPartition;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.Departure;
 import dev.isochrone.placement.Directory;
+import dev.isochrone.placement.Layout;
 import dev.isochrone.placement.RegionEntry;
 import dev.isochrone.replication.Peer;
 import dev.isochrone.zone.partition.LogPreamble;
+import dev.isochrone.zone.partition.SplitPlan;
 import dev.isochrone.zone.store.record.ActiveRule;
-import dev.isochrone.zone.store.record.PartitionIdentity;
 import java.util.List;
+import java.util.function.Supplier;
 
 /**
  * Derives from the cluster directory what the logs of a region's partitions must contain.
  *
- * @param region its origin and slots never change
+ * @param region its origin never changes
+ * @param layouts supplies its newest layout
  * @param hasControllers without them, an operator can use the id of a removed table again
  */
-record Preambles(RegionEntry region, boolean hasControllers) {
+record Preambles(RegionEntry region, Supplier<Layout> layouts, boolean hasControllers) {
 
   LogPreamble of(int partition, Directory directory) {
+    Layout layout = layouts.get();
     return new LogPreamble(
-        new PartitionIdentity(
-            new OriginPartition(region.origin(), partition),
-            region.layout().version(),
-            region.layout().partitions().get(partition).slots()),
+        SplitPlan.identity(region.origin(), layout, partition),
         peers(directory).stream().map(Peer::origin).toList(),
         directory.tables().values().stream().map(Preambles::rule).toList(),
         hasControllers ? directory.lastTableId() : 0,
         directory.departures(),
         directory.overrides().versions(),
-        directory.overrides().versions().failovers().getOrDefault(region.region(), 0));
+        directory.overrides().versions().failovers().getOrDefault(region.region(), 0),
+        SplitPlan.of(region.origin(), layout, partition));
   }
 
   /** The regions that receive this one's changes. */

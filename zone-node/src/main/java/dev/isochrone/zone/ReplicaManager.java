@@ -10,6 +10,7 @@ import dev.isochrone.model.row.ChangeBatch;
 import dev.isochrone.model.row.OriginPartition;
 import dev.isochrone.placement.Departure;
 import dev.isochrone.placement.Directory;
+import dev.isochrone.placement.Layout;
 import dev.isochrone.placement.PartitionEntry;
 import dev.isochrone.placement.RegionEntry;
 import dev.isochrone.replication.FeatureLevels;
@@ -113,7 +114,8 @@ final class ReplicaManager implements Gateway.Replicas {
     this.lastRegion = context.region();
     this.linkContext = linkContext;
     this.stores = new ReplicaStores(context);
-    this.preambles = new Preambles(context.region(), context.formatLevel().isPresent());
+    this.preambles =
+        new Preambles(context.region(), () -> region().layout(), context.formatLevel().isPresent());
     this.directory = context.directory().get();
     this.logs =
         new PartitionLogs(
@@ -149,7 +151,7 @@ final class ReplicaManager implements Gateway.Replicas {
     return openReplicas.values().stream().map(OpenReplica::replica).toList();
   }
 
-  /** This node's region as the newest directory has it. Its origin and slots never change. */
+  /** This node's region as the newest directory has it. Its origin never changes. */
   RegionEntry region() {
     RegionEntry newest =
         context.directory().get().region(context.config().region()).orElse(lastRegion);
@@ -252,14 +254,12 @@ final class ReplicaManager implements Gateway.Replicas {
   /** Opens this node's replica of a partition: its store, its log, and its links once it leads. */
   private void open(PartitionEntry partition, Path replicaDirectory) throws IOException {
     OriginPartition self = new OriginPartition(context.region().origin(), partition.id());
+    Layout layout = region().layout();
     LinkSource source =
         new LinkSource(
             directory.cluster().id(),
             context.region().region(),
-            new ChangeBatch.Source(
-                self,
-                context.region().layout().version(),
-                context.region().layout().partitions().size()),
+            new ChangeBatch.Source(self, layout.version(), layout.partitions().size()),
             FeatureLevels.SUPPORTED);
     Directory known = directory;
     PartitionStore store = stores.open(partition.id(), replicaDirectory);

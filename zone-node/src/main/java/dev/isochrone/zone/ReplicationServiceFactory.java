@@ -39,16 +39,28 @@ record ReplicationServiceFactory(
       Ticker ticker,
       ReplicationService.Time time,
       Consumer<Throwable> onFailure) {
-    Layout layout = region.layout();
     LinkTarget target =
         new LinkTarget(
             directory.get().cluster().id(),
             new Peer(region.region(), region.origin()),
             FeatureLevels.SUPPORTED,
             LinkTarget.CREDITS);
+    return new ReplicationService(
+        target,
+        () -> receivers(target, channels, ticker),
+        Residency.of(directory),
+        time,
+        onFailure);
+  }
+
+  /** A stream keeps the layout of its start. A partition that is split later ends it. */
+  private ReplicationService.Receivers receivers(
+      LinkTarget target, Channels channels, Ticker ticker) {
+    Layout layout = replicas.region().layout();
     LocalPartitionDelivery localDelivery =
         new LocalPartitionDelivery(
             region.region(),
+            layout,
             directory,
             replicas,
             partition -> gateway.leader(partition).map(NodeEntry::client));
@@ -56,19 +68,14 @@ record ReplicationServiceFactory(
         localDelivery.orElse(
             new RemotePartitionDelivery(
                 target, layout.version(), this::otherReplicaEndpoints, channels::to, ticker));
-    return new ReplicationService(
-        target,
-        new ReplicationService.Receivers(
-            layout.version(), origin -> new RegionInbox(origin, layout, delivery), localDelivery),
-        Residency.of(directory),
-        time,
-        onFailure);
+    return new ReplicationService.Receivers(
+        layout.version(), origin -> new RegionInbox(origin, layout, delivery), localDelivery);
   }
 
   /** The endpoints of the other nodes that hold a replica of the partition. */
   private List<Endpoint> otherReplicaEndpoints(int partition) {
-    RegionEntry current = directory.get().region(region.region()).orElse(region);
-    return current.hosts(region.layout().partitions().get(partition).log()).stream()
+    RegionEntry current = replicas.region();
+    return current.hosts(current.layout().partitions().get(partition).log()).stream()
         .filter(node -> !node.equals(self))
         .flatMap(node -> Optional.ofNullable(current.nodes().get(node)).stream())
         .map(NodeEntry::internal)

@@ -13,6 +13,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -28,7 +29,7 @@ final class WrongClockGuard {
   private static final Logger LOG = LoggerFactory.getLogger(WrongClockGuard.class);
 
   private final BooleanSupplier isClockWrong;
-  private final RegionEntry region;
+  private final Supplier<RegionEntry> region;
   private final Gateway.Replicas replicas;
   private final Ticker ticker;
 
@@ -43,7 +44,10 @@ final class WrongClockGuard {
    * @param isClockWrong whether this node must not lead
    */
   WrongClockGuard(
-      BooleanSupplier isClockWrong, RegionEntry region, Gateway.Replicas replicas, Ticker ticker) {
+      BooleanSupplier isClockWrong,
+      Supplier<RegionEntry> region,
+      Gateway.Replicas replicas,
+      Ticker ticker) {
     this.isClockWrong = isClockWrong;
     this.region = region;
     this.replicas = replicas;
@@ -56,7 +60,7 @@ final class WrongClockGuard {
       attempts.clear();
       return;
     }
-    for (PartitionEntry partition : region.layout().partitions()) {
+    for (PartitionEntry partition : region.get().layout().partitions()) {
       replicas
           .find(partition.id())
           .ifPresent(

@@ -185,7 +185,10 @@ public final class ZoneNode implements AutoCloseable {
               cleanup);
       WrongClockGuard clockGuard =
           new WrongClockGuard(
-              resources.clockProber().clock()::isWrong, region, replicas, clocks.ticker());
+              resources.clockProber().clock()::isWrong,
+              replicas::region,
+              replicas,
+              clocks.ticker());
       Optional<LogMover> mover = startMover(config, nodeContext, resources, replicas, clocks);
       mover.ifPresent(cleanup::add);
       ZoneNode node = new ZoneNode(resources, replicas, watchdog, services, clockGuard, mover);

@@ -246,6 +246,9 @@ public final class DirectoryWire {
       if (partition.log() != partition.id()) {
         entry.setLog(partition.log());
       }
+      if (partition.isChild()) {
+        entry.setParent(partition.parent());
+      }
       partition.replicas().forEach(node -> entry.addNode(node.name()));
       partition
           .slots()
@@ -304,7 +307,8 @@ public final class DirectoryWire {
       replicas.add(path.field("node").element(replicas.size()).construct(() -> new NodeId(node)));
     }
     int log = entry.hasLog() ? entry.getLog() : entry.getId();
-    return path.construct(() -> new PartitionEntry(entry.getId(), slots, replicas, log));
+    int parent = entry.hasParent() ? entry.getParent() : entry.getId();
+    return path.construct(() -> new PartitionEntry(entry.getId(), slots, replicas, log, parent));
   }
 
   private static NodeEntry node(dev.isochrone.api.v1.NodeEntry entry, FieldPath path)

@@ -125,4 +125,9 @@ final class CommandNames implements Command.Cases<String> {
   public String settle(Command.Settle settle) {
     return "settle";
   }
+
+  @Override
+  public String split(Command.Split split) {
+    return "split";
+  }
 }

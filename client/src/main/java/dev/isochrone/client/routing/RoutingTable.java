@@ -52,8 +52,11 @@ public final class RoutingTable {
     for (RegionEntry region : directory.regions().values()) {
       List<PartitionReplicas> replicas = new ArrayList<>();
       for (PartitionEntry partition : region.layout().partitions()) {
+        // A child continues the sessions of its parent, so both number their writes together.
         PartitionReplicas.PartitionId id =
-            new PartitionReplicas.PartitionId(region.region(), partition.id());
+            partition.isChild()
+                ? replicas.get(partition.parent()).id()
+                : new PartitionReplicas.PartitionId(region.region(), partition.id());
         replicas.add(new PartitionReplicas(id, endpoints(region, partition)));
       }
       regions.put(region.region(), new RegionReplicas(region, replicas));

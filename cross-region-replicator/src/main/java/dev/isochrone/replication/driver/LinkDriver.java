@@ -237,7 +237,7 @@ final class LinkDriver implements Runnable {
     if (open == null) {
       throw new IllegalStateException("no stream to send the batch on");
     }
-    open.send(send.batch());
+    open.send(send.batch().from(outbox.current(source.source())));
     dependencies.listener().onSent(peer, send.batch().changes().size());
     if (!open.isReady()) {
       next.add(new SenderEvent.Blocked(send.session()));

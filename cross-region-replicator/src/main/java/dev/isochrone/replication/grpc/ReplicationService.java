@@ -24,6 +24,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -53,7 +54,7 @@ public final class ReplicationService extends ReplicationGrpc.ReplicationImplBas
       PartitionDelivery localPartitions) {}
 
   private final IncomingStream.Context context;
-  private final Receivers receivers;
+  private final Supplier<Receivers> receivers;
 
   /**
    * Creates the service.
@@ -67,11 +68,25 @@ public final class ReplicationService extends ReplicationGrpc.ReplicationImplBas
       Residency residency,
       Time time,
       Consumer<Throwable> onFailure) {
+    this(target, () -> receivers, residency, time, onFailure);
+  }
+
+  /**
+   * Creates the service of a region whose layout can change.
+   *
+   * @param receivers called for each stream and each delivery
+   */
+  public ReplicationService(
+      LinkTarget target,
+      Supplier<Receivers> receivers,
+      Residency residency,
+      Time time,
+      Consumer<Throwable> onFailure) {
     this.receivers = receivers;
     this.context =
         new IncomingStream.Context(
             target,
-            receivers.inboxes(),
+            origin -> receivers.get().inboxes().apply(origin),
             new BatchValidator(time.guard(), target.self().region(), residency),
             time,
             onFailure,
@@ -96,15 +111,18 @@ public final class ReplicationService extends ReplicationGrpc.ReplicationImplBas
   public void deliver(DeliverRequest request, StreamObserver<DeliverAnswer> answer) {
     // Without a cancel handler, answering a caller that has disconnected would throw.
     ((ServerCallStreamObserver<DeliverAnswer>) answer).setOnCancelHandler(() -> {});
+    Receivers current = receivers.get();
     CompletableFuture<?> unused =
         DeliveryWire.fromProto(
-                request, context.target(), receivers.layoutVersion(), context.validator())
-            .fold(this::deliverToPartition, ReplicationService::refusedFuture)
+                request, context.target(), current.layoutVersion(), context.validator())
+            .fold(
+                delivery -> deliverToPartition(current, delivery),
+                ReplicationService::refusedFuture)
             .whenComplete((outcome, failure) -> respond(answer, outcome, failure));
   }
 
-  private CompletableFuture<Outcome<Inbox.Applied>> deliverToPartition(
-      DeliveryWire.Delivery delivery) {
+  private static CompletableFuture<Outcome<Inbox.Applied>> deliverToPartition(
+      Receivers receivers, DeliveryWire.Delivery delivery) {
     return receivers
         .localPartitions()
         .deliver(delivery.partition(), delivery.origin(), delivery.part());

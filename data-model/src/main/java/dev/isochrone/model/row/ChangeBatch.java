@@ -102,4 +102,11 @@ public record ChangeBatch(
       last = change.sequence();
     }
   }
+
+  /** The same batch from a sender whose region may have more partitions now. */
+  public ChangeBatch from(Source sender) {
+    return sender.equals(source)
+        ? this
+        : new ChangeBatch(sender, interval, endsInsideEntry, closed, settled, changes, freeze);
+  }
 }

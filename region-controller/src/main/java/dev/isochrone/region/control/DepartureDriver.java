@@ -76,7 +76,9 @@ final class DepartureDriver {
     if (pending.isEmpty() || !controlPlane.isGlobalLeader()) {
       current = null;
       waitsFor = "";
-    } else if (current == null || !current.rounds.departures().equals(pending)) {
+    } else if (current == null
+        || !current.rounds.departures().equals(pending)
+        || !current.rounds.partitions().equals(partitions(state.directory()))) {
       LOG.info(
           "regions {} depart; flushing all partitions",
           pending.stream().map(Departure::region).toList());
@@ -86,6 +88,18 @@ final class DepartureDriver {
     } else {
       current.directory = state.directory(); // Replicas may have moved.
     }
+  }
+
+  private static SortedSet<OriginPartition> partitions(Directory directory) {
+    SortedSet<OriginPartition> partitions = new TreeSet<>();
+    for (RegionEntry region : DepartureCalls.survivors(directory)) {
+      region
+          .layout()
+          .partitions()
+          .forEach(
+              partition -> partitions.add(new OriginPartition(region.origin(), partition.id())));
+    }
+    return partitions;
   }
 
   private void schedule(long millis, Runnable step) {
@@ -113,16 +127,8 @@ final class DepartureDriver {
     private int completeRounds;
 
     Run(List<Departure> pending, Directory directory) {
-      SortedSet<OriginPartition> partitions = new TreeSet<>();
-      for (RegionEntry region : DepartureCalls.survivors(directory)) {
-        region
-            .layout()
-            .partitions()
-            .forEach(
-                partition -> partitions.add(new OriginPartition(region.origin(), partition.id())));
-      }
       this.directory = directory;
-      this.rounds = FlushRounds.begin(pending, partitions);
+      this.rounds = FlushRounds.begin(pending, partitions(directory));
     }
 
     void beginRound() {

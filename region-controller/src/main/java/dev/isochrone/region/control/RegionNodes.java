@@ -10,9 +10,11 @@ import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.placement.PartitionEntry;
 import dev.isochrone.placement.RegionEntry;
+import dev.isochrone.region.directory.CommandResult;
 import dev.isochrone.region.directory.DiskName;
 import dev.isochrone.region.directory.InstanceId;
 import dev.isochrone.region.directory.NodeReplacement;
+import dev.isochrone.region.directory.PartitionSplits;
 import dev.isochrone.region.directory.RegionDirectoryCommand;
 import dev.isochrone.region.directory.RegionDirectoryCommand.StartMove;
 import dev.isochrone.region.directory.RegionDirectoryState;
@@ -20,6 +22,7 @@ import dev.isochrone.region.directory.RegisteredNode;
 import dev.isochrone.region.directory.Upkeep;
 import dev.isochrone.region.store.ReplicatedDirectory;
 import dev.isochrone.wire.cluster.NodeReport;
+import dev.isochrone.wire.cluster.PartitionSplit;
 import dev.isochrone.wire.cluster.ReplicaMove;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -323,6 +326,31 @@ public final class RegionNodes {
       ClusterId cluster, RegionDirectoryCommand command) {
     Optional<Refusal> refusal = checkCluster.apply(cluster).or(this::checkFormats);
     return refusal.isPresent() ? refused(refusal.get()) : directory.propose(command);
+  }
+
+  /**
+   * Splits a partition, or returns the split that this command has made before.
+   *
+   * @param isDryRun changes nothing
+   */
+  public CompletableFuture<Outcome<PartitionSplit>> split(
+      ClusterId cluster, RegionDirectoryCommand.SplitPartition command, boolean isDryRun) {
+    CompletableFuture<Outcome<RegionDirectoryState>> after =
+        isDryRun
+            ? confirm(cluster)
+                .thenApply(now -> now.fold(state -> tryOut(state, command), Outcome::refused))
+            : change(cluster, command);
+    return after.thenApply(
+        outcome -> outcome.map(state -> PartitionSplits.find(state, command).orElseThrow()));
+  }
+
+  private Outcome<RegionDirectoryState> tryOut(
+      RegionDirectoryState state, RegionDirectoryCommand command) {
+    CommandResult<RegionDirectoryState> result = state.apply(command);
+    return checkFormats()
+        .or(result::refusal)
+        .<Outcome<RegionDirectoryState>>map(Outcome::refused)
+        .orElse(Outcome.done(result.state()));
   }
 
   private Optional<Refusal> checkFormats() {

@@ -136,7 +136,7 @@ final class LogMoves {
     return logs;
   }
 
-  private static RegionDirectoryState changed(
+  static RegionDirectoryState changed(
       RegionDirectoryState state,
       Optional<Layout> layout,
       SortedMap<NodeId, SortedMap<Integer, LogPosition>> logs,

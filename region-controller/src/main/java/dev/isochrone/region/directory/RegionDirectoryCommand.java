@@ -75,6 +75,21 @@ public sealed interface RegionDirectoryCommand {
   }
 
   /**
+   * Gives the upper half of a partition's slots to a new partition: docs/adr/0038. Refused while a
+   * log moves or splits. Controllers of the first release can't read this command.
+   *
+   * @param layoutVersion the version of the layout that is split, so that a repetition does nothing
+   */
+  record SplitPartition(int partition, long layoutVersion) implements RegionDirectoryCommand {
+    public SplitPartition {
+      if (partition < 0 || layoutVersion < 1) {
+        throw new IllegalArgumentException(
+            "there is no partition " + partition + " in layout " + layoutVersion);
+      }
+    }
+  }
+
+  /**
    * Notes whether an operator takes the node away. Such a node stores nothing new. Controllers of
    * the first release can't read this command.
    */

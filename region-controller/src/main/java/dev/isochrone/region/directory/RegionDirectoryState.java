@@ -88,6 +88,8 @@ public record RegionDirectoryState(
       return LogMoves.start(this, start);
     } else if (command instanceof RegionDirectoryCommand.DivideLog divide) {
       return LogMoves.divide(this, divide);
+    } else if (command instanceof RegionDirectoryCommand.SplitPartition split) {
+      return PartitionSplits.split(this, split);
     } else if (command instanceof RegionDirectoryCommand.EndMove end) {
       return CommandResult.done(LogMoves.end(this, end));
     } else if (command instanceof RegionDirectoryCommand.RemoveNode remove) {

@@ -92,7 +92,11 @@ public record Upkeep(Optional<RegionDirectoryCommand> step, List<String> notes) 
           .moves()
           .forEach(
               (log, move) ->
-                  notes.add(partitions(log) + " move to " + names(new TreeSet<>(move.to()))));
+                  notes.add(
+                      partitions(log)
+                          + (move.hosts().equals(move.to())
+                              ? " take part in a split"
+                              : " move to " + names(new TreeSet<>(move.to())))));
       Set<NodeId> storing =
           region.nodes().keySet().stream()
               .filter(state::holdsReplicas)

@@ -33,6 +33,7 @@ public final class RegionDirectoryCommandCodec implements Codec<RegionDirectoryC
   private static final int RESTORE = 8;
   private static final int SET_LEAVING = 9;
   private static final int DIVIDE_LOG = 10;
+  private static final int SPLIT_PARTITION = 11;
 
   @Override
   public Bytes encode(RegionDirectoryCommand command) {
@@ -54,6 +55,8 @@ public final class RegionDirectoryCommandCodec implements Codec<RegionDirectoryC
     } else if (command instanceof RegionDirectoryCommand.DivideLog divide) {
       out.u8(DIVIDE_LOG).u32(divide.log());
       CodecSupport.<Integer>list(out, divide.partitions(), ByteWriter::u32);
+    } else if (command instanceof RegionDirectoryCommand.SplitPartition split) {
+      out.u8(SPLIT_PARTITION).u32(split.partition()).u64(split.layoutVersion());
     } else if (command instanceof RegionDirectoryCommand.SetLeaving set) {
       out.u8(SET_LEAVING).string(set.node().name()).u8(set.isLeaving() ? 1 : 0);
     } else if (command instanceof RegionDirectoryCommand.Restore restore) {
@@ -88,6 +91,9 @@ public final class RegionDirectoryCommandCodec implements Codec<RegionDirectoryC
               new TreeSet<>(
                   CodecSupport.map(in, from -> from.nonNegativeInt("partition"), (Integer id) -> id)
                       .keySet()));
+      case SPLIT_PARTITION ->
+          new RegionDirectoryCommand.SplitPartition(
+              in.nonNegativeInt("partition"), in.nonNegativeLong("layout version"));
       case SET_LEAVING ->
           new RegionDirectoryCommand.SetLeaving(new NodeId(in.string()), CodecSupport.flag(in));
       case RESTORE -> new RegionDirectoryCommand.Restore(new RegionStateCodec().decode(in.bytes()));

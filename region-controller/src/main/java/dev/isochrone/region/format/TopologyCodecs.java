@@ -22,10 +22,13 @@ import java.util.Optional;
 /** Encodes regions, nodes, partitions and endpoints; see docs/formats.md, section 19.1. */
 final class TopologyCodecs {
   /**
-   * Marks a partition that shares the log of an earlier one, whose id is in the next 15 bits. The
+   * Marks a partition that shares the log of an earlier one, whose id is in bits 16 to 29. The
    * first release reads no number with this bit, so it can't give the partition its own log.
    */
   private static final int SHARED_LOG = 1 << 31;
+
+  /** Marks a partition that was split from another one, whose id follows. */
+  private static final int CHILD = 1 << 30;
 
   private TopologyCodecs() {}
 
@@ -130,7 +133,13 @@ final class TopologyCodecs {
         partitions,
         (to, partition) -> {
           boolean isAlone = partition.log() == partition.id();
-          to.u32(isAlone ? partition.id() : SHARED_LOG | partition.log() << 16 | partition.id());
+          int number =
+              isAlone ? partition.id() : SHARED_LOG | partition.log() << 16 | partition.id();
+          if (partition.isChild()) {
+            to.u32(number | CHILD).u16(partition.parent());
+          } else {
+            to.u32(number);
+          }
           CodecSupport.<SlotRange>list(
               to, partition.slots(), (at, slots) -> at.u16(slots.first()).u16(slots.last()));
           CodecSupport.<NodeId>list(to, partition.replicas(), (at, node) -> at.string(node.name()));
@@ -141,10 +150,14 @@ final class TopologyCodecs {
     return CodecSupport.list(
         in,
         from -> {
-          int number = from.u32();
+          int marked = from.u32();
+          int number = marked & ~CHILD;
           int id = number & 0xffff;
           int upper = number >>> 16;
-          if (number > 0xffff || (number < 0 && (upper & 0x7fff) >= id)) {
+          int parent = number == marked ? id : from.u16();
+          if (number > 0xffff
+              || (number < 0 && (upper & 0x7fff) >= id)
+              || (number != marked && parent >= id)) {
             throw FormatException.malformed("invalid number of a partition");
           }
           return new PartitionEntry(
@@ -153,7 +166,8 @@ final class TopologyCodecs {
               List.copyOf(
                   CodecSupport.map(from, at -> new NodeId(at.string()), (NodeId node) -> node)
                       .keySet()),
-              number < 0 ? upper & 0x7fff : id);
+              number < 0 ? upper & 0x7fff : id,
+              parent);
         });
   }
 

@@ -36,6 +36,7 @@ import dev.isochrone.api.internal.v1.RemoveNodeRequest;
 import dev.isochrone.api.internal.v1.ReplaceNodeRequest;
 import dev.isochrone.api.internal.v1.ReportLogsAnswer;
 import dev.isochrone.api.internal.v1.ReportLogsRequest;
+import dev.isochrone.api.internal.v1.SplitPartitionRequest;
 import dev.isochrone.api.internal.v1.StartMoveAnswer;
 import dev.isochrone.api.internal.v1.StartMoveRequest;
 import dev.isochrone.api.internal.v1.SubmitRequest;
@@ -46,6 +47,7 @@ import dev.isochrone.api.v1.MovesAnswer;
 import dev.isochrone.api.v1.NodesAnswer;
 import dev.isochrone.api.v1.RemoveAnswer;
 import dev.isochrone.api.v1.RemoveRegionAnswer;
+import dev.isochrone.api.v1.SplitAnswer;
 import dev.isochrone.model.ClusterId;
 import dev.isochrone.model.FormatLevel;
 import dev.isochrone.model.refusal.Outcome;
@@ -194,6 +196,11 @@ public final class DirectoriesService extends DirectoriesGrpc.DirectoriesImplBas
   @Override
   public void endMove(EndMoveRequest request, StreamObserver<EndMoveAnswer> observer) {
     nodes.endMove(request, observer);
+  }
+
+  @Override
+  public void splitPartition(SplitPartitionRequest request, StreamObserver<SplitAnswer> observer) {
+    nodes.split(request, observer);
   }
 
   @Override

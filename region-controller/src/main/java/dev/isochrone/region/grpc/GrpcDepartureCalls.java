@@ -69,6 +69,8 @@ public final class GrpcDepartureCalls implements DepartureCalls {
             .setClusterId(directory.cluster().id().hex())
             .setOrigin(partition.origin().number())
             .setPartition(partition.partition())
+            .setPartitions(
+                directory.origin(partition.origin()).orElseThrow().layout().partitions().size())
             .setHandsOver(!directory.copyPlan().byTable().isEmpty());
     directory.departures().stream()
         .filter(Departure::isPending)

@@ -12,11 +12,14 @@ import dev.isochrone.api.internal.v1.RemoveNodeRequest;
 import dev.isochrone.api.internal.v1.ReplaceNodeRequest;
 import dev.isochrone.api.internal.v1.ReportLogsAnswer;
 import dev.isochrone.api.internal.v1.ReportLogsRequest;
+import dev.isochrone.api.internal.v1.SplitPartitionRequest;
 import dev.isochrone.api.internal.v1.StartMoveAnswer;
 import dev.isochrone.api.internal.v1.StartMoveRequest;
 import dev.isochrone.api.v1.MovesAnswer;
 import dev.isochrone.api.v1.NodesAnswer;
 import dev.isochrone.api.v1.RemoveAnswer;
+import dev.isochrone.api.v1.SplitAnswer;
+import dev.isochrone.api.v1.SplitRequest;
 import dev.isochrone.model.NodeId;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.RefusedException;
@@ -26,6 +29,7 @@ import dev.isochrone.region.directory.RegionDirectoryCommand;
 import dev.isochrone.wire.FieldPath;
 import dev.isochrone.wire.cluster.MoveWire;
 import dev.isochrone.wire.cluster.NodeReportWire;
+import dev.isochrone.wire.cluster.SplitWire;
 import io.grpc.stub.StreamObserver;
 import java.time.Instant;
 import java.util.Optional;
@@ -137,6 +141,25 @@ record NodeRequests(ControlPlane controlPlane, Supplier<Optional<Instant>> certi
         request.getClusterId(),
         () -> new RegionDirectoryCommand.EndMove(request.getLog(), request.getVersion()),
         version -> EndMoveAnswer.getDefaultInstance());
+  }
+
+  void split(SplitPartitionRequest request, StreamObserver<SplitAnswer> observer) {
+    SplitRequest split = request.getSplit();
+    respond(
+        observer,
+        execute(
+            () ->
+                controlPlane
+                    .nodes()
+                    .split(
+                        DirectoriesWire.cluster(request.getClusterId()),
+                        FieldPath.of("partition")
+                            .construct(
+                                () ->
+                                    new RegionDirectoryCommand.SplitPartition(
+                                        split.getPartition(), split.getLayoutVersion())),
+                        split.getDryRun())),
+        SplitWire::toProto);
   }
 
   private <A> void change(

@@ -119,7 +119,10 @@ public final class ComparisonHandler {
     if (leader.isEmpty()) {
       return notLeader(query.partition());
     }
-    Optional<String> interruption = interruption(query);
+    Optional<String> interruption =
+        leader.get().splitPlan().isUnderWay(leader.get().metadata())
+            ? Optional.of("the partition is being split")
+            : interruption(query);
     return interruption.isPresent()
         ? CompletableFuture.completedFuture(Outcome.done(ComparedRows.starved(interruption.get())))
         : threads.compare(() -> compare(query, home, copy.get(), leader.get()));

@@ -12,6 +12,7 @@ import dev.isochrone.model.row.RecordCodec;
 import dev.isochrone.model.table.HomeVersions;
 import dev.isochrone.placement.Departure;
 import dev.isochrone.zone.partition.OriginFrontier;
+import dev.isochrone.zone.partition.OwnSlots;
 import dev.isochrone.zone.scan.Scan;
 import dev.isochrone.zone.store.PartitionStore;
 import dev.isochrone.zone.store.kv.StoreException;
@@ -149,7 +150,8 @@ public final class StoredRows implements RowSource {
     try (StoreSnapshot snapshot = store.snapshot()) {
       ActiveRule rule = snapshot.metadata().tables().rules().get(range.tableId());
       boolean isDropped = rule != null && rule.isDropped(); // Its rows are being removed.
-      return scope.isValidFor(snapshot.metadata()) && !isDropped
+      boolean isSplitting = OwnSlots.check(snapshot.metadata(), range).isPresent();
+      return scope.isValidFor(snapshot.metadata()) && !isDropped && !isSplitting
           ? Outcome.done(reading.apply(snapshot))
           : Outcome.refused(RowScope.CHANGING);
     } catch (StoreException e) {

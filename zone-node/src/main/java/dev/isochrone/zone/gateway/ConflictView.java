@@ -76,7 +76,13 @@ public final class ConflictView {
         localNode,
         gateway,
         clock,
-        partition -> replicas.findReadable(partition).map(ReplicaConflicts::new));
+        partition ->
+            replicas
+                .findReadable(partition)
+                .map(
+                    replica ->
+                        new ReplicaConflicts(
+                            replica, localNode.region().layout().partitions().get(partition))));
   }
 
   /**

@@ -20,7 +20,7 @@ public record LocalNode(NodeId node, Supplier<RegionEntry> currentRegion, HomeFe
     this(node, () -> region);
   }
 
-  /** The region as the node knows it now. Its slots and origin never change. */
+  /** The region as the node knows it now. Its origin never changes. */
   public RegionEntry region() {
     return currentRegion.get();
   }

@@ -17,6 +17,7 @@ import dev.isochrone.model.row.RowVersion;
 import dev.isochrone.model.row.SiblingSet;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.zone.partition.DroppedTable;
+import dev.isochrone.zone.partition.OwnSlots;
 import dev.isochrone.zone.partition.PartitionReplica;
 import java.util.ArrayList;
 import java.util.List;
@@ -49,14 +50,19 @@ final class LocalRowReader {
    * decoded, or if the table was dropped.
    */
   static Outcome<RowContent> read(TableSpec table, StoredKey key, PartitionReplica replica) {
-    Optional<Refusal> dropped = DroppedTable.check(replica.metadata(), table.id());
-    if (dropped.isPresent()) {
-      return Outcome.refused(dropped.get());
+    Optional<Refusal> refusal =
+        DroppedTable.check(replica.metadata(), table.id()).or(() -> OwnSlots.checkBegun(replica));
+    if (refusal.isPresent()) {
+      return Outcome.refused(refusal.get());
     }
     try {
-      return table.placement().locality().isHomed()
-          ? Outcome.done(homedContent(replica.readLocal(key).orThrow()))
-          : Outcome.done(multiMasterContent(key, replica.readSiblingsLocal(key).orThrow()));
+      RowContent content =
+          table.placement().locality().isHomed()
+              ? homedContent(replica.readLocal(key).orThrow())
+              : multiMasterContent(key, replica.readSiblingsLocal(key).orThrow());
+      return OwnSlots.check(replica.metadata(), key)
+          .<Outcome<RowContent>>map(Outcome::refused)
+          .orElse(Outcome.done(content));
     } catch (RefusedException e) {
       return Outcome.refused(e.refusal());
     } catch (FormatException e) {

@@ -50,7 +50,15 @@ final class RowLocator {
             key -> Placement.place(current, table, key, servingRegion), Outcome::<RowPlace>refused)
         .map(
             place ->
-                new LocatedRow(current, table, place, localRegion.layout().owner(place.slot())));
+                new LocatedRow(
+                    current,
+                    table,
+                    place,
+                    current
+                        .region(localRegion.region())
+                        .orElse(localRegion)
+                        .layout()
+                        .owner(place.slot())));
   }
 
   /** Locates all rows of a write; refused if one of them can't be located. */

@@ -9,6 +9,7 @@ import dev.isochrone.api.v1.WhereAnswer;
 import dev.isochrone.api.v1.WhereRequest;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.wire.cluster.ClusterWire;
+import dev.isochrone.wire.cluster.SplitWire;
 import dev.isochrone.wire.cluster.StatusWire;
 import dev.isochrone.zone.gateway.ClusterView;
 import io.grpc.stub.StreamObserver;
@@ -29,7 +30,8 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
 
   @Override
   public void describe(DescribeRequest request, StreamObserver<DescribeAnswer> observer) {
-    observer.onNext(ClusterWire.toProto(view.describe(request.getKnownVersion())));
+    DescribeAnswer answer = ClusterWire.toProto(view.describe(request.getKnownVersion()));
+    observer.onNext(request.getKnowsSplits() ? answer : SplitWire.withoutSplits(answer));
     observer.onCompleted();
   }
 

@@ -13,6 +13,7 @@ import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.placement.Departure;
+import dev.isochrone.placement.Layout;
 import dev.isochrone.placement.NodeEntry;
 import dev.isochrone.placement.RegionEntry;
 import dev.isochrone.replication.Peer;
@@ -41,6 +42,9 @@ public final class DeparturesService extends DeparturesGrpc.DeparturesImplBase {
           RefusalCode.NOT_READY,
           "it still sends rows to regions that get a copy of them",
           Duration.ofMillis(100));
+
+  private static final Refusal SPLIT =
+      Refusal.later(RefusalCode.NOT_READY, "it was split meanwhile", Duration.ofMillis(100));
 
   private final RegionEntry region;
   private final Gateway gateway;
@@ -102,6 +106,11 @@ public final class DeparturesService extends DeparturesGrpc.DeparturesImplBase {
   private CompletableFuture<Optional<Refusal>> flush(FlushRequest request) throws RefusedException {
     DepartureFlush flush = read(request);
     PartitionReplica leader = findLeader(request);
+    // The caller has to flush the child too, and begins again when it has heard of it.
+    if (request.getPartitions() > 0
+        && leader.metadata().tables().split().partitions() > request.getPartitions()) {
+      return CompletableFuture.completedFuture(Optional.of(SPLIT));
+    }
     return request.getHandsOver() && !hasHandedOver.test(request.getPartition(), flush.departures())
         ? CompletableFuture.completedFuture(Optional.of(HANDING_OVER))
         : flush.run(leader, TimeLimit.in(FLUSH_MAX, gateway.ticker()));
@@ -112,8 +121,9 @@ public final class DeparturesService extends DeparturesGrpc.DeparturesImplBase {
       throw wrongNode().asException();
     }
     int partition = request.getPartition();
+    Layout layout = gateway.directory().region(region.region()).orElse(region).layout();
     FieldPath.of("partition")
-        .require(partition >= 0 && partition < region.layout().partitions().size(), "unknown");
+        .require(partition >= 0 && partition < layout.partitions().size(), "unknown");
     return replicas
         .find(partition)
         .filter(PartitionReplica::isLeader)

@@ -4,6 +4,7 @@ import dev.isochrone.api.internal.v1.DirectoriesGrpc;
 import dev.isochrone.api.internal.v1.ListNodesRequest;
 import dev.isochrone.api.internal.v1.RemoveNodeRequest;
 import dev.isochrone.api.internal.v1.ReplaceNodeRequest;
+import dev.isochrone.api.internal.v1.SplitPartitionRequest;
 import dev.isochrone.api.v1.MovesAnswer;
 import dev.isochrone.api.v1.MovesRequest;
 import dev.isochrone.api.v1.NodesAnswer;
@@ -12,6 +13,8 @@ import dev.isochrone.api.v1.NodesRequest;
 import dev.isochrone.api.v1.RemoveAnswer;
 import dev.isochrone.api.v1.RemoveRequest;
 import dev.isochrone.api.v1.ReplaceRequest;
+import dev.isochrone.api.v1.SplitAnswer;
+import dev.isochrone.api.v1.SplitRequest;
 import dev.isochrone.model.ClusterId;
 import dev.isochrone.placement.PartitionEntry;
 import dev.isochrone.placement.RegionEntry;
@@ -73,6 +76,15 @@ public final class NodesService extends NodesGrpc.NodesImplBase {
             .setClusterId(cluster.hex())
             .setNode(request.getNode())
             .build(),
+        observer,
+        answer -> answer);
+  }
+
+  @Override
+  public void split(SplitRequest request, StreamObserver<SplitAnswer> observer) {
+    forwarder.forward(
+        DirectoriesGrpc.getSplitPartitionMethod(),
+        SplitPartitionRequest.newBuilder().setClusterId(cluster.hex()).setSplit(request).build(),
         observer,
         answer -> answer);
   }

@@ -78,8 +78,12 @@ public final class IdleAnnouncer {
     SortedMap<Integer, HlcTimestamp> since = new TreeMap<>();
     for (PartitionReplica replica : sharing) {
       PartitionMetadata metadata = replica.metadata();
-      // The confirmation says nothing about a partition that has left for another log meanwhile.
-      if (replica.isLeader() && replica.groupId().equals(log) && hasAllWrites(metadata)) {
+      // The confirmation says nothing about a partition that has left for another log meanwhile,
+      // nor about a child that may have begun before this leader has applied the split.
+      if (replica.isLeader()
+          && replica.groupId().equals(log)
+          && hasAllWrites(metadata)
+          && !replica.splitPlan().isGiveDue(metadata)) {
         since.put(metadata.identity().orElseThrow().self().partition(), replica.lastChange());
       }
     }

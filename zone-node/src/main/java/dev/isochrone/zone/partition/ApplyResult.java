@@ -5,6 +5,7 @@ import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.model.document.Document;
 import dev.isochrone.model.document.DocumentCodec;
 import dev.isochrone.model.key.StoredKey;
+import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.row.RecordCodec;
 import dev.isochrone.model.row.RowVersion;
@@ -70,5 +71,12 @@ public sealed interface ApplyResult {
   /** The command was applied, or ignored as a duplicate. */
   enum Acknowledged implements ApplyResult {
     NOTED
+  }
+
+  /** The outcome of a write. */
+  default Outcome<Version> toVersion() {
+    return this instanceof Written written
+        ? Outcome.done(written.version())
+        : Outcome.refused(((Refused) this).toRefusal());
   }
 }

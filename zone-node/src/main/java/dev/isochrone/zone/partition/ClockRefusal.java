@@ -6,6 +6,7 @@ import dev.isochrone.hlc.TickResult;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 
 /** Refuses requests because the node's clock issues no timestamps. */
@@ -50,5 +51,19 @@ public final class ClockRefusal {
     HlcTimestamp latest = clock.latest();
     HlcTimestamp seen = write.latestSeen();
     return seen.isAfter(latest) ? Optional.of(Refusal.clockBehind(latest, seen)) : Optional.empty();
+  }
+
+  /**
+   * Refuses an entry that a former leader appended too late. All replicas refuse it, because its
+   * timestamp is not above those of earlier entries.
+   */
+  static List<ApplyResult> refuseTooLate(LogEntry entry) {
+    Refusal tooLate =
+        Refusal.of(
+            RefusalCode.WROTE_TOO_LATE,
+            "another leader took over before the write was appended; nothing was written");
+    return entry.commands().stream()
+        .<ApplyResult>map(command -> new ApplyResult.Refused(tooLate))
+        .toList();
   }
 }

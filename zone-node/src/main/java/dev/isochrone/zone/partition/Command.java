@@ -68,6 +68,8 @@ public sealed interface Command {
     R freeze(FreezeHomes freeze);
 
     R settle(Settle settle);
+
+    R split(Split split);
   }
 
   /**
@@ -276,6 +278,13 @@ public sealed interface Command {
       conflicts = List.copyOf(conflicts);
     }
 
+    /** Without what the partition has given to a child, which copies it as it was. */
+    Remove within(PartitionIdentity partition) {
+      return new Remove(
+          rows.stream().filter(row -> partition.contains(row.key())).toList(),
+          conflicts.stream().filter(conflict -> partition.contains(conflict.key())).toList());
+    }
+
     /** The number of rows and conflict records. */
     public int size() {
       return rows.size() + conflicts.size();
@@ -381,6 +390,14 @@ public sealed interface Command {
     @Override
     public <R> R fold(Cases<R> cases) {
       return cases.settle(this);
+    }
+  }
+
+  /** Takes a step of a split: docs/adr/0038. */
+  record Split(SplitStep step) implements Command {
+    @Override
+    public <R> R fold(Cases<R> cases) {
+      return cases.split(this);
     }
   }
 }

@@ -46,6 +46,7 @@ final class CommandCodec {
   private static final int FREEZE_WITH_FAILOVERS = 32;
   private static final int CLASSIFIED_REMOTE = 33;
   private static final int SETTLE = 34;
+  private static final int SPLIT = 35;
 
   private static final Encoder ENCODER = new Encoder();
 
@@ -93,6 +94,7 @@ final class CommandCodec {
                     kind == FREEZE || body.remaining() == 0 ? 0 : body.nonNegativeInt("failover"));
             case CLASSIFIED_REMOTE -> classifiedRemote(body);
             case SETTLE -> settle(body);
+            case SPLIT -> new Command.Split(SplitStepCodec.decode(body));
             default -> throw new FormatException(Problem.NEWER_FORMAT, "command of kind " + kind);
           };
       body.checkEnd("command");
@@ -194,7 +196,7 @@ final class CommandCodec {
     return new Command.Settle(ConflictId.decode(in.bytes()), settlement, routedBy);
   }
 
-  private static boolean flag(String name, int number) throws FormatException {
+  static boolean flag(String name, int number) throws FormatException {
     if (number > 1) {
       throw FormatException.malformed(name + " " + number);
     }
@@ -333,6 +335,11 @@ final class CommandCodec {
       ByteWriter out = new ByteWriter().u8(settle.settlement().number());
       out.u32(by.ruleVersion()).u32(by.homeEpoch()).u32(by.homeVersion());
       return framed(SETTLE, out.bytes(settle.id().encode()));
+    }
+
+    @Override
+    public Bytes split(Command.Split split) {
+      return framed(SPLIT, SplitStepCodec.encode(split.step()));
     }
 
     private static ByteWriter withStep(ByteWriter out, RowStep step) {

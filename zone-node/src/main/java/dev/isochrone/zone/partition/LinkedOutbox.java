@@ -3,6 +3,7 @@ package dev.isochrone.zone.partition;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.Origin;
 import dev.isochrone.model.row.Change;
+import dev.isochrone.model.row.ChangeBatch;
 import dev.isochrone.placement.Departure;
 import dev.isochrone.replication.LinkSource;
 import dev.isochrone.replication.Outbox;
@@ -160,6 +161,16 @@ public final class LinkedOutbox implements PeerAckListener {
           announced.sequence() + metadata.lineage().offset(),
           hasAllRows ? announced.closed() : HlcTimestamp.MIN,
           metadata.tables().freeze());
+    }
+
+    @Override
+    public ChangeBatch.Source current(ChangeBatch.Source atStart) {
+      PartitionMetadata metadata = replica.metadata();
+      int partitions = metadata.tables().split().partitions();
+      return partitions <= atStart.partitions()
+          ? atStart
+          : new ChangeBatch.Source(
+              atStart.origin(), metadata.identity().orElseThrow().layoutVersion(), partitions);
     }
 
     @Override

@@ -29,7 +29,8 @@ public record LogPreamble(
     int lastTableId,
     List<Departure> departures,
     HomeVersions homeVersions,
-    int failedOverAt) {
+    int failedOverAt,
+    SplitPlan split) {
   public LogPreamble {
     peers = List.copyOf(peers);
     rules = List.copyOf(rules);
@@ -44,6 +45,26 @@ public record LogPreamble(
       int lastTableId,
       List<Departure> departures) {
     this(identity, peers, rules, lastTableId, departures, HomeVersions.NONE, 0);
+  }
+
+  /** The preamble of a partition that takes part in no split. */
+  public LogPreamble(
+      PartitionIdentity identity,
+      List<Origin> peers,
+      List<ActiveRule> rules,
+      int lastTableId,
+      List<Departure> departures,
+      HomeVersions homeVersions,
+      int failedOverAt) {
+    this(
+        identity,
+        peers,
+        rules,
+        lastTableId,
+        departures,
+        homeVersions,
+        failedOverAt,
+        SplitPlan.NONE);
   }
 
   /** A preamble that does not say which tables were dropped and which regions departed. */
@@ -79,8 +100,10 @@ public record LogPreamble(
   /** The commands that the log does not contain yet. */
   List<Command> missingCommands(PartitionMetadata metadata) {
     List<Command> commands = new ArrayList<>();
-    if (metadata.identity().isEmpty()) {
-      commands.add(new Command.Init(identity, peers));
+    if (split.isAdopting(metadata)) {
+      return commands;
+    } else if (metadata.identity().isEmpty()) {
+      commands.add(new Command.Init(split.beforeSplit(identity), peers));
     }
     for (ActiveRule rule : rules) {
       if (!metadata.tables().rules().containsKey(rule.tableId())) {
@@ -99,6 +122,9 @@ public record LogPreamble(
     departures.stream()
         .filter(departure -> !metadata.tables().departures().hasReached(departure))
         .forEach(departure -> commands.add(new Command.Depart(departure)));
+    if (split.isGiveDue(metadata)) {
+      commands.add(new Command.Split(split.give().orElseThrow()));
+    }
     if (metadata.tables().freeze().homeVersion() < homeVersions.current()) {
       commands.add(
           new Command.FreezeHomes(
@@ -122,10 +148,10 @@ public record LogPreamble(
   }
 
   /**
-   * Checks that the log belongs to this partition and began with the same slots. Otherwise the node
-   * has the wrong cluster directory or the wrong disk. The directory may lack peers that joined
-   * later, or have more than the log; but one of them has all peers of the other that have not
-   * departed.
+   * Checks that the log belongs to this partition and has its slots, but for splits. Otherwise the
+   * node has the wrong cluster directory or the wrong disk. The directory may lack peers that
+   * joined later, or have more than the log; but one of them has all peers of the other that have
+   * not departed.
    *
    * @throws IllegalStateException if they differ
    */
@@ -135,7 +161,7 @@ public record LogPreamble(
     }
     PartitionIdentity current = metadata.identity().get();
     requireSame(current.self().equals(identity.self()), current.self(), identity.self());
-    requireSame(current.equals(identity), current, identity);
+    requireSame(current.isRelatedTo(identity), current, identity);
     Set<Origin> departed = new TreeSet<>(metadata.tables().departures().byOrigin().keySet());
     departures.forEach(departure -> departed.add(departure.origin()));
     Set<Origin> ofLog = Sets.difference(metadata.tables().peers().keySet(), departed);

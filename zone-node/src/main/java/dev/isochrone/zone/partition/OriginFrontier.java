@@ -2,12 +2,16 @@ package dev.isochrone.zone.partition;
 
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.Origin;
+import dev.isochrone.model.row.ChangeBatch;
+import dev.isochrone.model.row.Freeze;
 import dev.isochrone.model.row.OriginPartition;
 import dev.isochrone.zone.store.record.Cursor;
 import dev.isochrone.zone.store.record.PartitionMetadata;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedMap;
 import java.util.function.BiFunction;
 
 /** Computes the frontier of an origin region from those of its partitions. */
@@ -68,5 +72,38 @@ public final class OriginFrontier {
       }
     }
     return partitions == 0 || heard < partitions ? HlcTimestamp.MIN : least;
+  }
+
+  /**
+   * Adds a cursor for each partition that a split has added to the sender's region. It begins at
+   * the region's frontier, which has not passed the split: the parent's batches name the new number
+   * of partitions from there on. So that frontier waits for the child, and never falls.
+   */
+  static void addNewPartitions(
+      SortedMap<OriginPartition, Cursor> cursors, ChangeBatch.Source sender) {
+    Origin origin = sender.origin().origin();
+    if (cursors.containsKey(new OriginPartition(origin, sender.partitions() - 1))) {
+      return;
+    }
+    Collection<Cursor> known =
+        cursors
+            .subMap(new OriginPartition(origin, 0), new OriginPartition(origin, Integer.MAX_VALUE))
+            .values();
+    int partitions = known.stream().mapToInt(Cursor::partitions).max().orElse(0);
+    if (partitions == 0 || known.size() < partitions) {
+      return; // The region has no frontier yet.
+    }
+    HlcTimestamp frontier =
+        known.stream().map(Cursor::frontier).min(Comparator.naturalOrder()).orElseThrow();
+    Freeze freeze =
+        known.stream()
+            .map(cursor -> cursor.freezes().received())
+            .min(Comparator.comparingInt(Freeze::homeVersion))
+            .orElseThrow();
+    Cursor.Freezes freezes = new Cursor.Freezes(freeze.homeVersion(), freeze, freeze);
+    Cursor first = new Cursor(0, frontier, sender.layoutVersion(), sender.partitions(), 0, freezes);
+    for (int added = partitions; added < sender.partitions(); added++) {
+      cursors.put(new OriginPartition(origin, added), first);
+    }
   }
 }

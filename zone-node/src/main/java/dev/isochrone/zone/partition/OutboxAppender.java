@@ -47,6 +47,11 @@ public final class OutboxAppender {
     store.conflicts().counters().record(appended);
   }
 
+  /** Adds a change that the partition's parent has made and counted. */
+  void appendInherited(LongFunction<Change> change) {
+    entryChanges.add(new Appended(change.apply(++last), /* isCopy= */ false));
+  }
+
   /** Adds a change that only peers lack that get a copy of all rows. */
   void appendCopy(LongFunction<Change> change) {
     entryChanges.add(new Appended(change.apply(++last), /* isCopy= */ true));

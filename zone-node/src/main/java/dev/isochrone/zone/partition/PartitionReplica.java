@@ -148,6 +148,10 @@ public final class PartitionReplica implements AutoCloseable {
     return stateMachine.lastChange();
   }
 
+  public SplitPlan splitPlan() {
+    return preambleProgress.preamble().split();
+  }
+
   public PartitionStore store() {
     return store;
   }
@@ -242,13 +246,7 @@ public final class PartitionReplica implements AutoCloseable {
     if (refusal.isPresent()) {
       return CompletableFuture.completedFuture(Outcome.refused(refusal.get()));
     }
-    return commit.submit(write, deadline).thenApply(PartitionReplica::toOutcome);
-  }
-
-  private static Outcome<Version> toOutcome(ApplyResult result) {
-    return result instanceof ApplyResult.Written written
-        ? Outcome.done(written.version())
-        : Outcome.refused(((ApplyResult.Refused) result).toRefusal());
+    return commit.submit(write, deadline).thenApply(ApplyResult::toVersion);
   }
 
   /**
@@ -313,7 +311,7 @@ public final class PartitionReplica implements AutoCloseable {
   /** Writes an order to the log. Completes when it is applied. */
   public CompletableFuture<Outcome<ApplyResult.Acknowledged>> record(Command order) {
     Optional<Refusal> refusal =
-        isReadyForWrites()
+        isReadyForWrites() || order instanceof Command.Split
             ? checkClock()
             : Optional.of(
                 Refusal.later(RefusalCode.NO_LEADER, "this node is not the leader", RETRY_AFTER));

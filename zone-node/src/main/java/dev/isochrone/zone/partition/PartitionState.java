@@ -4,6 +4,7 @@ import dev.isochrone.consensus.LogPosition;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.Origin;
 import dev.isochrone.model.bytes.FormatException;
+import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.request.SessionSequence;
@@ -22,6 +23,7 @@ import dev.isochrone.zone.store.record.Lineage;
 import dev.isochrone.zone.store.record.PartitionIdentity;
 import dev.isochrone.zone.store.record.PartitionMetadata;
 import dev.isochrone.zone.store.record.PeerProgress;
+import dev.isochrone.zone.store.record.SplitProgress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -58,6 +60,7 @@ public final class PartitionState {
   private Lineage lineage;
   private Departures departures = Departures.NONE;
   private Freeze freeze = Freeze.NONE;
+  private SplitProgress split = SplitProgress.NONE;
   private volatile PartitionMetadata metadata;
 
   /** Continues from the content of an open store. */
@@ -96,6 +99,7 @@ public final class PartitionState {
     rules.putAll(tables.rules());
     departures = tables.departures();
     freeze = tables.freeze();
+    split = tables.split();
   }
 
   /** The metadata after the last applied entry. Thread-safe. */
@@ -115,7 +119,7 @@ public final class PartitionState {
     }
     applied = position;
     List<ApplyResult> results =
-        entry.at().isAfter(time.last()) ? applyEntry(entry) : refuseTooLate(entry);
+        entry.at().isAfter(time.last()) ? applyEntry(entry) : ClockRefusal.refuseTooLate(entry);
     PartitionMetadata next = buildMetadata();
     store.endEntry(() -> next, sessions::takeChanges);
     metadata = next; // After the store: readers that see an announced change must find it there.
@@ -127,7 +131,7 @@ public final class PartitionState {
     HlcTimestamp closed = metadata.isFrozen() ? time.closed() : time.closed().max(entry.closed());
     time = new PartitionMetadata.Time(entry.end(), closed, time.announced());
     outboxLastBefore = rows.outboxLast();
-    if (!peers.isEmpty() && !keepsOutbox()) {
+    if (!peers.isEmpty() && !PeerProgress.isAnyActive(peers.values()) && split.gift().isEmpty()) {
       outboxTrimmed = outboxLastBefore;
     }
     rows.beginEntry(closed);
@@ -148,29 +152,6 @@ public final class PartitionState {
     return results;
   }
 
-  private boolean keepsOutbox() {
-    for (PeerProgress progress : peers.values()) {
-      if (progress.state() == PeerProgress.State.ACTIVE) {
-        return true;
-      }
-    }
-    return false;
-  }
-
-  /**
-   * Refuses an entry that a former leader appended too late. All replicas refuse it, because its
-   * timestamp is not above those of earlier entries.
-   */
-  private static List<ApplyResult> refuseTooLate(LogEntry entry) {
-    Refusal tooLate =
-        Refusal.of(
-            RefusalCode.WROTE_TOO_LATE,
-            "another leader took over before the write was appended; nothing was written");
-    return entry.commands().stream()
-        .<ApplyResult>map(command -> new ApplyResult.Refused(tooLate))
-        .toList();
-  }
-
   private PartitionMetadata buildMetadata() {
     return new PartitionMetadata(
         applied,
@@ -181,7 +162,7 @@ public final class PartitionState {
         rows.digest(),
         sessions.digest(),
         new PartitionMetadata.Tables(
-            cursors, peers, rules, rows.rowCounts(), departures, rows.forgotten(), freeze));
+            cursors, peers, rules, rows.rowCounts(), departures, rows.forgotten(), freeze, split));
   }
 
   /** Applies the commands of one entry, in order. */
@@ -202,7 +183,7 @@ public final class PartitionState {
 
     @Override
     public ApplyResult write(Command.Write write) {
-      return checkWritable()
+      return checkWritable(write.mutations().get(0).key())
           .orElseGet(
               () ->
                   write.session().isPresent()
@@ -212,10 +193,15 @@ public final class PartitionState {
 
     @Override
     public ApplyResult settle(Command.Settle settle) {
-      return checkWritable().orElseGet(() -> rows.settle(settle, routingRules(), commandAt));
+      return checkWritable(settle.id().key())
+          .orElseGet(() -> rows.settle(settle, routingRules(), commandAt));
     }
 
-    private Optional<ApplyResult> checkWritable() {
+    /** Comes before the session: a child answers repeated writes of its rows, too. */
+    private Optional<ApplyResult> checkWritable(StoredKey row) {
+      if (split.hasHappened() && !identity.orElseThrow().contains(row)) {
+        return Optional.of(new ApplyResult.Refused(OwnSlots.SPLITTING));
+      }
       return identity.isEmpty()
           ? Optional.of(refused(RefusalCode.NOT_READY, "the partition is not initialized yet"))
           : lineage.loss().map(loss -> new ApplyResult.Refused(LossRefusal.of(loss)));
@@ -284,7 +270,8 @@ public final class PartitionState {
         return refused(
             RefusalCode.INVALID_REQUEST, "invalid change from " + origin + ": " + e.problem());
       }
-      Cursor next = cursor.after(batch);
+      OriginFrontier.addNewPartitions(cursors, batch.source());
+      Cursor next = cursors.getOrDefault(origin, cursor).after(batch);
       cursors.put(origin, next);
       return new ApplyResult.Received(next);
     }
@@ -396,7 +383,7 @@ public final class PartitionState {
       Set<Origin> regions = new TreeSet<>(peers.keySet());
       regions.addAll(departures.byOrigin().keySet()); // Some left before this region joined.
       identity.ifPresent(own -> regions.add(own.self().origin()));
-      rows.remove(command, rules, regions);
+      rows.remove(identity.map(command::within).orElse(command), rules, regions);
       return ApplyResult.Acknowledged.NOTED;
     }
 
@@ -465,7 +452,24 @@ public final class PartitionState {
       return ApplyResult.Acknowledged.NOTED;
     }
 
+    @Override
+    public ApplyResult split(Command.Split command) {
+      rows.splitter(buildMetadata(), sessions, entryAt)
+          .apply(command.step())
+          .ifPresent(
+              result -> {
+                identity = result.identity();
+                time = result.time();
+                loadTables(result.tables());
+                rows.setForgotten(result.tables().forgotten());
+              });
+      return ApplyResult.Acknowledged.NOTED;
+    }
+
     private void trimOutbox() {
+      if (split.gift().isPresent()) {
+        return; // The child copies the changes of its rows.
+      }
       long acknowledgedByAll =
           peers.values().stream()
               .filter(progress -> progress.state() == PeerProgress.State.ACTIVE)

@@ -68,9 +68,11 @@ final class PartitionStateMachine implements ReplicatedStateMachine<ProposalBatc
     return state.metadata();
   }
 
-  /** A freeze counts as a change: after it, other regions write some of the partition's rows. */
+  /** Freezes and splits count as changes: after them, others write some of the rows. */
   HlcTimestamp lastChange() {
-    return lastChange.max(metadata().tables().freeze().at());
+    return lastChange
+        .max(metadata().tables().freeze().at())
+        .max(metadata().tables().split().since());
   }
 
   /** The writes that wait for peer regions. Thread-safe. */
@@ -85,6 +87,7 @@ final class PartitionStateMachine implements ReplicatedStateMachine<ProposalBatc
 
   @Override
   public void apply(LogPosition position, ByteBuffer entry, @Nullable ProposalBatch batch) {
+    int partitionsBefore = state.metadata().tables().split().partitions();
     OutboxWatermark before = state.metadata().time().announced();
     store.addLoggedBytes(entry.remaining());
     bytesSinceApplied = 0;
@@ -105,6 +108,9 @@ final class PartitionStateMachine implements ReplicatedStateMachine<ProposalBatc
               }
               peerWaits.onApplied(metadata().tables().peers());
             });
+    if (state.metadata().tables().split().partitions() != partitionsBefore) {
+      var unused = store.flush(); // The child copies its rows from the disk.
+    }
     if (!time.announced().equals(before)) {
       notifyAnnounced();
     }

@@ -22,6 +22,7 @@ import dev.isochrone.model.row.RowKey;
 import dev.isochrone.model.row.RowVersion;
 import dev.isochrone.model.row.Settlement;
 import dev.isochrone.model.table.ConflictPolicy;
+import dev.isochrone.zone.session.SessionTable;
 import dev.isochrone.zone.store.PartitionStore;
 import dev.isochrone.zone.store.record.ActiveRule;
 import dev.isochrone.zone.store.record.Digest;
@@ -71,6 +72,14 @@ final class RowApplier {
 
   ForgottenDeletions forgotten() {
     return forgotten;
+  }
+
+  void setForgotten(ForgottenDeletions inherited) {
+    forgotten = inherited;
+  }
+
+  SplitApplier splitter(PartitionMetadata before, SessionTable sessions, HlcTimestamp entryAt) {
+    return new SplitApplier(before, rows, outbox, sessions, entryAt);
   }
 
   /** Begins an entry with this closed timestamp. */

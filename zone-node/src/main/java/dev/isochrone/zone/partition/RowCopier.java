@@ -113,7 +113,10 @@ record RowCopier(PartitionRows rows, OutboxAppender outbox, RoutingRules rules) 
   }
 
   private Optional<StoredRow> newest(StoredKey key) {
-    return rules.forRow(key).filter(rule -> !rule.isDropped()).flatMap(rule -> rows.newest(key));
+    return rules
+        .forRow(key)
+        .filter(rule -> !rule.isDropped() && rules.identity().contains(key))
+        .flatMap(rule -> rows.newest(key));
   }
 
   private List<ConflictRecord> conflicts(StoredKey key) {
@@ -122,7 +125,7 @@ record RowCopier(PartitionRows rows, OutboxAppender outbox, RoutingRules rules) 
             || newest(key)
                 .filter(row -> row.version().homeEpoch() >= HomeVersions.FIRST)
                 .isPresent();
-    return mayHaveAny ? rows.conflicts(key) : List.of();
+    return mayHaveAny && rules.identity().contains(key) ? rows.conflicts(key) : List.of();
   }
 
   /** Whether the region of the lost version may lack the record, or can't send it. */

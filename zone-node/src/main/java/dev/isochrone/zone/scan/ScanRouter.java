@@ -23,6 +23,7 @@ import dev.isochrone.zone.gateway.TableLookup;
 import dev.isochrone.zone.partition.DepartureRefusals;
 import dev.isochrone.zone.partition.DroppedTable;
 import dev.isochrone.zone.partition.HomeRefusals;
+import dev.isochrone.zone.partition.OwnSlots;
 import dev.isochrone.zone.partition.PartitionReplica;
 import dev.isochrone.zone.store.kv.StoreException;
 import dev.isochrone.zone.store.memory.StoreSnapshot;
@@ -320,7 +321,14 @@ final class ScanRouter {
     if (dropped.isPresent()) {
       return Outcome.refused(dropped.get());
     }
+    if (OwnSlots.checkBegun(serving.replica()).isPresent()) {
+      return Outcome.refused(OwnSlots.SPLITTING);
+    }
     StoreSnapshot snapshot = serving.replica().store().snapshot();
+    if (OwnSlots.check(snapshot.metadata(), scan.segment().keys()).isPresent()) {
+      snapshot.close();
+      return Outcome.refused(OwnSlots.SPLITTING);
+    }
     return Outcome.done(
         new Scan.OpenSegment(
             scan.segment(), header(scan, snapshot.metadata(), staleness), snapshot, freshUntil));

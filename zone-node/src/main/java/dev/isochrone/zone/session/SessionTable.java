@@ -196,6 +196,20 @@ public final class SessionTable {
     }
   }
 
+  /** Continues a session of the partition's parent, as if the entry with this time had used it. */
+  public void adopt(SessionRecord record, HlcTimestamp at) {
+    Session session =
+        new Session(
+            new SessionRecord(
+                record.id(), record.opened(), HlcTimestamp.MIN, record.floor(), record.results()));
+    if (live.putIfAbsent(session.id, session) == null) {
+      resultCount += session.results.size();
+      session.results.forEach(
+          (sequence, result) -> addToDigest(session, sequence, result, /* sign= */ 1));
+      markUsed(session, at);
+    }
+  }
+
   /** Completes a log entry with this timestamp, and ends idle sessions. */
   public void endEntry(HlcTimestamp at) {
     usedByEntry.sort(Comparator.comparingLong(session -> session.id));

@@ -180,16 +180,16 @@ public final class PartitionStore implements AutoCloseable {
     return openedMetadata;
   }
 
-  /**
-   * Apply thread, before the first entry after {@link #open} or {@link #install}: reads all stored
-   * sessions and verifies their checksums.
-   *
-   * @throws StoreException if one is damaged
-   */
+  /** Apply thread, before the first entry: all stored sessions. Throws if one is damaged. */
   public List<SessionRecord> sessions() {
-    try (KvSnapshot snapshot = engine.snapshot()) {
+    try (KvSnapshot snapshot = flushed()) {
       return SessionCodec.read(snapshot);
     }
+  }
+
+  /** What the engine holds now. Close it soon. */
+  public KvSnapshot flushed() {
+    return engine.snapshot();
   }
 
   /**

@@ -2,6 +2,7 @@ package dev.isochrone.zone.partition;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.isochrone.consensus.LogPosition;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.Origin;
 import dev.isochrone.model.Region;
@@ -9,6 +10,7 @@ import dev.isochrone.model.Stamp;
 import dev.isochrone.model.Version;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.bytes.FormatException;
+import dev.isochrone.model.key.Slot;
 import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.model.request.Condition;
 import dev.isochrone.model.request.SessionSequence;
@@ -27,8 +29,12 @@ import dev.isochrone.model.table.Partitioning;
 import dev.isochrone.model.table.TableLocality;
 import dev.isochrone.placement.Departure;
 import dev.isochrone.placement.SlotRange;
+import dev.isochrone.zone.store.kv.ColumnFamily;
+import dev.isochrone.zone.store.kv.KvChange;
 import dev.isochrone.zone.store.record.ActiveRule;
 import dev.isochrone.zone.store.record.PartitionIdentity;
+import dev.isochrone.zone.store.record.PartitionMetadata;
+import dev.isochrone.zone.store.record.SplitProgress;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -166,6 +172,38 @@ class LogEntryGoldenTest {
                 new Command.FreezeHomes(4),
                 new Command.Write(List.of(delete)),
                 new Command.Remote(batch)));
+      }
+    },
+    SPLIT("split", "4a63a44f6a277ff556973c71d75a6c045c0b8b6728d9c5abeaee27d587f95e30") {
+      @Override
+      LogEntry entry() {
+        var kept =
+            new PartitionIdentity(
+                new OriginPartition(new Origin(1), 0), 2, List.of(new SlotRange(0, 3)));
+        var child =
+            new PartitionIdentity(
+                new OriginPartition(new Origin(1), 1), 2, List.of(new SlotRange(4, 7)));
+        PartitionMetadata none = PartitionMetadata.EMPTY;
+        var parent =
+            new PartitionMetadata(
+                new LogPosition(1, 9),
+                none.identity(),
+                none.time(),
+                none.outbox(),
+                none.digest(),
+                none.tables());
+        var entry = new KvChange.Put(ColumnFamily.REQUESTS, single(0xaa), single(0xbb));
+        StoredKey row = StoredKey.row(7, new Slot(4), single(0x0a));
+        return new LogEntry(
+            at(42),
+            at(42),
+            List.of(
+                new Command.Split(new SplitStep.Give(kept, child)),
+                new Command.Split(new SplitStep.Adopt(Bytes.EMPTY, single(4), List.of(entry))),
+                new Command.Split(
+                    new SplitStep.Begin(single(4), new SplitProgress.Gift(child, parent))),
+                new Command.Split(
+                    new SplitStep.Release(1, List.of(row), List.of(), /* isLast= */ true))));
       }
     },
     FAILOVER("failover", "ac83fd2f5ecd07852b72bfabf9d57d971e6a72e6b88b19752b8c8d341ecaa7ab") {
@@ -377,6 +415,10 @@ class LogEntryGoldenTest {
 
   private static Version version(long logical) {
     return new Version(3, new Stamp(at(logical), new Origin(2)));
+  }
+
+  private static Bytes single(int content) {
+    return Bytes.wrap(new byte[] {(byte) content});
   }
 
   private static Bytes lyon() {

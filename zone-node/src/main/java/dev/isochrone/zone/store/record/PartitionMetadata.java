@@ -93,6 +93,7 @@ public record PartitionMetadata(
    * @param departures regions that leave or have left
    * @param forgotten deletions that were removed from {@code vector} tables
    * @param freeze the last one in this log
+   * @param split what the partition keeps about splits
    */
   public record Tables(
       SortedMap<OriginPartition, Cursor> cursors,
@@ -101,7 +102,8 @@ public record PartitionMetadata(
       SortedMap<RowCountKey, Long> rowCounts,
       Departures departures,
       ForgottenDeletions forgotten,
-      Freeze freeze) {
+      Freeze freeze,
+      SplitProgress split) {
     public static final Tables EMPTY =
         new Tables(new TreeMap<>(), new TreeMap<>(), new TreeMap<>(), new TreeMap<>());
 
@@ -120,7 +122,16 @@ public record PartitionMetadata(
         SortedMap<RowCountKey, Long> rowCounts,
         Departures departures,
         ForgottenDeletions forgotten) {
-      this(cursors, peers, rules, rowCounts, departures, forgotten, Freeze.NONE);
+      this(
+          cursors, peers, rules, rowCounts, departures, forgotten, Freeze.NONE, SplitProgress.NONE);
+    }
+
+    public Tables with(SplitProgress next) {
+      return new Tables(cursors, peers, rules, rowCounts, departures, forgotten, freeze, next);
+    }
+
+    public Tables withPeers(SortedMap<Origin, PeerProgress> next) {
+      return new Tables(cursors, next, rules, rowCounts, departures, forgotten, freeze, split);
     }
 
     /** The tables of a partition without departed regions and forgotten deletions. */

@@ -34,6 +34,7 @@ public final class PartitionMetadataCodec {
   private static final Bytes KEEPS_UNDECIDED = Bytes.wrap(new byte[] {4});
   private static final Bytes FORGOTTEN = Bytes.wrap(new byte[] {5});
   private static final Bytes FREEZE = Bytes.wrap(new byte[] {6});
+  private static final Bytes SPLIT = Bytes.wrap(new byte[] {9});
 
   private PartitionMetadataCodec() {}
 
@@ -73,6 +74,10 @@ public final class PartitionMetadataCodec {
               ? new KvChange.Delete(ColumnFamily.META, FREEZE)
               : metaPut(FREEZE, freeze.write(new ByteWriter()).toBytes()));
     }
+    SplitProgress split = to.tables().split();
+    if (!split.equals(from.tables().split())) {
+      changes.add(metaPut(SPLIT, SplitProgressCodec.encode(split)));
+    }
     return changes;
   }
 
@@ -99,7 +104,8 @@ public final class PartitionMetadataCodec {
               MapStore.COUNTS.read(snapshot),
               departures(snapshot),
               forgotten(snapshot),
-              freeze(snapshot));
+              freeze(snapshot),
+              split(snapshot));
       Optional<Bytes> lineage = snapshot.get(ColumnFamily.META, LINEAGE);
       return checkpoint(
           new KvEntry(CHECKPOINT, checkpoint.get()),
@@ -141,7 +147,7 @@ public final class PartitionMetadataCodec {
     Iterator<KvEntry> entries = snapshot.from(ColumnFamily.META, Bytes.EMPTY);
     while (entries.hasNext()) {
       Bytes key = entries.next().key();
-      if (!List.of(CHECKPOINT, LINEAGE, DEPARTURES, KEEPS_UNDECIDED, FORGOTTEN, FREEZE)
+      if (!List.of(CHECKPOINT, LINEAGE, DEPARTURES, KEEPS_UNDECIDED, FORGOTTEN, FREEZE, SPLIT)
           .contains(key)) {
         throw new StoreException(
             StoreException.Problem.NEWER_FORMAT, "store meta has an unknown key");
@@ -200,6 +206,14 @@ public final class PartitionMetadataCodec {
     return freeze;
   }
 
+  private static SplitProgress split(KvSnapshot snapshot) throws FormatException {
+    Optional<Bytes> stored = snapshot.get(ColumnFamily.META, SPLIT);
+    return stored.isEmpty()
+        ? SplitProgress.NONE
+        : SplitProgressCodec.read(
+            Envelope.open(ColumnFamily.META, new KvEntry(SPLIT, stored.get())));
+  }
+
   private static Bytes lineage(Lineage lineage) {
     ByteWriter out = new ByteWriter(40);
     out.u64(lineage.offset()).u64(lineage.renumbered()).u64(lineage.oldest());
@@ -246,7 +260,7 @@ public final class PartitionMetadataCodec {
     }
   }
 
-  private static void identity(ByteWriter out, Optional<PartitionIdentity> identity) {
+  static void identity(ByteWriter out, Optional<PartitionIdentity> identity) {
     if (identity.isEmpty()) {
       out.u32(0).u32(0).u64(0).varint(0);
       return;
@@ -257,7 +271,7 @@ public final class PartitionMetadataCodec {
     present.slots().forEach(range -> out.u16(range.first()).u16(range.last()));
   }
 
-  private static Optional<PartitionIdentity> identity(ByteReader in) throws FormatException {
+  static Optional<PartitionIdentity> identity(ByteReader in) throws FormatException {
     int origin = in.nonNegativeInt("origin");
     int partition = in.nonNegativeInt("partition");
     long layoutVersion = in.nonNegativeLong("layout version");

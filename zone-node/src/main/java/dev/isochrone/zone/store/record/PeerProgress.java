@@ -54,6 +54,16 @@ public record PeerProgress(State state, long acknowledged, boolean paused, Optio
     return false;
   }
 
+  /** Whether the outbox keeps changes for one of these peers. */
+  public static boolean isAnyActive(Collection<PeerProgress> peers) {
+    for (PeerProgress peer : peers) {
+      if (peer.state == State.ACTIVE) {
+        return true;
+      }
+    }
+    return false;
+  }
+
   /** The outbox keeps nothing for the peer from now on. */
   public PeerProgress needingCopy() {
     return new PeerProgress(State.NEEDS_BOOTSTRAP, 0, paused, copy);

@@ -1,0 +1,78 @@
+package dev.isochrone.wire.cluster;
+
+import dev.isochrone.api.v1.DescribeAnswer;
+import dev.isochrone.api.v1.Partition;
+import dev.isochrone.api.v1.RegionEntry;
+import dev.isochrone.api.v1.SplitAnswer;
+import dev.isochrone.model.refusal.Outcome;
+import dev.isochrone.placement.SlotRange;
+import dev.isochrone.wire.FieldPath;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.SortedSet;
+import java.util.TreeSet;
+
+/** Converts splits of partitions to and from protobuf. */
+public final class SplitWire {
+  private SplitWire() {}
+
+  public static SplitAnswer toProto(PartitionSplit split) {
+    SplitAnswer.Builder answer =
+        SplitAnswer.newBuilder()
+            .setLayoutVersion(split.layoutVersion())
+            .setParent(split.parent())
+            .setChild(split.child())
+            .setEnded(split.hasEnded());
+    split.slots().forEach(it -> answer.addSlotsBuilder().setFirst(it.first()).setLast(it.last()));
+    return answer.build();
+  }
+
+  public static Outcome<PartitionSplit> fromProto(SplitAnswer answer) {
+    return FieldPath.toOutcome(() -> FieldPath.of("slots").construct(() -> read(answer)));
+  }
+
+  private static PartitionSplit read(SplitAnswer answer) {
+    return new PartitionSplit(
+        answer.getLayoutVersion(),
+        answer.getParent(),
+        answer.getChild(),
+        answer.getSlotsList().stream()
+            .map(slots -> new SlotRange(slots.getFirst(), slots.getLast()))
+            .toList(),
+        answer.getEnded());
+  }
+
+  /**
+   * The answer for a caller that knows no splits: each original partition has the slots and nodes
+   * of its descendants. Such a caller numbers its writes for each partition that it sees, and a
+   * child continues the sessions of its parent.
+   */
+  public static DescribeAnswer withoutSplits(DescribeAnswer answer) {
+    if (!answer.hasDirectory()) {
+      return answer;
+    }
+    DescribeAnswer.Builder joined = answer.toBuilder();
+    joined.getDirectoryBuilder().getRegionBuilderList().forEach(SplitWire::join);
+    return joined.build();
+  }
+
+  private static void join(RegionEntry.Builder region) {
+    int last = region.getPartitionCount() - 1;
+    if (region.getPartition(last).hasParent()) {
+      // Partitions of one log must have the same nodes.
+      region.getPartitionBuilderList().forEach(Partition.Builder::clearLog);
+    }
+    for (; region.getPartition(last).hasParent(); last--) {
+      Partition child = region.getPartition(last);
+      Partition.Builder parent = region.getPartitionBuilder(child.getParent());
+      var slots = new ArrayList<>(parent.getSlotsList());
+      slots.addAll(child.getSlotsList());
+      slots.sort(Comparator.comparingInt(range -> range.getFirst()));
+      SortedSet<String> nodes = new TreeSet<>(parent.getNodeList());
+      nodes.addAll(child.getNodeList());
+      parent.clearSlots().addAllSlots(slots).clearNode().addAllNode(List.copyOf(nodes));
+      region.removePartition(last);
+    }
+  }
+}

@@ -1,0 +1,75 @@
+package dev.isochrone.client;
+
+import dev.isochrone.api.v1.ClusterGrpc;
+import dev.isochrone.api.v1.DescribeRequest;
+import dev.isochrone.api.v1.NodesGrpc;
+import dev.isochrone.api.v1.SplitRequest;
+import dev.isochrone.model.Region;
+import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.placement.Layout;
+import dev.isochrone.placement.RegionEntry;
+import dev.isochrone.wire.cluster.ClusterWire;
+import dev.isochrone.wire.cluster.PartitionSplit;
+import dev.isochrone.wire.cluster.SplitWire;
+
+/** Shows and splits the partitions of a region, for operators. Thread-safe. */
+public final class Partitions {
+  private final ReplicaMoves nodes;
+
+  Partitions(ReplicaMoves nodes) {
+    this.nodes = nodes;
+  }
+
+  /** The partitions of a region, as one of its nodes knows them now. */
+  public Layout layout(Region region) throws RefusedException {
+    RegionEntry known = nodes.find(region);
+    return nodes
+        .ask(
+            known,
+            ClusterGrpc.getDescribeMethod(),
+            DescribeRequest.newBuilder().setKnowsSplits(true).build(),
+            ClusterWire::fromProto)
+        .directory()
+        .flatMap(directory -> directory.region(region))
+        .orElse(known)
+        .layout();
+  }
+
+  /**
+   * Gives the upper half of a partition's slots to a new partition. The split goes on after the
+   * call, and can't be cancelled; see {@link #hasEnded}.
+   *
+   * @throws RefusedException there is no such partition, or another one is being moved or split
+   */
+  public PartitionSplit split(Region region, int partition) throws RefusedException {
+    return split(region, partition, /* isDryRun= */ false);
+  }
+
+  /**
+   * Splits like {@link #split(Region, int)}.
+   *
+   * @param isDryRun only returns what would happen
+   */
+  public PartitionSplit split(Region region, int partition, boolean isDryRun)
+      throws RefusedException {
+    return send(region, partition, layout(region).version(), isDryRun);
+  }
+
+  /** Whether the new partition serves its slots, and its parent has removed their rows. */
+  public boolean hasEnded(Region region, PartitionSplit split) throws RefusedException {
+    return send(region, split.parent(), split.layoutVersion(), /* isDryRun= */ true).hasEnded();
+  }
+
+  private PartitionSplit send(Region region, int partition, long layoutVersion, boolean isDryRun)
+      throws RefusedException {
+    return nodes.ask(
+        nodes.find(region),
+        NodesGrpc.getSplitMethod(),
+        SplitRequest.newBuilder()
+            .setPartition(partition)
+            .setLayoutVersion(layoutVersion)
+            .setDryRun(isDryRun)
+            .build(),
+        SplitWire::fromProto);
+  }
+}

@@ -1,0 +1,83 @@
+package dev.isochrone.region.directory;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.isochrone.model.refusal.Refusal;
+import dev.isochrone.placement.PartitionEntry;
+import dev.isochrone.placement.SlotRange;
+import dev.isochrone.region.directory.RegionDirectoryCommand.EndMove;
+import dev.isochrone.region.directory.RegionDirectoryCommand.SplitPartition;
+import dev.isochrone.region.format.RegionStateCodec;
+import dev.isochrone.wire.cluster.PartitionSplit;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class PartitionSplitsTest {
+  private static final SplitPartition FIRST = new SplitPartition(1, 1);
+
+  private final RegionDirectoryState placed = LogMovesTest.placed();
+
+  @Test
+  void split_partitionOfSharedLog_givesHalfToAChildWithItsOwnLog() throws Exception {
+    RegionDirectoryState state = placed.apply(FIRST).state();
+
+    PartitionEntry child = partitions(state).get(2);
+    assertThat(count(child)).isEqualTo(count(partitions(placed).get(1)) / 2);
+    assertThat(List.of(child.parent(), child.log())).containsExactly(1, 2);
+    assertThat(child.replicas()).isEqualTo(partitions(placed).get(1).replicas());
+    assertThat(state.moves()).containsOnlyKeys(0, 2);
+    assertThat(new RegionStateCodec().decode(new RegionStateCodec().encode(state)))
+        .isEqualTo(state);
+  }
+
+  @Test
+  void split_repeatedAtAnyTime_changesNothing() {
+    RegionDirectoryState begun = placed.apply(FIRST).state();
+    RegionDirectoryState later = ended(begun).apply(new SplitPartition(1, 2)).state();
+
+    assertThat(begun.apply(FIRST)).isEqualTo(CommandResult.done(begun));
+    assertThat(later.apply(FIRST)).isEqualTo(CommandResult.done(later));
+    assertThat(PartitionSplits.find(begun, FIRST).map(PartitionSplit::hasEnded)).contains(false);
+    assertThat(PartitionSplits.find(later, FIRST).map(PartitionSplit::hasEnded)).contains(true);
+  }
+
+  @Test
+  void split_whileAnotherIsUnderWayOrByAnOlderLayout_isRefused() {
+    RegionDirectoryState begun = placed.apply(FIRST).state();
+
+    assertThat(refusal(begun, new SplitPartition(0, 2))).contains("being moved or split");
+    assertThat(refusal(ended(begun), new SplitPartition(0, 1))).contains("split meanwhile");
+  }
+
+  @Test
+  void split_singleSlot_isRefused() {
+    RegionDirectoryState state = placed;
+    long version = 1;
+    for (; count(partitions(state).get(0)) > 1; version++) {
+      state = ended(state.apply(new SplitPartition(0, version)).state());
+    }
+
+    assertThat(refusal(state, new SplitPartition(0, version))).contains("single slot");
+  }
+
+  private static RegionDirectoryState ended(RegionDirectoryState begun) {
+    assertThat(begun.moves()).hasSize(2);
+    RegionDirectoryState state = begun;
+    for (int log : begun.moves().keySet()) {
+      state = state.apply(new EndMove(log, begun.version())).state();
+    }
+    return state;
+  }
+
+  private static String refusal(RegionDirectoryState state, SplitPartition command) {
+    return state.apply(command).refusal().map(Refusal::message).orElseThrow();
+  }
+
+  private static List<PartitionEntry> partitions(RegionDirectoryState state) {
+    return state.layout().orElseThrow().partitions();
+  }
+
+  private static int count(PartitionEntry partition) {
+    return partition.slots().stream().mapToInt(SlotRange::size).sum();
+  }
+}

@@ -1,0 +1,71 @@
+package dev.isochrone.zone.partition;
+
+import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.model.key.StoredKey;
+import dev.isochrone.model.key.StoredKeyRange;
+import dev.isochrone.model.refusal.Refusal;
+import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.placement.PartitionEntry;
+import dev.isochrone.placement.SlotRange;
+import dev.isochrone.zone.store.record.PartitionMetadata;
+import java.time.Duration;
+import java.util.Optional;
+
+/**
+ * Refuses rows that a replica no longer has, or not yet, because of a split: docs/adr/0038. The
+ * node's directory can be ahead of the replica's log or behind it.
+ */
+public final class OwnSlots {
+  public static final Refusal SPLITTING =
+      Refusal.later(
+          RefusalCode.NOT_READY,
+          "the row's partition is being split; retry in a moment",
+          Duration.ofMillis(100));
+
+  /** Where a stored key has its slot, after the table id and the kind. */
+  private static final int SLOT_AT = 5;
+
+  private OwnSlots() {}
+
+  /** Refuses a replica that is still copying its rows. Call it before reading. */
+  public static Optional<Refusal> checkBegun(PartitionReplica replica) {
+    return refuseIf(replica.splitPlan().isAdopting(replica.metadata()));
+  }
+
+  /** Refuses a row that was given away. Take the metadata after reading the row. */
+  public static Optional<Refusal> check(PartitionMetadata metadata, StoredKey key) {
+    return refuseIf(
+        metadata.tables().split().hasHappened()
+            && !metadata.identity().orElseThrow().contains(key));
+  }
+
+  /** Refuses a range of one table if a part of it was given away. */
+  public static Optional<Refusal> check(PartitionMetadata metadata, StoredKeyRange keys) {
+    if (!metadata.tables().split().hasHappened() || keys.isEmpty()) {
+      return Optional.empty();
+    }
+    int first = slotOf(keys.from(), SlotRange.ALL.first());
+    int last = Math.max(first, slotOf(keys.to(), SlotRange.ALL.last()));
+    return refuseIf(!metadata.identity().orElseThrow().covers(new SlotRange(first, last)));
+  }
+
+  private static int slotOf(Bytes bound, int otherwise) {
+    return bound.length() < SLOT_AT + 2
+        ? otherwise
+        : Math.min(bound.at(SLOT_AT) << 8 | bound.at(SLOT_AT + 1), SlotRange.ALL.last());
+  }
+
+  /** Refuses a replica whose log has other slots than the caller's layout gives it. */
+  public static Optional<Refusal> checkSame(PartitionReplica replica, PartitionEntry partition) {
+    return refuseIf(
+        replica
+            .metadata()
+            .identity()
+            .map(own -> !own.slots().equals(partition.slots()))
+            .orElse(partition.isChild()));
+  }
+
+  private static Optional<Refusal> refuseIf(boolean isSplitting) {
+    return isSplitting ? Optional.of(SPLITTING) : Optional.empty();
+  }
+}

@@ -1,0 +1,55 @@
+package dev.isochrone.zone.partition;
+
+import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.model.key.StoredKey;
+import dev.isochrone.model.row.ConflictId;
+import dev.isochrone.zone.store.kv.KvChange;
+import dev.isochrone.zone.store.record.PartitionIdentity;
+import dev.isochrone.zone.store.record.SplitProgress;
+import java.util.List;
+
+/**
+ * A step of a split, in the log of the parent or of the child: docs/adr/0038. A step that comes
+ * twice or too late has no effect.
+ */
+public sealed interface SplitStep {
+  /**
+   * The parent gives slots away. Their rows do not change from here on.
+   *
+   * @param kept the parent with the slots that it keeps
+   */
+  record Give(PartitionIdentity kept, PartitionIdentity child) implements SplitStep {}
+
+  /**
+   * The child takes a part of what its parent's store has of it.
+   *
+   * @param after the position in that store up to which the child had come
+   * @param upTo the position up to which it has come now
+   * @param entries rows, conflict records, changes of the outbox, or sessions
+   */
+  record Adopt(Bytes after, Bytes upTo, List<KvChange.Put> entries) implements SplitStep {
+    public Adopt {
+      entries = List.copyOf(entries);
+    }
+  }
+
+  /**
+   * The child has copied everything, and serves its slots.
+   *
+   * @param after the position up to which it had come
+   */
+  record Begin(Bytes after, SplitProgress.Gift gift) implements SplitStep {}
+
+  /**
+   * The parent removes rows and conflict records of a child that has begun.
+   *
+   * @param isLast whether it has no others
+   */
+  record Release(int child, List<StoredKey> rows, List<ConflictId> conflicts, boolean isLast)
+      implements SplitStep {
+    public Release {
+      rows = List.copyOf(rows);
+      conflicts = List.copyOf(conflicts);
+    }
+  }
+}

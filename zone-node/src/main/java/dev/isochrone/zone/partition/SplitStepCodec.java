@@ -1,0 +1,67 @@
+package dev.isochrone.zone.partition;
+
+import dev.isochrone.model.bytes.ByteReader;
+import dev.isochrone.model.bytes.ByteWriter;
+import dev.isochrone.model.bytes.FormatException;
+import dev.isochrone.model.key.StoredKey;
+import dev.isochrone.model.row.ConflictId;
+import dev.isochrone.zone.store.record.SplitProgressCodec;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Encodes the body of the command SPLIT: docs/formats.md, section 8. */
+final class SplitStepCodec {
+  private static final int GIVE = 1;
+  private static final int ADOPT = 2;
+  private static final int BEGIN = 3;
+  private static final int RELEASE = 4;
+
+  private SplitStepCodec() {}
+
+  static ByteWriter encode(SplitStep step) {
+    ByteWriter out = new ByteWriter(256);
+    if (step instanceof SplitStep.Give give) {
+      return SplitProgressCodec.write(
+          SplitProgressCodec.write(out.u8(GIVE), give.kept()), give.child());
+    } else if (step instanceof SplitStep.Adopt adopt) {
+      return SplitProgressCodec.write(
+          out.u8(ADOPT).bytes(adopt.after()).bytes(adopt.upTo()), adopt.entries());
+    } else if (step instanceof SplitStep.Begin begin) {
+      return SplitProgressCodec.write(out.u8(BEGIN).bytes(begin.after()), begin.gift());
+    } else if (step instanceof SplitStep.Release release) {
+      out.u8(RELEASE).u32(release.child()).varint(release.rows().size());
+      release.rows().forEach(key -> out.bytes(key.bytes()));
+      out.varint(release.conflicts().size());
+      release.conflicts().forEach(id -> out.bytes(id.encode()));
+      return out.u8(release.isLast() ? 1 : 0);
+    }
+    throw new AssertionError(step);
+  }
+
+  static SplitStep decode(ByteReader in) throws FormatException {
+    int kind = in.u8();
+    return switch (kind) {
+      case GIVE ->
+          new SplitStep.Give(SplitProgressCodec.identity(in), SplitProgressCodec.identity(in));
+      case ADOPT -> new SplitStep.Adopt(in.bytes(), in.bytes(), SplitProgressCodec.entries(in));
+      case BEGIN -> new SplitStep.Begin(in.bytes(), SplitProgressCodec.gift(in));
+      case RELEASE -> release(in);
+      default ->
+          throw new FormatException(
+              FormatException.Problem.NEWER_FORMAT, "step of a split of kind " + kind);
+    };
+  }
+
+  private static SplitStep.Release release(ByteReader in) throws FormatException {
+    int child = in.nonNegativeInt("child");
+    List<StoredKey> rows = new ArrayList<>();
+    for (int left = in.count(2); left > 0; left--) {
+      rows.add(StoredKey.decode(in.bytes()));
+    }
+    List<ConflictId> conflicts = new ArrayList<>();
+    for (int left = in.count(2); left > 0; left--) {
+      conflicts.add(ConflictId.decode(in.bytes()));
+    }
+    return new SplitStep.Release(child, rows, conflicts, CommandCodec.flag("last", in.u8()));
+  }
+}

@@ -1,0 +1,90 @@
+package dev.isochrone.zone.store.record;
+
+import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.bytes.ByteReader;
+import dev.isochrone.model.bytes.ByteWriter;
+import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.model.bytes.FormatException;
+import dev.isochrone.zone.store.kv.ColumnFamily;
+import dev.isochrone.zone.store.kv.KvBatch;
+import dev.isochrone.zone.store.kv.KvChange;
+import dev.isochrone.zone.store.kv.KvSnapshot;
+import dev.isochrone.zone.store.kv.MemoryEngine;
+import dev.isochrone.zone.store.kv.StoreException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** Encodes what splits put into stores and logs: docs/formats.md, sections 8 and 11. */
+public final class SplitProgressCodec {
+  private SplitProgressCodec() {}
+
+  static Bytes encode(SplitProgress split) {
+    ByteWriter out = new ByteWriter().u32(split.partitions()).hlc(split.since());
+    out.bytes(split.adopted());
+    split.gift().ifPresent(gift -> write(out, gift));
+    return out.toBytes();
+  }
+
+  static SplitProgress read(ByteReader in) throws FormatException {
+    int partitions = in.nonNegativeInt("partitions");
+    HlcTimestamp since = in.hlc();
+    Bytes adopted = in.bytes();
+    Optional<SplitProgress.Gift> gift =
+        in.remaining() == 0 ? Optional.empty() : Optional.of(gift(in));
+    in.checkEnd("split");
+    return new SplitProgress(partitions, since, gift, adopted);
+  }
+
+  /** Writes the parent's metadata as the entries that a store would have of it. */
+  public static ByteWriter write(ByteWriter out, SplitProgress.Gift gift) {
+    List<KvChange.Put> entries =
+        KvBatch.of(PartitionMetadataCodec.changes(PartitionMetadata.EMPTY, gift.parent()))
+            .changes()
+            .stream()
+            .filter(KvChange.Put.class::isInstance)
+            .map(KvChange.Put.class::cast)
+            .toList();
+    return write(write(out, gift.child()), entries);
+  }
+
+  public static SplitProgress.Gift gift(ByteReader in) throws FormatException {
+    PartitionIdentity child = identity(in);
+    try (MemoryEngine engine = new MemoryEngine()) {
+      engine.write(KvBatch.of(entries(in)));
+      try (KvSnapshot snapshot = engine.snapshot()) {
+        return new SplitProgress.Gift(child, PartitionMetadataCodec.read(snapshot));
+      }
+    } catch (StoreException | IllegalArgumentException e) {
+      throw FormatException.malformed("metadata of the parent: " + e.getMessage());
+    }
+  }
+
+  public static ByteWriter write(ByteWriter out, List<KvChange.Put> entries) {
+    out.varint(entries.size());
+    entries.forEach(put -> out.u8(put.family().number()).bytes(put.key()).bytes(put.value()));
+    return out;
+  }
+
+  public static List<KvChange.Put> entries(ByteReader in) throws FormatException {
+    int count = in.count(3);
+    List<KvChange.Put> entries = new ArrayList<>(count);
+    for (int i = 0; i < count; i++) {
+      ColumnFamily family =
+          ColumnFamily.numbered(in.u8())
+              .orElseThrow(() -> FormatException.malformed("an entry of an unknown store"));
+      entries.add(new KvChange.Put(family, in.bytes(), in.bytes()));
+    }
+    return entries;
+  }
+
+  public static ByteWriter write(ByteWriter out, PartitionIdentity identity) {
+    PartitionMetadataCodec.identity(out, Optional.of(identity));
+    return out;
+  }
+
+  public static PartitionIdentity identity(ByteReader in) throws FormatException {
+    return PartitionMetadataCodec.identity(in)
+        .orElseThrow(() -> FormatException.malformed("a partition without an origin"));
+  }
+}

@@ -1,0 +1,256 @@
+package dev.isochrone.zone.partition;
+
+import static dev.isochrone.zone.partition.Entries.LOCAL;
+import static dev.isochrone.zone.partition.Entries.REMOTE;
+import static dev.isochrone.zone.partition.Entries.REMOTE_2;
+import static dev.isochrone.zone.partition.Entries.at;
+import static dev.isochrone.zone.partition.Entries.key;
+import static dev.isochrone.zone.partition.Entries.put;
+import static dev.isochrone.zone.partition.Entries.write;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.isochrone.consensus.LogPosition;
+import dev.isochrone.hlc.Ticker;
+import dev.isochrone.model.bytes.ByteReader;
+import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.model.bytes.FormatException;
+import dev.isochrone.model.key.Slot;
+import dev.isochrone.model.key.StoredKeyRange;
+import dev.isochrone.model.request.SessionSequence;
+import dev.isochrone.model.row.Change;
+import dev.isochrone.model.row.ChangeBatch;
+import dev.isochrone.model.row.OriginPartition;
+import dev.isochrone.model.row.RowKey;
+import dev.isochrone.placement.SlotRange;
+import dev.isochrone.replication.OutboxSlice;
+import dev.isochrone.zone.store.PartitionStore;
+import dev.isochrone.zone.store.StoreConfig;
+import dev.isochrone.zone.store.StoreVerifier;
+import dev.isochrone.zone.store.kv.KvSnapshot;
+import dev.isochrone.zone.store.kv.MemoryEngine;
+import dev.isochrone.zone.store.record.PartitionIdentity;
+import dev.isochrone.zone.store.record.PartitionMetadata;
+import dev.isochrone.zone.store.record.PeerProgress;
+import java.util.List;
+import java.util.function.Function;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Splits a partition's state. Rows 100 to 199, and those from 300, go to the child. */
+class SplitStateTest {
+  private static final SplitStep.Give GIVE =
+      new SplitStep.Give(
+          identity(0, new SlotRange(0, 99), new SlotRange(200, 299)),
+          identity(1, new SlotRange(100, 199), new SlotRange(300, Slot.COUNT - 1)));
+
+  private final Replica parent = new Replica();
+  private final Replica child = new Replica();
+  private long now;
+
+  @BeforeEach
+  void begin() {
+    parent.apply(Entries.INIT, Entries.RULE);
+  }
+
+  @AfterEach
+  void close() {
+    parent.store.close();
+    child.store.close();
+  }
+
+  @Test
+  void split_restartedAndRepeatedAtEveryStep_movesExactlyTheRowsOfItsSlots() {
+    for (long id = 0; id < 1_000; id++) {
+      parent.apply(write(Entries.putBytes(id, 2_000)));
+    }
+    PartitionMetadata before = parent.metadata();
+
+    parent.apply(new Command.Split(GIVE), new Command.Split(GIVE));
+    assertThat(adopt()).isGreaterThan(4);
+    release();
+    parent.apply(new Command.Split(GIVE));
+
+    for (long id = 0; id < 1_000; id++) {
+      boolean isGiven = GIVE.child().contains(key(id));
+      assertThat(child.store.newest(key(id)).isPresent()).isEqualTo(isGiven);
+      assertThat(parent.store.newest(key(id)).isPresent()).isEqualTo(!isGiven);
+    }
+    assertThat(parent.metadata().digest().plus(child.metadata().digest()))
+        .isEqualTo(before.digest());
+    assertThat(child.metadata().outbox().last()).isEqualTo(800);
+    assertThat(parent.metadata().tables().split().gift()).isEmpty();
+  }
+
+  @Test
+  void write_repeatedAfterTheSplit_takesEffectOnce() {
+    Command.Write done = write(new SessionSequence(5, at(1), 1, 1), put(100, 1));
+    Command.Write late = write(new SessionSequence(5, at(1), 2, 1), put(101, 1));
+
+    List<ApplyResult> first = parent.apply(done, new Command.Split(GIVE), late);
+    adopt();
+    List<ApplyResult> repeated = child.apply(done, late);
+
+    assertThat(first.get(2)).isEqualTo(new ApplyResult.Refused(OwnSlots.SPLITTING));
+    assertThat(repeated.get(0)).isInstanceOf(ApplyResult.Written.class).isEqualTo(first.get(0));
+    assertThat(repeated.get(1)).isInstanceOf(ApplyResult.Written.class);
+  }
+
+  @Test
+  void outbox_peerDroppedByTheParentMeanwhile_isCompleteInTheChild() {
+    parent.apply(write(put(100, 1)));
+    parent.apply(new Command.PeerAcked(REMOTE, 1), new Command.PeerBehind(REMOTE_2));
+    parent.apply(write(put(101, 1)), write(put(1, 1)));
+    parent.apply(write(put(300, 1)));
+    parent.apply(new Command.Split(GIVE), new Command.PeerBehind(REMOTE));
+    parent.apply();
+    long written = parent.store.newest(key(101)).orElseThrow().version().stamp().at().millis();
+
+    adopt();
+
+    OutboxSlice slice = child.store.outbox(0, 1 << 20);
+    assertThat(slice.changes()).extracting(Change::key).containsExactly(key(101), key(300));
+    assertThat(slice.closed().millis()).isEqualTo(written);
+    assertThat(child.metadata().tables().peers())
+        .containsEntry(REMOTE, new PeerProgress(PeerProgress.State.ACTIVE, 0))
+        .containsEntry(REMOTE_2, PeerProgress.ofNewRegion());
+  }
+
+  @Test
+  void child_parentGoesOn_beginsWithTheCursorsAndTimeOfTheSplit() {
+    parent.apply(Entries.from(REMOTE, 0, 1, Entries.change(1, 100, Entries.version(1, REMOTE), 1)));
+    parent.apply(write(Entries.delete(150)));
+    RowKey deleted = new RowKey(key(150), parent.store.newest(key(150)).orElseThrow().version());
+    parent.apply(new Command.Split(GIVE));
+    PartitionMetadata atSplit = parent.metadata();
+    parent.apply(Entries.from(REMOTE, 1, 2, Entries.change(2, 1, Entries.version(2, REMOTE), 1)));
+    parent.apply(new Command.Remove(List.of(deleted), List.of()));
+
+    adopt();
+
+    assertThat(child.metadata().tables().cursors()).isEqualTo(atSplit.tables().cursors());
+    assertThat(child.metadata().time().announced().closed()).isEqualTo(atSplit.time().closed());
+    assertThat(child.store.newest(key(150))).isPresent();
+  }
+
+  @Test
+  void check_rowsOrRangeGivenAway_isRefused() {
+    parent.apply(new Command.Split(GIVE));
+    PartitionMetadata metadata = parent.metadata();
+
+    assertThat(OwnSlots.check(metadata, key(99))).isEmpty();
+    assertThat(OwnSlots.check(metadata, key(100))).isPresent();
+    assertThat(OwnSlots.check(metadata, slots(200, 299))).isEmpty();
+    assertThat(OwnSlots.check(metadata, slots(0, 299))).isPresent();
+    assertThat(OwnSlots.check(metadata, StoredKeyRange.ofTable(Entries.TABLE))).isPresent();
+  }
+
+  @Test
+  void frontier_peerSplits_staysUntilTheChildHasPassedIt() {
+    parent.apply(closed(0, 1, 50));
+
+    parent.apply(closed(0, 2, 70));
+    assertThat(OriginFrontier.of(parent.metadata(), REMOTE).frontier()).isEqualTo(at(50));
+    parent.apply(closed(1, 2, 40));
+    assertThat(OriginFrontier.of(parent.metadata(), REMOTE).frontier()).isEqualTo(at(50));
+    parent.apply(closed(1, 2, 60));
+    assertThat(OriginFrontier.of(parent.metadata(), REMOTE).frontier()).isEqualTo(at(60));
+  }
+
+  private static Command closed(int partition, int partitions, long millis) {
+    return new Command.Remote(
+        new ChangeBatch(
+            new ChangeBatch.Source(new OriginPartition(REMOTE, partition), partitions, partitions),
+            ChangeBatch.Interval.complete(0, 0),
+            false,
+            at(millis),
+            0,
+            List.of()));
+  }
+
+  private static StoredKeyRange slots(int first, int last) {
+    return StoredKeyRange.ofSlots(Entries.TABLE, new Slot(first), new Slot(last));
+  }
+
+  private static PartitionIdentity identity(int partition, SlotRange... slots) {
+    return new PartitionIdentity(new OriginPartition(LOCAL, partition), 2, List.of(slots));
+  }
+
+  /** Takes each step twice, and returns their number. */
+  private int adopt() {
+    int steps = 0;
+    for (; child.metadata().identity().isEmpty(); steps++) {
+      Bytes after = child.metadata().tables().split().adopted();
+      Command step = new Command.Split(read(reader -> reader.adopt(after)));
+      child.apply(step);
+      child.restart();
+      child.apply(step);
+    }
+    return steps;
+  }
+
+  /** Each step is that of a new leader, which begins at the first row. */
+  private void release() {
+    while (parent.metadata().tables().split().gift().isPresent()) {
+      Command step = new Command.Split(read(reader -> reader.release(Bytes.EMPTY)).step());
+      parent.apply(step, step);
+    }
+    parent.restart();
+  }
+
+  private <T> T read(Function<GiftReader, T> reading) {
+    parent.restart();
+    try (KvSnapshot store = parent.store.flushed()) {
+      return reading.apply(
+          new GiftReader(store, parent.metadata().tables().split().gift().orElseThrow()));
+    }
+  }
+
+  private final class Replica {
+    MemoryEngine engine = new MemoryEngine();
+    PartitionStore store = open();
+    PartitionState state = new PartitionState(store);
+
+    PartitionStore open() {
+      return PartitionStore.open(
+          engine,
+          StoreConfig.DEFAULT,
+          Ticker.system(),
+          "split-test",
+          failure -> {
+            throw new AssertionError(failure);
+          });
+    }
+
+    PartitionMetadata metadata() {
+      return state.metadata();
+    }
+
+    /** Applies the commands as a follower does: from their bytes. */
+    List<ApplyResult> apply(Command... commands) {
+      Command[] decoded = new Command[commands.length];
+      for (int i = 0; i < commands.length; i++) {
+        try {
+          decoded[i] = CommandCodec.decode(new ByteReader(CommandCodec.encode(commands[i])));
+        } catch (FormatException e) {
+          throw new AssertionError(e);
+        }
+      }
+      assertThat(decoded).isEqualTo(commands);
+      now += 10;
+      return state.apply(new LogPosition(1, now), Entries.entry(now, decoded));
+    }
+
+    void restart() {
+      PartitionMetadata before = metadata();
+      store.close();
+      engine = engine.reopened();
+      store = open();
+      state = new PartitionState(store);
+      assertThat(metadata()).isEqualTo(before);
+      try (KvSnapshot content = store.flushed()) {
+        assertThat(StoreVerifier.verify(content, () -> true).applied()).isEqualTo(before.applied());
+      }
+    }
+  }
+}
