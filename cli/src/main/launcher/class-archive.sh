@@ -21,7 +21,7 @@ trap 'rm -rf "$work"' EXIT
 "${JAVA_HOME:+$JAVA_HOME/bin/}java" --add-opens=java.base/sun.nio.ch=ALL-UNNAMED --enable-native-access=ALL-UNNAMED \
   -Djava.util.concurrent.ForkJoinPool.common.parallelism=2 -Djava.io.tmpdir="$work" \
   -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:ArchiveClassesAtExit="$archive" -Xlog:cds=off -Xlog:cds+dynamic=off \
-  -cp "$class_path" dev.isochrone.cli.Main demo --exit --population 400000 --port 0 >"$work/out" 2>&1 || {
+  -cp "$class_path" dev.isochrone.cli.Main demo --exit --short --population 400000 --port 0 >"$work/out" 2>&1 || {
   rm -f "$archive"
   echo "No class archive this time; starts take longer without it. $(tail -n 1 "$work/out")"
 }

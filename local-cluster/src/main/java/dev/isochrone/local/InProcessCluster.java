@@ -24,13 +24,15 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
- * Runs several zone nodes in this JVM, for tests and the demo. They can be started and stopped one
- * by one or together. Not thread-safe; callers must serialize access.
+ * Runs several zone nodes in this JVM, for tests. They can be started and stopped one by one or
+ * together. Not thread-safe; callers must serialize access.
  */
 public final class InProcessCluster implements AutoCloseable {
   private static final int CLUSTER_ID_BYTES = 16;
+  private static final String ID_FILE = "cluster.id";
 
   /**
    * All nodes share one cache. RAM disks are allowed, because temporary directories are often in
@@ -84,6 +86,11 @@ public final class InProcessCluster implements AutoCloseable {
     default PhysicalClock wallClock(NodeId node, PhysicalClock defaultClock) {
       return defaultClock;
     }
+  }
+
+  /** Returns whether such a cluster has stored its data in this directory. */
+  public static boolean isIn(Path dir) {
+    return Files.exists(dir.resolve(ID_FILE));
   }
 
   /** Returns the directory of a cluster with this configuration. */
@@ -150,9 +157,7 @@ public final class InProcessCluster implements AutoCloseable {
       throw new IllegalStateException(id + " is running");
     }
     ZoneNodeConfig node =
-        ZoneNodeConfig.of(id, regionOf(id), config.dir().resolve(id.name()))
-            .with(ENGINE)
-            .with(OBSERVABILITY)
+        settings(config, id, regionOf(id))
             .with(certificates.map(localCertificates -> localCertificates.ofNode(id)));
     running.put(
         id,
@@ -162,6 +167,12 @@ public final class InProcessCluster implements AutoCloseable {
             new ZoneNode.Clocks(
                 overrides.wallClock(id, config.clocks().physical()), config.clocks().ticker()),
             fault -> onFailure.accept(id, fault)));
+  }
+
+  static ZoneNodeConfig settings(InProcessClusterConfig config, NodeId id, Region region) {
+    return ZoneNodeConfig.of(id, region, config.dir().resolve(id.name()))
+        .with(ENGINE)
+        .with(OBSERVABILITY);
   }
 
   /** Stops a node as a crash would: it neither flushes data nor notifies others. */
@@ -181,7 +192,7 @@ public final class InProcessCluster implements AutoCloseable {
 
   /** Returns whether every partition of every region has a running leader that accepts writes. */
   public boolean hasLeaders() {
-    return directory.regions().values().stream().allMatch(this::hasLeaders);
+    return directory.regions().values().stream().allMatch(region -> hasLeaders(region, this::node));
   }
 
   @Override
@@ -209,12 +220,12 @@ public final class InProcessCluster implements AutoCloseable {
     }
   }
 
-  private boolean hasLeaders(RegionEntry region) {
+  static boolean hasLeaders(RegionEntry region, Function<NodeId, Optional<ZoneNode>> running) {
     return region.layout().partitions().stream()
         .allMatch(
             partition ->
                 region.nodes().keySet().stream()
-                    .flatMap(id -> node(id).stream())
+                    .flatMap(id -> running.apply(id).stream())
                     .anyMatch(node -> node.canServeWrites(partition.id())));
   }
 
@@ -239,7 +250,7 @@ public final class InProcessCluster implements AutoCloseable {
    * cluster.id}.
    */
   static ClusterId clusterId(Path dir) throws IOException {
-    Path file = Files.createDirectories(dir).resolve("cluster.id");
+    Path file = Files.createDirectories(dir).resolve(ID_FILE);
     if (!Files.exists(file)) {
       byte[] id = new byte[CLUSTER_ID_BYTES];
       new SecureRandom().nextBytes(id);

@@ -56,7 +56,13 @@ class ReleaseTest {
                 "--population=400000",
                 "--port=0");
 
-    assertThat(output).contains("replication is resumed, and both regions have");
+    assertThat(output)
+        .contains(
+            "replication is resumed, and both regions have",
+            "from ap-south  written in ap-south",
+            "New York again: written in eu-west",
+            "New Amsterdam",
+            "its rows are back: written in us-east");
   }
 
   @Test

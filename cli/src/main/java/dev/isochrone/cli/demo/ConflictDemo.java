@@ -22,13 +22,10 @@ import java.util.Optional;
 final class ConflictDemo {
   private static final String TABLE = "profiles";
   private static final String KEY = "ada";
-  private static final int WAIT_SECONDS_MAX = 60;
-  private static final int POLL_MILLIS = 50;
   private static final int LISTED_MAX = 100;
 
   private final DemoOutput output;
   private final Clients clients;
-  private final InterruptibleSleep sleep = new InterruptibleSleep();
 
   ConflictDemo(DemoOutput output, Clients clients) {
     this.output = output;
@@ -88,16 +85,15 @@ final class ConflictDemo {
    */
   private Conflict awaitConflict(Table europe, Table asia)
       throws RefusedException, InterruptedException {
-    for (int i = 0; i * POLL_MILLIS < WAIT_SECONDS_MAX * 1_000; i++) {
-      Optional<Conflict> inEurope = newest(europe);
-      if (inEurope.isPresent()
-          && newest(asia).map(Conflict::id).equals(inEurope.map(Conflict::id))
-          && format(readLocal(europe)).equals(format(readLocal(asia)))) {
-        return inEurope.get();
-      }
-      sleep.sleep(POLL_MILLIS);
-    }
-    throw new IllegalStateException("no conflict was recorded within " + WAIT_SECONDS_MAX + " s");
+    return DemoWait.until(
+        "no conflict was recorded",
+        () -> {
+          Optional<Conflict> inEurope = newest(europe);
+          boolean isSettled =
+              newest(asia).map(Conflict::id).equals(inEurope.map(Conflict::id))
+                  && format(readLocal(europe)).equals(format(readLocal(asia)));
+          return isSettled ? inEurope : Optional.empty();
+        });
   }
 
   /** Conflicts are sorted by the time of the replaced version, so the last one is the newest. */

@@ -5,6 +5,7 @@ import dev.isochrone.cli.InputException;
 import dev.isochrone.cli.local.WanOption;
 import dev.isochrone.client.ClientConfig;
 import dev.isochrone.client.IsochroneClient;
+import dev.isochrone.local.ControlledCluster;
 import dev.isochrone.local.FreePorts;
 import dev.isochrone.local.InProcessCluster;
 import dev.isochrone.local.InProcessClusterConfig;
@@ -13,6 +14,7 @@ import dev.isochrone.local.deployment.LocalDeploymentFile;
 import dev.isochrone.model.Endpoint;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.NodeEntry;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -22,8 +24,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -34,8 +34,8 @@ import picocli.CommandLine.Spec;
     name = "demo",
     description = {
       "Starts a cluster of three regions with three nodes each in this process, loads"
-          + " cities of the world, and shows where rows are stored and how stale nearby reads"
-          + " are.",
+          + " cities of the world, and shows where rows are stored, how stale nearby reads"
+          + " are, a row that follows its user, and the failover of a region.",
       "The cluster runs until Ctrl-C, so that you can try other commands in a second" + " terminal."
     },
     mixinStandardHelpOptions = true,
@@ -45,7 +45,6 @@ import picocli.CommandLine.Spec;
       "  isochrone demo --wan eu-west:us-east=80ms,eu-west:ap-south=120ms,us-east:ap-south=190ms"
     })
 public final class DemoCommand implements Callable<Integer> {
-  private static final Logger LOG = LoggerFactory.getLogger(DemoCommand.class);
 
   private static final String LOOPBACK = "127.0.0.1";
 
@@ -54,6 +53,9 @@ public final class DemoCommand implements Callable<Integer> {
 
   @Option(names = "--exit", description = "Stop after the guided tour.")
   private boolean exit;
+
+  @Option(names = "--short", description = "Leave out the chapters in which homes move.")
+  private boolean isShort;
 
   @Option(
       names = "--dir",
@@ -100,7 +102,7 @@ public final class DemoCommand implements Callable<Integer> {
               + " excludes Lyon, which the tour needs; choose a lower number");
     }
     if (port == 0) {
-      port = FreePorts.baseFor(DemoTable.regions().values().stream().mapToInt(List::size).sum());
+      port = FreePorts.baseFor(ControlledCluster.serverCount(DemoTable.regions()));
     }
     PrintWriter out = spec.commandLine().getOut();
     Path data = dir.isPresent() ? dir.get() : Files.createTempDirectory("isochrone-demo-");
@@ -109,17 +111,20 @@ public final class DemoCommand implements Callable<Integer> {
     try {
       DemoOutput output = new DemoOutput(out);
       output.printStart(DemoTable.regions(), data);
-      InProcessCluster cluster = start(data, cleanup);
-      cleanup.add(cluster::close);
+      InProcessClusterConfig config = config(data);
+      Directory plan = ControlledCluster.plan(config);
+      DemoCluster cluster = DemoCluster.start(config, overrides(plan, data, cleanup), cleanup);
       if (!wan.isEmpty()) {
         output.line(
             "round trips between regions are emulated; 'isochrone region list' shows the"
                 + " measured times");
       }
-      output.printWarnings(cluster.directory());
-      output.awaitLeaders(cluster);
-      try (Clients clients = Clients.connect(cluster)) {
-        new DemoTour(output, clients).run(cities);
+      output.awaitLeaders(cluster.hasLeaders());
+      try (Clients clients = Clients.connect(plan)) {
+        cluster.createTables(clients.europe());
+        output.printWarnings(clients.europe().directory());
+        new DemoTour(output, clients)
+            .run(cities, isShort ? Optional.empty() : cluster.controlled());
       }
       if (!exit) {
         output.printSuggestions(port);
@@ -132,26 +137,17 @@ public final class DemoCommand implements Callable<Integer> {
     }
   }
 
-  private InProcessCluster start(Path data, Cleanup cleanup)
+  private InProcessCluster.NodeOverrides overrides(Directory plan, Path data, Cleanup cleanup)
       throws IOException, InputException, InterruptedException {
-    InProcessClusterConfig config = config(data);
-    InProcessCluster.NodeOverrides overrides = InProcessCluster.NodeOverrides.NONE;
     List<LocalDeploymentFile.WanPart> distances = WanOption.parse(wan);
-    if (!distances.isEmpty()) {
-      try {
-        EmulatedWan emulatedWan =
-            cleanup.start(
-                () -> EmulatedWan.between(InProcessCluster.directory(config), distances, data));
-        overrides = emulatedWan::directoryFor;
-      } catch (IllegalArgumentException e) {
-        throw new InputException("--wan: " + e.getMessage());
-      }
+    if (distances.isEmpty()) {
+      return InProcessCluster.NodeOverrides.NONE;
     }
-    return InProcessCluster.start(
-        config,
-        overrides,
-        (node, fault) ->
-            LOG.error("node {}: replica stopped after an unrecoverable error", node, fault));
+    try {
+      return cleanup.start(() -> EmulatedWan.between(plan, distances, data))::directoryFor;
+    } catch (IllegalArgumentException e) {
+      throw new InputException("--wan: " + e.getMessage());
+    }
   }
 
   private InProcessClusterConfig config(Path data) throws InputException {
@@ -170,14 +166,13 @@ public final class DemoCommand implements Callable<Integer> {
 
   /** Clients in two regions, as applications there would have them. */
   record Clients(IsochroneClient europe, IsochroneClient asia) implements AutoCloseable {
-    static Clients connect(InProcessCluster cluster) throws RefusedException {
-      return new Clients(near(cluster, DemoTable.EU_WEST), near(cluster, DemoTable.AP_SOUTH));
+    static Clients connect(Directory plan) throws RefusedException {
+      return new Clients(near(plan, DemoTable.EU_WEST), near(plan, DemoTable.AP_SOUTH));
     }
 
-    private static IsochroneClient near(InProcessCluster cluster, Region region)
-        throws RefusedException {
+    private static IsochroneClient near(Directory plan, Region region) throws RefusedException {
       Endpoint first =
-          cluster.directory().region(region).stream()
+          plan.region(region).stream()
               .flatMap(entry -> entry.nodes().values().stream())
               .map(NodeEntry::client)
               .findFirst()

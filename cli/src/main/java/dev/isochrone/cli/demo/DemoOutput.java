@@ -1,14 +1,17 @@
 package dev.isochrone.cli.demo;
 
+import dev.isochrone.cli.RowPrinter;
 import dev.isochrone.cli.TextTable;
-import dev.isochrone.local.InProcessCluster;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.Zone;
+import dev.isochrone.model.request.AnswerHeader;
+import dev.isochrone.model.request.WriteAnswer;
 import dev.isochrone.placement.Directory;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.SortedMap;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 
 /** Prints the demo's numbered chapters and call results. */
@@ -43,6 +46,15 @@ final class DemoOutput {
     TextTable.of(columns, rows).forEach(this::line);
   }
 
+  /** Says where a write was made, and under which version. */
+  static String written(WriteAnswer answer) {
+    AnswerHeader header = answer.header();
+    return "written in "
+        + RowPrinter.servedBy(header.served())
+        + "; version "
+        + header.version().map(Object::toString).orElse("none");
+  }
+
   void printStart(SortedMap<Region, List<Zone>> regions, Path data) {
     String names = regions.keySet().stream().map(Region::name).collect(Collectors.joining(", "));
     int nodes = regions.values().stream().mapToInt(List::size).sum();
@@ -62,8 +74,8 @@ final class DemoOutput {
     directory.warnings().forEach(warning -> line("warning: " + warning));
   }
 
-  void awaitLeaders(InProcessCluster cluster) throws InterruptedException {
-    for (int i = 0; !cluster.hasLeaders(); i++) {
+  void awaitLeaders(BooleanSupplier hasLeaders) throws InterruptedException {
+    for (int i = 0; !hasLeaders.getAsBoolean(); i++) {
       if (i * POLL_MILLIS > LEADERS_SECONDS_MAX * 1_000) {
         throw new IllegalStateException("no leaders within " + LEADERS_SECONDS_MAX + " s");
       }
@@ -81,6 +93,7 @@ final class DemoOutput {
         "./isochrone put cities FR/2996944 '{\"name\": \"Lyon\", \"population\": 522251}'"
             + endpoints);
     line("./isochrone where cities FR/2996944" + endpoints);
+    line("./isochrone home move cities FR --to us-east" + endpoints);
     line("./isochrone status" + endpoints);
     out.println();
     out.println("Ctrl-C ends the demo.");

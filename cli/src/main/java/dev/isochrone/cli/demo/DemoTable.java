@@ -5,6 +5,7 @@ import dev.isochrone.model.Zone;
 import dev.isochrone.model.document.ValueType;
 import dev.isochrone.model.table.Column;
 import dev.isochrone.model.table.ConflictPolicy;
+import dev.isochrone.model.table.FollowUsers;
 import dev.isochrone.model.table.HomeRule;
 import dev.isochrone.model.table.KeyColumn;
 import dev.isochrone.model.table.KeyType;
@@ -14,14 +15,15 @@ import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.Continent;
 import dev.isochrone.placement.Countries;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The regions and tables of the demo: {@code cities}, whose home regions depend on the country, and
- * {@code profiles}, which all regions write.
+ * The regions and tables of the demo: {@code cities}, whose home regions depend on the country,
+ * {@code profiles}, which all regions write, and {@code carts}, whose rows follow their users.
  */
 public final class DemoTable {
   public static final Region EU_WEST = new Region("eu-west");
@@ -64,6 +66,28 @@ public final class DemoTable {
         /* partitionKeyColumns= */ 1,
         List.of(),
         TableSpec.Placement.multiMaster(ConflictPolicy.LWW),
+        TableSpec.Versions.FIRST);
+  }
+
+  /** Returns the table {@code carts(user)}, whose rows follow their users within seconds. */
+  static TableSpec carts() {
+    FollowUsers quickly =
+        FollowUsers.OFF
+            .with(FollowUsers.Mode.ON)
+            .with(FollowUsers.Unit.PARTITION_KEY)
+            .withPeriod(Duration.ofSeconds(2))
+            .withWritesMin(5)
+            .withCoolDown(Duration.ZERO)
+            .withMovesPerHourMax(3_600);
+    return new TableSpec(
+        3,
+        TableName.parse("carts"),
+        List.of(new KeyColumn("user", KeyType.STRING)),
+        /* partitionKeyColumns= */ 1,
+        List.of(),
+        new TableSpec.Placement(
+                TableLocality.REGIONAL_BY_TABLE, new HomeRule.Pinned(EU_WEST), Partitioning.HASH)
+            .with(quickly),
         TableSpec.Versions.FIRST);
   }
 

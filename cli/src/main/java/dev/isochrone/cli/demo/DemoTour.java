@@ -7,6 +7,7 @@ import dev.isochrone.cli.status.StatusResponses;
 import dev.isochrone.cli.status.StatusResponses.ReplicaReport;
 import dev.isochrone.client.IsochroneClient;
 import dev.isochrone.client.Table;
+import dev.isochrone.local.ControlledCluster;
 import dev.isochrone.model.Endpoint;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.key.KeyText;
@@ -17,6 +18,7 @@ import dev.isochrone.model.request.ReadAnswer;
 import dev.isochrone.model.request.WriteAnswer;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.wire.cluster.Whereabouts;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -53,7 +55,13 @@ final class DemoTour {
         .findAny();
   }
 
-  void run(List<City> cities) throws RefusedException, InterruptedException {
+  /**
+   * Shows all chapters.
+   *
+   * @param cluster empty to leave out those in which homes move
+   */
+  void run(List<City> cities, Optional<ControlledCluster> cluster)
+      throws IOException, RefusedException, InterruptedException {
     load(cities);
     City lyon = lyon(cities).orElseThrow();
     String key = KeyText.format(lyon.key());
@@ -62,6 +70,10 @@ final class DemoTour {
     readNearby(key);
     writeFromAsia(key, lyon);
     new ConflictDemo(output, clients).run();
+    if (cluster.isPresent()) {
+      new FollowDemo(output, clients).run();
+      new FailoverDemo(output, clients, cluster.get()).run();
+    }
   }
 
   private void load(List<City> cities) throws RefusedException, InterruptedException {
@@ -165,12 +177,7 @@ final class DemoTour {
   private void writeFromAsia(String key, City lyon) throws RefusedException {
     output.chapter("Write from Asia: any node forwards the write to the row's home region");
     WriteAnswer written = clients.asia().table(TABLE).put(key, lyon.document());
-    AnswerHeader header = written.header();
-    output.line(
-        "written in "
-            + RowPrinter.servedBy(header.served())
-            + "; version "
-            + header.version().map(Object::toString).orElse("none"));
+    output.line(DemoOutput.written(written));
     output.line("acknowledged after a majority of its zones had stored it on disk");
   }
 
