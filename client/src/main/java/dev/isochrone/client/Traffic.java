@@ -99,6 +99,6 @@ public final class Traffic {
             answers.put(node, IsochroneClient.outcome(answer));
           }
         });
-    return RegionTraffic.of(region, answers);
+    return RegionTraffic.of(region.region(), region.layout(), answers);
   }
 }

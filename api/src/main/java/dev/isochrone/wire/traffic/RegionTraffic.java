@@ -4,7 +4,7 @@ import dev.isochrone.model.NodeId;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
-import dev.isochrone.placement.RegionEntry;
+import dev.isochrone.placement.Layout;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -37,7 +37,8 @@ public record RegionTraffic(
   }
 
   /** Adds the answers of a region's nodes. */
-  public static RegionTraffic of(RegionEntry region, Map<NodeId, Outcome<NodeTraffic>> answers) {
+  public static RegionTraffic of(
+      Region region, Layout layout, Map<NodeId, Outcome<NodeTraffic>> answers) {
     List<NodeTraffic> nodes = new ArrayList<>();
     SortedMap<NodeId, Refusal> missing = new TreeMap<>();
     answers.forEach(
@@ -49,8 +50,8 @@ public record RegionTraffic(
           }
         });
     return new RegionTraffic(
-        region.region(),
-        region.layout().partitions().stream().map(each -> partition(each.id(), nodes)).toList(),
+        region,
+        layout.partitions().stream().map(each -> partition(each.id(), nodes)).toList(),
         sum(nodes.stream().flatMap(node -> node.rows().stream())).stream()
             .map(row -> withUnlisted(row, nodes))
             .toList(),

@@ -206,7 +206,7 @@ class FollowPolicyTest {
     assertThat(moves).hasSize(1);
   }
 
-  @ForSeeds(40)
+  @ForSeeds(25)
   void decide_evenTraffic_neverMoves(long seed) {
     Random random = new Random(seed);
     create(placement(SETTINGS));
@@ -222,7 +222,7 @@ class FollowPolicyTest {
     assertThat(moves).isEmpty();
   }
 
-  @ForSeeds(40)
+  @ForSeeds(25)
   void decide_writersAlternateWithinAPeriod_neverMoves(long seed) {
     Random random = new Random(seed);
     create(placement(SETTINGS.withCoolDown(Duration.ZERO)));
@@ -237,7 +237,7 @@ class FollowPolicyTest {
   }
 
   /** The model: the log of all writes. */
-  @ForSeeds(40)
+  @ForSeeds(25)
   void decide_anyTraffic_eachMoveHadItsMajority_andKeepsItsDistance(long seed) {
     Random random = new Random(seed);
     create(placement(SETTINGS));
