@@ -39,7 +39,10 @@ public final class LoadWire {
 
   public static WritersAnswer toProto(NodeWriters writers) {
     WritersAnswer.Builder answer =
-        WritersAnswer.newBuilder().setUntil(writers.until()).setComplete(writers.isComplete());
+        WritersAnswer.newBuilder()
+            .setUntil(writers.until())
+            .setComplete(writers.isComplete())
+            .setLagging(writers.isLagging());
     for (NodeWriters.Writes writes : writers.writes()) {
       NodeWriters.Rows rows = writes.rows();
       WrittenRows.Builder proto =
@@ -77,7 +80,8 @@ public final class LoadWire {
             ScopeId scope = HomesWire.scope(rows.getScope());
             writes.add(FieldPath.of("rows").construct(() -> read(rows, scope)));
           }
-          return new NodeWriters(answer.getUntil(), answer.getComplete(), writes);
+          return new NodeWriters(
+              answer.getUntil(), answer.getComplete(), writes, answer.getLagging());
         });
   }
 

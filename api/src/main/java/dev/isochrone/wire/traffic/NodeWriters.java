@@ -11,8 +11,10 @@ import java.util.Optional;
  *
  * @param until the node's monotonic clock; the next report begins there
  * @param isComplete whether the report covers all the time since the last one
+ * @param isLagging whether the changes of another region reach the node late, so that a move would
+ *     pause writes for long
  */
-public record NodeWriters(long until, boolean isComplete, List<Writes> writes) {
+public record NodeWriters(long until, boolean isComplete, List<Writes> writes, boolean isLagging) {
   /** Rows that move together, as they were when they were written. */
   public record Rows(int tableId, ScopePath path, Region home, int epoch) {}
 
@@ -27,5 +29,15 @@ public record NodeWriters(long until, boolean isComplete, List<Writes> writes) {
 
   public NodeWriters {
     writes = List.copyOf(writes);
+  }
+
+  /** The report of a node that does not lag. */
+  public NodeWriters(long until, boolean isComplete, List<Writes> writes) {
+    this(until, isComplete, writes, /* isLagging= */ false);
+  }
+
+  /** The same report of a node that lags. */
+  public NodeWriters lagging() {
+    return new NodeWriters(until, isComplete, writes, /* isLagging= */ true);
   }
 }

@@ -22,6 +22,7 @@ import picocli.CommandLine.Spec;
       MoveHomeCommand.class,
       HomeListCommand.class,
       HomeHistoryCommand.class,
+      HomeCandidatesCommand.class,
       CommandLine.HelpCommand.class
     },
     footerHeading = "%nExample:%n",

@@ -13,14 +13,13 @@ import dev.isochrone.model.home.HomeChange;
 import dev.isochrone.model.home.MoveReason;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.request.Consistency;
-import dev.isochrone.wire.traffic.Candidates;
+import dev.isochrone.wire.cluster.LinkOrder;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.AfterAll;
@@ -68,9 +67,14 @@ class FollowUsersTest {
       eventually(
           () -> {
             client.table("users").put("us-east/4711", ROW);
-            assertThat(client.traffic().candidates(Optional.empty()).candidates())
-                .anyMatch(candidate -> candidate.verdict() == Candidates.Verdict.WOULD_MOVE);
+            assertThat(done(run("home candidates users")))
+                .containsPattern("key #\\w+ +us-east +eu-west .* 100 % .* would-move");
           });
+      LinkOrder pause = new LinkOrder(new Region(US), new Region(EU), /* paused= */ true);
+      client.setLinkPaused(pause);
+      eventually(
+          () -> assertThat(done(run("home candidates"))).contains("[eu-west-a] get the changes"));
+      client.setLinkPaused(new LinkOrder(pause.from(), pause.to(), /* paused= */ false));
       assertThat(client.homes().history()).isEmpty();
 
       assertThat(done(run("table alter users --follow-users on")))
@@ -84,6 +88,7 @@ class FollowUsersTest {
           });
 
       eventually(() -> assertThat(homeOf(client, "us-east/4711")).isEqualTo(EU));
+      assertThat(done(run("home history"))).contains("follows users");
       assertThat(homeOf(client, "us-east/1")).isEqualTo(US);
       assertThat(done(run("hot users"))).containsPattern("users +us-east/4711 +us-east");
       assertThat(done(run("hot users --region ap-south"))).contains("no requests");

@@ -17,7 +17,7 @@ import java.util.function.Function;
 /**
  * Gives the {@link FollowPolicy} only rounds in which all nodes have reported all their writes, and
  * not long ago. A round that fails is repeated from the same point, so a lost answer leaves no gap.
- * Not thread-safe.
+ * Nothing moves while a link lags, because the moved rows would wait for it. Not thread-safe.
  */
 public final class WriterRounds {
   /** Older answers are dropped: the controller may have been paused. */
@@ -72,10 +72,22 @@ public final class WriterRounds {
       policy.restart();
       return Decision.paused(FollowPolicy.STARTING);
     }
-    return policy.decide(
-        directory,
-        round.answers().values().stream().flatMap(answer -> answer.writes().stream()).toList(),
-        nanos,
-        check);
+    Decision decision =
+        policy.decide(
+            directory,
+            round.answers().values().stream().flatMap(answer -> answer.writes().stream()).toList(),
+            nanos,
+            check);
+    List<NodeId> lagging =
+        round.answers().entrySet().stream()
+            .filter(answer -> answer.getValue().isLagging())
+            .map(Map.Entry::getKey)
+            .toList();
+    return lagging.isEmpty()
+        ? decision
+        : Decision.paused(
+            "the nodes "
+                + lagging
+                + " get the changes of other regions late; see 'isochrone status'");
   }
 }

@@ -186,7 +186,7 @@ class FollowPolicyTest {
   }
 
   @Test
-  void decide_silentNodeOrOldAnswers_movesNothing_andAGapBeginsThePeriodAgain() {
+  void decide_silentOrLaggingNodeOrOldAnswers_movesNothing_andAGapBeginsThePeriodAgain() {
     create(placement(SETTINGS.with(Mode.DRY_RUN)));
     play(40, () -> List.of(writes(1, EU, 10)));
     apply(new GlobalDirectoryCommand.SetPlacement(USERS, table().id(), placement(SETTINGS)));
@@ -198,6 +198,8 @@ class FollowPolicyTest {
     assertThat(candidates.paused()).contains("the nodes [b] don't report their writes");
     round(Map.of(NODE, report, QUIET_NODE, nothing), 6);
     assertThat(rounds.since()).isEqualTo(since);
+    round(Map.of(NODE, report, QUIET_NODE, nothing.lagging()), 0);
+    assertThat(candidates.paused().orElseThrow()).contains("[b] get the changes of other regions");
     round(Map.of(NODE, report, QUIET_NODE, new NodeWriters(999, false, List.of())), 0);
     play(PERIOD, () -> List.of(writes(1, EU, 10)));
     assertThat(moves).isEmpty();

@@ -13,9 +13,11 @@ import dev.isochrone.model.Region;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.PartitionEntry;
 import dev.isochrone.wire.traffic.LoadWire;
 import dev.isochrone.wire.traffic.NodeLoad;
+import dev.isochrone.wire.traffic.NodeWriters;
 import dev.isochrone.wire.traffic.TrafficWire;
 import dev.isochrone.zone.gateway.Gateway;
 import dev.isochrone.zone.partition.PartitionReplica;
@@ -39,6 +41,9 @@ import java.util.stream.Collectors;
  */
 public final class TrafficServices {
   private static final int WAITING_MAX = 8;
+
+  /** Well above the longest interval at which an idle region closes time. */
+  private static final Duration LAG_MAX = Duration.ofSeconds(3);
 
   private TrafficServices() {}
 
@@ -98,7 +103,27 @@ public final class TrafficServices {
       answerCluster(
           request.getClusterId(),
           observer,
-          () -> LoadWire.toProto(gateway.traffic().writers(gateway.directory(), since)));
+          () -> {
+            NodeWriters writers = gateway.traffic().writers(gateway.directory(), since);
+            return LoadWire.toProto(isLagging() ? writers.lagging() : writers);
+          });
+    }
+
+    private boolean isLagging() {
+      Directory directory = gateway.directory();
+      return directory.region(region).stream()
+          .flatMap(entry -> entry.layout().partitions().stream())
+          .flatMap(partition -> replicas.find(partition.id()).stream())
+          .filter(PartitionReplica::isLeader)
+          .anyMatch(leader -> isLagging(leader, directory));
+    }
+
+    private boolean isLagging(PartitionReplica leader, Directory directory) {
+      long closed = leader.metadata().time().closed().millis();
+      return directory.regions().values().stream()
+          .filter(peer -> !peer.region().equals(region))
+          .map(peer -> leader.frontier(peer.origin()).frontier())
+          .anyMatch(frontier -> closed - frontier.millis() > LAG_MAX.toMillis());
     }
 
     private Set<Integer> ledLogs() {
