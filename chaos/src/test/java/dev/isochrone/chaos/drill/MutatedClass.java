@@ -118,6 +118,12 @@ enum MutatedClass {
       "? Optional.empty() : EXPIRED;",
       "? Optional.empty() : Optional.empty();"),
 
+  /** A new partition begins without the rows of its slots. */
+  ROWS_NOT_ADOPTED(
+      "zone-node/src/main/java/dev/isochrone/zone/partition/SplitApplier.java",
+      "rows.replace(row.key(), new StoredRow(row.version(), entry.value()), Optional.empty());",
+      ""),
+
   /** Each region keeps the version it received first. */
   FIRST_ONE_WINS(
       "conflict-resolution/src/main/java/dev/isochrone/conflict/VersionMerger.java",

@@ -14,6 +14,9 @@ import dev.isochrone.hlc.TimeLimit;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.home.HomeMove;
 import dev.isochrone.model.home.HomeScope;
+import dev.isochrone.model.refusal.Refusal;
+import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.model.refusal.RefusalKind;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.request.Consistency;
 import dev.isochrone.model.request.ReadAnswer;
@@ -23,6 +26,7 @@ import dev.isochrone.model.table.LeasePolicy;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.Directory;
+import dev.isochrone.wire.cluster.PartitionSplit;
 import dev.isochrone.wire.failover.FailoverOrder;
 import dev.isochrone.wire.failover.LeaseState;
 import java.io.IOException;
@@ -34,8 +38,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Moves the homes of the workloads' rows and fails regions over, as an operator does, and tells the
- * workloads what to expect. Not thread-safe.
+ * Moves the homes of the workloads' rows, fails regions over and splits partitions, as an operator
+ * does, and tells the workloads what to expect. Not thread-safe.
  */
 final class HomeChanges implements AutoCloseable {
   /** The controllers may have to elect a leader first, and servers to start again. */
@@ -49,6 +53,7 @@ final class HomeChanges implements AutoCloseable {
   private final WorkloadGroup workloads;
   private final Consumer<CheckResult> checkResults;
   private @Nullable IsochroneClient client;
+  private int splits;
 
   /** Calls of an operator. */
   private interface Order<T> {
@@ -84,6 +89,8 @@ final class HomeChanges implements AutoCloseable {
       return () -> {};
     } else if (change instanceof Fault.UseLeases leases) {
       return useLeases(leases.length());
+    } else if (change instanceof Fault.Split split) {
+      return split(regions.get(split.region()));
     }
     throw new AssertionError(change);
   }
@@ -222,6 +229,58 @@ final class HomeChanges implements AutoCloseable {
   private void setLeases(LeasePolicy.Settings settings) throws IOException {
     LeaseState unused =
         order("the change of leases", operator -> operator.failovers().setLeases(settings));
+  }
+
+  /** Waits for killed nodes first, because their region can't spare another one before. */
+  private Nemesis.FaultRemoval split(Region region) throws IOException {
+    int partition = splits++;
+    Optional<PartitionSplit> split =
+        check(
+            "split " + splits + " begins",
+            region,
+            operator -> {
+              params.deployment().awaitHealthy(ORDER_MAX);
+              return patiently(() -> Optional.of(operator.partitions().split(region, partition)));
+            });
+    return () -> {
+      if (split.isPresent()) {
+        Optional<PartitionSplit> unused =
+            check(
+                "split " + splits + " ends",
+                region,
+                operator ->
+                    patiently(
+                        () ->
+                            operator.partitions().hasEnded(region, split.get())
+                                ? split
+                                : Optional.empty()));
+      }
+    };
+  }
+
+  private interface Attempt<T> {
+    Optional<T> run() throws RefusedException;
+  }
+
+  /** Repeats an attempt that has no result yet, or is refused for now. */
+  private <T> T patiently(Attempt<T> attempt) throws RefusedException, InterruptedException {
+    TimeLimit deadline = TimeLimit.in(ORDER_MAX, params.ticker());
+    Refusal last = Refusal.of(RefusalCode.REGION_BUSY, "the drill waited in vain");
+    while (!deadline.isExpired() && !params.stopSignal().isRequested()) {
+      try {
+        Optional<T> result = attempt.run();
+        if (result.isPresent()) {
+          return result.get();
+        }
+      } catch (RefusedException e) {
+        if (e.refusal().kind() == RefusalKind.NEVER) {
+          throw e;
+        }
+        last = e.refusal();
+      }
+      params.stopSignal().sleep(RETRY_INTERVAL);
+    }
+    throw last.asException();
   }
 
   private List<DrillWorkload> workloadsOf(TableName table) {

@@ -82,7 +82,7 @@ public sealed interface Fault {
     }
   }
 
-  /** An operator changes where rows have their home. Regions are numbered: 0 is A. */
+  /** An operator changes which region or partition has rows. Regions are numbered: 0 is A. */
   sealed interface ChangeHomes extends Fault {}
 
   /**
@@ -129,6 +129,17 @@ public sealed interface Fault {
   record UseLeases(Duration length) implements ChangeHomes {
     public UseLeases {
       LeasePolicy.Settings unused = new LeasePolicy.Settings(length, Duration.ZERO);
+    }
+  }
+
+  /**
+   * The next partition of a region is split, for good. Begins when all servers serve, and ends with
+   * the split.
+   */
+  record Split(int region) implements ChangeHomes {
+    @Override
+    public int requiredRegions() {
+      return region + 1;
     }
   }
 

@@ -66,7 +66,19 @@ public enum Protocol {
       "a failback",
       homeVersion("failback", "failback"),
       freeze("old home freezes", Actor.B, OTHER_HOME),
-      received("new home has the last write", Actor.A, OTHER_HOME));
+      received("new home has the last write", Actor.A, OTHER_HOME)),
+
+  /**
+   * A partition splits: docs/adr/0038. All steps are in one region, so each needs its own split.
+   */
+  SPLIT(
+      "a split",
+      step("parent gives slots", "gives slots to partition", NONE),
+      step("child copies rows", "copies rows of partition", NONE),
+      step("child has all rows", "has all rows of partition", NONE),
+      step("child serves", "serves its slots", NONE),
+      step("parent removes rows", "removes the rows of partition", NONE),
+      step("split ends", "split is complete", NONE));
 
   /**
    * One step.

@@ -51,6 +51,12 @@ final class ProductLines {
               CONTROL + "FailoverEnder.java",
               "region {} has handed in its late writes; its failover ends",
               region);
+      case "parent gives slots" -> split("gives slots to partition ");
+      case "child copies rows" -> split("copies rows of partition ");
+      case "child has all rows" -> split("has all rows of partition ");
+      case "child serves" -> split("serves its slots");
+      case "parent removes rows" -> split("removes the rows of partition ");
+      case "split ends" -> split("split is complete");
       default -> throw new AssertionError("no line for the step " + name);
     };
   }
@@ -65,6 +71,10 @@ final class ProductLines {
 
   static String controllerServes() {
     return line(COMMANDS + "ControllerCommand.java", " serves servers at ");
+  }
+
+  private static String split(String event) {
+    return "partition 0: " + line(NODE + "SplitRunner.java", event);
   }
 
   private static String homeVersion(MoveReason reason) {
