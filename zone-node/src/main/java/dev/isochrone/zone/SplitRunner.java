@@ -104,8 +104,11 @@ final class SplitRunner {
       log(parentId, "gives slots to partition " + child);
     }
     if (heir.metadata().identity().isEmpty()) {
-      boolean hasRoom = !heir.store().isFull() && !isDiskFull.getAsBoolean();
-      return heir.isLeader() && hasRoom && adopt(parentId, parent, heir);
+      if (heir.isLeader() && isDiskFull.getAsBoolean()) {
+        log(child, "waits for disk space to copy its rows, which are unavailable until then");
+        return false;
+      }
+      return heir.isLeader() && !heir.store().isFull() && adopt(parentId, parent, heir);
     }
     return parent.isLeader() && !parent.store().isFull() && release(parentId, parent);
   }

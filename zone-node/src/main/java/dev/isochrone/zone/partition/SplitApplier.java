@@ -125,10 +125,14 @@ record SplitApplier(
     }
   }
 
-  /** Older changes than the entry's own time follow, so it closes only what precedes its first. */
+  /**
+   * Older changes than the entry's own time follow, so it closes only what precedes the parent's
+   * entry of its first change. The rest of that entry may come in the next step.
+   */
   private void adoptChange(OutboxRecord change, boolean isFirst) {
     if (isFirst) {
-      outbox.beginEntry(new HlcTimestamp(Math.max(0, change.closed().packed() - 1)));
+      long before = change.closed().packed() - GroupCommit.Limits.DEFAULT.entryCommandsMax();
+      outbox.beginEntry(new HlcTimestamp(Math.max(0, before)));
     }
     outbox.appendInherited(change.change()::withSequence);
   }

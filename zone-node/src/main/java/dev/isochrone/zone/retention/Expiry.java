@@ -7,15 +7,20 @@ import dev.isochrone.model.Stamp;
 import dev.isochrone.model.Version;
 import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.model.row.ConflictCodec;
+import dev.isochrone.model.row.OriginPartition;
 import dev.isochrone.model.row.RecordCodec;
 import dev.isochrone.model.table.ConflictPolicy;
 import dev.isochrone.model.table.HomeVersions;
+import dev.isochrone.zone.partition.OriginFrontier;
 import dev.isochrone.zone.store.kv.ColumnFamily;
 import dev.isochrone.zone.store.kv.StoreException;
 import dev.isochrone.zone.store.record.ActiveRule;
+import dev.isochrone.zone.store.record.Cursor;
+import dev.isochrone.zone.store.record.PartitionMetadata;
 import dev.isochrone.zone.store.record.StoredConflict;
 import dev.isochrone.zone.store.record.StoredRow;
 import java.time.Duration;
+import java.util.Map;
 
 /**
  * What is old enough to be removed.
@@ -37,6 +42,22 @@ record Expiry(
         before(now, config.conflicts()),
         Comparators.min(horizon, rows),
         Comparators.min(horizon, before(rows, config.deletedRows())));
+  }
+
+  /**
+   * Keeps deletions that the frontier of a region with a split has not passed. The parent's link
+   * may still bring an older version of a row whose deletion came by the child's link.
+   */
+  Expiry afterSplits(PartitionMetadata metadata) {
+    HlcTimestamp newest = rows;
+    for (Map.Entry<OriginPartition, Cursor> from : metadata.tables().cursors().entrySet()) {
+      Origin origin = from.getKey().origin();
+      if (from.getValue().layoutVersion() > 1
+          && !metadata.tables().departures().isRemoved(origin)) {
+        newest = Comparators.min(newest, OriginFrontier.of(metadata, origin).frontier());
+      }
+    }
+    return new Expiry(newest, conflicts, multiMaster, otherLww);
   }
 
   /** Nothing is as old as {@link HlcTimestamp#MIN}. */

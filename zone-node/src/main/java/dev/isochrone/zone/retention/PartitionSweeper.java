@@ -47,7 +47,9 @@ public final class PartitionSweeper {
       Survey survey,
       LongAdder removed) {
     Supplier<Expiry> expiry =
-        () -> Expiry.at(clock.get(), config, horizon.current(replica.metadata()));
+        () ->
+            Expiry.at(clock.get(), config, horizon.current(replica.metadata()))
+                .afterSplits(replica.metadata());
     this.survey = survey;
     this.config = config;
     this.ticker = ticker;

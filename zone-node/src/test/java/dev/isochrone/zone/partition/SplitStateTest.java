@@ -110,7 +110,7 @@ class SplitStateTest {
 
     OutboxSlice slice = child.store.outbox(0, 1 << 20);
     assertThat(slice.changes()).extracting(Change::key).containsExactly(key(101), key(300));
-    assertThat(slice.closed().millis()).isEqualTo(written);
+    assertThat(slice.closed().millis()).isEqualTo(written - 1);
     assertThat(child.metadata().tables().peers())
         .containsEntry(REMOTE, new PeerProgress(PeerProgress.State.ACTIVE, 0))
         .containsEntry(REMOTE_2, PeerProgress.ofNewRegion());
