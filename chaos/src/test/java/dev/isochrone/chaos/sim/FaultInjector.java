@@ -135,7 +135,7 @@ final class FaultInjector {
   /** A peer needs a copy of all rows, as if it had been away for too long. */
   private void dropChanges(SimulatedReplica leader) {
     List<SimulatedRegion> peers = leader.node().directory().peersOf(leader.partition().region());
-    if (peers.isEmpty()) {
+    if (peers.isEmpty() || cluster.scenario().homes() == Scenario.Homes.FAIL_OVER) {
       return;
     }
     scheduler.count("dropped changes");

@@ -102,9 +102,7 @@ final class FollowingClient {
     RequestHeader header = header(place.home(), /* isUnknown= */ false, Optional.empty());
     ReadRequest request =
         new ReadRequest(
-            level == Consistency.SESSION
-                ? header.withSessionToken(cluster.mutationPoints().token(user.token()))
-                : header,
+            level == Consistency.SESSION ? header.withSessionToken(user.token()) : header,
             SimulatedHomes.TABLE,
             new KeyForm.Typed(key),
             level);

@@ -86,6 +86,15 @@ final class InvariantChecker {
     return versions;
   }
 
+  /**
+   * Returns the last state of a partition before its log froze this home version, or a later one.
+   */
+  PartitionMetadata beforeFreeze(OriginPartition partition, int homeVersion) {
+    return historyOf(partition).byIndex.values().stream()
+        .takeWhile(metadata -> metadata.tables().freeze().homeVersion() < homeVersion)
+        .reduce(PartitionMetadata.EMPTY, (earlier, later) -> later);
+  }
+
   long entries() {
     return entries;
   }

@@ -1,7 +1,6 @@
 package dev.isochrone.chaos.sim;
 
 import dev.isochrone.model.refusal.Outcome;
-import dev.isochrone.model.request.SessionToken;
 import dev.isochrone.model.row.CausalContext;
 import dev.isochrone.placement.Departure;
 import dev.isochrone.placement.Directory;
@@ -84,8 +83,8 @@ interface MutationPoints {
     return original;
   }
 
-  /** The session token that a client sends. */
-  default SessionToken token(SessionToken original) {
+  /** The directory by which a leader finds the late changes of a batch. */
+  default Directory classifyingDirectory(Directory original) {
     return original;
   }
 

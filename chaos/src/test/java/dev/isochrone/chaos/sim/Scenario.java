@@ -25,7 +25,11 @@ public record Scenario(
   public enum Homes {
     STAY,
     /** Rows move while all regions run. */
-    MOVE
+    MOVE,
+    /** Also, one region is failed over and returns. No outbox is given up on purpose. */
+    FAIL_OVER,
+    /** Regions are failed over again and again, also several at once. */
+    FAIL_OVER_OFTEN
   }
 
   /** A change of the set of regions. Only a loss does not wait for pending departures. */
@@ -71,7 +75,10 @@ public record Scenario(
       List.of(
           withHomes(Homes.MOVE, 1, 1, 1),
           withHomes(Homes.MOVE, 1, 1),
-          withHomes(Homes.MOVE, 2, 1, 1));
+          withHomes(Homes.MOVE, 2, 1, 1),
+          withHomes(Homes.FAIL_OVER, 1, 1, 1),
+          withHomes(Homes.FAIL_OVER, 1, 2),
+          withHomes(Homes.FAIL_OVER_OFTEN, 1, 1, 1));
 
   public Scenario {
     partitions = List.copyOf(partitions);

@@ -82,7 +82,8 @@ final class SimulatedCluster {
     faultInjector.stop();
     awaitConvergence();
     homes.ifPresentOrElse(
-        moving -> new HomeChecker(this, moving).check(), () -> new OutcomeChecker(this).check());
+        moving -> new MovedRowChecker(this, moving).check(),
+        () -> new OutcomeChecker(this).check());
     scheduler.after(0, () -> {});
     scheduler.step(); // Throws the violations that the checker found.
   }
@@ -215,8 +216,8 @@ final class SimulatedCluster {
     return controller.directory();
   }
 
-  void publish(SimulatedDirectory next) {
-    controller.publish(next);
+  SimulatedController controller() {
+    return controller;
   }
 
   /** Returns the rows that move; empty if the scenario has none. */

@@ -46,13 +46,15 @@ final class SimulatedController {
     return directory;
   }
 
-  /** Changes the directory. Lost regions don't learn of it. */
+  /** Changes the directory. Regions that are lost or cut off don't learn of it. */
   void publish(SimulatedDirectory next) {
     scheduler.trace("directory " + next.version() + ": " + next.departures() + " " + next.heirs());
     directory = next;
     beginRounds();
     cluster.regions().stream()
         .filter(region -> !next.isLost(region.origin()))
+        .filter(
+            region -> cluster.homes().filter(homes -> homes.failovers().isAway(region)).isEmpty())
         .forEach(region -> region.nodes().forEach(this::inform));
   }
 

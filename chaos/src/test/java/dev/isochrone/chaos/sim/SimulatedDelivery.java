@@ -104,7 +104,6 @@ record SimulatedDelivery(SimulatedCluster cluster, SimulatedNode node)
     return part.map(
             batch ->
                 simulatedReplica
-                    .replica()
                     .receive(batch)
                     .thenApply(outcome -> outcome.map(received -> applied(received.cursor()))))
         .orElseGet(

@@ -86,11 +86,13 @@ final class SimulatedHomes {
   /** By the version of the {@link SimulatedDirectory}. */
   private final SortedMap<Integer, Directory> directories = new TreeMap<>();
 
+  private final SimulatedFailovers failovers;
   private boolean isStopped;
 
   SimulatedHomes(SimulatedCluster cluster) {
     this.cluster = cluster;
     this.scheduler = cluster.scheduler();
+    this.failovers = new SimulatedFailovers(cluster, this);
     SortedMap<String, Region> homes = new TreeMap<>();
     for (int group = 0; group < GROUPS; group++) {
       homes.put("g" + group, cluster.regions().get(group % cluster.regionCount()).peer().region());
@@ -147,6 +149,9 @@ final class SimulatedHomes {
       }
     }
     scheduleMove();
+    if (cluster.scenario().homes() != Scenario.Homes.MOVE) {
+      failovers.start();
+    }
   }
 
   /** Stops new requests and moves. */
@@ -173,12 +178,67 @@ final class SimulatedHomes {
   private void move(Key key, Region to) {
     HomeOverrides before = newest().overrides();
     Home from = place(newest(), key).home();
-    if (from.region().equals(to)) {
+    HomeVersions open = before.versions();
+    // The controllers refuse these moves.
+    if (from.region().equals(to)
+        || open.failovers().containsKey(to)
+        || from.former().entrySet().stream()
+            .anyMatch(it -> open.isForced(it.getKey(), it.getValue()))) {
       return;
     }
     scheduler.count(from.former().containsKey(to) ? "moves back" : "moves to a new home");
     HomeVersions versions = before.versions().next();
     publish(moved(before, key, from, to, versions));
+    if (scheduler.chance(50)) {
+      scheduler.after(scheduler.between(1, 1_000), () -> leadByOldDirectory(region(from.region())));
+    }
+  }
+
+  /** Hands partitions over to a node that lacks a home version which their logs have frozen. */
+  private void leadByOldDirectory(SimulatedRegion region) {
+    SimulatedPartition partition = scheduler.oneOf(region.partitions());
+    Optional<SimulatedReplica> leader = partition.leader();
+    if (leader.isEmpty()) {
+      return;
+    }
+    int frozen = leader.get().replica().metadata().tables().freeze().homeVersion();
+    for (SimulatedNode node : region.nodes()) {
+      if (node.directory().homes().current() < frozen) {
+        scheduler.count("leaders with an old directory");
+        boolean unused =
+            partition.group().member(leader.get().node().id()).transfer(node.id()).isDone();
+        return;
+      }
+    }
+  }
+
+  /** Gives all rows of a region to an heir, and marks the region. */
+  void failOver(Region region, Region heir) {
+    HomeOverrides overrides = newest().overrides();
+    int version = overrides.versions().next().current();
+    SortedMap<Region, Integer> marked = new TreeMap<>(overrides.versions().failovers());
+    marked.put(region, version);
+    HomeVersions versions = new HomeVersions(version, marked);
+    scheduler.trace(region + " is failed over to " + heir + " at " + version);
+    for (int group = 0; group < GROUPS; group++) {
+      Key key = keys.get(group * ROWS_PER_GROUP);
+      Home from = place(newest(), key).home();
+      overrides =
+          from.region().equals(region) ? moved(overrides, key, from, heir, versions) : overrides;
+    }
+    publish(new HomeOverrides(overrides.secret(), overrides.byTable(), versions));
+  }
+
+  void endFailover(Region region) {
+    HomeOverrides before = newest().overrides();
+    SortedMap<Region, Integer> marked = new TreeMap<>(before.versions().failovers());
+    marked.remove(region);
+    scheduler.trace("the failover of " + region + " ends");
+    publish(
+        new HomeOverrides(
+            before.secret(),
+            before.byTable(),
+            new HomeVersions(before.versions().current(), marked)));
   }
 
   private HomeOverrides moved(
@@ -195,7 +255,7 @@ final class SimulatedHomes {
   private void publish(HomeOverrides overrides) {
     SimulatedDirectory next = cluster.directory().withHomes(overrides.versions());
     add(next.version(), overrides);
-    cluster.publish(next);
+    cluster.controller().publish(next);
   }
 
   /** Returns the product's form of a directory. */
@@ -256,6 +316,8 @@ final class SimulatedHomes {
   String findObstacle() {
     if (history.writes().stream().anyMatch(write -> write.hasVerdict(Operation.Verdict.OPEN))) {
       return "a write has no outcome";
+    } else if (!failovers.isDone()) {
+      return "failovers have not ended: " + cluster.directory().homes();
     }
     for (Key key : keys) {
       RowPlace place = place(newest(), key);
@@ -273,6 +335,10 @@ final class SimulatedHomes {
       }
     }
     return "";
+  }
+
+  SimulatedFailovers failovers() {
+    return failovers;
   }
 
   List<Key> keys() {

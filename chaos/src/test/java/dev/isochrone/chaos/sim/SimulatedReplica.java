@@ -5,7 +5,12 @@ import dev.isochrone.consensus.LogPosition;
 import dev.isochrone.consensus.Proposal;
 import dev.isochrone.consensus.ReplicatedStateMachine;
 import dev.isochrone.model.key.StoredKey;
+import dev.isochrone.model.refusal.Outcome;
+import dev.isochrone.model.row.ChangeBatch;
+import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.Residency;
+import dev.isochrone.zone.partition.ApplyResult;
+import dev.isochrone.zone.partition.LateChangeFinder;
 import dev.isochrone.zone.partition.PartitionReplica;
 import dev.isochrone.zone.retention.PartitionSweeper;
 import dev.isochrone.zone.retention.RetentionConfig;
@@ -144,6 +149,22 @@ final class SimulatedReplica {
 
   void followDirectory() {
     replica().follow(cluster.preamble(partition, node.directory()));
+  }
+
+  /** Proposes a batch of a peer. Where homes move, the leader looks for late changes first. */
+  CompletableFuture<Outcome<ApplyResult.Received>> receive(ChangeBatch batch) {
+    if (cluster.homes().isEmpty()) {
+      return replica().receive(batch);
+    }
+    Directory known =
+        cluster
+            .mutationPoints()
+            .classifyingDirectory(cluster.homes().get().directory(node.directory()));
+    return new LateChangeFinder(node.region().peer().region(), known)
+        .classify(batch, replica().metadata().tables().freeze())
+        .fold(
+            replica()::receive,
+            refusal -> CompletableFuture.completedFuture(Outcome.refused(refusal)));
   }
 
   void crash() {

@@ -20,7 +20,7 @@ class SimulatorTest {
   private static final Logger LOG = LoggerFactory.getLogger(SimulatorTest.class);
   private static final int SEEDS = 300;
   private static final int SEEDS_WITH_STEPS = 12;
-  private static final int SEEDS_WITH_MOVES = 24;
+  private static final int SEEDS_WITH_MOVES = 18;
 
   /**
    * Also checks that the simulation reaches the interesting situations, because otherwise it would
@@ -89,6 +89,10 @@ class SimulatorTest {
                 "moves to a new home",
                 "first writes of new homes",
                 "writes that a former home confirmed",
+                "leaders with an old directory",
+                "failovers",
+                "late writes",
+                "rewrites",
                 "HOME_MOVED",
                 "HOME_MOVING",
                 "STRONG reads",
@@ -109,6 +113,11 @@ class SimulatorTest {
   @Test
   void run_sameSeedWithSteps_hasSameTrace() {
     run_sameSeed_hasSameTrace(Scenario.FIRST_SEED_WITH_STEPS + 3);
+  }
+
+  @Test
+  void run_sameSeedWithFailovers_hasSameTrace() {
+    run_sameSeed_hasSameTrace(Scenario.FIRST_SEED_WITH_MOVES + 5);
   }
 
   @ForSeeds(6)

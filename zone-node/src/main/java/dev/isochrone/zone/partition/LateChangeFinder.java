@@ -86,7 +86,8 @@ public record LateChangeFinder(Region region, Directory directory) {
     } else if (home.region().equals(region)) {
       return Optional.of(new Candidate(sequence, lostAt, home.epoch(), awaited(home)));
     }
-    return home.former().getOrDefault(region, 0) > lostAt
+    // A region that lost the row before the failover has never served it without the writer.
+    return home.former().getOrDefault(region, 0) > versions().failovers().getOrDefault(writer, 0)
         ? Optional.of(new Candidate(sequence, lostAt, Candidate.PASSED_ON, new TreeMap<>()))
         : Optional.empty();
   }

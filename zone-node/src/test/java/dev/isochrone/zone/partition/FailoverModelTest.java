@@ -55,7 +55,9 @@ class FailoverModelTest {
       // The last home serves what it has of the first one, unless the heir wrote over that.
       Set<Version> lost = new HashSet<>(run.lacked(regions.heir, regions.old));
       lost.removeAll(run.servedByThird());
-      run.lacked(regions.third, regions.heir).stream().filter(version -> !run.wasCopiedToThird(version)).forEach(lost::add);
+      run.lacked(regions.third, regions.heir).stream()
+          .filter(version -> !run.wasCopiedToThird(version))
+          .forEach(lost::add);
       assertThat(regions.third.losers()).containsAll(lost).isSubsetOf(run.writes.keySet());
     }
   }
@@ -201,7 +203,11 @@ class FailoverModelTest {
     /** Whether the first home's copy had brought the heir's version of the row, or a later one. */
     boolean wasCopiedToThird(Version version) {
       int row = Objects.requireNonNull(writes.get(version)).row();
-      return inheritedBy(regions.third).rows().get(row).filter(had -> had.version().compareTo(version) >= 0).isPresent();
+      return inheritedBy(regions.third)
+          .rows()
+          .get(row)
+          .filter(had -> had.version().compareTo(version) >= 0)
+          .isPresent();
     }
 
     private Inherited inheritedBy(Member home) {

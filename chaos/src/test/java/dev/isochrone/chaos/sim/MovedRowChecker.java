@@ -1,10 +1,13 @@
 package dev.isochrone.chaos.sim;
 
 import dev.isochrone.model.Version;
+import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.key.Key;
 import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.model.request.Condition;
 import dev.isochrone.model.request.Consistency;
+import dev.isochrone.model.row.Cause;
+import dev.isochrone.model.row.Freeze;
 import dev.isochrone.model.row.RowVersion;
 import dev.isochrone.placement.Home;
 import dev.isochrone.zone.store.record.StoredRow;
@@ -17,11 +20,11 @@ import java.util.Optional;
  * Checks what clients were told about rows that move, against all versions that regions have
  * written. Runs after all faults have ended and all changes were replicated.
  */
-final class HomeChecker {
+final class MovedRowChecker {
   /**
    * A version of a row.
    *
-   * @param operation empty for a deletion whose outcome is unknown
+   * @param operation empty for an heir's rewrite, and for a deletion whose outcome is unknown
    */
   private record Written(InvariantChecker.WrittenChange change, Optional<Operation> operation) {
     RowVersion row() {
@@ -46,7 +49,7 @@ final class HomeChecker {
   private final SimulationScheduler scheduler;
   private final SimulatedHomes homes;
 
-  HomeChecker(SimulatedCluster cluster, SimulatedHomes homes) {
+  MovedRowChecker(SimulatedCluster cluster, SimulatedHomes homes) {
     this.cluster = cluster;
     this.scheduler = cluster.scheduler();
     this.homes = homes;
@@ -56,11 +59,19 @@ final class HomeChecker {
     for (Key key : homes.keys()) {
       StoredKey stored = homes.place(homes.newest(), key).key();
       List<Written> versions = matchOperations(stored);
-      checkOneWriter(key, versions);
-      checkOrder(versions);
+      LateWrites late = new LateWrites(cluster, homes, key);
+      List<InvariantChecker.WrittenChange> changes = changesOf(stored);
+      List<Written> kept =
+          versions.stream().filter(it -> !late.isLost(it.change(), changes)).toList();
+      versions.forEach(version -> checkNotFrozen(key, version));
+      checkOneWriter(key, kept);
+      if (late.isExact()) {
+        checkOrder(kept);
+        checkNoneShown(stored, late, versions.stream().filter(it -> !kept.contains(it)).toList());
+      }
       homes.history().reads().stream()
           .filter(read -> read.key().equals(stored))
-          .forEach(read -> checkRead(read, versions));
+          .forEach(read -> checkRead(read, late, versions, kept));
       checkCopies(stored, versions);
     }
   }
@@ -75,6 +86,10 @@ final class HomeChecker {
     List<Written> versions = new ArrayList<>();
     for (InvariantChecker.WrittenChange change : changesOf(key)) {
       RowVersion row = change.row().orElseThrow();
+      if (isRewrite(row)) {
+        versions.add(new Written(change, Optional.empty()));
+        continue;
+      }
       Optional<Operation> operation =
           unmatched.stream().filter(write -> mayHaveWritten(write, row)).findFirst();
       scheduler.require(
@@ -98,12 +113,22 @@ final class HomeChecker {
         .toList();
   }
 
+  private static boolean isRewrite(RowVersion row) {
+    return row.cause().cause() == Cause.RE_HOME;
+  }
+
   private static boolean mayHaveWritten(Operation write, RowVersion row) {
-    return write
-            .request()
-            .document()
-            .equals(Optional.of(row.payload()).filter(any -> !row.tombstone()))
+    return write.request().document().equals(document(row))
         && write.version().orElse(row.version()).equals(row.version());
+  }
+
+  /** Checks that no log takes a write after it has frozen the version that ended its epoch. */
+  private void checkNotFrozen(Key key, Written write) {
+    Freeze freeze = write.change().metadata().tables().freeze();
+    scheduler.require(
+        !write.version().stamp().at().isAfter(freeze.at())
+            || homes.homeAt(freeze.homeVersion(), key).epoch() <= write.version().homeEpoch(),
+        () -> write + " was written after " + freeze);
   }
 
   /** Checks that only the home of an epoch writes in it, and only after all earlier homes. */
@@ -127,41 +152,81 @@ final class HomeChecker {
     }
   }
 
-  /** Checks conditions, and that versions follow real time. */
+  /** Checks that each writer had the version before, and that versions follow real time. */
   private void checkOrder(List<Written> versions) {
     long lastInvoked = 0;
     Optional<Written> before = Optional.empty();
+    List<Version> sameContent = new ArrayList<>();
     for (Written next : versions) {
       scheduler.require(
           next.acknowledgedMillis() >= lastInvoked,
           () -> next + " is newer than a write that began after it");
+      before.ifPresent(last -> checkHadArrived(last, next));
+      Optional<RowVersion> live = before.map(Written::row).filter(row -> !row.tombstone());
       if (next.operation().isPresent()) {
-        Operation write = next.operation().get();
-        lastInvoked = Math.max(lastInvoked, write.invokedMillis());
+        Condition condition = next.operation().get().request().condition();
+        lastInvoked = Math.max(lastInvoked, next.operation().get().invokedMillis());
         scheduler.require(
-            isMet(write.request().condition(), before),
+            condition instanceof Condition.IsVersion is
+                ? sameContent.contains(is.version())
+                : condition == Condition.None.NONE || live.isEmpty(),
             () -> next + " was written although its condition did not hold");
       }
+      if (isRewrite(next.row())) {
+        scheduler.count("rewrites");
+        scheduler.require(
+            live.map(RowVersion::payload).equals(document(next.row())),
+            () -> "the rewrite " + next + " changed the row");
+      } else {
+        sameContent.clear();
+      }
+      sameContent.add(next.version());
       before = Optional.of(next);
     }
   }
 
-  private static boolean isMet(Condition condition, Optional<Written> before) {
-    return condition instanceof Condition.IsVersion is
-        ? before.map(Written::version).equals(Optional.of(is.version()))
-        : condition == Condition.None.NONE || before.filter(it -> !it.row().tombstone()).isEmpty();
+  private static Optional<Bytes> document(RowVersion row) {
+    return row.tombstone() ? Optional.empty() : Optional.of(row.payload());
   }
 
-  private void checkRead(HomeHistory.Read read, List<Written> versions) {
+  private void checkHadArrived(Written before, Written next) {
+    scheduler.require(
+        before.version().stamp().origin().equals(next.version().stamp().origin())
+            || LateWrites.cursor(next.change().metadata(), before.change()).sequence()
+                >= before.change().change().sequence(),
+        () -> next + " replaced " + before + " unseen, and that is not in the conflict log");
+  }
+
+  /** Checks that no heir has served a lost version. */
+  private void checkNoneShown(StoredKey key, LateWrites late, List<Written> lost) {
+    for (HomeHistory.Read read : homes.history().reads()) {
+      for (Written write : lost) {
+        scheduler.require(
+            read.level() != Consistency.STRONG
+                || !read.key().equals(key)
+                || !read.answer().version().equals(Optional.of(write.version()))
+                || !late.isKnownAt(read.homeVersion()),
+            () -> read + " returned a write that is in the conflict log");
+      }
+    }
+  }
+
+  private void checkRead(
+      HomeHistory.Read read, LateWrites late, List<Written> all, List<Written> kept) {
     Optional<Version> shown = read.answer().version();
-    for (int i = 0; i < versions.size(); i++) {
-      Written write = versions.get(i);
+    for (Written write : kept) {
       boolean isShown =
           shown.isPresent()
               ? shown.get().compareTo(write.version()) >= 0
-              : mayBeForgotten(read, versions.subList(i, versions.size()));
+              : mayBeForgotten(read, all.subList(all.indexOf(write), all.size()));
       if (!isShown) {
-        checkMissed(read, write);
+        scheduler.require(
+            read.floor().filter(floor -> floor.compareTo(write.version()) >= 0).isEmpty(),
+            () -> read + " went back in its session: it missed " + write);
+        // A node that knows nothing of a failover trusts the old home.
+        if (!late.hasFailoverBetween(read.homeVersion(), write.version().homeEpoch())) {
+          checkMissed(read, write);
+        }
       }
     }
     scheduler.count(read.level() + " reads");
@@ -184,9 +249,6 @@ final class HomeChecker {
         read.level() != Consistency.STRONG
             || !(wasAcknowledged || (wasApplied && wasShown(read, write))),
         () -> read + " is not linearizable: it missed " + write);
-    scheduler.require(
-        read.floor().filter(floor -> floor.compareTo(write.version()) >= 0).isEmpty(),
-        () -> read + " went back in its session: it missed " + write);
     scheduler.require(
         !wasAcknowledged
             || read.answer()
