@@ -244,10 +244,14 @@ public final class Diagnosis {
             + refusal.message()
             + ")",
         Optional.empty(),
-        refusal.code() == RefusalCode.CHANGES_LOST
-            ? "follow docs/operating/lost-changes.md"
-            : "wait until it accepts writes again; isochrone debug collect, if that takes longer"
-                + " than stated, or than a minute");
+        switch (refusal.code()) {
+          case CHANGES_LOST -> "follow docs/operating/lost-changes.md";
+          case NOT_CONFIRMED ->
+              "let it reach a majority of the voting controllers; see docs/operating/failover.md";
+          default ->
+              "wait until it accepts writes again; isochrone debug collect, if that takes longer"
+                  + " than stated, or than a minute";
+        });
   }
 
   private Optional<Instant> leaderlessSince(RegionEntry region, PartitionEntry partition) {

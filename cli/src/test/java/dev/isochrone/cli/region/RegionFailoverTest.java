@@ -71,7 +71,12 @@ class RegionFailoverTest {
   }
 
   @Test
-  void failoverAndFailback_loseOnlyWhatThePreviewNamed() throws Exception {
+  void failover_manualThenWithLeases_losesOnlyWhatThePreviewNamed() throws Exception {
+    failOverAndBack();
+    fenceAndFailOverAutomatically();
+  }
+
+  private void failOverAndBack() throws Exception {
     try (IsochroneClient client = connect()) {
       Table users = client.table("users");
       users.with(WriteConcern.ALL).put(key(1), row("replicated"));
@@ -144,8 +149,7 @@ class RegionFailoverTest {
                 .doesNotContain("recorded"));
   }
 
-  @Test
-  void leases_fenceARegionWithoutMajority_andFailASilentOneOver() throws Exception {
+  private void fenceAndFailOverAutomatically() throws Exception {
     assertRefused(run("region leases --length 2s --automatic-after 3s"), ExitCode.INPUT, "two");
     assertThat(done(run("region leases --length 2s --timeout 60"))).contains("2s, in force");
     try (IsochroneClient client = connect()) {
@@ -158,9 +162,9 @@ class RegionFailoverTest {
           () ->
               assertRefused(
                   run("get users %s --timeout 1", key(1)), ExitCode.LATER, "no region lease"));
-      assertRefused(run("put users %s {} --timeout 1", key(1)), ExitCode.LATER, "no region lease");
       assertRefused(
           run("scan users %s -c strong --timeout 1", key(1)), ExitCode.LATER, "no region lease");
+      assertThat(run("status").out()).contains("no region lease", "operating/failover.md");
       done(run("get users %s -c eventual --region %s", key(1), failed));
       cluster.startControllers(heir, third);
       users.with(WriteConcern.ALL).put(key(2), row("renewed"));

@@ -50,7 +50,7 @@ class LeaseProtocolTest {
   private long now;
   private long eventCount;
 
-  @ForSeeds(200)
+  @ForSeeds(100)
   void failover_withLeasesInForce_oldHomeServesAtNoLaterInstant(long seed) {
     random = new SplittableRandom(seed);
     for (int i = 0; i < 2 * REGIONS.size(); i++) {

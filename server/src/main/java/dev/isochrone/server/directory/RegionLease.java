@@ -25,7 +25,7 @@ public final class RegionLease {
       refusal("this region was failed over, and this node does not know yet where to");
   private static final Optional<Refusal> EXPIRED =
       refusal(
-          "this node has no region lease: it reaches no majority of the voting controllers, or its region is being failed over; see 'isochrone status'");
+          "this node has no region lease: it reaches no majority of the voting controllers, or its region is being failed over");
 
   /**
    * What a request is checked against.

@@ -215,7 +215,11 @@ public final class ClusterView {
                 member ->
                     new ReplicaStatus.Silent(new NodeId(member.getKey().name()), member.getValue()))
             .toList(),
-        replica.isLeader() ? replica.checkWritable() : Optional.empty());
+        replica.isLeader() ? replica.checkWritable().or(this::checkFence) : Optional.empty());
+  }
+
+  private Optional<Refusal> checkFence() {
+    return localNode.fence().check(gateway.directory().overrides().versions().current());
   }
 
   private List<ReplicaStatus.StandingStill> standingStill(int partition) {
