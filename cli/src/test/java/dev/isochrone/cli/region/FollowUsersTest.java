@@ -11,13 +11,24 @@ import dev.isochrone.model.document.Document;
 import dev.isochrone.model.document.Value;
 import dev.isochrone.model.home.HomeChange;
 import dev.isochrone.model.home.MoveReason;
+import dev.isochrone.model.key.Key;
+import dev.isochrone.model.key.KeyPart;
+import dev.isochrone.model.key.Slot;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.request.Consistency;
+import dev.isochrone.model.table.TableName;
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.placement.Directory;
+import dev.isochrone.placement.Layout;
+import dev.isochrone.placement.Placement;
+import dev.isochrone.region.load.BalanceConfig;
 import dev.isochrone.wire.cluster.LinkOrder;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import org.awaitility.Awaitility;
@@ -28,7 +39,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Rows that follow their users, and hot keys, in a cluster with controllers. */
+/** Rows that follow their users, hot keys and uneven load, in a cluster with controllers. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class FollowUsersTest {
   private static final String AP = "ap-south";
@@ -43,6 +54,7 @@ class FollowUsersTest {
   void start(@TempDir Path temporary) throws IOException {
     dir = temporary;
     cluster = new SmallRegions(dir, AP, EU, US);
+    cluster.balance = new BalanceConfig(Duration.ofSeconds(1), /* requestsPerSecondMin= */ 20);
     String file = cluster.describe(List.of(AP, EU, US), List.of());
     cluster.startControllers(AP, EU, US);
     done(Command.run("init", "-f", file));
@@ -94,6 +106,51 @@ class FollowUsersTest {
       assertThat(done(run("hot users --region ap-south"))).contains("no requests");
       assertThat(client.diagnostics().collect().toString()).doesNotContain("us-east/4711");
     }
+  }
+
+  @Test
+  void unevenPartition_isSplit_unlessOneKeyIsTheCause() throws Exception {
+    done(run("table create items --key id:int64 --pinned ap-south"));
+    try (IsochroneClient client = connectFrom(AP)) {
+      List<String> keys = keysOfFirstPartition(client.directory());
+
+      eventually(
+          () -> {
+            read(client, Collections.nCopies(100, keys.get(0)));
+            assertThat(run("status").out()).containsPattern("ap-south: partition 0 .* One key");
+          });
+      assertThat(done(run("hot items"))).contains("partition key " + keys.get(0) + " of");
+      assertThat(partitionsInAsia()).isEqualTo(2);
+
+      eventually(
+          () -> {
+            read(client, keys);
+            assertThat(partitionsInAsia()).isGreaterThan(2);
+          });
+    }
+  }
+
+  private static List<String> keysOfFirstPartition(Directory directory) throws RefusedException {
+    TableSpec table = directory.table(TableName.parse("items")).orElseThrow();
+    Layout layout = directory.region(new Region(AP)).orElseThrow().layout();
+    List<String> keys = new ArrayList<>();
+    for (int id = 0; keys.size() < 200; id++) {
+      Slot slot = Placement.place(directory, table, Key.of(new KeyPart.Int64(id))).orThrow().slot();
+      if (layout.owner(slot).id() == 0) {
+        keys.add(String.valueOf(id));
+      }
+    }
+    return keys;
+  }
+
+  private static void read(IsochroneClient client, List<String> keys) throws RefusedException {
+    for (String key : keys) {
+      client.table("items").get(key, Consistency.EVENTUAL);
+    }
+  }
+
+  private int partitionsInAsia() {
+    return cluster.directory(AP).region(new Region(AP)).orElseThrow().layout().partitions().size();
   }
 
   @Test

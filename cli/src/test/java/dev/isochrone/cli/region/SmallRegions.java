@@ -9,6 +9,7 @@ import dev.isochrone.placement.Directory;
 import dev.isochrone.region.RegionController;
 import dev.isochrone.region.RegionControllerConfig;
 import dev.isochrone.region.config.FoundingFile;
+import dev.isochrone.region.load.BalanceConfig;
 import dev.isochrone.zone.ClusterMembership;
 import dev.isochrone.zone.NodeContext;
 import dev.isochrone.zone.ZoneNode;
@@ -40,6 +41,10 @@ final class SmallRegions implements AutoCloseable {
           Duration.ofMillis(400), Duration.ofMillis(800), Duration.ofSeconds(2), 1 << 20);
 
   final Queue<Throwable> failures = new ConcurrentLinkedQueue<>();
+
+  /** For the controllers that start from now on. */
+  BalanceConfig balance = BalanceConfig.DEFAULT;
+
   private final Path dir;
   private final List<String> names;
   private final int base;
@@ -89,12 +94,13 @@ final class SmallRegions implements AutoCloseable {
               region,
               RegionController.start(
                   new RegionControllerConfig(
-                      new NodeId(region + "-ctl"),
-                      dir.resolve(region + "-ctl"),
-                      file.cluster(),
-                      file.controllerEntries(),
-                      QUICK,
-                      Duration.ofMillis(100)),
+                          new NodeId(region + "-ctl"),
+                          dir.resolve(region + "-ctl"),
+                          file.cluster(),
+                          file.controllerEntries(),
+                          QUICK,
+                          Duration.ofMillis(100))
+                      .withBalance(balance),
                   Ticker.system(),
                   failures::add));
         });

@@ -123,6 +123,20 @@ public final class BalanceDriver {
                               transfer.to(),
                               transfer.from())
                           : CompletableFuture.completedFuture(isDone));
+    } else if (step instanceof BalancePolicy.Split split) {
+      var unused =
+          directory
+              .propose(
+                  new RegionDirectoryCommand.SplitPartition(
+                      split.partition(), split.layoutVersion()))
+              .thenAccept(
+                  outcome ->
+                      LOG.info(
+                          "partition {} is much busier than the others; {}",
+                          split.partition(),
+                          outcome.<String>fold(
+                              done -> "it is split",
+                              refusal -> "it can't be split: " + refusal.message())));
     }
   }
 

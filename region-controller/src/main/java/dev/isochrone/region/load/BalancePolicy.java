@@ -15,11 +15,12 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.stream.IntStream;
 
 /**
- * Decides how a region evens out its load by other leaders. A step is taken once every report of
- * {@link BalanceConfig#after} has shown it worthwhile, with the same leaders and layout. Not
- * thread-safe.
+ * Decides how a region evens out its load: by other leaders, or else by splitting a partition. A
+ * step is taken once every report of {@link BalanceConfig#after} has shown it worthwhile, with the
+ * same leaders and layout. Not thread-safe.
  *
  * <p>No node gets more logs to lead than its even share, so the nodes' own spreading of leaders
  * never undoes a step. If the receiver has its share, it gives a quieter log in exchange.
@@ -47,6 +48,9 @@ public final class BalancePolicy {
    * @param inExchange a log that goes the other way
    */
   public record Transfer(int log, NodeId from, NodeId to, OptionalInt inExchange) implements Step {}
+
+  /** Half of a partition's slots go to a new one. */
+  public record Split(int partition, long layoutVersion) implements Step {}
 
   /**
    * The result of a round.
@@ -78,7 +82,7 @@ public final class BalancePolicy {
     taken.values().removeIf(at -> nanos - at >= RETRY_INTERVAL.toNanos());
     List<String> notes = new ArrayList<>();
     List<Step> steps = new ArrayList<>(transfers(load));
-    noteHotKeys(load, notes);
+    steps.addAll(splits(load, notes));
     steps.removeIf(taken::containsKey);
     plan =
         plan.filter(it -> it.layout().equals(layout) && it.leaders().equals(load.leaders()))
@@ -147,20 +151,43 @@ public final class BalancePolicy {
     return transfers;
   }
 
-  private void noteHotKeys(RegionLoad load, List<String> notes) {
+  /** The worthwhile splits, the busiest first. Adds a note for each that would not help. */
+  private List<Split> splits(RegionLoad load, List<String> notes) {
     List<PartitionEntry> partitions = load.layout().partitions();
+    double total = load.total();
+    List<Map.Entry<Split, Double>> splits = new ArrayList<>();
     for (PartitionEntry partition : partitions) {
       List<PartitionLoad> parts = load.ofPartition(partition.id());
       double requests = RegionLoad.sum(parts);
-      if (requests >= config.requestsPerSecondMin()
-          && Unevenness.isUneven(requests, load.total() - requests, partitions.size())
-          && Unevenness.isDominant(
-              parts.stream().mapToDouble(PartitionLoad::busiestKey).sum(), requests)) {
-        notes.add(
-            unevenPartition(partition.id(), load)
-                + ". One key causes that; 'isochrone hot' names it");
+      if (requests < config.requestsPerSecondMin()
+          || !Unevenness.isUneven(requests, total - requests, partitions.size())) {
+        continue;
+      }
+      double busiestKey = parts.stream().mapToDouble(PartitionLoad::busiestKey).sum();
+      String uneven = unevenPartition(partition.id(), load);
+      if (Unevenness.isDominant(busiestKey, requests)) {
+        notes.add(uneven + ". One key causes that, so it is not split; 'isochrone hot' names it");
+      } else if (isHalved(partition, parts)) {
+        splits.add(Map.entry(new Split(partition.id(), load.layout().version()), requests));
+      } else {
+        notes.add(uneven + ". A few keys cause that, so it is not split; see 'isochrone hot'");
       }
     }
+    splits.sort(Map.Entry.<Split, Double>comparingByValue().reversed());
+    return splits.stream().map(Map.Entry::getKey).toList();
+  }
+
+  /** Whether each half of the slots has a quarter of the load or more. */
+  private static boolean isHalved(PartitionEntry partition, List<PartitionLoad> parts) {
+    int[] slots =
+        partition.slots().stream()
+            .flatMapToInt(range -> IntStream.rangeClosed(range.first(), range.last()))
+            .toArray();
+    PartitionLoad most =
+        parts.stream().max(Comparator.comparingDouble(PartitionLoad::requests)).orElseThrow();
+    return slots.length > 1
+        && most.lowerQuartile().number() < slots[(slots.length + 1) / 2]
+        && most.upperQuartile().number() >= slots[(slots.length + 1) / 2];
   }
 
   private String describe(Step step, RegionLoad load) {
@@ -172,7 +199,7 @@ public final class BalancePolicy {
           + " becomes the leader of partition "
           + transfer.log();
     }
-    throw new AssertionError(step);
+    return unevenPartition(((Split) step).partition(), load) + condition + "it is split";
   }
 
   private static String unevenPartition(int id, RegionLoad load) {

@@ -7,6 +7,7 @@ import dev.isochrone.model.key.Slot;
 import dev.isochrone.placement.Layout;
 import dev.isochrone.placement.PartitionEntry;
 import dev.isochrone.placement.SlotRange;
+import dev.isochrone.region.load.BalancePolicy.Split;
 import dev.isochrone.region.load.BalancePolicy.Step;
 import dev.isochrone.region.load.BalancePolicy.Transfer;
 import dev.isochrone.testing.ForSeeds;
@@ -45,7 +46,7 @@ class BalancePolicyTest {
   private double busiestKeyShare = 0.01;
 
   /** The part of a partition's slots at its beginning that has all its load. */
-  private final double busySlots = 1;
+  private double busySlots = 1;
 
   private List<String> notes = List.of();
   private int round;
@@ -101,10 +102,22 @@ class BalancePolicyTest {
   }
 
   @Test
+  void decide_partitionStaysHot_splitsIt() {
+    play(ROUNDS_PER_STEP + 1, rates(100, 100, 100, 5_000, 100, 100));
+
+    assertThat(steps).containsExactly(new Split(3, 1));
+  }
+
+  @Test
   void decide_oneKeyOrOneHalfIsHot_saysSo_andDoesNotSplit() {
     busiestKeyShare = 0.6;
     play(2 * ROUNDS_PER_STEP, rates(100, 100, 100, 5_000, 100, 100));
     assertThat(notes).singleElement().asString().contains("partition 3", "One key");
+
+    busiestKeyShare = 0.3;
+    busySlots = 0.4;
+    play(2 * ROUNDS_PER_STEP, rates(100, 100, 100, 5_000, 100, 100));
+    assertThat(notes).singleElement().asString().contains("partition 3", "A few keys");
 
     assertThat(steps).isEmpty();
   }
