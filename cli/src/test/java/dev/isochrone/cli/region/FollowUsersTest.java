@@ -54,7 +54,9 @@ class FollowUsersTest {
   void start(@TempDir Path temporary) throws IOException {
     dir = temporary;
     cluster = new SmallRegions(dir, AP, EU, US);
-    cluster.balance = new BalanceConfig(Duration.ofSeconds(1), /* requestsPerSecondMin= */ 20);
+    cluster.balance =
+        new BalanceConfig(
+            Duration.ofSeconds(1), /* requestsPerSecondMin= */ 20, /* maySplit= */ true);
     String file = cluster.describe(List.of(AP, EU, US), List.of());
     cluster.startControllers(AP, EU, US);
     done(Command.run("init", "-f", file));

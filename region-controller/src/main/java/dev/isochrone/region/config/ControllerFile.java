@@ -61,16 +61,19 @@ public record ControllerFile(
   }
 
   /** The keys of {@link BalanceConfig}. */
-  public record Balance(@Nullable Duration after, @Nullable Integer minRequests) {
+  public record Balance(
+      @Nullable Duration after, @Nullable Integer minRequests, @Nullable Boolean split) {
     public Balance {
       BalanceConfig unused =
-          config(after, minRequests); // Checks them, so that errors name the line.
+          config(after, minRequests, split); // Checks them, so that errors name the line.
     }
 
-    private static BalanceConfig config(@Nullable Duration after, @Nullable Integer minRequests) {
+    private static BalanceConfig config(
+        @Nullable Duration after, @Nullable Integer minRequests, @Nullable Boolean split) {
       return new BalanceConfig(
           after == null ? BalanceConfig.DEFAULT.after() : after,
-          minRequests == null ? BalanceConfig.DEFAULT.requestsPerSecondMin() : minRequests);
+          minRequests == null ? BalanceConfig.DEFAULT.requestsPerSecondMin() : minRequests,
+          split == null ? BalanceConfig.DEFAULT.maySplit() : split);
     }
   }
 
@@ -157,7 +160,9 @@ public record ControllerFile(
                   controllerFile.balance == null
                       ? BalanceConfig.DEFAULT
                       : Balance.config(
-                          controllerFile.balance.after(), controllerFile.balance.minRequests()))
+                          controllerFile.balance.after(),
+                          controllerFile.balance.minRequests(),
+                          controllerFile.balance.split()))
               .withTls(tls),
           http,
           LogPart.config(controllerFile.log),

@@ -8,9 +8,11 @@ import java.time.Duration;
  * @param after for how long a step must have been worthwhile, which is also the least time between
  *     two steps; zero: never
  * @param requestsPerSecondMin a node or partition that serves fewer is left alone
+ * @param maySplit whether busy partitions are split. That pauses rows, and can't be undone
  */
-public record BalanceConfig(Duration after, int requestsPerSecondMin) {
-  public static final BalanceConfig DEFAULT = new BalanceConfig(Duration.ofMinutes(10), 1_000);
+public record BalanceConfig(Duration after, int requestsPerSecondMin, boolean maySplit) {
+  public static final BalanceConfig DEFAULT =
+      new BalanceConfig(Duration.ofMinutes(10), 1_000, /* maySplit= */ false);
 
   public BalanceConfig {
     if (after.isNegative() || after.compareTo(Duration.ofDays(365)) > 0) {

@@ -167,10 +167,12 @@ public final class BalancePolicy {
       String uneven = unevenPartition(partition.id(), load);
       if (Unevenness.isDominant(busiestKey, requests)) {
         notes.add(uneven + ". One key causes that, so it is not split; 'isochrone hot' names it");
-      } else if (isHalved(partition, parts)) {
+      } else if (!isHalved(partition, parts)) {
+        notes.add(uneven + ". A few keys cause that, so it is not split; see 'isochrone hot'");
+      } else if (config.maySplit()) {
         splits.add(Map.entry(new Split(partition.id(), load.layout().version()), requests));
       } else {
-        notes.add(uneven + ". A few keys cause that, so it is not split; see 'isochrone hot'");
+        notes.add(uneven + ". 'isochrone partition split' would help");
       }
     }
     splits.sort(Map.Entry.<Split, Double>comparingByValue().reversed());

@@ -170,6 +170,24 @@ class HomeChangesTest {
   }
 
   @Test
+  void failOver_nearestRegionJoinedLater_takesItOnlyIfNamed() {
+    Region young = new Region("af-south");
+    homes.apply(new AddRegion(Places.spec(young, RegionRole.DATA)));
+    homes.apply(
+        ReconcileSteps.next(young, homes.state, Places.placed(homes.state, young))
+            .globalCommand()
+            .orElseThrow());
+    GlobalDirectoryState joined = homes.state;
+
+    homes.apply(new FailOver(homes.request(), US, Optional.empty()));
+    assertThat(homes.home("users", key("NL", 1)).region()).isEqualTo(ASIA);
+
+    homes.state = joined;
+    homes.apply(homes.failOver(US, young));
+    assertThat(homes.home("users", key("NL", 1)).region()).isEqualTo(young);
+  }
+
+  @Test
   void failOver_tableWithoutHeir_stays() {
     DomainName only = new DomainName("only");
     homes.apply(new CreateDomain(new ResidencyDomain(only, new TreeSet<>(Set.of(US)))));

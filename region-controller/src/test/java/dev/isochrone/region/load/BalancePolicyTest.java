@@ -36,7 +36,12 @@ class BalancePolicyTest {
 
   private final List<Step> steps = new ArrayList<>();
   private final List<Integer> stepRounds = new ArrayList<>();
-  private BalancePolicy policy = new BalancePolicy(BalanceConfig.DEFAULT);
+  private BalancePolicy policy =
+      new BalancePolicy(
+          new BalanceConfig(
+              BalanceConfig.DEFAULT.after(),
+              BalanceConfig.DEFAULT.requestsPerSecondMin(),
+              /* maySplit= */ true));
 
   /** By partition. */
   private List<NodeId> leaders = new ArrayList<>(List.of(A, A, B, B, C, C));
@@ -95,7 +100,7 @@ class BalancePolicyTest {
     play(ROUNDS_PER_STEP - 1, uneven);
     leaders.set(5, B); // An operator is at work.
     play(ROUNDS_PER_STEP - 1, uneven);
-    policy = new BalancePolicy(new BalanceConfig(Duration.ZERO, 1));
+    policy = new BalancePolicy(new BalanceConfig(Duration.ZERO, 1, /* maySplit= */ true));
     play(2 * ROUNDS_PER_STEP, uneven);
 
     assertThat(steps).isEmpty();
@@ -106,6 +111,16 @@ class BalancePolicyTest {
     play(ROUNDS_PER_STEP + 1, rates(100, 100, 100, 5_000, 100, 100));
 
     assertThat(steps).containsExactly(new Split(3, 1));
+  }
+
+  @Test
+  void decide_byDefault_onlySuggestsASplit() {
+    policy = new BalancePolicy(BalanceConfig.DEFAULT);
+
+    play(ROUNDS_PER_STEP + 1, rates(100, 100, 100, 5_000, 100, 100));
+
+    assertThat(steps).isEmpty();
+    assertThat(notes).singleElement().asString().contains("'isochrone partition split' would help");
   }
 
   @Test
