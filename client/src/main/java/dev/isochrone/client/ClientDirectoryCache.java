@@ -48,14 +48,11 @@ final class ClientDirectoryCache implements AutoCloseable {
   private final Optional<PersistentDirectoryCache> directoryFile;
   private volatile RoutingTable routingTable;
 
-  @GuardedBy("this")
-  private @Nullable TimeLimit nextCheck;
+  @GuardedBy("this") private @Nullable TimeLimit nextCheck;
 
-  @GuardedBy("this")
-  private int checks;
+  @GuardedBy("this") private int checks;
 
-  @GuardedBy("this")
-  private @Nullable TimeLimit nextRedirectCheck;
+  @GuardedBy("this") private @Nullable TimeLimit nextRedirectCheck;
 
   /**
    * Starts with this first version of the directory.

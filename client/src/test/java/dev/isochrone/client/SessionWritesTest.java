@@ -412,9 +412,7 @@ class SessionWritesTest {
               it -> {
                 cluster.publishHomeOfFrance(2, FakeCluster.US);
                 boolean isAsked = it.header().getRepeatsUnknown();
-                it.refuse(
-                    Refusal.of(
-                        isAsked ? RefusalCode.HOME_MOVED : RefusalCode.RULE_CHANGED, "moved"));
+                it.refuse(isAsked ? Refusal.of(RefusalCode.HOME_MOVED, "moved") : UNKNOWN);
               });
     }
 

@@ -85,8 +85,7 @@ public final class ClusterMembership implements AutoCloseable {
   private final Region region;
   private final boolean isNew;
 
-  @GuardedBy("this")
-  private @Nullable RegionLease lease;
+  @GuardedBy("this") private @Nullable RegionLease lease;
 
   /** What servers may write; 0 until a controller has said it. */
   private volatile int formatLevel;

@@ -39,11 +39,9 @@ final class ReplicatedWrites {
   private final Region region;
   private final Supplier<Directory> directory;
 
-  @GuardedBy("this")
-  private int waiting;
+  @GuardedBy("this") private int waiting;
 
-  @GuardedBy("this")
-  private long waitingBytes;
+  @GuardedBy("this") private long waitingBytes;
 
   ReplicatedWrites(Region region, Supplier<Directory> directory) {
     this.region = region;
