@@ -101,6 +101,12 @@ class SimulatorTest {
         .allSatisfy(event -> assertThat(tally.count(event)).as(event).isPositive());
   }
 
+  /** In these seeds, a region is failed over while its former rows are on their way to a third. */
+  @Test
+  void run_failoverDuringChainOfMoves_keepsAllInvariants() {
+    List.of(2_000_063L, 2_001_599L, 2_001_701L).forEach(seed -> run(seed, 1));
+  }
+
   private static SimulationResult.Tally run(long from, long seeds) {
     SimulationResult.Tally tally = new SimulationResult.Tally();
     for (long seed = from; seed < from + seeds; seed++) {

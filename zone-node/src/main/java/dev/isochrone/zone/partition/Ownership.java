@@ -60,6 +60,14 @@ public record Ownership(Region region, Directory directory, PartitionMetadata me
                 writers.add(former);
               }
             });
+    if (writers.size() > 1) {
+      // Until an heir serves the rows, it also applies the late writes of a failed former home.
+      home.former().entrySet().stream()
+          .filter(former -> versions().isForced(former.getKey(), former.getValue()))
+          .map(Map.Entry::getKey)
+          .filter(former -> !writers.contains(former))
+          .forEach(writers::add);
+    }
     return writers;
   }
 
