@@ -1,7 +1,7 @@
 # Settings of the whole cluster. They must be equal in every region, and Terraform accepts the same file (-var-file).
 # ../modules/topology/variables.tf explains `regions`. The chart ignores a region's cidr, because Kubernetes assigns the addresses.
 cluster: isochrone
-regions: {} # {eu-west: {zones: [a, b, c], partitions: 16}}; without partitions, a region never spreads over more nodes
+regions: {} # {eu-west: {zones: [a, b, c], partitions: 16}}; without partitions, a region spreads over more nodes only after splits
 residency_domains: {}
 
 # Additional settings for the file of every storage server, see docs/configuration.md: {store: {memtable: 128MiB}}.

@@ -153,6 +153,14 @@ public final class TwoRegions {
     return new Layout(1, partitions);
   }
 
+  /** The directory with one more region, from which nothing has arrived. */
+  public static Directory withThirdRegion(Directory known) {
+    Region third = new Region("us-east");
+    TreeMap<Region, RegionEntry> regions = new TreeMap<>(known.regions());
+    regions.put(third, region(third, 3, node(new NodeId("us-east-a"), 7_430)));
+    return new Directory(known.version() + 1, known.cluster(), regions, known.tables());
+  }
+
   private static RegionEntry region(Region region, int origin, NodeEntry... nodes) {
     TreeMap<NodeId, NodeEntry> byId = new TreeMap<>();
     for (NodeEntry node : nodes) {

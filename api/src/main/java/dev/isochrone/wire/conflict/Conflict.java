@@ -33,7 +33,7 @@ public record Conflict(
     boolean late,
     Optional<Settlement> settled) {
 
-  /** A conflict in a multi-master table that nobody has settled. */
+  /** Creates an unsettled conflict of a multi-master table. */
   public Conflict(
       Bytes id,
       Key key,

@@ -16,7 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Converts {@link Candidates} to and from protobuf. */
+/** Converts {@link Candidates}, the rows that may follow their users, to and from protobuf. */
 public final class CandidatesWire {
   private CandidatesWire() {}
 

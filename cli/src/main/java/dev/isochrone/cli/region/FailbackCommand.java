@@ -19,17 +19,17 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "failback",
     description = {
-      "Returns the rows that a failover took from a region, without losing a write.",
-      "Refused until the region is back and has handed in its late writes."
+      "Moves rows back to the region that was their home before a failover. No write is lost.",
+      "The region must be running, and must have sent the writes that the failover left behind."
     },
     mixinStandardHelpOptions = true,
     footerHeading = "%nExample:%n",
     footer = "  isochrone region failback us-east --dry-run")
 final class FailbackCommand implements Callable<Integer> {
-  @Parameters(paramLabel = "REGION", description = "The region.")
+  @Parameters(paramLabel = "REGION", description = "The region that gets its rows back.")
   private String name = "";
 
-  @Option(names = "--dry-run", description = "Only check, and show which tables return.")
+  @Option(names = "--dry-run", description = "Only show the tables whose rows would move back.")
   private boolean isDryRun;
 
   @Mixin private ConnectionOptions connection = new ConnectionOptions();
@@ -49,7 +49,7 @@ final class FailbackCommand implements Callable<Integer> {
               .json("failed_back", !isDryRun)
               .text(
                   isDryRun ? "would get back" : "got back",
-                  tables.isEmpty() ? "nothing; no failover holds rows of it" : tables);
+                  tables.isEmpty() ? "nothing; the region has no failed-over rows" : tables);
       output.print(isDryRun ? result.text("dry run", "nothing has changed") : result);
       return ExitCode.DONE.number();
     }

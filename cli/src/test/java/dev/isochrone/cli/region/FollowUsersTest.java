@@ -1,5 +1,7 @@
 package dev.isochrone.cli.region;
 
+import static dev.isochrone.cli.region.Outcomes.done;
+import static dev.isochrone.cli.region.Outcomes.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.isochrone.cli.Command;
@@ -31,8 +33,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import org.awaitility.Awaitility;
-import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -189,21 +189,8 @@ class FollowUsersTest {
     return Command.at(cluster.endpoint(EU), line.split(" ", -1));
   }
 
-  private static String done(Command command) {
-    assertThat(command.code()).as("%s", command).isZero();
-    return command.out();
-  }
-
   private static void assertRefused(Command command, String why) {
     assertThat(command.err()).contains(why);
     assertThat(command.code()).as("%s", command).isEqualTo(ExitCode.INPUT.number());
-  }
-
-  private static void eventually(ThrowingRunnable assertion) {
-    Awaitility.await()
-        .pollDelay(Duration.ZERO)
-        .atMost(Duration.ofSeconds(60))
-        .ignoreException(RefusedException.class)
-        .untilAsserted(assertion);
   }
 }

@@ -1,5 +1,7 @@
 package dev.isochrone.cli.region;
 
+import static dev.isochrone.cli.region.Outcomes.done;
+import static dev.isochrone.cli.region.Outcomes.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.isochrone.cli.Command;
@@ -13,15 +15,12 @@ import dev.isochrone.model.document.Value;
 import dev.isochrone.model.home.HomeMove;
 import dev.isochrone.model.home.HomeScope;
 import dev.isochrone.model.home.ScopeId;
-import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.request.Consistency;
 import dev.isochrone.model.table.TableName;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import org.awaitility.Awaitility;
-import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -132,18 +131,5 @@ class HomeMovesTest {
 
   private Command run(String line) {
     return Command.at(cluster.endpoint(EU), line.split(" ", -1));
-  }
-
-  private static String done(Command command) {
-    assertThat(command.code()).as("%s", command).isZero();
-    return command.out();
-  }
-
-  private static void eventually(ThrowingRunnable assertion) {
-    Awaitility.await()
-        .pollDelay(Duration.ZERO)
-        .atMost(Duration.ofSeconds(60))
-        .ignoreException(RefusedException.class)
-        .untilAsserted(assertion);
   }
 }

@@ -1,5 +1,7 @@
 package dev.isochrone.cli.region;
 
+import static dev.isochrone.cli.region.Outcomes.done;
+import static dev.isochrone.cli.region.Outcomes.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.isochrone.cli.Command;
@@ -10,7 +12,6 @@ import dev.isochrone.model.Region;
 import dev.isochrone.model.document.Document;
 import dev.isochrone.model.document.Value;
 import dev.isochrone.model.home.HomeScope;
-import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.request.Consistency;
 import dev.isochrone.model.row.ChangeBatch;
 import dev.isochrone.model.row.OriginPartition;
@@ -22,7 +23,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.awaitility.Awaitility;
-import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -138,18 +138,5 @@ class MovedRowsTest {
 
   private String run(String line) {
     return done(Command.at(cluster.endpoint(EU), line.split(" ", -1)));
-  }
-
-  private static String done(Command command) {
-    assertThat(command.code()).as("%s", command).isZero();
-    return command.out();
-  }
-
-  private static void eventually(ThrowingRunnable assertion) {
-    Awaitility.await()
-        .pollDelay(Duration.ZERO)
-        .atMost(Duration.ofSeconds(60))
-        .ignoreException(RefusedException.class)
-        .untilAsserted(assertion);
   }
 }

@@ -1,5 +1,6 @@
 package dev.isochrone.cli.region;
 
+import static dev.isochrone.cli.region.Outcomes.done;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.isochrone.cli.Command;
@@ -234,11 +235,6 @@ class PartitionSplitTest {
 
   private Command run(String line) {
     return Command.at(cluster.endpoint(EU), line.split(" ", -1));
-  }
-
-  private static String done(Command command) {
-    assertThat(command.code()).as("%s", command).isZero();
-    return command.out();
   }
 
   private static void eventually(ThrowingRunnable assertion) {

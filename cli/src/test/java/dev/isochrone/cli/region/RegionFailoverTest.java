@@ -1,5 +1,6 @@
 package dev.isochrone.cli.region;
 
+import static dev.isochrone.cli.region.Outcomes.done;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.errorprone.annotations.FormatMethod;
@@ -199,11 +200,6 @@ class RegionFailoverTest {
   @FormatMethod
   private Command run(String line, Object... arguments) {
     return Command.at(cluster.endpoint(heir), line.formatted(arguments).split(" ", -1));
-  }
-
-  private static String done(Command command) {
-    assertThat(command.code()).as("%s", command).isZero();
-    return command.out();
   }
 
   private static void assertRefused(Command command, ExitCode code, String why) {

@@ -1,5 +1,7 @@
 package dev.isochrone.cli.region;
 
+import static dev.isochrone.cli.region.Outcomes.done;
+import static dev.isochrone.cli.region.Outcomes.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -20,8 +22,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import org.awaitility.Awaitility;
-import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -309,21 +309,8 @@ class RegionRemovalTest {
     return Command.at(cluster.endpoint(EU), line.split(" ", -1));
   }
 
-  private static String done(Command command) {
-    assertThat(command.code()).as("%s", command).isZero();
-    return command.out();
-  }
-
   private static void assertRefused(Command command, ExitCode code, String why) {
     assertThat(command.err()).contains(why);
     assertThat(command.code()).as("%s", command).isEqualTo(code.number());
-  }
-
-  private static void eventually(ThrowingRunnable assertion) {
-    Awaitility.await()
-        .pollDelay(Duration.ZERO)
-        .atMost(Duration.ofSeconds(60))
-        .ignoreException(RefusedException.class)
-        .untilAsserted(assertion);
   }
 }

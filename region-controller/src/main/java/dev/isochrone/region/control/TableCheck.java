@@ -15,13 +15,13 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * Refuses tables and columns that this release does not support, or that the first one can't read
- * while servers may go back to it. The check is not part of applying a command, because controllers
- * of an earlier release would apply it differently.
+ * Refuses tables and columns that this release does not support. Until the upgrade is finalized, it
+ * also refuses columns and placements that the first release can't read. It runs before a command
+ * is proposed, because older controllers lack this check and would apply the command anyway.
  */
 final class TableCheck {
   /** The column names that the first release can read. */
-  private static final Pattern FIRST_NAMES = Pattern.compile("[a-z][a-z0-9_]*");
+  private static final Pattern FIRST_RELEASE_COLUMN_NAME = Pattern.compile("[a-z][a-z0-9_]*");
 
   private TableCheck() {}
 
@@ -64,8 +64,8 @@ final class TableCheck {
   }
 
   private static Optional<Refusal> check(GlobalDirectoryState state, String name, boolean isDate) {
-    boolean isReadable = !isDate && FIRST_NAMES.matcher(name).matches();
-    return isReadable || state.formatLevel() > FormatLevel.FIRST
+    boolean isReadableByFirstRelease = !isDate && FIRST_RELEASE_COLUMN_NAME.matcher(name).matches();
+    return isReadableByFirstRelease || state.formatLevel() > FormatLevel.FIRST
         ? Optional.empty()
         : Optional.of(
             Refusal.of(

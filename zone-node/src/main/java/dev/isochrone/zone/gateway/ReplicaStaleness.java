@@ -91,12 +91,10 @@ public final class ReplicaStaleness {
         : writersOf(row.table());
   }
 
-  /** The same for the rows of a home. Any region may be the heir of one that is fenced. */
+  /** The same for the rows of a home. A fenced node may have missed a failover to any region. */
   public Collection<Region> writersOf(Ownership ownership, Home home) {
     Directory located = ownership.directory();
-    boolean isFenced =
-        home.region().equals(localRegion)
-            && fence.check(located.overrides().versions().current()).isPresent();
+    boolean isFenced = fence.check(located.overrides().versions().current()).isPresent();
     return isFenced ? located.regions().keySet() : ownership.writers(home);
   }
 

@@ -445,7 +445,7 @@ public final class PartitionState {
         return refused(RefusalCode.NOT_READY, "the partition is not initialized yet");
       }
       if (command.failedOverAt() > freeze.homeVersion()) {
-        sessions.forgetResults(); // The heir may lack these writes, so no retry is told "done".
+        sessions.forgetResults(); // The heir may lack these writes; never confirm them again.
       }
       freeze =
           freeze.later(new Freeze(command.homeVersion(), time.closed(), command.hasFailovers()));

@@ -76,6 +76,25 @@ class GatewayFailoverTest {
   }
 
   @Test
+  void staleness_fencedTogetherWithTheHome_countsThePossibleHeirs() {
+    node.learnOf(TwoRegions.withThirdRegion(node.gateway.directory()));
+    done(node.replica.receive(GatewayFixture.closedIn(new Origin(2), node.wallMillis)));
+    assertThat(
+            done(node.read(GatewayFixture.DELHI, Consistency.EVENTUAL, header()))
+                .header()
+                .staleness())
+        .contains(Duration.ZERO);
+
+    node.fence = version -> Optional.of(FENCED);
+
+    assertThat(
+            done(node.read(GatewayFixture.DELHI, Consistency.EVENTUAL, header()))
+                .header()
+                .staleness())
+        .isEmpty();
+  }
+
+  @Test
   void count_namesTheWritesOfInheritedTablesAfterTheHeirsPosition() {
     done(node.write("FR/1", header()));
     done(node.write("FR/2", header()));

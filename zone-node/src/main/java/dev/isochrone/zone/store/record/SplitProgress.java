@@ -8,7 +8,7 @@ import java.util.Optional;
  * What a partition keeps about the splits that it took part in: docs/adr/0038.
  *
  * @param partitions the number of partitions of the region after the last one; 0 if there was none
- * @param since a time just after the last one. Whoever has this closed timestamp knows of it
+ * @param since a time just after the last one. A replica with this closed timestamp knows of it
  * @param gift what a parent keeps for its child, until it has removed the child's rows
  * @param adopted how far a child that has not begun yet has copied its parent's store
  */
