@@ -2,16 +2,12 @@ package dev.isochrone.placement.ring;
 
 import dev.isochrone.model.NodeId;
 import dev.isochrone.model.Zone;
-import dev.isochrone.placement.Layout;
 import dev.isochrone.placement.NodeEntry;
-import dev.isochrone.placement.PartitionEntry;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -34,7 +30,7 @@ final class LayoutBuilder {
   private final List<List<NodeId>> preferred = new ArrayList<>();
 
   private final int replication;
-  private SortedMap<NodeId, Integer> quotas;
+  private final SortedMap<NodeId, Integer> quotas;
 
   /**
    * A builder without any replicas.
@@ -83,98 +79,6 @@ final class LayoutBuilder {
     }
   }
 
-  /**
-   * Keeps the replicas of the old layout whose nodes still exist, with at most one replica of a
-   * partition per zone.
-   */
-  void keepExisting(Layout before) {
-    for (PartitionEntry partition : before.partitions()) {
-      for (NodeId node : preferred.get(partition.id())) {
-        if (partition.replicas().contains(node) && canHold(partition.id(), node)) {
-          place(partition.id(), node);
-        }
-      }
-    }
-    quotas = quotas();
-  }
-
-  /**
-   * Adds the missing replicas of each partition: preferred nodes within their quotas first, then
-   * any node.
-   */
-  void fillMissing() {
-    for (int partition = 0; partition < replicas.size(); partition++) {
-      for (NodeId node : preferred.get(partition)) {
-        placeIfAllowed(partition, node);
-      }
-    }
-    for (int partition = 0; partition < replicas.size(); partition++) {
-      while (replicas.get(partition).size() < replication) {
-        place(partition, leastLoaded(partition));
-      }
-    }
-  }
-
-  /** Moves replicas to the nodes that had none in the old layout, from nodes above their quotas. */
-  void rebalance(Set<NodeId> old) {
-    for (NodeId joined : nodes.keySet()) {
-      if (!old.contains(joined)) {
-        Optional<Move> move = nextMove(joined);
-        while (move.isPresent()) {
-          replicas.get(move.get().partition()).remove(move.get().from());
-          loads.merge(move.get().from(), -1, Integer::sum);
-          place(move.get().partition(), joined);
-          move = nextMove(joined);
-        }
-      }
-    }
-  }
-
-  private record Move(int partition, NodeId from) {}
-
-  /**
-   * The next replica to move to a node: from the node that exceeds its quota most, and of its
-   * partitions the one that prefers the new node most.
-   */
-  private Optional<Move> nextMove(NodeId to) {
-    if (remainingQuota(to) <= 0) {
-      return Optional.empty();
-    }
-    List<Move> moves = new ArrayList<>();
-    for (int partition = 0; partition < replicas.size(); partition++) {
-      for (NodeId from : replicas.get(partition)) {
-        if (remainingQuota(from) < 0 && canReplace(partition, to, from)) {
-          moves.add(new Move(partition, from));
-        }
-      }
-    }
-    return moves.stream()
-        .min(
-            Comparator.<Move>comparingInt(move -> remainingQuota(move.from()))
-                .thenComparingInt(move -> preferred.get(move.partition()).indexOf(to))
-                .thenComparingInt(Move::partition)
-                .thenComparing(Move::from));
-  }
-
-  /**
-   * Whether the node can take over the replica from {@code instead}: neither the node nor its zone
-   * holds another replica of the partition.
-   */
-  private boolean canReplace(int partition, NodeId node, NodeId instead) {
-    return replicas.get(partition).stream()
-        .allMatch(nodeId -> nodeId.equals(instead) || !zone(nodeId).equals(zone(node)));
-  }
-
-  private NodeId leastLoaded(int partition) {
-    List<NodeId> order = preferred.get(partition);
-    return order.stream()
-        .filter(node -> canHold(partition, node))
-        .min(
-            Comparator.<NodeId>comparingDouble(node -> (load(node) + 1.0) / weight(node))
-                .thenComparingInt(order::indexOf))
-        .orElseThrow(); // there are at least as many zones as replicas
-  }
-
   private void placeIfAllowed(int partition, NodeId node) {
     if (remainingQuota(node) > 0 && canHold(partition, node)) {
       place(partition, node);
@@ -199,7 +103,7 @@ final class LayoutBuilder {
   }
 
   private SortedMap<NodeId, Integer> quotas() {
-    return ReplicaQuotas.compute(nodes.values(), replicas.size(), replication, loads);
+    return ReplicaQuotas.compute(nodes.values(), replicas.size(), replication);
   }
 
   /** How many more replicas the node may hold; negative if it exceeds its quota. */
@@ -209,10 +113,6 @@ final class LayoutBuilder {
 
   private int load(NodeId node) {
     return loads.getOrDefault(node, 0);
-  }
-
-  private int weight(NodeId node) {
-    return entry(node).weight();
   }
 
   private Zone zone(NodeId node) {

@@ -11,8 +11,6 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.stream.Collectors;
 
 /**
  * Assigns slots to partitions and partition replicas to nodes. The same nodes always give the same
@@ -60,45 +58,6 @@ public final class LayoutPlanner {
         layout.partitions().stream()
             .map(next -> next.withLog(logs.getOrDefault(next.replicas(), next.id())))
             .toList());
-  }
-
-  /**
-   * Computes the layout after nodes have joined or left. Returns {@code before} if nothing has to
-   * move.
-   *
-   * <p>Partitions keep their slots. Replicas on nodes that left move to other nodes. A node that
-   * joined takes its share from nodes that exceed theirs. No other replicas move. For each node
-   * that joined or left, at most one replica of a partition moves.
-   *
-   * @param nodes all current nodes
-   * @param replicas as in {@link #plan}
-   */
-  public static Layout replan(Layout before, Collection<NodeEntry> nodes, int replicas) {
-    LayoutBuilder builder =
-        new LayoutBuilder(nodes, before.partitions().size(), checkReplicas(nodes, replicas));
-    builder.keepExisting(before);
-    builder.fillMissing();
-    Set<NodeId> holding =
-        before.partitions().stream()
-            .flatMap(partition -> partition.replicas().stream())
-            .collect(Collectors.toSet());
-    builder.rebalance(holding);
-    List<PartitionEntry> moved =
-        entries(before.partitions().stream().map(PartitionEntry::slots).toList(), builder);
-    Layout after =
-        new Layout(
-            before.version() + 1,
-            moved.stream().map(next -> keepLog(next, before, moved)).toList());
-    return after.partitions().equals(before.partitions()) ? before : after;
-  }
-
-  /** A partition that no longer has the nodes of its log gets its own. */
-  private static PartitionEntry keepLog(
-      PartitionEntry partition, Layout before, List<PartitionEntry> moved) {
-    int log = before.partitions().get(partition.id()).log();
-    return moved.get(log).replicas().equals(partition.replicas())
-        ? partition.withLog(log)
-        : partition;
   }
 
   /** Splits all slots into contiguous ranges whose sizes differ by at most one. */

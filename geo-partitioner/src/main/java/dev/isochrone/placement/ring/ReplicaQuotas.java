@@ -20,9 +20,7 @@ import java.util.TreeSet;
  * of partitions, because a zone never holds two replicas of the same partition; the excess goes to
  * the other zones. Within a zone, the share is divided by weight again.
  *
- * <p>Shares are rounded by the largest-remainder method. Nodes that already hold more than the
- * floor of their share are rounded up first. Therefore, when nodes join or leave, no replica moves
- * only because of rounding.
+ * <p>Shares are rounded by the largest-remainder method.
  */
 final class ReplicaQuotas {
   private ReplicaQuotas() {}
@@ -31,19 +29,16 @@ final class ReplicaQuotas {
    * The quota of each node. The sum is {@code partitions * replicas}.
    *
    * @param replicas the number of replicas per partition, at most the number of zones
-   * @param held the number of replicas that nodes already hold; missing nodes hold none
    */
   static SortedMap<NodeId, Integer> compute(
-      Collection<NodeEntry> nodes, int partitions, int replicas, Map<NodeId, Integer> held) {
+      Collection<NodeEntry> nodes, int partitions, int replicas) {
     SortedMap<Zone, Integer> weights = new TreeMap<>();
-    SortedMap<Zone, Integer> heldIn = new TreeMap<>();
     for (NodeEntry node : nodes) {
       weights.merge(node.zone(), node.weight(), Integer::sum);
-      heldIn.merge(node.zone(), held.getOrDefault(node.id(), 0), Integer::sum);
     }
     SortedMap<Zone, Double> zoneShares = shares(weights, partitions, replicas);
     SortedMap<Zone, Integer> zoneQuotas =
-        roundShares(zoneShares, partitions * replicas, partitions, heldIn);
+        roundShares(zoneShares, partitions * replicas, partitions);
 
     SortedMap<NodeId, Integer> quotas = new TreeMap<>();
     zoneQuotas.forEach(
@@ -54,7 +49,7 @@ final class ReplicaQuotas {
               shares.put(node.id(), quota * (double) node.weight() / weights.getOrDefault(zone, 0));
             }
           }
-          quotas.putAll(roundShares(shares, quota, quota, held));
+          quotas.putAll(roundShares(shares, quota, quota));
         });
     return quotas;
   }
@@ -86,7 +81,7 @@ final class ReplicaQuotas {
    * and none exceeds {@code most}.
    */
   private static <T extends Comparable<T>> SortedMap<T, Integer> roundShares(
-      SortedMap<T, Double> shares, int total, int most, Map<T, Integer> held) {
+      SortedMap<T, Double> shares, int total, int most) {
     SortedMap<T, Integer> quotas = new TreeMap<>();
     List<RoundingOrder<T>> upwards = new ArrayList<>();
     int remaining = total;
@@ -95,8 +90,7 @@ final class ReplicaQuotas {
       quotas.put(share.getKey(), floor);
       remaining -= floor;
       if (floor < most) {
-        boolean holdsMore = held.getOrDefault(share.getKey(), 0) > floor;
-        upwards.add(new RoundingOrder<>(share.getKey(), holdsMore, share.getValue() - floor));
+        upwards.add(new RoundingOrder<>(share.getKey(), share.getValue() - floor));
       }
     }
     if (remaining < 0 || remaining > upwards.size()) {
@@ -111,11 +105,9 @@ final class ReplicaQuotas {
   }
 
   /** Orders nodes or zones for rounding up their fractional share. */
-  private record RoundingOrder<T extends Comparable<T>>(
-      T owner, boolean holdsMore, double remainder) {
+  private record RoundingOrder<T extends Comparable<T>>(T owner, double remainder) {
     static <T extends Comparable<T>> Comparator<RoundingOrder<T>> order() {
-      return Comparator.comparing((RoundingOrder<T> candidate) -> !candidate.holdsMore())
-          .thenComparing(candidate -> -candidate.remainder())
+      return Comparator.comparing((RoundingOrder<T> candidate) -> -candidate.remainder())
           .thenComparing(RoundingOrder::owner);
     }
   }

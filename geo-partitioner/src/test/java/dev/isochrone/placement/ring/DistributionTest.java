@@ -8,8 +8,6 @@ import dev.isochrone.placement.NodeEntry;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.DoubleSummaryStatistics;
 import java.util.List;
 import java.util.Locale;
@@ -32,7 +30,7 @@ class DistributionTest {
   @Tag("ci")
   @Test
   void figures_matchTheReadme() throws IOException {
-    List<String> figures = List.of(arcs(), loads(), joins(), leaves(), drift());
+    List<String> figures = List.of(arcs(), loads());
     Files.write(Path.of("target", "distribution.txt"), figures);
 
     assertThat(Files.readString(README).lines()).containsAll(figures);
@@ -79,84 +77,6 @@ class DistributionTest {
     }
     return row(
         "layout: deviation of a node from its fair share (64 partitions)",
-        String.format(
-            Locale.ROOT, "at most %.2f replicas, %.2f on average", off.getMax(), off.getAverage()));
-  }
-
-  private static String joins() {
-    DoubleSummaryStatistics beyond = new DoubleSummaryStatistics();
-    DoubleSummaryStatistics off = new DoubleSummaryStatistics();
-    int elsewhere = 0;
-    for (int seed = 1; seed <= CLUSTERS; seed++) {
-      RandomGenerator random = random(seed);
-      List<NodeEntry> nodes = TestNodes.randomNodes(random);
-      Layout before = LayoutPlanner.plan(nodes, 64, 3);
-      List<NodeEntry> grown = new ArrayList<>(nodes);
-      NodeEntry joined =
-          TestNodes.node(
-              "joined",
-              nodes.get(random.nextInt(nodes.size())).zone().name(),
-              1 + random.nextInt(4));
-      grown.add(joined);
-      Layout after = LayoutPlanner.replan(before, grown, 3);
-      int moved = TestNodes.count(TestNodes.moved(before, after));
-      beyond.accept(
-          Math.abs(moved - TestNodes.shares(grown, 64, 3).getOrDefault(joined.id(), Double.NaN)));
-      elsewhere += moved - TestNodes.loads(after).getOrDefault(joined.id(), 0);
-      off.combine(deviation(after, grown));
-    }
-    return row(
-        "a node joins: deviation of the moved replicas from its fair share",
-        String.format(
-            Locale.ROOT,
-            "at most %.2f; moved to other nodes: %d; deviation afterwards at most %.2f",
-            beyond.getMax(),
-            elsewhere,
-            off.getMax()));
-  }
-
-  private static String leaves() {
-    int had = 0;
-    int moved = 0;
-    DoubleSummaryStatistics off = new DoubleSummaryStatistics();
-    for (int seed = 1; seed <= CLUSTERS; seed++) {
-      RandomGenerator random = random(seed);
-      List<NodeEntry> nodes = new ArrayList<>(TestNodes.even(3, 2 + random.nextInt(4)));
-      Layout before = LayoutPlanner.plan(nodes, 64, 3);
-      NodeId left = nodes.remove(random.nextInt(nodes.size())).id();
-      Layout after = LayoutPlanner.replan(before, nodes, 3);
-      had += TestNodes.loads(before).getOrDefault(left, 0);
-      moved += TestNodes.count(TestNodes.moved(before, after));
-      off.combine(deviation(after, nodes));
-    }
-    return row(
-        "a node leaves: moved replicas relative to those it held",
-        String.format(
-            Locale.ROOT,
-            "%.1f %%; deviation afterwards at most %.2f",
-            100.0 * moved / had,
-            off.getMax()));
-  }
-
-  private static String drift() {
-    DoubleSummaryStatistics off = new DoubleSummaryStatistics();
-    for (int seed = 1; seed <= CLUSTERS; seed++) {
-      RandomGenerator random = random(seed);
-      List<NodeEntry> nodes = new ArrayList<>(TestNodes.even(3, 3));
-      Layout layout = LayoutPlanner.plan(nodes, 64, 3);
-      for (int i = 0; i < 20; i++) {
-        nodes.remove(random.nextInt(nodes.size()));
-        nodes.add(TestNodes.node("later-" + i, "z" + i % 3, 1));
-        nodes.sort(Comparator.comparing(NodeEntry::id));
-        if (nodes.stream().map(NodeEntry::zone).distinct().count() < 3) {
-          break;
-        }
-        layout = LayoutPlanner.replan(layout, nodes, 3);
-        off.combine(deviation(layout, nodes));
-      }
-    }
-    return row(
-        "twenty nodes replaced one by one: deviation from the fair share",
         String.format(
             Locale.ROOT, "at most %.2f replicas, %.2f on average", off.getMax(), off.getAverage()));
   }

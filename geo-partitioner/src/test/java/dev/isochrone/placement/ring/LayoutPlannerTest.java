@@ -21,7 +21,6 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.SortedMap;
-import java.util.TreeSet;
 import java.util.random.RandomGenerator;
 import java.util.random.RandomGeneratorFactory;
 import java.util.stream.Collectors;
@@ -98,119 +97,6 @@ class LayoutPlannerTest {
             together -> assertThat(layout.sharing(together.get(0).id())).isEqualTo(together));
   }
 
-  @ForSeeds(100)
-  void replan_sameNodes_returnsSameLayout(long seed) {
-    RandomGenerator random = random(seed);
-    List<NodeEntry> nodes = TestNodes.randomNodes(random);
-    int replicas = 1 + random.nextInt(4);
-    Layout layout = LayoutPlanner.plan(nodes, 1 + random.nextInt(64), replicas);
-
-    assertThat(LayoutPlanner.replan(layout, nodes, replicas)).isSameAs(layout);
-  }
-
-  /**
-   * All moved replicas go to the node that joined, one per partition. If there are more zones than
-   * replicas, the node may stay slightly below its share: the replicas that others could give up
-   * may belong to partitions that its zone already holds.
-   */
-  @ForSeeds(300)
-  void replan_nodeJoined_movesOnlyItsShare(long seed) {
-    RandomGenerator random = random(seed);
-    List<NodeEntry> nodes = TestNodes.randomNodes(random);
-    int partitions = 1 + random.nextInt(64);
-    int replicas = 1 + random.nextInt(3);
-    Layout before = LayoutPlanner.shareLogs(LayoutPlanner.plan(nodes, partitions, replicas));
-    NodeEntry joined = TestNodes.node("joined", zoneOf(nodes, random), 1 + random.nextInt(4));
-    List<NodeEntry> grown = new ArrayList<>(nodes);
-    grown.add(joined);
-
-    Layout after = LayoutPlanner.replan(before, grown, replicas);
-
-    List<Set<NodeId>> moved = TestNodes.moved(before, after);
-    assertThat(moved).allMatch(fresh -> fresh.isEmpty() || fresh.equals(Set.of(joined.id())));
-    double share =
-        TestNodes.shares(grown, partitions, replicas).getOrDefault(joined.id(), Double.NaN);
-    assertThat((double) TestNodes.count(moved)).isBetween(share - 3, share + 2);
-    assertDistinctZones(after, grown, replicas);
-    assertFairShares(after, grown, replicas, 3);
-    assertThat(after.version()).isEqualTo(after.equals(before) ? 1 : 2);
-    for (PartitionEntry partition : after.partitions()) {
-      PartitionEntry old = before.partitions().get(partition.id());
-      assertThat(partition.log()).isIn(old.log(), partition.id());
-    }
-    assertThat(slots(after)).isEqualTo(slots(before));
-  }
-
-  /** Only the replicas of the node that left move. */
-  @ForSeeds(300)
-  void replan_nodeLeft_movesOnlyItsReplicas(long seed) {
-    RandomGenerator random = random(seed);
-    List<NodeEntry> nodes = TestNodes.randomNodes(random);
-    int replicas = 1 + random.nextInt(4);
-    Layout before = LayoutPlanner.plan(nodes, 1 + random.nextInt(64), replicas);
-    List<NodeEntry> rest = new ArrayList<>(nodes);
-    NodeId left = rest.remove(random.nextInt(rest.size())).id();
-    if (rest.isEmpty()) {
-      return;
-    }
-
-    Layout after = LayoutPlanner.replan(before, rest, replicas);
-
-    for (PartitionEntry partition : before.partitions()) {
-      Set<NodeId> stayed = new TreeSet<>(partition.replicas());
-      stayed.remove(left);
-      assertThat(after.partitions().get(partition.id()).replicas()).containsAll(stayed);
-    }
-    assertThat(TestNodes.loads(after)).doesNotContainKey(left);
-    assertDistinctZones(after, rest, replicas);
-    assertThat(slots(after)).isEqualTo(slots(before));
-  }
-
-  /**
-   * After ten successive changes, the layout is still valid and every node is close to its share.
-   */
-  @ForSeeds(100)
-  void replan_repeatedly_staysEven(long seed) {
-    RandomGenerator random = random(seed);
-    List<NodeEntry> nodes = new ArrayList<>(TestNodes.even(3, 2));
-    Layout layout = LayoutPlanner.plan(nodes, 48, 3);
-    for (int i = 0; i < 10; i++) {
-      if (random.nextBoolean() && nodes.size() > 6) {
-        nodes.remove(random.nextInt(nodes.size()));
-      } else {
-        nodes.add(TestNodes.node("later-" + i, "z" + random.nextInt(3), 1));
-      }
-      layout = LayoutPlanner.replan(layout, nodes, 3);
-      assertDistinctZones(layout, nodes, 3);
-    }
-    assertFairShares(layout, nodes, 3, 3);
-  }
-
-  @Test
-  void replan_zoneAdded_fillsMissingReplicas() {
-    List<NodeEntry> two = TestNodes.even(2, 1);
-    Layout before = LayoutPlanner.plan(two, 4, 3);
-    List<NodeEntry> three = TestNodes.even(3, 1);
-
-    Layout after = LayoutPlanner.replan(before, three, 3);
-
-    assertThat(before.partitions()).allMatch(partition -> partition.replicas().size() == 2);
-    assertThat(after.partitions()).allMatch(partition -> partition.replicas().size() == 3);
-    assertThat(TestNodes.moved(before, after))
-        .allMatch(fresh -> fresh.equals(Set.of(new NodeId("z2-n0"))));
-  }
-
-  @Test
-  void replan_fewerReplicas_movesNone() {
-    List<NodeEntry> nodes = TestNodes.even(3, 2);
-    Layout before = LayoutPlanner.plan(nodes, 12, 3);
-
-    Layout after = LayoutPlanner.replan(before, nodes, 1);
-
-    assertThat(after.partitions()).allMatch(partition -> partition.replicas().size() == 1);
-    assertThat(TestNodes.count(TestNodes.moved(before, after))).isZero();
-  }
-
   @Test
   void plan_invalidArguments_areRejected() {
     List<NodeEntry> nodes = TestNodes.even(3, 1);
@@ -249,14 +135,6 @@ class LayoutPlannerTest {
                 assertThat(loads.getOrDefault(node, 0) - share)
                     .as("%s holds %s of a share of %s", node, loads.get(node), share)
                     .isBetween(-within, within));
-  }
-
-  private static String zoneOf(List<NodeEntry> nodes, RandomGenerator random) {
-    return nodes.get(random.nextInt(nodes.size())).zone().name();
-  }
-
-  private static List<List<SlotRange>> slots(Layout layout) {
-    return layout.partitions().stream().map(PartitionEntry::slots).toList();
   }
 
   private static RandomGenerator random(long seed) {
