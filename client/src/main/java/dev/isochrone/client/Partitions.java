@@ -2,6 +2,7 @@ package dev.isochrone.client;
 
 import dev.isochrone.api.v1.ClusterGrpc;
 import dev.isochrone.api.v1.DescribeRequest;
+import dev.isochrone.api.v1.MergeRequest;
 import dev.isochrone.api.v1.NodesGrpc;
 import dev.isochrone.api.v1.SplitRequest;
 import dev.isochrone.model.Region;
@@ -9,10 +10,11 @@ import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.placement.Layout;
 import dev.isochrone.placement.RegionEntry;
 import dev.isochrone.wire.cluster.ClusterWire;
+import dev.isochrone.wire.cluster.PartitionMerge;
 import dev.isochrone.wire.cluster.PartitionSplit;
 import dev.isochrone.wire.cluster.SplitWire;
 
-/** Shows and splits the partitions of a region, for operators. Thread-safe. */
+/** Shows, splits and merges the partitions of a region, for operators. Thread-safe. */
 public final class Partitions {
   private final ReplicaMoves nodes;
 
@@ -39,7 +41,8 @@ public final class Partitions {
    * Gives the upper half of a partition's slots to a new partition. The split goes on after the
    * call, and can't be cancelled; see {@link #hasEnded}.
    *
-   * @throws RefusedException there is no such partition, or another one is being moved or split
+   * @throws RefusedException there is no such partition, or another one is being moved, split or
+   *     merged
    */
   public PartitionSplit split(Region region, int partition) throws RefusedException {
     return split(region, partition, /* isDryRun= */ false);
@@ -52,22 +55,39 @@ public final class Partitions {
    */
   public PartitionSplit split(Region region, int partition, boolean isDryRun)
       throws RefusedException {
-    return send(region, partition, layout(region).version(), isDryRun);
+    return send(region, partition, layout(region).nextSplit(), isDryRun);
   }
 
   /** Whether the new partition serves its slots, and its parent has removed their rows. */
   public boolean hasEnded(Region region, PartitionSplit split) throws RefusedException {
-    return send(region, split.parent(), split.layoutVersion(), /* isDryRun= */ true).hasEnded();
+    return send(region, split.parent(), split.number(), /* isDryRun= */ true).hasEnded();
   }
 
-  private PartitionSplit send(Region region, int partition, long layoutVersion, boolean isDryRun)
+  /**
+   * Returns the slots of a partition to the one that it was split from, and removes it. The merge
+   * goes on after the call. Repeat the call until it says that the merge has ended.
+   *
+   * @param isDryRun only returns what would happen
+   * @throws RefusedException the partition was not split from another one, or another one is being
+   *     moved, split or merged
+   */
+  public PartitionMerge merge(Region region, int partition, boolean isDryRun)
+      throws RefusedException {
+    return nodes.ask(
+        nodes.find(region),
+        NodesGrpc.getMergeMethod(),
+        MergeRequest.newBuilder().setPartition(partition).setDryRun(isDryRun).build(),
+        SplitWire::fromProto);
+  }
+
+  private PartitionSplit send(Region region, int partition, long number, boolean isDryRun)
       throws RefusedException {
     return nodes.ask(
         nodes.find(region),
         NodesGrpc.getSplitMethod(),
         SplitRequest.newBuilder()
             .setPartition(partition)
-            .setLayoutVersion(layoutVersion)
+            .setNumber(number)
             .setDryRun(isDryRun)
             .build(),
         SplitWire::fromProto);

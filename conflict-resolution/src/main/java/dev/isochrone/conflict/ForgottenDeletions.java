@@ -39,6 +39,11 @@ public record ForgottenDeletions(CausalContext context) {
     return new ForgottenDeletions(joined);
   }
 
+  /** What a partition remembers after another one has merged into it. */
+  public ForgottenDeletions join(ForgottenDeletions other) {
+    return new ForgottenDeletions(context.join(other.context));
+  }
+
   /** The write, which also replaces the forgotten deletions if it finds no row. */
   public NewVersion addTo(NewVersion write, Optional<SiblingSet> stored) {
     if (stored.isPresent()) {

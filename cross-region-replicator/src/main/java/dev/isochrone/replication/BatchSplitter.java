@@ -16,9 +16,9 @@ public final class BatchSplitter {
   private BatchSplitter() {}
 
   /**
-   * Returns one part per partition of the layout, ordered by partition id from 0. Every part covers
-   * the interval of the batch, even if it has no changes; {@code Interval.elsewhere} counts the
-   * changes in the other parts.
+   * Returns one part per entry of the layout, ordered by partition id from 0. Every part covers the
+   * interval of the batch, even if it has no changes; {@code Interval.elsewhere} counts the changes
+   * in the other parts.
    *
    * @throws IllegalArgumentException if the batch is itself a part
    */
@@ -28,7 +28,7 @@ public final class BatchSplitter {
       throw new IllegalArgumentException("the batch is already a part: " + interval);
     }
     List<List<Change>> changes = new ArrayList<>();
-    for (PartitionEntry unused : layout.partitions()) {
+    for (PartitionEntry unused : layout.entries()) {
       changes.add(new ArrayList<>());
     }
     for (Change change : batch.changes()) {

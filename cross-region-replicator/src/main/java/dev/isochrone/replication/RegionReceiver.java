@@ -37,8 +37,8 @@ public final class RegionReceiver {
 
   private record Queued(long round, Optional<ChangeBatch> part) {}
 
-  /** The queued rounds of each partition; the first one has been delivered. */
-  private final List<Queue<Queued>> queues = new ArrayList<>();
+  /** The queued rounds of each partition that has slots; the first one has been delivered. */
+  private final SortedMap<Integer, Queue<Queued>> queues = new TreeMap<>();
 
   /** An open round: how many answers are missing, and the combination of those received. */
   private record Round(int missing, Optional<Inbox.Applied> combined) {
@@ -73,8 +73,10 @@ public final class RegionReceiver {
   /** Creates the receiver of a region with this layout. */
   public RegionReceiver(Layout layout) {
     this.layout = layout;
-    for (PartitionEntry unused : layout.partitions()) {
-      queues.add(new ArrayDeque<>());
+    for (PartitionEntry partition : layout.partitions()) {
+      if (!partition.isMerging()) {
+        queues.put(partition.id(), new ArrayDeque<>());
+      }
     }
   }
 
@@ -115,13 +117,13 @@ public final class RegionReceiver {
     if (openRounds.put(round, new Round(queues.size(), Optional.empty())) != null) {
       throw new IllegalStateException("round " + round + " was already started");
     }
-    for (int partition = 0; partition < queues.size(); partition++) {
-      Queue<Queued> queue = queues.get(partition);
-      queue.add(new Queued(round, parts.apply(partition)));
-      if (queue.size() == 1) {
-        deliver(partition, queue.element());
-      }
-    }
+    queues.forEach(
+        (partition, queue) -> {
+          queue.add(new Queued(round, parts.apply(partition)));
+          if (queue.size() == 1) {
+            deliver(partition, queue.element());
+          }
+        });
   }
 
   private void onAnswer(RegionReceiverEvent.PartitionAnswered answer) {
@@ -129,7 +131,7 @@ public final class RegionReceiver {
       return; // The delivery was under way when the stream ended.
     }
     Queue<Queued> queue = queues.get(answer.partition());
-    if (queue.isEmpty() || queue.element().round() != answer.round()) {
+    if (queue == null || queue.isEmpty() || queue.element().round() != answer.round()) {
       throw new IllegalStateException("unexpected answer: " + answer);
     }
     if (answer.outcome() instanceof Outcome.Refused<Inbox.Applied> refused) {
@@ -175,6 +177,6 @@ public final class RegionReceiver {
       actions.add(new RegionReceiverAction.RoundCompleted(round, Outcome.refused(refusal)));
     }
     openRounds.clear();
-    queues.forEach(Queue::clear);
+    queues.values().forEach(Queue::clear);
   }
 }

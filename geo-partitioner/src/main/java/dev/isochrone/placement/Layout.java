@@ -3,6 +3,7 @@ package dev.isochrone.placement;
 import dev.isochrone.model.NodeId;
 import dev.isochrone.model.key.Slot;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedSet;
 
 /**
@@ -10,24 +11,25 @@ import java.util.SortedSet;
  *
  * @param version incremented when slots move to other partitions, from 1; not when replicas move to
  *     other nodes
- * @param partitions ascending by id, from 0; each slot belongs to exactly one of them
+ * @param entries ascending by id, from 0, with those of merged partitions; each slot belongs to
+ *     exactly one of them
  */
-public record Layout(long version, List<PartitionEntry> partitions) {
+public record Layout(long version, List<PartitionEntry> entries) {
   public Layout {
-    partitions = List.copyOf(partitions);
+    entries = List.copyOf(entries);
     if (version < 1) {
       throw new IllegalArgumentException("the layout version must be at least 1: " + version);
     }
-    for (int i = 0; i < partitions.size(); i++) {
-      if (partitions.get(i).id() != i) {
+    for (int i = 0; i < entries.size(); i++) {
+      if (entries.get(i).id() != i) {
         throw new IllegalArgumentException(
-            "partition " + partitions.get(i).id() + " is at index " + i);
+            "partition " + entries.get(i).id() + " is at index " + i);
       }
     }
-    for (PartitionEntry partition : partitions) {
-      checkLog(partition, partitions);
+    for (PartitionEntry partition : entries) {
+      checkLog(partition, entries);
     }
-    checkSlotOwners(partitions);
+    checkSlotOwners(entries);
   }
 
   private static void checkLog(PartitionEntry partition, List<PartitionEntry> all) {
@@ -38,16 +40,47 @@ public record Layout(long version, List<PartitionEntry> partitions) {
     }
   }
 
-  /** The partitions with this log, ascending. */
-  public List<PartitionEntry> sharing(int log) {
-    return partitions.stream().filter(partition -> partition.log() == log).toList();
+  /** The partitions that exist, ascending by id. */
+  public List<PartitionEntry> partitions() {
+    return entries.stream().filter(partition -> !partition.isMerged()).toList();
   }
 
-  /** The same partitions with this log on other nodes. */
+  /** The entry with this id, also if the partition has merged. */
+  public PartitionEntry partition(int id) {
+    return entries.get(id);
+  }
+
+  /** Whether there is a partition with this id that has not merged. */
+  public boolean contains(int id) {
+    return id >= 0 && id < entries.size() && !entries.get(id).isMerged();
+  }
+
+  /** The number that the region's next split gets, from 1. */
+  public int nextSplit() {
+    return 1 + (int) entries.stream().filter(PartitionEntry::isChild).count();
+  }
+
+  /** The partition that is merging now; at most one is. */
+  public Optional<PartitionEntry> merging() {
+    return entries.stream().filter(PartitionEntry::isMerging).findAny();
+  }
+
+  /** The partition that takes the slots of a child when it merges: its nearest ancestor. */
+  public PartitionEntry mergeTarget(PartitionEntry child) {
+    PartitionEntry parent = entries.get(child.parent());
+    return parent.isMerged() ? mergeTarget(parent) : parent;
+  }
+
+  /** The partitions with this log, ascending. */
+  public List<PartitionEntry> sharing(int log) {
+    return partitions().stream().filter(partition -> partition.log() == log).toList();
+  }
+
+  /** The same partitions with this log on other nodes; on none, if its partition has merged. */
   public Layout moved(int log, List<NodeId> nodes) {
     return new Layout(
         version,
-        partitions.stream()
+        entries.stream()
             .map(partition -> partition.log() == log ? partition.on(nodes) : partition)
             .toList());
   }
@@ -56,14 +89,14 @@ public record Layout(long version, List<PartitionEntry> partitions) {
   public Layout divided(SortedSet<Integer> sharing) {
     return new Layout(
         version,
-        partitions.stream()
+        entries.stream()
             .map(next -> sharing.contains(next.id()) ? next.withLog(sharing.first()) : next)
             .toList());
   }
 
   /** The partition to which the slot belongs. */
   public PartitionEntry owner(Slot slot) {
-    for (PartitionEntry partition : partitions) {
+    for (PartitionEntry partition : entries) {
       for (SlotRange range : partition.slots()) {
         if (range.contains(slot)) {
           return partition;
@@ -74,9 +107,9 @@ public record Layout(long version, List<PartitionEntry> partitions) {
     throw new AssertionError(slot + " without an owner");
   }
 
-  private static void checkSlotOwners(List<PartitionEntry> partitions) {
+  private static void checkSlotOwners(List<PartitionEntry> entries) {
     boolean[] owned = new boolean[Slot.COUNT];
-    for (PartitionEntry partition : partitions) {
+    for (PartitionEntry partition : entries) {
       for (SlotRange range : partition.slots()) {
         for (int slot = range.first(); slot <= range.last(); slot++) {
           if (owned[slot]) {

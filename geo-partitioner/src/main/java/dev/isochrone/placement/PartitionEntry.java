@@ -8,7 +8,7 @@ import java.util.List;
  *
  * @param id from 0
  * @param slots the partition's slots of hash-partitioned tables, ascending
- * @param replicas the nodes that store the partition, ascending
+ * @param replicas the nodes that store the partition, ascending; none once it has merged
  * @param log the id of the first partition that has the same log
  * @param parent the partition that it was split from; its own id if the region began with it
  */
@@ -30,7 +30,9 @@ public record PartitionEntry(
     if (log < 0 || log > id || parent < 0 || parent > id) {
       throw new IllegalArgumentException("partition " + id + " follows a later log or parent");
     }
-    if (id < 0 || replicas.isEmpty() || replicas.stream().distinct().count() != replicas.size()) {
+    boolean mayLackReplicas = parent != id && slots.isEmpty();
+    if ((replicas.isEmpty() && !mayLackReplicas)
+        || replicas.stream().distinct().count() != replicas.size()) {
       throw new IllegalArgumentException("partition " + id + " has invalid replicas: " + replicas);
     }
     for (int i = 1; i < slots.size(); i++) {
@@ -48,6 +50,21 @@ public record PartitionEntry(
 
   public boolean isChild() {
     return parent != id;
+  }
+
+  /** Whether it has returned its slots to an ancestor, which may still be copying their rows. */
+  public boolean isMerging() {
+    return isChild() && slots.isEmpty() && !isMerged();
+  }
+
+  /** Whether it no longer exists: docs/adr/0040. */
+  public boolean isMerged() {
+    return replicas.isEmpty();
+  }
+
+  /** A copy with other slots. */
+  public PartitionEntry withSlots(List<SlotRange> others) {
+    return new PartitionEntry(id, others, replicas, log, parent);
   }
 
   /** A copy on other nodes. */

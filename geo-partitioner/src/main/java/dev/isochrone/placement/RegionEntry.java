@@ -78,12 +78,12 @@ public record RegionEntry(
   /** The nodes that store the log or may be about to, or may still be members of its group. */
   public List<NodeId> hosts(int log) {
     Move move = moves.get(log);
-    return move == null ? layout.partitions().get(log).replicas() : move.hosts();
+    return move == null ? layout.partition(log).replicas() : move.hosts();
   }
 
   /** The nodes that shall store the log: its replicas, unless it moves. */
   public List<NodeId> target(int log) {
     Move move = moves.get(log);
-    return move == null ? layout.partitions().get(log).replicas() : move.to();
+    return move == null ? layout.partition(log).replicas() : move.to();
   }
 }

@@ -14,6 +14,7 @@ import dev.isochrone.replication.Inbox;
 import dev.isochrone.replication.driver.PartitionDelivery;
 import dev.isochrone.zone.gateway.Gateway;
 import dev.isochrone.zone.partition.ApplyResult;
+import dev.isochrone.zone.partition.Command;
 import dev.isochrone.zone.partition.DepartureRefusals;
 import dev.isochrone.zone.partition.LateChangeFinder;
 import dev.isochrone.zone.partition.OwnSlots;
@@ -75,7 +76,7 @@ final class LocalPartitionDelivery implements PartitionDelivery {
     }
     // Before a split, a part of the new layout would move the cursor past rows of the child. After
     // it, an answer to one of the old layout would let the sender forget what the child lacks.
-    PartitionEntry expected = layout.partitions().get(partition);
+    PartitionEntry expected = layout.partition(partition);
     if (OwnSlots.checkSame(replica.get(), expected).isPresent()) {
       return refused(OwnSlots.SPLITTING);
     }
@@ -92,8 +93,10 @@ final class LocalPartitionDelivery implements PartitionDelivery {
 
   private CompletableFuture<Outcome<Inbox.Applied>> receive(
       PartitionReplica replica, ChangeBatch batch) {
+    long layoutVersion = layout.version() == 1 ? 0 : layout.version(); // For the first release.
     return new LateChangeFinder(region, directory.get())
         .classify(batch, replica.metadata().tables().freeze())
+        .map(remote -> new Command.Remote(batch, remote.late(), layoutVersion))
         .fold(replica::receive, LocalPartitionDelivery::<ApplyResult.Received>refused)
         .thenApply(outcome -> outcome.map(received -> applied(received.cursor())));
   }
@@ -103,8 +106,10 @@ final class LocalPartitionDelivery implements PartitionDelivery {
   }
 
   private static Outcome<Inbox.Applied> progress(PartitionReplica replica, OriginPartition origin) {
-    return Outcome.done(
-        applied(replica.metadata().tables().cursors().getOrDefault(origin, Cursor.NONE)));
+    Cursor cursor = replica.metadata().tables().cursors().getOrDefault(origin, Cursor.NONE);
+    return cursor.isMerged()
+        ? Outcome.refused(OwnSlots.SENDER_MERGED)
+        : Outcome.done(applied(cursor));
   }
 
   private static Inbox.Applied applied(Cursor cursor) {

@@ -50,7 +50,7 @@ final class LogDivision {
     Map<LogPosition, NavigableSet<Integer>> left = new TreeMap<>();
     Map<Integer, NavigableSet<Integer>> planned = new TreeMap<>();
     for (PartitionEntry partition : logs.sharing(log)) {
-      int next = region.layout().partitions().get(partition.id()).log();
+      int next = region.layout().partition(partition.id()).log();
       Optional<LogPosition> end = notes.leaving(partition.id());
       if (end.isPresent()) {
         left.computeIfAbsent(end.get(), any -> new TreeSet<>()).add(partition.id());
@@ -70,7 +70,7 @@ final class LogDivision {
    */
   void propose(RegionEntry region, int log, Group<?> group, NavigableSet<Integer> partitions) {
     Set<MemberId> founders =
-        region.layout().partitions().get(log).replicas().stream()
+        region.layout().partition(log).replicas().stream()
             .map(PartitionReplica::member)
             .collect(Collectors.toSet());
     CompletableFuture<?> last = proposals.get(log);

@@ -123,7 +123,7 @@ final class LogMover implements AutoCloseable {
       return;
     }
     lastRunNanos = now;
-    for (PartitionEntry partition : region.layout().partitions()) {
+    for (PartitionEntry partition : region.layout().entries()) {
       if (partition.log() == partition.id()) {
         try {
           run(region, partition.log());
@@ -137,8 +137,8 @@ final class LogMover implements AutoCloseable {
     try {
       splits.run(region.layout());
     } catch (RuntimeException e) {
-      if (log(region.layout().partitions().size() - 1, "waits for its split to go on: " + e)) {
-        LOG.warn("a step of a split failed", e);
+      if (log(region.layout().entries().size() - 1, "waits for a split or merge to go on: " + e)) {
+        LOG.warn("a step of a split or merge failed", e);
       }
     }
     try {
@@ -191,7 +191,7 @@ final class LogMover implements AutoCloseable {
 
   private void run(RegionEntry region, int log) throws IOException {
     PartitionLogs logs = context.replicas().logs();
-    if (logs.logOf(region.layout().partitions().get(log)) != log) {
+    if (logs.logOf(region.layout().partition(log)) != log) {
       return; // It begins when its partitions have left their former log on this node.
     }
     Optional<PartitionReplica> replica = context.replicas().find(log);
@@ -252,7 +252,7 @@ final class LogMover implements AutoCloseable {
         movers.computeIfAbsent(
             log,
             number -> new MemberMover(member -> checkReady(number, member), e -> log(number, e)));
-    // The move of a split changes no members, so it does not wait for one that is down.
+    // The move of a split or merge changes no members, so it does not wait for one that is down.
     boolean hasMoved =
         region.hosts(log).equals(region.target(log))
             || mover.advance(group, PartitionLogs.members(region, region.target(log)));
@@ -296,19 +296,23 @@ final class LogMover implements AutoCloseable {
       return;
     }
     lastDeletion.put(log, context.ticker().nanos());
+    String why = region.layout().contains(log) ? "has moved away" : "has merged";
     if (!isRemoved(region, log)) {
       log(log, "stays on this node until its other members confirm that they have it");
       return;
     }
     if (!context.replicas().tryClose(log)) {
-      log(log, "has moved away; its replica is still being read");
+      log(log, why + "; its replica is still being read");
     } else if (isRemoved(region, log)) { // Again: it could join once more before it was closed.
       context.replicas().delete(log);
-      log(log, "has moved away; its files are deleted");
+      log(log, why + "; its files are deleted");
     }
   }
 
   private boolean isRemoved(RegionEntry region, int log) {
+    if (region.layout().partition(log).isMerged()) {
+      return true; // Its parent has logged that it has all rows.
+    }
     MemberId self = PartitionReplica.member(context.self());
     List<CompletableFuture<Outcome<Set<MemberId>>>> answers =
         region.target(log).stream()

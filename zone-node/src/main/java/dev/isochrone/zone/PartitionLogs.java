@@ -186,9 +186,9 @@ final class PartitionLogs {
     return notes().log(partition.id()).orElse(partition.log());
   }
 
-  /** The partitions that share a log on this node, ascending. */
+  /** The partitions that share a log on this node, ascending; also one that has merged. */
   List<PartitionEntry> sharing(int log) {
-    return context.region().layout().partitions().stream()
+    return context.region().layout().entries().stream()
         .map(partition -> partition.withLog(logOf(partition)))
         .filter(partition -> partition.log() == log)
         .toList();
@@ -280,7 +280,7 @@ final class PartitionLogs {
   }
 
   private PartitionEntry first(int log) {
-    return context.region().layout().partitions().get(log).withLog(log);
+    return context.region().layout().partition(log).withLog(log);
   }
 
   /** The group as other members address it. */

@@ -259,7 +259,7 @@ final class ReplicaManager implements Gateway.Replicas {
         new LinkSource(
             directory.cluster().id(),
             context.region().region(),
-            new ChangeBatch.Source(self, layout.version(), layout.partitions().size()),
+            new ChangeBatch.Source(self, layout.version(), layout.entries().size()),
             FeatureLevels.SUPPORTED);
     Directory known = directory;
     PartitionStore store = stores.open(partition.id(), replicaDirectory);
@@ -446,7 +446,7 @@ final class ReplicaManager implements Gateway.Replicas {
         .filter(
             open ->
                 region
-                    .target(region.layout().partitions().get(open.getKey()).log())
+                    .target(region.layout().partition(open.getKey()).log())
                     .contains(context.config().node()))
         .map(open -> open.getValue().watchdogTarget())
         .toList();

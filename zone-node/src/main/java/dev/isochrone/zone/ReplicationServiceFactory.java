@@ -75,7 +75,7 @@ record ReplicationServiceFactory(
   /** The endpoints of the other nodes that hold a replica of the partition. */
   private List<Endpoint> otherReplicaEndpoints(int partition) {
     RegionEntry current = replicas.region();
-    return current.hosts(current.layout().partitions().get(partition).log()).stream()
+    return current.hosts(current.layout().partition(partition).log()).stream()
         .filter(node -> !node.equals(self))
         .flatMap(node -> Optional.ofNullable(current.nodes().get(node)).stream())
         .map(NodeEntry::internal)

@@ -8,8 +8,10 @@ import dev.isochrone.placement.PartitionEntry;
 import dev.isochrone.zone.partition.Command;
 import dev.isochrone.zone.partition.GiftReader;
 import dev.isochrone.zone.partition.PartitionReplica;
+import dev.isochrone.zone.partition.SplitPlan;
 import dev.isochrone.zone.partition.SplitStep;
 import dev.isochrone.zone.store.kv.KvSnapshot;
+import dev.isochrone.zone.store.record.PartitionMetadata;
 import dev.isochrone.zone.store.record.PartitionMetadataCodec;
 import dev.isochrone.zone.store.record.SplitProgress;
 import java.time.Duration;
@@ -24,8 +26,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Carries out the region's last split as far as this node leads its partitions: docs/adr/0038. The
- * next leader continues from the logs alone. Blocks; used by one thread.
+ * Carries out the region's split or merge as far as this node leads its partitions: docs/adr/0038
+ * and 0040. The next leader continues from the logs alone. Blocks; used by one thread.
  */
 final class SplitRunner {
   private static final Logger LOG = LoggerFactory.getLogger(SplitRunner.class);
@@ -34,12 +36,19 @@ final class SplitRunner {
   /** A step that takes longer is proposed again. */
   private static final Duration STEP_MAX = Duration.ofSeconds(5);
 
+  /** Two partitions, of which one gives slots to the other. */
+  private record Transfer(int giver, int taker) {
+    boolean isMerge() {
+      return taker < giver;
+    }
+  }
+
   private final IntFunction<Optional<PartitionReplica>> replicas;
   private final BooleanSupplier isDiskFull;
   private final Ticker ticker;
 
-  /** The child that the next fields are about. */
-  private int child = -1;
+  /** What the next fields are about. */
+  private Transfer transfer = new Transfer(-1, -1);
 
   /** How far the parent has removed the child's rows while this node led it. */
   private Bytes released = Bytes.EMPTY;
@@ -53,114 +62,156 @@ final class SplitRunner {
     this.ticker = ticker;
   }
 
-  private static PartitionEntry last(Layout layout) {
-    return layout.partitions().get(layout.partitions().size() - 1);
-  }
-
   /**
-   * Whether the members of this log must stay, because the leaders of parent and child each need a
-   * replica of the other.
+   * Whether the members of this log must stay, because the leaders of the two partitions each need
+   * a replica of the other.
    */
   boolean holds(Layout layout, int log) {
-    PartitionEntry last = last(layout);
-    boolean isInvolved = log == last.log() || log == layout.partitions().get(last.parent()).log();
-    return last.isChild() && isInvolved && isUnderWay(last);
+    return find(layout)
+        .filter(
+            transfer ->
+                log == layout.partition(transfer.giver()).log()
+                    || log == layout.partition(transfer.taker()).log())
+        .isPresent();
   }
 
-  /** Looks at the log itself, because the replica's plan may be older than the layout. */
-  private boolean isUnderWay(PartitionEntry last) {
-    return replicas
-        .apply(last.parent())
-        .map(parent -> parent.metadata().tables().split())
-        .filter(split -> split.partitions() <= last.id() || split.gift().isPresent())
-        .isPresent();
+  /** Looks at the logs themselves, because a replica's plan may be older than the layout. */
+  private Optional<Transfer> find(Layout layout) {
+    Optional<PartitionEntry> merging = layout.merging();
+    if (merging.isPresent()) {
+      Transfer merge = new Transfer(merging.get().id(), layout.mergeTarget(merging.get()).id());
+      boolean isTaken =
+          progress(merge.taker())
+              .filter(parent -> parent.merged().ids().contains(merge.giver()))
+              .isPresent();
+      return isTaken ? Optional.empty() : Optional.of(merge);
+    }
+    return SplitPlan.lastChild(layout)
+        .map(child -> new Transfer(child.parent(), child.id()))
+        .filter(split -> layout.contains(split.giver()))
+        .filter(
+            split ->
+                progress(split.giver())
+                    .filter(
+                        parent -> parent.partitions() <= split.taker() || parent.gift().isPresent())
+                    .isPresent());
+  }
+
+  private Optional<SplitProgress> progress(int partition) {
+    return replicas.apply(partition).map(replica -> replica.metadata().tables().split());
   }
 
   /** Takes steps for about a second, or until it has to wait. */
   void run(Layout layout) {
-    PartitionEntry last = last(layout);
-    Optional<PartitionReplica> parent = replicas.apply(last.parent());
-    Optional<PartitionReplica> heir = replicas.apply(last.id());
-    if (!last.isChild() || !isUnderWay(last) || parent.isEmpty() || heir.isEmpty()) {
+    Optional<Transfer> found = find(layout);
+    Optional<PartitionReplica> giver = found.map(Transfer::giver).flatMap(replicas::apply);
+    Optional<PartitionReplica> taker = found.map(Transfer::taker).flatMap(replicas::apply);
+    if (giver.isEmpty() || taker.isEmpty()) {
       return;
     }
-    if (child != last.id()) {
-      child = last.id();
+    if (!found.orElseThrow().equals(transfer)) {
+      transfer = found.get();
       released = Bytes.EMPTY;
       logged.clear();
     }
     long start = ticker.nanos();
     boolean isAdvancing = true;
     while (isAdvancing && ticker.nanos() - start < TURN.toNanos()) {
-      isAdvancing = step(last.parent(), parent.get(), heir.get());
+      isAdvancing = step(giver.get(), taker.get());
     }
   }
 
-  private boolean step(int parentId, PartitionReplica parent, PartitionReplica heir) {
-    if (parent.metadata().tables().split().gift().filter(this::isForChild).isEmpty()) {
+  private boolean step(PartitionReplica giver, PartitionReplica taker) {
+    Optional<SplitProgress.Gift> gift =
+        giver.metadata().tables().split().gift().filter(this::isForTaker);
+    if (gift.isEmpty()) {
       return false;
     }
-    if (parent.isLeader()) {
-      log(parentId, "gives slots to partition " + child);
+    if (giver.isLeader()) {
+      log(
+          transfer.giver(),
+          (transfer.isMerge() ? "returns its slots to partition " : "gives slots to partition ")
+              + transfer.taker());
     }
-    if (heir.metadata().identity().isEmpty()) {
-      if (heir.isLeader() && isDiskFull.getAsBoolean()) {
-        log(child, "waits for disk space to copy its rows, which are unavailable until then");
+    if (!isTaken(taker)) {
+      if (taker.isLeader() && isDiskFull.getAsBoolean()) {
+        log(
+            transfer.taker(),
+            "waits for disk space to copy its rows, which are unavailable until then");
         return false;
       }
-      return heir.isLeader() && !heir.store().isFull() && adopt(parentId, parent, heir);
+      boolean isReady =
+          !transfer.isMerge() || taker.metadata().knowsDirectoryOf(gift.get().giver());
+      return taker.isLeader() && isReady && !taker.store().isFull() && adopt(giver, taker);
     }
-    return parent.isLeader() && !parent.store().isFull() && release(parentId, parent);
+    // A partition that merges is deleted with its rows.
+    return !transfer.isMerge() && giver.isLeader() && !giver.store().isFull() && release(giver);
   }
 
-  private boolean isForChild(SplitProgress.Gift gift) {
-    return gift.partition() == child;
+  private boolean isForTaker(SplitProgress.Gift gift) {
+    return gift.partition() == transfer.taker();
   }
 
-  private boolean adopt(int parentId, PartitionReplica parent, PartitionReplica heir) {
-    Bytes after = heir.metadata().tables().split().adopted();
-    Optional<SplitStep> step = read(parent, reader -> reader.adopt(after));
+  private boolean isTaken(PartitionReplica taker) {
+    PartitionMetadata metadata = taker.metadata();
+    return transfer.isMerge()
+        ? metadata.tables().split().merged().ids().contains(transfer.giver())
+        : metadata.identity().isPresent();
+  }
+
+  private boolean adopt(PartitionReplica giver, PartitionReplica taker) {
+    Bytes after = taker.metadata().tables().split().adopted();
+    Optional<SplitStep> step = read(giver, reader -> reader.adopt(after));
     if (step.isEmpty()) {
       return false;
     }
-    log(child, "copies rows of partition " + parentId);
+    log(
+        transfer.taker(),
+        (transfer.isMerge() ? "takes back rows of partition " : "copies rows of partition ")
+            + transfer.giver());
     if (step.get() instanceof SplitStep.Begin) {
-      log(child, "has all rows of partition " + parentId);
+      log(transfer.taker(), "has all rows of partition " + transfer.giver());
+    } else if (step.get() instanceof SplitStep.Take) {
+      log(transfer.taker(), "has taken back all rows of partition " + transfer.giver());
     }
-    boolean isDone = propose(heir, step.get());
-    if (heir.metadata().identity().isPresent()) {
-      log(child, "serves its slots");
-      heir.closeTimestamp();
+    boolean isDone = propose(taker, step.get());
+    if (isTaken(taker)) {
+      log(
+          transfer.taker(),
+          transfer.isMerge()
+              ? "serves the slots of partition " + transfer.giver()
+              : "serves its slots");
+      taker.closeTimestamp();
     }
     return isDone;
   }
 
-  private boolean release(int parentId, PartitionReplica parent) {
+  private boolean release(PartitionReplica parent) {
     Optional<GiftReader.Removal> removal = read(parent, reader -> reader.release(released));
     if (removal.isEmpty()) {
       return false;
     }
-    log(parentId, "removes the rows of partition " + child);
+    log(transfer.giver(), "removes the rows of partition " + transfer.taker());
     if (!propose(parent, removal.get().step())) {
       return false;
     }
     released = removal.get().upTo();
     if (removal.get().step().isLast()) {
-      log(parentId, "split is complete");
+      log(transfer.giver(), "split is complete");
     }
     return true;
   }
 
-  /** Empty until the parent has flushed the entry that gave the slots away. */
-  private <T> Optional<T> read(PartitionReplica parent, Function<GiftReader, T> reading) {
-    try (KvSnapshot store = parent.store().flushed()) {
+  /** Empty until the giver has flushed the entry that gave the slots away. */
+  private <T> Optional<T> read(PartitionReplica giver, Function<GiftReader, T> reading) {
+    try (KvSnapshot store = giver.store().flushed()) {
       return PartitionMetadataCodec.isInstalling(store)
           ? Optional.empty()
           : PartitionMetadataCodec.read(store)
               .tables()
               .split()
               .gift()
-              .filter(this::isForChild)
+              .filter(this::isForTaker)
               .map(gift -> reading.apply(new GiftReader(store, gift)));
     }
   }

@@ -240,7 +240,7 @@ public final class DirectoryWire {
             .setName(region.region().name())
             .setOrigin(region.origin().number())
             .setLayoutVersion(region.layout().version());
-    for (PartitionEntry partition : region.layout().partitions()) {
+    for (PartitionEntry partition : region.layout().entries()) {
       dev.isochrone.api.v1.Partition.Builder entry = proto.addPartitionBuilder();
       entry.setId(partition.id());
       if (partition.log() != partition.id()) {

@@ -6,14 +6,14 @@ import java.util.List;
 /**
  * A split of a partition.
  *
- * @param layoutVersion the version of the region's layout before the split
+ * @param number counts the region's splits from 1
  * @param parent the partition that gives slots away
  * @param child the new partition
  * @param slots the slots of the child
  * @param hasEnded whether the child serves its slots, and the parent has removed their rows
  */
 public record PartitionSplit(
-    long layoutVersion, int parent, int child, List<SlotRange> slots, boolean hasEnded) {
+    long number, int parent, int child, List<SlotRange> slots, boolean hasEnded) {
   public PartitionSplit {
     slots = List.copyOf(slots);
   }

@@ -1,6 +1,7 @@
 package dev.isochrone.wire.cluster;
 
 import dev.isochrone.api.v1.DescribeAnswer;
+import dev.isochrone.api.v1.MergeAnswer;
 import dev.isochrone.api.v1.Partition;
 import dev.isochrone.api.v1.RegionEntry;
 import dev.isochrone.api.v1.SplitAnswer;
@@ -13,19 +14,38 @@ import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
-/** Converts splits of partitions to and from protobuf. */
+/** Converts splits and merges of partitions to and from protobuf. */
 public final class SplitWire {
   private SplitWire() {}
 
   public static SplitAnswer toProto(PartitionSplit split) {
     SplitAnswer.Builder answer =
         SplitAnswer.newBuilder()
-            .setLayoutVersion(split.layoutVersion())
+            .setNumber(split.number())
             .setParent(split.parent())
             .setChild(split.child())
             .setEnded(split.hasEnded());
     split.slots().forEach(it -> answer.addSlotsBuilder().setFirst(it.first()).setLast(it.last()));
     return answer.build();
+  }
+
+  public static MergeAnswer toProto(PartitionMerge merge) {
+    return MergeAnswer.newBuilder()
+        .setPartition(merge.partition())
+        .setInto(merge.into())
+        .setMoving(merge.stage() == PartitionMerge.Stage.MOVING)
+        .setEnded(merge.stage() == PartitionMerge.Stage.ENDED)
+        .build();
+  }
+
+  public static Outcome<PartitionMerge> fromProto(MergeAnswer answer) {
+    PartitionMerge.Stage underWay =
+        answer.getMoving() ? PartitionMerge.Stage.MOVING : PartitionMerge.Stage.COPYING;
+    return Outcome.done(
+        new PartitionMerge(
+            answer.getPartition(),
+            answer.getInto(),
+            answer.getEnded() ? PartitionMerge.Stage.ENDED : underWay));
   }
 
   public static Outcome<PartitionSplit> fromProto(SplitAnswer answer) {
@@ -34,7 +54,7 @@ public final class SplitWire {
 
   private static PartitionSplit read(SplitAnswer answer) {
     return new PartitionSplit(
-        answer.getLayoutVersion(),
+        answer.getNumber(),
         answer.getParent(),
         answer.getChild(),
         answer.getSlotsList().stream()

@@ -124,6 +124,12 @@ enum MutatedClass {
       "rows.replace(row.key(), new StoredRow(row.version(), entry.value()), Optional.empty());",
       ""),
 
+  /** A parent takes the slots of its child without their rows. */
+  ROWS_NOT_TAKEN_BACK(
+      "zone-node/src/main/java/dev/isochrone/zone/partition/MergeApplier.java",
+      "rows.replace(key.key(), row, rows.newest(key.key()));",
+      ""),
+
   /** Each region keeps the version it received first. */
   FIRST_ONE_WINS(
       "conflict-resolution/src/main/java/dev/isochrone/conflict/VersionMerger.java",

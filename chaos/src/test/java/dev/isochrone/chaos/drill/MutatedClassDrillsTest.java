@@ -47,6 +47,7 @@ class MutatedClassDrillsTest {
     "failback, HEIR_FORGOTTEN, registers: linearizable",
     "failover-leases, LEASES_NEVER_END, registers: one home at a time",
     "split, ROWS_NOT_ADOPTED, inserts: regions are identical",
+    "merge, ROWS_NOT_TAKEN_BACK, inserts: regions are identical",
     "region-isolation, FIRST_ONE_WINS, documents: regions are identical",
     "region-isolation, LOSSES_UNRECORDED, documents: no write is lost silently",
     "bad-wan, STALENESS_DENIED, registers: reads are as fresh as reported",

@@ -2,8 +2,14 @@ package dev.isochrone.cli.partition;
 
 import dev.isochrone.cli.InputException;
 import dev.isochrone.model.Region;
+import dev.isochrone.model.refusal.RefusalKind;
+import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.placement.SlotRange;
+import java.io.PrintWriter;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -12,18 +18,55 @@ import picocli.CommandLine.Spec;
 /** {@code isochrone partition}. */
 @Command(
     name = "partition",
-    description = "Shows the partitions of a region, and splits them.",
+    description = "Shows the partitions of a region, and splits and merges them.",
     mixinStandardHelpOptions = true,
     synopsisSubcommandLabel = "COMMAND",
-    subcommands = {ListCommand.class, SplitCommand.class, CommandLine.HelpCommand.class},
+    subcommands = {
+      ListCommand.class,
+      SplitCommand.class,
+      MergeCommand.class,
+      CommandLine.HelpCommand.class
+    },
     footerHeading = "%nExample:%n",
     footer = "  isochrone partition split eu-west 0")
 public final class PartitionCommand implements Runnable {
+  private static final long PAUSE_MILLIS = 200;
+  private static final int PAUSES_PER_PROGRESS = 25;
+
+  /** Asks how far a change has come. */
+  interface Progress {
+    /** What the change is doing; empty if it has ended. */
+    Optional<String> ask() throws RefusedException;
+  }
+
   @Spec private CommandSpec spec;
 
   @Override
   public void run() {
     spec.commandLine().usage(spec.commandLine().getOut());
+  }
+
+  /** Waits for the end of a change, and shows its progress. */
+  static void await(CommandSpec command, Progress progress)
+      throws RefusedException, InterruptedException {
+    PrintWriter err = command.commandLine().getErr();
+    for (int pause = 0; ; pause++) {
+      try {
+        Optional<String> doing = progress.ask();
+        if (doing.isEmpty()) {
+          return;
+        } else if (pause % PAUSES_PER_PROGRESS == 0) {
+          err.println(doing.get());
+        }
+      } catch (RefusedException e) {
+        if (e.refusal().kind() == RefusalKind.NEVER) {
+          throw e;
+        }
+        err.println("still waiting: " + e.refusal().message());
+      }
+      err.flush();
+      boolean unused = new CountDownLatch(1).await(PAUSE_MILLIS, TimeUnit.MILLISECONDS);
+    }
   }
 
   static Region region(String name) throws InputException {

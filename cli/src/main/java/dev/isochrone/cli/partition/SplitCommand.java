@@ -6,13 +6,9 @@ import dev.isochrone.cli.ExitCode;
 import dev.isochrone.cli.OutputOptions;
 import dev.isochrone.client.IsochroneClient;
 import dev.isochrone.model.Region;
-import dev.isochrone.model.refusal.RefusalKind;
-import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.wire.cluster.PartitionSplit;
-import java.io.PrintWriter;
+import java.util.Optional;
 import java.util.concurrent.Callable;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -26,15 +22,12 @@ import picocli.CommandLine.Spec;
     description = {
       "Gives half of a partition's slots to a new partition, and waits for the end.",
       "The rows of these slots are unavailable until the new partition has copied them. A split"
-          + " can't be undone, and goes on if this command is interrupted."
+          + " goes on if this command is interrupted."
     },
     mixinStandardHelpOptions = true,
     footerHeading = "%nExample:%n",
     footer = "  isochrone partition split eu-west 0 --dry-run")
 final class SplitCommand implements Callable<Integer> {
-  private static final long PAUSE_MILLIS = 200;
-  private static final int PAUSES_PER_PROGRESS = 25;
-
   @Mixin private EndpointOptions endpoints = new EndpointOptions();
   @Mixin private OutputOptions output = new OutputOptions();
   @Spec private CommandSpec command;
@@ -57,7 +50,15 @@ final class SplitCommand implements Callable<Integer> {
     try (IsochroneClient client = IsochroneClient.connect(endpoints.clientConfig())) {
       PartitionSplit split = client.partitions().split(region, partition, isDryRun);
       if (!isDryRun) {
-        await(client, region, split);
+        String copying =
+            "moving rows from partition %d to partition %d"
+                .formatted(split.parent(), split.child());
+        PartitionCommand.await(
+            command,
+            () ->
+                client.partitions().hasEnded(region, split)
+                    ? Optional.empty()
+                    : Optional.of(copying));
       }
       output.print(
           new CommandOutput()
@@ -69,28 +70,6 @@ final class SplitCommand implements Callable<Integer> {
               .text("now", isDryRun ? "nothing was split (--dry-run)" : "both serve their rows")
               .json("done", !isDryRun));
       return ExitCode.DONE.number();
-    }
-  }
-
-  private void await(IsochroneClient client, Region region, PartitionSplit split)
-      throws RefusedException, InterruptedException {
-    PrintWriter progress = command.commandLine().getErr();
-    for (int pause = 0; ; pause++) {
-      try {
-        if (client.partitions().hasEnded(region, split)) {
-          return;
-        } else if (pause % PAUSES_PER_PROGRESS == 0) {
-          progress.printf(
-              "moving rows from partition %d to partition %d%n", split.parent(), split.child());
-        }
-      } catch (RefusedException e) {
-        if (e.refusal().kind() == RefusalKind.NEVER) {
-          throw e;
-        }
-        progress.println("still waiting: " + e.refusal().message());
-      }
-      progress.flush();
-      boolean unused = new CountDownLatch(1).await(PAUSE_MILLIS, TimeUnit.MILLISECONDS);
     }
   }
 }

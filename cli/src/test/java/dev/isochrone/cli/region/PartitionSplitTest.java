@@ -20,7 +20,10 @@ import dev.isochrone.model.request.Consistency;
 import dev.isochrone.model.request.KeyForm;
 import dev.isochrone.model.request.ReadAnswer;
 import dev.isochrone.model.scan.ScanRange;
+import dev.isochrone.model.table.TableName;
+import dev.isochrone.placement.Layout;
 import dev.isochrone.placement.PartitionEntry;
+import dev.isochrone.wire.cluster.PartitionMerge;
 import dev.isochrone.wire.cluster.PartitionSplit;
 import dev.isochrone.wire.conflict.ConflictPage;
 import dev.isochrone.zone.partition.PartitionReplica;
@@ -41,7 +44,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Partitions split in a cluster of real controllers and nodes. Each test has its own table. */
+/**
+ * Partitions split and merge in a cluster of real controllers and nodes. Each test has its own
+ * table.
+ */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class PartitionSplitTest {
   private static final String AP = "ap-south";
@@ -79,25 +85,36 @@ class PartitionSplitTest {
   }
 
   @Test
-  void split_bothRegionsUnderLoad_losesAndRepeatsNoWrite() throws Exception {
+  void splitAndMerge_bothRegionsUnderLoad_losesAndRepeatsNoWrite() throws Exception {
+    AtomicBoolean isSplit = new AtomicBoolean();
     AtomicBoolean isDone = new AtomicBoolean();
     List<Future<?>> load = new ArrayList<>();
     for (String home : List.of(EU, US)) {
       load.add(threads.submit(() -> count(home, isDone)));
-      load.add(threads.submit(() -> watchFrontier(home, isDone)));
+      load.add(threads.submit(() -> watchFrontier(home, isSplit)));
     }
-    int child = europe.partitions().layout(new Region(EU)).partitions().size();
+    int child = layout(EU).entries().size();
+    List<PartitionEntry> before = layout(EU).partitions();
 
     assertThat(done(run("partition split eu-west 0 --dry-run"))).contains("nothing was split");
     done(run("partition split eu-west 0"));
     done(run("partition split us-east 1"));
     done(run("partition split eu-west " + child));
+    eventually(() -> assertThat(layout(EU).partitions()).hasSize(before.size() + 2));
+    isSplit.set(true);
+    assertThat(done(run("partition merge eu-west " + child + " --dry-run")))
+        .contains("nothing was merged");
+    done(run("partition merge eu-west " + child));
+    done(run("partition split eu-west 0"));
+    done(run("partition merge eu-west " + (child + 1)));
+    done(run("partition merge eu-west " + (child + 2)));
+    done(run("partition split eu-west 0"));
 
     isDone.set(true);
     for (Future<?> each : load) {
       each.get();
     }
-    assertThat(europe.partitions().layout(new Region(EU)).partitions()).hasSize(child + 2);
+    eventually(() -> assertThat(layout(EU).partitions()).hasSize(before.size() + 1));
     assertThat(done(run("partition list eu-west"))).contains("SPLIT FROM");
     eventually(
         () ->
@@ -154,7 +171,7 @@ class PartitionSplitTest {
       europe.table("users").put(EU + "/" + id, row(id));
     }
     done(run("replication resume --from us-east --to eu-west"));
-    eventually(() -> assertThat(conflicts(europe)).isEqualTo(ROWS));
+    eventually(() -> assertThat(conflicts(europe, "notes")).isEqualTo(ROWS));
 
     PartitionSplit split = europe.partitions().split(new Region(EU), 1);
     eventually(() -> assertThat(splitsOf(1)).isEqualTo(split.child() + 1));
@@ -162,15 +179,65 @@ class PartitionSplitTest {
     cluster.startNodes(EU);
     eventually(() -> assertThat(europe.partitions().hasEnded(new Region(EU), split)).isTrue());
 
-    assertThat(conflicts(europe)).isEqualTo(ROWS);
+    assertThat(conflicts(europe, "notes")).isEqualTo(ROWS);
     assertThat(scan(europe, "users")).hasSize(ROWS);
-    assertThat(storedRows()).isEqualTo(scan(europe, "counters").size() + 2 * ROWS);
+    assertThat(storedRows("users")).isEqualTo(ROWS);
     assertThat(cluster.node(EU).replica(split.child()).orElseThrow().metadata().outbox().last())
         .isPositive();
     assertThat(scan(america, "users")).isEmpty();
     eventually(() -> done(run("replication resume --from eu-west --to us-east")));
     eventually(() -> assertThat(scan(america, "users")).isEqualTo(scan(europe, "users")));
-    eventually(() -> assertThat(conflicts(america)).isEqualTo(ROWS));
+    eventually(() -> assertThat(conflicts(america, "notes")).isEqualTo(ROWS));
+  }
+
+  @Test
+  void merge_linksPausedAndNodeKilled_keepsChangesAndConflicts() throws Exception {
+    done(run("table create drafts --key id:int64 --locality multi-master --policy lww"));
+    done(run("table create orders --key region,id:int64"));
+    int child = layout(US).entries().size();
+    done(run("partition split us-east 0"));
+    eventually(() -> done(run("replication pause --from us-east --to eu-west")));
+    eventually(() -> done(run("replication pause --from eu-west --to us-east")));
+    for (int id = 0; id < ROWS; id++) {
+      america.table("drafts").put(String.valueOf(id), row(1));
+      europe.table("drafts").put(String.valueOf(id), row(2));
+      america.table("orders").put(US + "/" + id, row(id));
+    }
+    done(run("replication resume --from eu-west --to us-east"));
+    eventually(() -> assertThat(conflicts(america, "drafts")).isEqualTo(ROWS));
+    Origin origin = europe.directory().region(new Region(US)).orElseThrow().origin();
+
+    assertThat(cluster.partitionFiles(US, child)).exists();
+    PartitionMerge unused = america.partitions().merge(new Region(US), child, false);
+    eventually(() -> assertThat(layout(US).partition(child).slots()).isEmpty());
+    cluster.stopNode(US);
+    cluster.startNodes(US);
+    eventually(() -> done(run("partition merge us-east " + child)));
+    eventually(() -> assertThat(cluster.node(US).replica(child)).isEmpty());
+    eventually(() -> assertThat(cluster.partitionFiles(US, child)).doesNotExist());
+
+    assertThat(conflicts(america, "drafts")).isEqualTo(ROWS);
+    assertThat(scan(america, "orders")).hasSize(ROWS);
+    assertThat(scan(europe, "orders")).isEmpty();
+    HlcTimestamp merged = cluster.node(US).replica(0).orElseThrow().metadata().time().closed();
+    eventually(() -> done(run("replication resume --from us-east --to eu-west")));
+    eventually(
+        () ->
+            assertThat(cluster.node(EU).replica(0).orElseThrow().frontier(origin).frontier())
+                .isGreaterThan(merged));
+    eventually(() -> assertThat(scan(europe, "orders")).isEqualTo(scan(america, "orders")));
+    eventually(() -> assertThat(conflicts(europe, "drafts")).isEqualTo(ROWS));
+    cluster.stopNode(US);
+    cluster.startNodes(US);
+    eventually(() -> done(run("status")));
+  }
+
+  @Test
+  void merge_firstPartition_isRefused() {
+    Command command = run("partition merge eu-west 0");
+
+    assertThat(command.code()).isNotZero();
+    assertThat(command.err()).contains("only a partition that was split");
   }
 
   @Test
@@ -179,6 +246,10 @@ class PartitionSplitTest {
 
     assertThat(command.code()).isNotZero();
     assertThat(command.err()).contains("there is no partition 99");
+  }
+
+  private Layout layout(String region) throws RefusedException {
+    return europe.partitions().layout(new Region(region));
   }
 
   private int splitsOf(int partition) {
@@ -192,22 +263,23 @@ class PartitionSplitTest {
         .partitions();
   }
 
-  private long storedRows() throws RefusedException {
+  private long storedRows(String table) throws RefusedException {
+    int id = europe.directory().table(TableName.parse(table)).orElseThrow().id();
     long rows = 0;
-    for (PartitionEntry partition : europe.partitions().layout(new Region(EU)).partitions()) {
+    for (PartitionEntry partition : layout(EU).partitions()) {
       PartitionReplica replica = cluster.node(EU).replica(partition.id()).orElseThrow();
-      for (long count : replica.metadata().tables().rowCounts().values()) {
-        rows += count;
+      for (var count : replica.metadata().tables().rowCounts().entrySet()) {
+        rows += count.getKey().tableId() == id ? count.getValue() : 0;
       }
     }
     return rows;
   }
 
-  private static int conflicts(IsochroneClient client) throws RefusedException {
+  private static int conflicts(IsochroneClient client, String table) throws RefusedException {
     int count = 0;
     Bytes next = Bytes.EMPTY;
     do {
-      ConflictPage page = client.table("notes").conflicts(next, 0);
+      ConflictPage page = client.table(table).conflicts(next, 0);
       count += page.conflicts().size();
       next = page.next();
     } while (!next.isEmpty());

@@ -170,6 +170,10 @@ final class SmallRegions implements AutoCloseable {
         });
   }
 
+  Path partitionFiles(String region, int partition) {
+    return dir.resolve("data-" + region).resolve("partition-" + partition);
+  }
+
   ZoneNode node(String region) {
     return Objects.requireNonNull(nodes.get(region));
   }

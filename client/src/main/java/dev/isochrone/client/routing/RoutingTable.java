@@ -51,7 +51,7 @@ public final class RoutingTable {
     this.tables = new HashMap<>(directory.tables());
     for (RegionEntry region : directory.regions().values()) {
       List<PartitionReplicas> replicas = new ArrayList<>();
-      for (PartitionEntry partition : region.layout().partitions()) {
+      for (PartitionEntry partition : region.layout().entries()) {
         // A child continues the sessions of its parent, so both number their writes together.
         PartitionReplicas.PartitionId id =
             partition.isChild()

@@ -30,11 +30,22 @@ public record ChangeBatch(
    * The sender of a batch.
    *
    * @param layoutVersion the version of the origin region's partition layout
-   * @param partitions the number of partitions of the origin region. The closed timestamp of the
-   *     region is the minimum over all of them.
+   * @param partitions the number of partition ids of the origin region. The closed timestamp of the
+   *     region is the minimum over all that have not merged
+   * @param merged the partitions that have merged into the sender
    */
-  public record Source(OriginPartition origin, long layoutVersion, int partitions) {
+  public record Source(
+      OriginPartition origin, long layoutVersion, int partitions, MergedPartitions merged) {
+    /** Creates a sender into which nothing has merged. */
+    public Source(OriginPartition origin, long layoutVersion, int partitions) {
+      this(origin, layoutVersion, partitions, MergedPartitions.NONE);
+    }
+
     public Source {
+      if (merged.ids().contains(origin.partition())
+          || merged.ids().stream().anyMatch(id -> id >= partitions)) {
+        throw new IllegalArgumentException(merged.ids() + " can't have merged into " + origin);
+      }
       if (layoutVersion < 0 || partitions < 1 || origin.partition() >= partitions) {
         throw new IllegalArgumentException(
             origin
@@ -103,7 +114,7 @@ public record ChangeBatch(
     }
   }
 
-  /** The same batch from a sender whose region may have more partitions now. */
+  /** The same batch from a sender whose region may have other partitions now. */
   public ChangeBatch from(Source sender) {
     return sender.equals(source)
         ? this

@@ -16,10 +16,11 @@ public final class ChangeBatchCodec {
   private static final int FORMAT = 1;
   private static final int ENDS_INSIDE_ENTRY = 1;
   private static final int HAS_FREEZE = 2;
+  private static final int HAS_MERGED = 4;
   private static final int CRC_BYTES = 4;
 
   /** The maximum size of a batch without its changes, in bytes. */
-  public static final int OVERHEAD_BYTES = 128;
+  public static final int OVERHEAD_BYTES = 256;
 
   private ChangeBatchCodec() {}
 
@@ -29,10 +30,17 @@ public final class ChangeBatchCodec {
     ByteWriter out = new ByteWriter(size);
     boolean hasFreeze = !batch.freeze().equals(Freeze.NONE);
     out.u8(FORMAT).u32(0);
-    out.u8((batch.endsInsideEntry() ? ENDS_INSIDE_ENTRY : 0) | (hasFreeze ? HAS_FREEZE : 0));
     ChangeBatch.Source source = batch.source();
+    boolean hasMerged = !source.merged().isEmpty();
+    out.u8(
+        (batch.endsInsideEntry() ? ENDS_INSIDE_ENTRY : 0)
+            | (hasFreeze ? HAS_FREEZE : 0)
+            | (hasMerged ? HAS_MERGED : 0));
     out.origin(source.origin().origin()).u32(source.origin().partition());
     out.u64(source.layoutVersion()).u32(source.partitions());
+    if (hasMerged) {
+      source.merged().write(out);
+    }
     ChangeBatch.Interval interval = batch.interval();
     out.u64(interval.from()).u64(interval.to()).hlc(batch.closed()).u64(batch.settled());
     out.u64(interval.heldBack()).u64(interval.elsewhere());
@@ -55,7 +63,7 @@ public final class ChangeBatchCodec {
       throw new FormatException(Problem.NEWER_FORMAT, "the change batch is encrypted");
     }
     int flags = in.u8();
-    if ((flags & ~(ENDS_INSIDE_ENTRY | HAS_FREEZE)) != 0) {
+    if ((flags & ~(ENDS_INSIDE_ENTRY | HAS_FREEZE | HAS_MERGED)) != 0) {
       throw new FormatException(
           Problem.NEWER_FORMAT, "the change batch has unknown flags: " + flags);
     }
@@ -64,7 +72,10 @@ public final class ChangeBatchCodec {
           new OriginPartition(in.origin(), in.nonNegativeInt("origin partition"));
       ChangeBatch.Source source =
           new ChangeBatch.Source(
-              origin, in.nonNegativeLong("layout version"), in.nonNegativeInt("origin partitions"));
+              origin,
+              in.nonNegativeLong("layout version"),
+              in.nonNegativeInt("origin partitions"),
+              (flags & HAS_MERGED) == 0 ? MergedPartitions.NONE : MergedPartitions.read(in));
       long from = in.nonNegativeLong("from");
       long to = in.nonNegativeLong("to");
       HlcTimestamp closed = in.hlc();

@@ -126,9 +126,7 @@ public final class BalanceDriver {
     } else if (step instanceof BalancePolicy.Split split) {
       var unused =
           directory
-              .propose(
-                  new RegionDirectoryCommand.SplitPartition(
-                      split.partition(), split.layoutVersion()))
+              .propose(new RegionDirectoryCommand.SplitPartition(split.partition(), split.number()))
               .thenAccept(
                   outcome ->
                       LOG.info(

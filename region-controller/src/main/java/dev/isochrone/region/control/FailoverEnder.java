@@ -3,14 +3,18 @@ package dev.isochrone.region.control;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.placement.Directory;
-import dev.isochrone.placement.PartitionEntry;
+import dev.isochrone.placement.Layout;
 import dev.isochrone.placement.RegionEntry;
 import dev.isochrone.region.directory.GlobalDirectoryCommand;
 import dev.isochrone.region.directory.GlobalDirectoryState;
 import dev.isochrone.wire.cluster.NodeStatus;
+import dev.isochrone.wire.cluster.ReplicaStatus;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -84,8 +88,8 @@ final class FailoverEnder {
   }
 
   /**
-   * Finds a partition that is not known to have received the failed region's freeze. Any replica's
-   * word counts, because it has applied only what is committed, and a received freeze stays. Pure.
+   * Finds a partition that is not known to have received the failed region's freeze. A follower's
+   * word counts too, because it has applied only what is committed. Pure.
    */
   static Optional<String> findObstacle(
       Directory directory, Region failed, int version, List<NodeStatus> nodes) {
@@ -94,19 +98,35 @@ final class FailoverEnder {
             .filter(region -> !directory.overrides().versions().isForced(region.region(), 1))
             .toList();
     for (RegionEntry region : receivers) {
-      for (PartitionEntry partition : region.layout().partitions()) {
+      List<ReplicaStatus> replicas =
+          nodes.stream()
+              .filter(node -> node.region().equals(region.region()))
+              .flatMap(node -> node.replicas().stream())
+              .toList();
+      for (int partition : partitions(region.layout(), replicas)) {
         boolean hasReceived =
-            nodes.stream()
-                .filter(node -> node.region().equals(region.region()))
-                .flatMap(node -> node.replicas().stream())
-                .filter(replica -> replica.partition() == partition.id())
+            replicas.stream()
+                .filter(replica -> replica.partition() == partition)
+                .max(Comparator.comparingLong(replica -> replica.progress().appliedIndex()))
+                .stream()
                 .flatMap(replica -> replica.arrived().stream())
                 .anyMatch(from -> from.region().equals(failed) && from.receivedFreeze() >= version);
         if (!hasReceived) {
-          return Optional.of("partition " + partition.id() + " of " + region.region());
+          return Optional.of("partition " + partition + " of " + region.region());
         }
       }
     }
     return receivers.isEmpty() ? Optional.of("a region that is not failed over") : Optional.empty();
+  }
+
+  /** With the children of splits that the global directory has not heard of yet. */
+  private static Set<Integer> partitions(Layout layout, List<ReplicaStatus> replicas) {
+    Set<Integer> ids = new TreeSet<>();
+    layout.partitions().forEach(partition -> ids.add(partition.id()));
+    replicas.stream()
+        .map(ReplicaStatus::partition)
+        .filter(id -> id >= layout.entries().size())
+        .forEach(ids::add);
+    return ids;
   }
 }

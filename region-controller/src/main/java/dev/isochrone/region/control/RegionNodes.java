@@ -14,6 +14,7 @@ import dev.isochrone.region.directory.CommandResult;
 import dev.isochrone.region.directory.DiskName;
 import dev.isochrone.region.directory.InstanceId;
 import dev.isochrone.region.directory.NodeReplacement;
+import dev.isochrone.region.directory.PartitionMerges;
 import dev.isochrone.region.directory.PartitionSplits;
 import dev.isochrone.region.directory.RegionDirectoryCommand;
 import dev.isochrone.region.directory.RegionDirectoryCommand.StartMove;
@@ -22,6 +23,7 @@ import dev.isochrone.region.directory.RegisteredNode;
 import dev.isochrone.region.directory.Upkeep;
 import dev.isochrone.region.store.ReplicatedDirectory;
 import dev.isochrone.wire.cluster.NodeReport;
+import dev.isochrone.wire.cluster.PartitionMerge;
 import dev.isochrone.wire.cluster.PartitionSplit;
 import dev.isochrone.wire.cluster.ReplicaMove;
 import java.time.Duration;
@@ -335,13 +337,29 @@ public final class RegionNodes {
    */
   public CompletableFuture<Outcome<PartitionSplit>> split(
       ClusterId cluster, RegionDirectoryCommand.SplitPartition command, boolean isDryRun) {
-    CompletableFuture<Outcome<RegionDirectoryState>> after =
-        isDryRun
-            ? confirm(cluster)
-                .thenApply(now -> now.fold(state -> tryOut(state, command), Outcome::refused))
-            : change(cluster, command);
-    return after.thenApply(
-        outcome -> outcome.map(state -> PartitionSplits.find(state, command).orElseThrow()));
+    return change(cluster, command, isDryRun)
+        .thenApply(
+            outcome -> outcome.map(state -> PartitionSplits.find(state, command).orElseThrow()));
+  }
+
+  /**
+   * Merges a partition, or returns how far its merge has come.
+   *
+   * @param isDryRun changes nothing
+   */
+  public CompletableFuture<Outcome<PartitionMerge>> merge(
+      ClusterId cluster, RegionDirectoryCommand.MergePartition command, boolean isDryRun) {
+    return change(cluster, command, isDryRun)
+        .thenApply(
+            outcome -> outcome.map(state -> PartitionMerges.find(state, command).orElseThrow()));
+  }
+
+  private CompletableFuture<Outcome<RegionDirectoryState>> change(
+      ClusterId cluster, RegionDirectoryCommand command, boolean isDryRun) {
+    return isDryRun
+        ? confirm(cluster)
+            .thenApply(now -> now.fold(state -> tryOut(state, command), Outcome::refused))
+        : change(cluster, command);
   }
 
   private Outcome<RegionDirectoryState> tryOut(

@@ -15,8 +15,10 @@ import dev.isochrone.wire.cluster.ReplicaStatus;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Function;
@@ -55,6 +57,14 @@ record RemovalSurvey(Directory directory, RegionEntry departing, List<NodeStatus
                 RefusalCode.REGION_BUSY,
                 "no node of %s answers. Start them; if the region is lost for good, use 'isochrone region forget %s --lost'"
                     .formatted(region.region(), region.region())));
+      } else if (directory.overrides().versions().failovers().containsKey(region.region())
+          && !region.equals(departing)) {
+        // Its late writes could reach the next home of its rows before that knows of them.
+        return Optional.of(
+            Refusal.of(
+                RefusalCode.REGION_BUSY,
+                "the failover of %s has not ended yet. See 'isochrone status', and try again"
+                    .formatted(region.region())));
       }
       for (PartitionEntry partition : region.layout().partitions()) {
         Optional<String> problem = findProblem(region, partition);
@@ -174,14 +184,14 @@ record RemovalSurvey(Directory directory, RegionEntry departing, List<NodeStatus
   }
 
   private HlcTimestamp frontierOfReplica(ReplicaStatus replica) {
-    List<HlcTimestamp> frontiers =
-        replica.arrived().stream()
-            .filter(arrived -> arrived.origin().origin().equals(departing.origin()))
-            .map(ReplicaStatus.Arrived::frontier)
-            .toList();
-    return frontiers.size() < departing.layout().partitions().size()
-        ? HlcTimestamp.MIN
-        : Collections.min(frontiers);
+    Map<Integer, HlcTimestamp> frontiers = new HashMap<>();
+    replica.arrived().stream()
+        .filter(arrived -> arrived.origin().origin().equals(departing.origin()))
+        .forEach(arrived -> frontiers.put(arrived.origin().partition(), arrived.frontier()));
+    return departing.layout().partitions().stream()
+            .allMatch(each -> frontiers.containsKey(each.id()))
+        ? Collections.min(frontiers.values())
+        : HlcTimestamp.MIN;
   }
 
   /** One replica of each partition; none if a partition did not answer. */

@@ -24,7 +24,7 @@ final class LogMoves {
   private LogMoves() {}
 
   static CommandResult<RegionDirectoryState> start(
-      RegionDirectoryState state, RegionDirectoryCommand.StartMove command) {
+      RegionDirectoryState state, RegionDirectoryCommand.StartMove command, boolean isForMerge) {
     Optional<PartitionEntry> first =
         state.layout().flatMap(layout -> layout.sharing(command.log()).stream().findFirst());
     if (first.isEmpty()) {
@@ -50,7 +50,7 @@ final class LogMoves {
             .flatMap(List::stream)
             .toList();
     SortedMap<Integer, Move> moves = new TreeMap<>(state.moves());
-    moves.put(command.log(), new Move(state.version() + 1, command.to(), hosts));
+    moves.put(command.log(), new Move(state.version() + 1, command.to(), hosts, isForMerge));
     return CommandResult.done(changed(state, state.layout(), state.logs(), moves));
   }
 
@@ -78,8 +78,15 @@ final class LogMoves {
     }
     SortedMap<Integer, Move> moves = new TreeMap<>(state.moves());
     moves.remove(command.log());
-    Layout layout = state.layout().orElseThrow().moved(command.log(), move.to());
-    return changed(state, Optional.of(layout), withoutFormer(state, command.log(), move), moves);
+    Layout before = state.layout().orElseThrow();
+    List<NodeId> nodes = before.partition(command.log()).isMerging() ? List.of() : move.to();
+    RegionDirectoryState ended =
+        changed(
+            state,
+            Optional.of(before.moved(command.log(), nodes)),
+            withoutFormer(state, command.log(), nodes),
+            moves);
+    return move.isForMerge() ? PartitionMerges.continueAfterMove(ended, command.log()) : ended;
   }
 
   static CommandResult<RegionDirectoryState> divide(
@@ -117,7 +124,7 @@ final class LogMoves {
 
   /** The nodes that no longer have the log delete theirs, so its end must not be expected there. */
   private static SortedMap<NodeId, SortedMap<Integer, LogPosition>> withoutFormer(
-      RegionDirectoryState state, int log, Move move) {
+      RegionDirectoryState state, int log, List<NodeId> nodes) {
     Set<Integer> moved =
         state.layout().orElseThrow().sharing(log).stream()
             .map(PartitionEntry::id)
@@ -128,7 +135,7 @@ final class LogMoves {
         .forEach(
             (node, positions) -> {
               SortedMap<Integer, LogPosition> kept = new TreeMap<>(positions);
-              if (!move.to().contains(node)) {
+              if (!nodes.contains(node)) {
                 kept.keySet().removeAll(moved);
               }
               logs.put(node, kept);

@@ -9,12 +9,17 @@ import dev.isochrone.region.directory.RegionDirectoryCommand.SplitPartition;
 import dev.isochrone.wire.cluster.PartitionSplit;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
 /** Splits partitions: docs/adr/0038. Pure functions, with the same result on each member. */
 public final class PartitionSplits {
+  static final String BUSY =
+      "a partition of the region is being moved, split or merged; repeat the request when"
+          + " 'isochrone node list' shows its end";
+
   private PartitionSplits() {}
 
   /**
@@ -31,52 +36,68 @@ public final class PartitionSplits {
       return CommandResult.refused(state, RefusalCode.INVALID_REQUEST, problem.get());
     }
     Layout layout = halve(state.layout().orElseThrow(), command.partition());
-    PartitionEntry parent = layout.partitions().get(command.partition());
-    Move inPlace = new Move(state.version() + 1, parent.replicas(), parent.replicas());
-    SortedMap<Integer, Move> moves = new TreeMap<>();
-    moves.put(parent.log(), inPlace);
-    moves.put(layout.partitions().size() - 1, inPlace);
+    PartitionEntry parent = layout.partition(command.partition());
+    SortedMap<Integer, Move> moves =
+        inPlace(state.version() + 1, parent, layout.entries().size() - 1);
     return CommandResult.done(LogMoves.changed(state, Optional.of(layout), state.logs(), moves));
+  }
+
+  /** Moves that keep the logs of a partition and its child on the nodes that they are on. */
+  static SortedMap<Integer, Move> inPlace(long version, PartitionEntry parent, int child) {
+    Move move = new Move(version, parent.replicas(), parent.replicas());
+    return new TreeMap<>(Map.of(parent.log(), move, child, move));
   }
 
   /** The split that the command has made; empty if it has made none. */
   public static Optional<PartitionSplit> find(RegionDirectoryState state, SplitPartition command) {
-    List<PartitionEntry> partitions = state.layout().map(Layout::partitions).orElse(List.of());
-    // Each version since then has added one partition.
-    long added = state.layout().map(Layout::version).orElse(0L) - command.layoutVersion();
-    if (added < 1 || added >= partitions.size()) {
-      return Optional.empty();
-    }
-    PartitionEntry child = partitions.get(partitions.size() - (int) added);
-    if (!child.isChild() || child.parent() != command.partition()) {
-      return Optional.empty();
-    }
-    boolean isUnderWay =
-        added == 1
-            && (state.moves().containsKey(child.log())
-                || state.moves().containsKey(partitions.get(child.parent()).log()));
-    return Optional.of(
-        new PartitionSplit(
-            command.layoutVersion(), child.parent(), child.id(), child.slots(), !isUnderWay));
+    Optional<PartitionEntry> made =
+        state.layout().stream()
+            .flatMap(layout -> layout.entries().stream())
+            .filter(PartitionEntry::isChild)
+            .skip(command.number() - 1)
+            .findFirst()
+            .filter(child -> child.parent() == command.partition());
+    return made.map(
+        child ->
+            new PartitionSplit(
+                command.number(),
+                child.parent(),
+                child.id(),
+                child.slots(),
+                !isUnderWay(state, child)));
+  }
+
+  private static boolean isUnderWay(RegionDirectoryState state, PartitionEntry child) {
+    Layout layout = state.layout().orElseThrow();
+    return child.id() == layout.entries().size() - 1
+        && !child.slots().isEmpty()
+        && (state.moves().containsKey(child.log())
+            || state.moves().containsKey(layout.partition(child.parent()).log()));
   }
 
   private static Optional<String> findProblem(RegionDirectoryState state, SplitPartition command) {
-    List<PartitionEntry> partitions = state.layout().map(Layout::partitions).orElse(List.of());
     int id = command.partition();
-    if (id >= partitions.size()) {
-      return Optional.of("there is no partition " + id + "; see 'isochrone partition list'");
-    } else if (state.layout().orElseThrow().version() != command.layoutVersion()) {
+    if (state.layout().filter(layout -> layout.contains(id)).isEmpty()) {
+      return Optional.of(missing(id));
+    }
+    Layout layout = state.layout().orElseThrow();
+    if (layout.nextSplit() != command.number()) {
       return Optional.of("another partition was split meanwhile; repeat the request");
     } else if (!state.moves().isEmpty()) {
+      return Optional.of(BUSY);
+    } else if (layout.entries().size() >= RegionTopology.PARTITIONS_MAX) {
       return Optional.of(
-          "a partition of the region is being moved or split; repeat the request when"
-              + " 'isochrone node list' shows its end");
-    } else if (partitions.size() >= RegionTopology.PARTITIONS_MAX) {
-      return Optional.of("a region has at most " + RegionTopology.PARTITIONS_MAX + " partitions");
+          "a region has at most "
+              + RegionTopology.PARTITIONS_MAX
+              + " partitions, merged ones included");
     }
-    return count(partitions.get(id).slots()) < 2
+    return count(layout.partition(id).slots()) < 2
         ? Optional.of("partition " + id + " has a single slot, which can't be split")
         : Optional.empty();
+  }
+
+  static String missing(int partition) {
+    return "there is no partition " + partition + "; see 'isochrone partition list'";
   }
 
   private static int count(List<SlotRange> slots) {
@@ -84,7 +105,7 @@ public final class PartitionSplits {
   }
 
   private static Layout halve(Layout layout, int id) {
-    PartitionEntry parent = layout.partitions().get(id);
+    PartitionEntry parent = layout.partition(id);
     List<SlotRange> kept = new ArrayList<>();
     List<SlotRange> given = new ArrayList<>();
     int toKeep = (count(parent.slots()) + 1) / 2;
@@ -98,10 +119,9 @@ public final class PartitionSplits {
         given.add(new SlotRange(range.first() + keeping, range.last()));
       }
     }
-    List<PartitionEntry> partitions = new ArrayList<>(layout.partitions());
+    List<PartitionEntry> partitions = new ArrayList<>(layout.entries());
     int child = partitions.size();
-    partitions.set(
-        id, new PartitionEntry(id, kept, parent.replicas(), parent.log(), parent.parent()));
+    partitions.set(id, parent.withSlots(kept));
     partitions.add(new PartitionEntry(child, given, parent.replicas(), child, id));
     return new Layout(layout.version() + 1, partitions);
   }

@@ -78,13 +78,26 @@ public sealed interface RegionDirectoryCommand {
    * Gives the upper half of a partition's slots to a new partition: docs/adr/0038. Refused while a
    * log moves or splits. Controllers of the first release can't read this command.
    *
-   * @param layoutVersion the version of the layout that is split, so that a repetition does nothing
+   * @param number counts the region's splits from 1, so that a repetition does nothing
    */
-  record SplitPartition(int partition, long layoutVersion) implements RegionDirectoryCommand {
+  record SplitPartition(int partition, long number) implements RegionDirectoryCommand {
     public SplitPartition {
-      if (partition < 0 || layoutVersion < 1) {
+      if (partition < 0 || number < 1) {
         throw new IllegalArgumentException(
-            "there is no partition " + partition + " in layout " + layoutVersion);
+            "there is no partition " + partition + " for split " + number);
+      }
+    }
+  }
+
+  /**
+   * Returns a child's slots to its nearest ancestor: docs/adr/0040. The child's log first moves to
+   * that one's nodes. Refused while another log moves. Controllers of the first release can't read
+   * this command.
+   */
+  record MergePartition(int partition) implements RegionDirectoryCommand {
+    public MergePartition {
+      if (partition < 0) {
+        throw new IllegalArgumentException("there is no partition " + partition);
       }
     }
   }

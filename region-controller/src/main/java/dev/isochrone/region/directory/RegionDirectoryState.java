@@ -85,11 +85,13 @@ public record RegionDirectoryState(
     } else if (command instanceof RegionDirectoryCommand.RecordLogs record) {
       return CommandResult.done(record(record.logs()));
     } else if (command instanceof RegionDirectoryCommand.StartMove start) {
-      return LogMoves.start(this, start);
+      return LogMoves.start(this, start, /* isForMerge= */ false);
     } else if (command instanceof RegionDirectoryCommand.DivideLog divide) {
       return LogMoves.divide(this, divide);
     } else if (command instanceof RegionDirectoryCommand.SplitPartition split) {
       return PartitionSplits.split(this, split);
+    } else if (command instanceof RegionDirectoryCommand.MergePartition merge) {
+      return PartitionMerges.merge(this, merge);
     } else if (command instanceof RegionDirectoryCommand.EndMove end) {
       return CommandResult.done(LogMoves.end(this, end));
     } else if (command instanceof RegionDirectoryCommand.RemoveNode remove) {

@@ -95,7 +95,7 @@ public record Upkeep(Optional<RegionDirectoryCommand> step, List<String> notes) 
                   notes.add(
                       partitions(log)
                           + (move.hosts().equals(move.to())
-                              ? " take part in a split"
+                              ? " take part in a split or merge"
                               : " move to " + names(new TreeSet<>(move.to())))));
       Set<NodeId> storing =
           region.nodes().keySet().stream()

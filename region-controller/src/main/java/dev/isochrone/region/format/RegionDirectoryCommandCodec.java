@@ -34,6 +34,10 @@ public final class RegionDirectoryCommandCodec implements Codec<RegionDirectoryC
   private static final int SET_LEAVING = 9;
   private static final int DIVIDE_LOG = 10;
   private static final int SPLIT_PARTITION = 11;
+  private static final int MERGE_PARTITION = 12;
+
+  /** In the number of a log that moves. */
+  private static final int FOR_MERGE = 1 << 30;
 
   @Override
   public Bytes encode(RegionDirectoryCommand command) {
@@ -56,7 +60,9 @@ public final class RegionDirectoryCommandCodec implements Codec<RegionDirectoryC
       out.u8(DIVIDE_LOG).u32(divide.log());
       CodecSupport.<Integer>list(out, divide.partitions(), ByteWriter::u32);
     } else if (command instanceof RegionDirectoryCommand.SplitPartition split) {
-      out.u8(SPLIT_PARTITION).u32(split.partition()).u64(split.layoutVersion());
+      out.u8(SPLIT_PARTITION).u32(split.partition()).u64(split.number());
+    } else if (command instanceof RegionDirectoryCommand.MergePartition merge) {
+      out.u8(MERGE_PARTITION).u32(merge.partition());
     } else if (command instanceof RegionDirectoryCommand.SetLeaving set) {
       out.u8(SET_LEAVING).string(set.node().name()).u8(set.isLeaving() ? 1 : 0);
     } else if (command instanceof RegionDirectoryCommand.Restore restore) {
@@ -93,7 +99,9 @@ public final class RegionDirectoryCommandCodec implements Codec<RegionDirectoryC
                       .keySet()));
       case SPLIT_PARTITION ->
           new RegionDirectoryCommand.SplitPartition(
-              in.nonNegativeInt("partition"), in.nonNegativeLong("layout version"));
+              in.nonNegativeInt("partition"), in.nonNegativeLong("number of the split"));
+      case MERGE_PARTITION ->
+          new RegionDirectoryCommand.MergePartition(in.nonNegativeInt("partition"));
       case SET_LEAVING ->
           new RegionDirectoryCommand.SetLeaving(new NodeId(in.string()), CodecSupport.flag(in));
       case RESTORE -> new RegionDirectoryCommand.Restore(new RegionStateCodec().decode(in.bytes()));
@@ -145,17 +153,25 @@ public final class RegionDirectoryCommandCodec implements Codec<RegionDirectoryC
     out.varint(moves.size());
     moves.forEach(
         (log, move) -> {
-          out.u32(log).u64(move.version());
+          out.u32(log | (move.isForMerge() ? FOR_MERGE : 0)).u64(move.version());
           nodes(out, move.to());
           nodes(out, move.hosts());
         });
   }
 
   static SortedMap<Integer, Move> moves(ByteReader in) throws FormatException {
-    return positions(
-        in,
-        from -> from.nonNegativeInt("log"),
-        from -> new Move(from.nonNegativeLong("version"), nodes(from), nodes(from)));
+    SortedMap<Integer, Move> moves = new TreeMap<>();
+    CodecSupport.map(
+            in, RegionDirectoryCommandCodec::move, (Map.Entry<Integer, Move> e) -> e.getKey())
+        .forEach((log, entry) -> moves.put(log, entry.getValue()));
+    return moves;
+  }
+
+  private static Map.Entry<Integer, Move> move(ByteReader in) throws FormatException {
+    int log = in.nonNegativeInt("log");
+    return Map.entry(
+        log & ~FOR_MERGE,
+        new Move(in.nonNegativeLong("version"), nodes(in), nodes(in), (log & FOR_MERGE) != 0));
   }
 
   static void nodes(ByteWriter out, Collection<NodeId> nodes) {

@@ -120,7 +120,7 @@ final class TopologyCodecs {
 
   static void layout(ByteWriter out, Layout layout) {
     out.u64(layout.version());
-    partitions(out, layout.partitions());
+    partitions(out, layout.entries());
   }
 
   static Layout layout(ByteReader in) throws FormatException {

@@ -23,6 +23,7 @@ import dev.isochrone.api.internal.v1.InitRequest;
 import dev.isochrone.api.internal.v1.JoinAnswer;
 import dev.isochrone.api.internal.v1.JoinRequest;
 import dev.isochrone.api.internal.v1.ListNodesRequest;
+import dev.isochrone.api.internal.v1.MergePartitionRequest;
 import dev.isochrone.api.internal.v1.MirrorAnswer;
 import dev.isochrone.api.internal.v1.MirrorRequest;
 import dev.isochrone.api.internal.v1.PendingRemovalsRequest;
@@ -43,6 +44,7 @@ import dev.isochrone.api.internal.v1.SubmitRequest;
 import dev.isochrone.api.internal.v1.TableAnswer;
 import dev.isochrone.api.v1.FinalizeUpgradeAnswer;
 import dev.isochrone.api.v1.ListRemovalsAnswer;
+import dev.isochrone.api.v1.MergeAnswer;
 import dev.isochrone.api.v1.MovesAnswer;
 import dev.isochrone.api.v1.NodesAnswer;
 import dev.isochrone.api.v1.RemoveAnswer;
@@ -201,6 +203,11 @@ public final class DirectoriesService extends DirectoriesGrpc.DirectoriesImplBas
   @Override
   public void splitPartition(SplitPartitionRequest request, StreamObserver<SplitAnswer> observer) {
     nodes.split(request, observer);
+  }
+
+  @Override
+  public void mergePartition(MergePartitionRequest request, StreamObserver<MergeAnswer> observer) {
+    nodes.merge(request, observer);
   }
 
   @Override

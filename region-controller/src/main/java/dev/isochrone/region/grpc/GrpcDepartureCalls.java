@@ -70,7 +70,7 @@ public final class GrpcDepartureCalls implements DepartureCalls {
             .setOrigin(partition.origin().number())
             .setPartition(partition.partition())
             .setPartitions(
-                directory.origin(partition.origin()).orElseThrow().layout().partitions().size())
+                directory.origin(partition.origin()).orElseThrow().layout().entries().size())
             .setHandsOver(!directory.copyPlan().byTable().isEmpty());
     directory.departures().stream()
         .filter(Departure::isPending)
@@ -90,7 +90,7 @@ public final class GrpcDepartureCalls implements DepartureCalls {
 
   private ControllerClient replicas(Directory directory, OriginPartition partition) {
     RegionEntry region = directory.origin(partition.origin()).orElseThrow();
-    List<NodeId> replicas = region.layout().partitions().get(partition.partition()).replicas();
+    List<NodeId> replicas = region.layout().partition(partition.partition()).replicas();
     List<Address> addresses =
         region.nodes().values().stream()
             .filter(node -> replicas.contains(node.id()))

@@ -6,6 +6,7 @@ import static dev.isochrone.region.grpc.DirectoriesService.respond;
 import dev.isochrone.api.internal.v1.EndMoveAnswer;
 import dev.isochrone.api.internal.v1.EndMoveRequest;
 import dev.isochrone.api.internal.v1.ListNodesRequest;
+import dev.isochrone.api.internal.v1.MergePartitionRequest;
 import dev.isochrone.api.internal.v1.RegisterNodeAnswer;
 import dev.isochrone.api.internal.v1.RegisterNodeRequest;
 import dev.isochrone.api.internal.v1.RemoveNodeRequest;
@@ -15,6 +16,8 @@ import dev.isochrone.api.internal.v1.ReportLogsRequest;
 import dev.isochrone.api.internal.v1.SplitPartitionRequest;
 import dev.isochrone.api.internal.v1.StartMoveAnswer;
 import dev.isochrone.api.internal.v1.StartMoveRequest;
+import dev.isochrone.api.v1.MergeAnswer;
+import dev.isochrone.api.v1.MergeRequest;
 import dev.isochrone.api.v1.MovesAnswer;
 import dev.isochrone.api.v1.NodesAnswer;
 import dev.isochrone.api.v1.RemoveAnswer;
@@ -157,8 +160,27 @@ record NodeRequests(ControlPlane controlPlane, Supplier<Optional<Instant>> certi
                             .construct(
                                 () ->
                                     new RegionDirectoryCommand.SplitPartition(
-                                        split.getPartition(), split.getLayoutVersion())),
+                                        split.getPartition(), split.getNumber())),
                         split.getDryRun())),
+        SplitWire::toProto);
+  }
+
+  void merge(MergePartitionRequest request, StreamObserver<MergeAnswer> observer) {
+    MergeRequest merge = request.getMerge();
+    respond(
+        observer,
+        execute(
+            () ->
+                controlPlane
+                    .nodes()
+                    .merge(
+                        DirectoriesWire.cluster(request.getClusterId()),
+                        FieldPath.of("partition")
+                            .construct(
+                                () ->
+                                    new RegionDirectoryCommand.MergePartition(
+                                        merge.getPartition())),
+                        merge.getDryRun())),
         SplitWire::toProto);
   }
 

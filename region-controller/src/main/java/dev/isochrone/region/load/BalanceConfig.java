@@ -8,7 +8,8 @@ import java.time.Duration;
  * @param after for how long a step must have been worthwhile, which is also the least time between
  *     two steps; zero: never
  * @param requestsPerSecondMin a node or partition that serves fewer is left alone
- * @param maySplit whether busy partitions are split. That pauses rows, and can't be undone
+ * @param maySplit whether busy partitions are split. That pauses rows, and only an operator undoes
+ *     it
  */
 public record BalanceConfig(Duration after, int requestsPerSecondMin, boolean maySplit) {
   public static final BalanceConfig DEFAULT =

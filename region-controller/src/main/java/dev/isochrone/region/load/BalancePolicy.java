@@ -50,7 +50,7 @@ public final class BalancePolicy {
   public record Transfer(int log, NodeId from, NodeId to, OptionalInt inExchange) implements Step {}
 
   /** Half of a partition's slots go to a new one. */
-  public record Split(int partition, long layoutVersion) implements Step {}
+  public record Split(int partition, long number) implements Step {}
 
   /**
    * The result of a round.
@@ -170,7 +170,7 @@ public final class BalancePolicy {
       } else if (!isHalved(partition, parts)) {
         notes.add(uneven + ". A few keys cause that, so it is not split; see 'isochrone hot'");
       } else if (config.maySplit()) {
-        splits.add(Map.entry(new Split(partition.id(), load.layout().version()), requests));
+        splits.add(Map.entry(new Split(partition.id(), load.layout().nextSplit()), requests));
       } else {
         notes.add(uneven + ". 'isochrone partition split' would help");
       }

@@ -71,7 +71,7 @@ record RegionLoad(
   }
 
   private double ofLog(int log, NodeId node) {
-    List<PartitionEntry> all = layout.partitions();
+    List<PartitionEntry> all = layout.entries();
     return sum(
         report(nodes, node).partitions().stream()
             .filter(load -> load.partition() < all.size() && all.get(load.partition()).log() == log)
@@ -92,7 +92,7 @@ record RegionLoad(
   }
 
   List<NodeId> replicas(int log) {
-    return layout.partitions().get(log).replicas();
+    return layout.partition(log).replicas();
   }
 
   static double sum(List<PartitionLoad> loads) {

@@ -40,6 +40,14 @@ class FailoverEnderTest {
   }
 
   @Test
+  void findObstacle_childThatTheDirectoryLacks_waitsForIt() {
+    NodeStatus eu = node(EU, replica(0, VERSION), replica(1, VERSION), replica(2, VERSION - 1));
+
+    assertThat(obstacle(Map.of(ASIA, VERSION, US, VERSION - 1), eu))
+        .contains("partition 2 of eu-west");
+  }
+
+  @Test
   void findObstacle_anotherRegionIsFailedOver_doesNotWaitForIt() {
     NodeStatus eu = node(EU, replica(0, VERSION), replica(1, VERSION));
 

@@ -10,6 +10,7 @@ import dev.isochrone.model.Origin;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.row.OriginPartition;
+import dev.isochrone.model.table.HomeVersions;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.CopyPlan;
@@ -74,7 +75,21 @@ class RemovalSurveyTest {
         .contains("partition 0 of eu-west has no leader");
   }
 
+  @Test
+  void checkHealthy_anotherRegionIsFailedOver_waitsForTheEnd() {
+    HomeOverrides homes =
+        new HomeOverrides(
+            Bytes.EMPTY, new TreeMap<>(), new HomeVersions(3, new TreeMap<>(Map.of(EU, 3))));
+
+    assertThat(survey(homes, node(EU, replica(0))).checkHealthy().orElseThrow().message())
+        .contains("the failover of eu-west has not ended");
+  }
+
   private static RemovalSurvey survey(NodeStatus... nodes) {
+    return survey(HomeOverrides.NONE, nodes);
+  }
+
+  private static RemovalSurvey survey(HomeOverrides homes, NodeStatus... nodes) {
     TableSpec table = Places.pinned("rows", ASIA);
     return new RemovalSurvey(
         new Directory(
@@ -83,7 +98,7 @@ class RemovalSurveyTest {
             new TreeMap<>(Map.of(EU, region(EU, 1), US, region(US, 2), ASIA, LOST)),
             new TreeMap<>(Map.of(table.name(), table)),
             new TreeMap<>(),
-            HomeOverrides.NONE,
+            homes,
             table.id(),
             List.of(new Departure(ASIA, LOST.origin(), Departure.Stage.LOST, HlcTimestamp.MIN)),
             Set.of(),

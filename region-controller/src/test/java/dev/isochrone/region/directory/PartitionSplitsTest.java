@@ -45,7 +45,7 @@ class PartitionSplitsTest {
   void split_whileAnotherIsUnderWayOrByAnOlderLayout_isRefused() {
     RegionDirectoryState begun = placed.apply(FIRST).state();
 
-    assertThat(refusal(begun, new SplitPartition(0, 2))).contains("being moved or split");
+    assertThat(refusal(begun, new SplitPartition(0, 2))).contains("being moved, split or merged");
     assertThat(refusal(ended(begun), new SplitPartition(0, 1))).contains("split meanwhile");
   }
 
@@ -60,7 +60,7 @@ class PartitionSplitsTest {
     assertThat(refusal(state, new SplitPartition(0, version))).contains("single slot");
   }
 
-  private static RegionDirectoryState ended(RegionDirectoryState begun) {
+  static RegionDirectoryState ended(RegionDirectoryState begun) {
     assertThat(begun.moves()).hasSize(2);
     RegionDirectoryState state = begun;
     for (int log : begun.moves().keySet()) {

@@ -285,6 +285,7 @@ class DirectoryGoldenTest {
         codec,
         new RegionDirectoryCommand.DivideLog(0, new TreeSet<>(List.of(2, 3))));
     require("region-split-partition", codec, new RegionDirectoryCommand.SplitPartition(2, 3));
+    require("region-merge-partition", codec, new RegionDirectoryCommand.MergePartition(3));
     PartitionEntry child =
         new PartitionEntry(3, List.of(new SlotRange(4, 7)), List.of(new NodeId("a")), 3, 2);
     require("region-place-child", codec, new RegionDirectoryCommand.Place(List.of(child)));

@@ -108,7 +108,7 @@ public final class ComparisonHandler {
     if (!query.home().equals(home.region())) {
       return invalid("home_region: this node is in " + home.region());
     }
-    if (query.partition() >= home.layout().partitions().size()) {
+    if (!home.layout().contains(query.partition())) {
       return invalid("partition: " + home.region() + " has no partition " + query.partition());
     }
     Optional<RegionEntry> copy = context.gateway().directory().region(query.copy());
@@ -121,7 +121,7 @@ public final class ComparisonHandler {
     }
     Optional<String> interruption =
         leader.get().splitPlan().isUnderWay(leader.get().metadata())
-            ? Optional.of("the partition is being split")
+            ? Optional.of("the partition is being split or merged")
             : interruption(query);
     return interruption.isPresent()
         ? CompletableFuture.completedFuture(Outcome.done(ComparedRows.starved(interruption.get())))
@@ -187,7 +187,7 @@ public final class ComparisonHandler {
     CopyComparison comparison =
         new CopyComparison(
             new StoredRows(replica.store(), scope), () -> due.isExpired() || threads.isClosed());
-    PartitionEntry partition = home.layout().partitions().get(query.partition());
+    PartitionEntry partition = home.layout().partition(query.partition());
     List<CopySpan> spans = CopySpan.all(directory, home.region(), partition, copy);
     try {
       for (CopySpan next : spans) {

@@ -18,7 +18,6 @@ import dev.isochrone.zone.store.PartitionStore;
 import dev.isochrone.zone.store.kv.StoreException;
 import dev.isochrone.zone.store.memory.StoreSnapshot;
 import dev.isochrone.zone.store.record.ActiveRule;
-import dev.isochrone.zone.store.record.Cursor;
 import dev.isochrone.zone.store.record.KeyedRow;
 import dev.isochrone.zone.store.record.PartitionMetadata;
 import java.util.ArrayList;
@@ -138,9 +137,7 @@ public final class StoredRows implements RowSource {
     OriginPartition origin = scope.origin();
     boolean isOwn =
         metadata.identity().filter(identity -> identity.self().equals(origin)).isPresent();
-    return isOwn
-        ? metadata.time().closed()
-        : metadata.tables().cursors().getOrDefault(origin, Cursor.NONE).frontier();
+    return isOwn ? metadata.time().closed() : OriginFrontier.ofRows(metadata, origin);
   }
 
   private <T> Outcome<T> read(StoredKeyRange range, Function<StoreSnapshot, T> reading) {

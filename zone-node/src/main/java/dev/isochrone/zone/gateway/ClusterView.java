@@ -251,6 +251,7 @@ public final class ClusterView {
 
   private List<ReplicaStatus.Arrived> arrivals(PartitionMetadata metadata) {
     return metadata.tables().cursors().entrySet().stream()
+        .filter(cursor -> !cursor.getValue().isMerged())
         .flatMap(
             cursor ->
                 regionOf(cursor.getKey().origin()).stream()

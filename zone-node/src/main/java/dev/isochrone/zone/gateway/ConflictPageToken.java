@@ -17,30 +17,35 @@ import java.util.Optional;
  *
  * @param partition the partition that is listed next
  * @param after the last record returned; empty at the start of the partition
+ * @param merges how many partitions had merged when the listing began
  */
-record ConflictPageToken(int partition, Optional<ConflictId> after) {
+record ConflictPageToken(int partition, Optional<ConflictId> after, int merges) {
   private static final int FORMAT = 1;
 
   /**
    * Decodes a token; an empty one starts a new listing. Refused with {@code INVALID_REQUEST} if it
-   * belongs to another table.
+   * belongs to another table, or if records have since moved to a partition that was listed before.
    */
   static ConflictPageToken decode(Bytes token, int table, Layout layout) throws RefusedException {
     if (token.isEmpty()) {
-      return new ConflictPageToken(0, Optional.empty());
+      return new ConflictPageToken(0, Optional.empty(), merges(layout));
     }
     try {
       ByteReader in = new ByteReader(token);
       in.checkFormat(FORMAT, "page token");
       int tableId = in.nonNegativeInt("table id");
-      int partition = in.nonNegativeInt("partition");
+      int merges = in.u16();
+      int partition = in.u16();
+      if (merges != merges(layout)) {
+        throw invalid("page_token: partitions have merged since the listing began; begin it again");
+      }
       Bytes last = in.rest();
       Optional<ConflictId> after =
           last.isEmpty() ? Optional.empty() : Optional.of(ConflictId.decode(last));
       if (tableId == table
-          && partition < layout.partitions().size()
+          && layout.contains(partition)
           && after.stream().allMatch(id -> id.key().tableId() == table)) {
-        return new ConflictPageToken(partition, after);
+        return new ConflictPageToken(partition, after, merges);
       }
     } catch (FormatException e) {
       throw invalid("page_token: " + e.getMessage());
@@ -49,13 +54,19 @@ record ConflictPageToken(int partition, Optional<ConflictId> after) {
   }
 
   ConflictPageToken continueAfter(ConflictId last) {
-    return new ConflictPageToken(partition, Optional.of(last));
+    return new ConflictPageToken(partition, Optional.of(last), merges);
   }
 
   Optional<ConflictPageToken> nextPartition(Layout layout) {
-    return partition + 1 < layout.partitions().size()
-        ? Optional.of(new ConflictPageToken(partition + 1, Optional.empty()))
-        : Optional.empty();
+    return layout.partitions().stream()
+        .filter(next -> next.id() > partition && !next.isMerging())
+        .findFirst()
+        .map(next -> new ConflictPageToken(next.id(), Optional.empty(), merges));
+  }
+
+  private static int merges(Layout layout) {
+    return (int)
+        layout.entries().stream().filter(entry -> entry.isMerging() || entry.isMerged()).count();
   }
 
   /**
@@ -67,7 +78,8 @@ record ConflictPageToken(int partition, Optional<ConflictId> after) {
     return new ByteWriter(64)
         .u8(FORMAT)
         .u32(table)
-        .u32(partition)
+        .u16(merges)
+        .u16(partition)
         .raw(after.map(ConflictId::encode).orElse(Bytes.EMPTY))
         .toBytes();
   }

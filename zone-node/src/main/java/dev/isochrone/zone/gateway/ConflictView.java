@@ -82,7 +82,7 @@ public final class ConflictView {
                 .map(
                     replica ->
                         new ReplicaConflicts(
-                            replica, localNode.region().layout().partitions().get(partition))));
+                            replica, localNode.region().layout().partition(partition))));
   }
 
   /**
@@ -207,7 +207,7 @@ public final class ConflictView {
   }
 
   private Optional<NodeEntry> replicaNode(int partition) {
-    PartitionEntry entry = layout().partitions().get(partition);
+    PartitionEntry entry = layout().partition(partition);
     return entry.replicas().stream()
         .flatMap(node -> Optional.ofNullable(localNode.region().nodes().get(node)).stream())
         .findFirst();

@@ -432,7 +432,8 @@ public final class Gateway {
   private Outcome<ReadAnswer> read(
       LocatedRow row, ReadRequest request, PartitionReplica replica, boolean confirmed) {
     Optional<Refusal> incomplete = firstCopy.checkRead(row, replica);
-    if (incomplete.isEmpty() && confirmed && locator.isLocal(row.home().region())) {
+    boolean isAtHome = confirmed && locator.isLocal(row.home().region());
+    if (incomplete.isEmpty() && isAtHome) {
       incomplete =
           row.checkOwned(replica)
               .or(() -> replicaStaleness.checkSession(row, request.header(), replica));
@@ -444,11 +445,13 @@ public final class Gateway {
     // Computed before the read: changes that arrive in between only make the row fresher than
     // reported.
     Optional<Duration> staleness = replicaStaleness.staleness(row, replica, confirmed);
-    return LocalRowReader.read(row.table(), row.place().key(), replica)
-        .map(
-            rowContent ->
-                rowContent.toAnswer(
-                    answers.header(row, request.header(), rowContent.version(), staleness)));
+    Outcome<LocalRowReader.RowContent> read =
+        isAtHome
+            ? LocalRowReader.readAtHome(row, replica)
+            : LocalRowReader.read(row.table(), row.place().key(), replica);
+    return read.map(
+        content ->
+            content.toAnswer(answers.header(row, request.header(), content.version(), staleness)));
   }
 
   /**

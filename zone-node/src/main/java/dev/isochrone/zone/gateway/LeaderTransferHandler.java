@@ -65,8 +65,9 @@ public final class LeaderTransferHandler {
       return invalid(
           "partition: "
               + order.region()
-              + " has the partitions 0 to "
-              + (localNode.region().layout().partitions().size() - 1));
+              + " has no partition "
+              + order.partition()
+              + "; see 'isochrone partition list'");
     } else if (!partition.get().replicas().contains(order.to())) {
       return invalid(
           "to_node: partition "

@@ -17,6 +17,7 @@ import dev.isochrone.model.row.RowVersion;
 import dev.isochrone.model.row.SiblingSet;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.zone.partition.DroppedTable;
+import dev.isochrone.zone.partition.HomeRefusals;
 import dev.isochrone.zone.partition.OwnSlots;
 import dev.isochrone.zone.partition.PartitionReplica;
 import java.util.ArrayList;
@@ -51,7 +52,8 @@ final class LocalRowReader {
    */
   static Outcome<RowContent> read(TableSpec table, StoredKey key, PartitionReplica replica) {
     Optional<Refusal> refusal =
-        DroppedTable.check(replica.metadata(), table.id()).or(() -> OwnSlots.checkBegun(replica));
+        DroppedTable.check(replica.metadata(), table.id())
+            .or(() -> OwnSlots.checkCopied(replica, key));
     if (refusal.isPresent()) {
       return Outcome.refused(refusal.get());
     }
@@ -70,6 +72,21 @@ final class LocalRowReader {
           Refusal.of(
               RefusalCode.CORRUPT, "the stored document is corrupt; read from another replica"));
     }
+  }
+
+  /**
+   * Reads for a strong read in the row's home, and refuses a version of a later home. A region that
+   * was failed over can get such versions before its directory tells it.
+   */
+  static Outcome<RowContent> readAtHome(LocatedRow row, PartitionReplica leader) {
+    Outcome<RowContent> read = read(row.table(), row.place().key(), leader);
+    boolean hasMoved =
+        read instanceof Outcome.Done<RowContent> done
+            && done.value()
+                .version()
+                .filter(found -> found.homeEpoch() > row.home().epoch())
+                .isPresent();
+    return hasMoved ? Outcome.refused(HomeRefusals.ROUTED_BEFORE_FREEZE) : read;
   }
 
   private static RowContent homedContent(Optional<RowVersion> version) throws FormatException {

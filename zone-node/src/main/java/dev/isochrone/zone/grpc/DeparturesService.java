@@ -122,8 +122,7 @@ public final class DeparturesService extends DeparturesGrpc.DeparturesImplBase {
     }
     int partition = request.getPartition();
     Layout layout = gateway.directory().region(region.region()).orElse(region).layout();
-    FieldPath.of("partition")
-        .require(partition >= 0 && partition < layout.partitions().size(), "unknown");
+    FieldPath.of("partition").require(layout.contains(partition), "unknown");
     return replicas
         .find(partition)
         .filter(PartitionReplica::isLeader)

@@ -59,7 +59,7 @@ public final class GrpcCopies implements RowSource {
             .setOriginPartition(scope.origin().partition())
             .setRemovedRegions(scope.removedRegions())
             .build();
-    List<NodeId> replicas = region.layout().partitions().get(partition).replicas();
+    List<NodeId> replicas = region.layout().partition(partition).replicas();
     this.nodes =
         region.nodes().values().stream().filter(node -> replicas.contains(node.id())).toList();
     this.channels = channels;

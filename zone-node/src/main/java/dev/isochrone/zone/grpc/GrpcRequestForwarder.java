@@ -124,7 +124,7 @@ public final class GrpcRequestForwarder implements RequestForwarder {
 
   private Stream<NodeEntry> otherReplicas(RegionEntry region, int partition) {
     // While a log moves, a node that is about to store it can already be the leader.
-    List<NodeId> hosts = region.hosts(region.layout().partitions().get(partition).log());
+    List<NodeId> hosts = region.hosts(region.layout().partition(partition).log());
     return region.nodes().values().stream()
         .filter(node -> !node.id().equals(self) && hosts.contains(node.id()));
   }

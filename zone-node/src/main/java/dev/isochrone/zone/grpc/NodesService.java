@@ -2,9 +2,12 @@ package dev.isochrone.zone.grpc;
 
 import dev.isochrone.api.internal.v1.DirectoriesGrpc;
 import dev.isochrone.api.internal.v1.ListNodesRequest;
+import dev.isochrone.api.internal.v1.MergePartitionRequest;
 import dev.isochrone.api.internal.v1.RemoveNodeRequest;
 import dev.isochrone.api.internal.v1.ReplaceNodeRequest;
 import dev.isochrone.api.internal.v1.SplitPartitionRequest;
+import dev.isochrone.api.v1.MergeAnswer;
+import dev.isochrone.api.v1.MergeRequest;
 import dev.isochrone.api.v1.MovesAnswer;
 import dev.isochrone.api.v1.MovesRequest;
 import dev.isochrone.api.v1.NodesAnswer;
@@ -85,6 +88,15 @@ public final class NodesService extends NodesGrpc.NodesImplBase {
     forwarder.forward(
         DirectoriesGrpc.getSplitPartitionMethod(),
         SplitPartitionRequest.newBuilder().setClusterId(cluster.hex()).setSplit(request).build(),
+        observer,
+        answer -> answer);
+  }
+
+  @Override
+  public void merge(MergeRequest request, StreamObserver<MergeAnswer> observer) {
+    forwarder.forward(
+        DirectoriesGrpc.getMergePartitionMethod(),
+        MergePartitionRequest.newBuilder().setClusterId(cluster.hex()).setMerge(request).build(),
         observer,
         answer -> answer);
   }

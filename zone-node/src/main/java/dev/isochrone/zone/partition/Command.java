@@ -133,8 +133,18 @@ public sealed interface Command {
     }
   }
 
-  /** Applies changes of a partition in another region. */
-  record Remote(ChangeBatch batch, LateChanges late) implements Command {
+  /**
+   * Applies changes of a partition in another region.
+   *
+   * @param layoutVersion of the layout by which the batch was split into parts; 0 is as good, as
+   *     long as no partition has merged
+   */
+  record Remote(ChangeBatch batch, LateChanges late, long layoutVersion) implements Command {
+    /** A batch in a region without splits. */
+    public Remote(ChangeBatch batch, LateChanges late) {
+      this(batch, late, 0);
+    }
+
     /** A batch in a cluster without a failover. */
     public Remote(ChangeBatch batch) {
       this(batch, LateChanges.NONE);

@@ -47,6 +47,7 @@ final class CommandCodec {
   private static final int CLASSIFIED_REMOTE = 33;
   private static final int SETTLE = 34;
   private static final int SPLIT = 35;
+  private static final int REMOTE_PART = 36;
 
   private static final Encoder ENCODER = new Encoder();
 
@@ -92,7 +93,8 @@ final class CommandCodec {
                     body.nonNegativeInt("home version"),
                     kind != FREEZE,
                     kind == FREEZE || body.remaining() == 0 ? 0 : body.nonNegativeInt("failover"));
-            case CLASSIFIED_REMOTE -> classifiedRemote(body);
+            case CLASSIFIED_REMOTE -> classifiedRemote(body, 0);
+            case REMOTE_PART -> classifiedRemote(body, body.nonNegativeLong("layout version"));
             case SETTLE -> settle(body);
             case SPLIT -> new Command.Split(SplitStepCodec.decode(body));
             default -> throw new FormatException(Problem.NEWER_FORMAT, "command of kind " + kind);
@@ -176,9 +178,10 @@ final class CommandCodec {
     return new Command.Remove(rows, conflicts);
   }
 
-  private static Command.Remote classifiedRemote(ByteReader in) throws FormatException {
+  private static Command.Remote classifiedRemote(ByteReader in, long layoutVersion)
+      throws FormatException {
     LateChanges late = LateChanges.read(in);
-    return new Command.Remote(ChangeBatchCodec.decode(in.rest()), late);
+    return new Command.Remote(ChangeBatchCodec.decode(in.rest()), late, layoutVersion);
   }
 
   private static Command.Settle settle(ByteReader in) throws FormatException {
@@ -224,6 +227,10 @@ final class CommandCodec {
     @Override
     public Bytes remote(Command.Remote remote) {
       Bytes batch = ChangeBatchCodec.encode(remote.batch());
+      if (remote.layoutVersion() > 0) {
+        ByteWriter body = new ByteWriter().u64(remote.layoutVersion());
+        return framed(REMOTE_PART, remote.late().write(body).raw(batch));
+      }
       return remote.late().equals(LateChanges.NONE)
           ? framed(REMOTE, new ByteWriter().raw(batch))
           : framed(CLASSIFIED_REMOTE, remote.late().write(new ByteWriter()).raw(batch));

@@ -81,6 +81,9 @@ public record DepartureFlush(List<Departure> departures, List<Peer> regions) {
     if (metadata.lineage().loss().isPresent()) {
       return metadata.lineage().loss().map(LossRefusal::of);
     }
+    if (metadata.identity().orElseThrow().isEmpty()) {
+      return Optional.of(notYet("it merges into another partition"));
+    }
     if (departures.stream().anyMatch(Departure::isSealed)
         && metadata.tables().departures().relayed().isPresent()) {
       return Optional.of(notYet("it still sends the last changes of the lost region"));

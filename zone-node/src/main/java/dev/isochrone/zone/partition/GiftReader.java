@@ -10,6 +10,7 @@ import dev.isochrone.model.row.ConflictId;
 import dev.isochrone.model.row.RowKey;
 import dev.isochrone.model.row.SiblingCodec;
 import dev.isochrone.placement.SlotRange;
+import dev.isochrone.zone.session.SessionRecord;
 import dev.isochrone.zone.store.kv.ColumnFamily;
 import dev.isochrone.zone.store.kv.KvChange;
 import dev.isochrone.zone.store.kv.KvEntry;
@@ -26,9 +27,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Reads what a parent's store has of its child, and makes the steps of the split from it. Every
- * replica of the parent finds the same rows, conflict records and changes, and sessions that know
- * all writes of these rows. Blocks on the disk.
+ * Reads what a store has of the slots that it gave away, and makes the steps of the split or merge
+ * from it. Every replica of the giver finds the same rows, conflict records and changes, and
+ * sessions that know all writes of these rows. Blocks on the disk.
  *
  * <p>A position is the index of a store in {@link #STORES}, and the least key that is not read yet.
  *
@@ -50,22 +51,30 @@ public record GiftReader(KvSnapshot store, SplitProgress.Gift gift) {
 
   private static final int EXAMINED_MAX = 20_000;
 
-  /** Entries of the child, and the position after them. */
+  /** Entries of the given slots, and the position after them. */
   private record Part(List<KvChange.Put> entries, Bytes upTo) {}
 
   /** A step of the parent, and the position from which to continue. */
   public record Removal(SplitStep.Release step, Bytes upTo) {}
 
   /**
-   * The child's next step.
+   * The next step of the partition that takes the slots.
    *
    * @throws StoreException the store is damaged
    */
   public SplitStep adopt(Bytes after) {
     Part part = read(after, STORES.size(), Integer.MAX_VALUE);
-    return part.entries().isEmpty() && index(part.upTo()) == STORES.size()
-        ? new SplitStep.Begin(after, gift)
-        : new SplitStep.Adopt(after, part.upTo(), part.entries());
+    if (part.entries().isEmpty() && index(part.upTo()) == STORES.size()) {
+      return gift.isMerge()
+          ? new SplitStep.Take(after, gift, sessionIds())
+          : new SplitStep.Begin(after, gift);
+    }
+    SplitStep.Adopt adopt = new SplitStep.Adopt(after, part.upTo(), part.entries());
+    return gift.isMerge() ? new SplitStep.Absorb(gift.from(), adopt) : adopt;
+  }
+
+  private List<Long> sessionIds() {
+    return SessionCodec.read(store).stream().map(SessionRecord::id).toList();
   }
 
   /**
@@ -133,16 +142,16 @@ public record GiftReader(KvSnapshot store, SplitProgress.Gift gift) {
     return new Part(taken, position(stores, Bytes.EMPTY));
   }
 
-  /** The next key that may be of the child; empty if this entry is. */
+  /** The next key that may be given; empty if this entry is. */
   private Optional<Bytes> skip(ColumnFamily family, KvEntry entry) throws FormatException {
     StoredKey key =
         family == ColumnFamily.ROWS
             ? RowKey.decode(entry.key()).key()
             : ConflictId.decode(entry.key()).key();
-    if (isOfChild(key)) {
+    if (isGiven(key)) {
       return Optional.empty();
     }
-    for (SlotRange range : gift.child().slots()) {
+    for (SlotRange range : gift.taker().slots()) {
       if (key.slot().filter(slot -> slot.number() < range.first()).isPresent()) {
         Slot first = new Slot(range.first());
         return Optional.of(StoredKeyRange.ofSlots(key.tableId(), first, first).from());
@@ -152,15 +161,15 @@ public record GiftReader(KvSnapshot store, SplitProgress.Gift gift) {
   }
 
   /** Rows without a slot stay with the parent. */
-  private boolean isOfChild(StoredKey key) {
-    return key.slot().isPresent() && gift.child().contains(key);
+  private boolean isGiven(StoredKey key) {
+    return key.slot().isPresent() && gift.taker().contains(key);
   }
 
-  /** Verifies an entry, and returns whether the child needs it. */
+  /** Verifies an entry, and returns whether the taker needs it. */
   private boolean verify(ColumnFamily family, KvEntry entry) throws FormatException {
     if (family == ColumnFamily.OUTBOX) {
       OutboxRecord record = OutboxCodec.read(entry);
-      return !record.isCopy() && isOfChild(record.change().key());
+      return !record.isCopy() && isGiven(record.change().key());
     }
     Object unused =
         switch (family) {

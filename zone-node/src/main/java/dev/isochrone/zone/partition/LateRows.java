@@ -15,7 +15,6 @@ import dev.isochrone.model.row.OriginPartition;
 import dev.isochrone.model.row.RecordCodec;
 import dev.isochrone.model.row.RowVersion;
 import dev.isochrone.zone.partition.LateChanges.Candidate;
-import dev.isochrone.zone.store.record.Cursor;
 import dev.isochrone.zone.store.record.PartitionMetadata;
 import dev.isochrone.zone.store.record.StoredRow;
 import java.util.ArrayList;
@@ -115,7 +114,7 @@ final class LateRows {
 
   private HlcTimestamp frontier(OriginPartition sender, Origin writer) {
     return sender.origin().equals(writer)
-        ? before.tables().cursors().getOrDefault(sender, Cursor.NONE).frontier()
+        ? OriginFrontier.ofRows(before, sender)
         : OriginFrontier.of(before, writer).frontier();
   }
 

@@ -13,6 +13,7 @@ import dev.isochrone.replication.PeerAckListener;
 import dev.isochrone.zone.store.record.Lineage;
 import dev.isochrone.zone.store.record.PartitionMetadata;
 import dev.isochrone.zone.store.record.PeerProgress;
+import dev.isochrone.zone.store.record.SplitProgress;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
@@ -166,11 +167,14 @@ public final class LinkedOutbox implements PeerAckListener {
     @Override
     public ChangeBatch.Source current(ChangeBatch.Source atStart) {
       PartitionMetadata metadata = replica.metadata();
-      int partitions = metadata.tables().split().partitions();
-      return partitions <= atStart.partitions()
+      SplitProgress split = metadata.tables().split();
+      return !split.hasHappened()
           ? atStart
           : new ChangeBatch.Source(
-              atStart.origin(), metadata.identity().orElseThrow().layoutVersion(), partitions);
+              atStart.origin(),
+              Math.max(atStart.layoutVersion(), metadata.identity().orElseThrow().layoutVersion()),
+              Math.max(atStart.partitions(), split.partitions()),
+              split.merged());
     }
 
     @Override
@@ -245,7 +249,13 @@ public final class LinkedOutbox implements PeerAckListener {
     /** The last sequence of the peer's copy; -1 if it gets none. */
     private long endOfCopy(PartitionMetadata metadata) {
       PeerProgress progress = metadata.tables().peers().get(peer);
-      return progress == null ? -1 : progress.copy().map(PeerProgress.Copy::end).orElse(-1L);
+      if (progress == null || progress.copy().isEmpty()) {
+        return -1;
+      }
+      // A partition that merges copies no rows any more; the peer gets them from its parent.
+      return metadata.identity().orElseThrow().isEmpty()
+          ? PeerProgress.Copy.OPEN
+          : progress.copy().get().end();
     }
   }
 }

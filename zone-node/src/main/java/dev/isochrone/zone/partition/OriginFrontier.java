@@ -35,6 +35,15 @@ public final class OriginFrontier {
   }
 
   /**
+   * The time up to which this partition has all versions that another region wrote to the rows of
+   * one of its partitions. After a split or merge, other partitions have written some of them.
+   */
+  public static HlcTimestamp ofRows(PartitionMetadata metadata, OriginPartition sender) {
+    Cursor cursor = metadata.tables().cursors().getOrDefault(sender, Cursor.NONE);
+    return (cursor.layoutVersion() > 1 ? of(metadata, sender.origin()) : cursor).frontier();
+  }
+
+  /**
    * The greatest home version whose freeze has arrived, with all changes before it, from every
    * partition of the origin; 0 if there is none.
    */
@@ -44,7 +53,10 @@ public final class OriginFrontier {
     int partitions = 0;
     for (Map.Entry<OriginPartition, Cursor> entry : tables.cursors().entrySet()) {
       if (entry.getKey().origin().equals(origin)) {
-        least = Math.min(least, entry.getValue().receivedFreeze());
+        least =
+            entry.getValue().isMerged()
+                ? least
+                : Math.min(least, entry.getValue().receivedFreeze());
         partitions = Math.max(partitions, entry.getValue().partitions());
         heard++;
       }
@@ -74,12 +86,30 @@ public final class OriginFrontier {
     return partitions == 0 || heard < partitions ? HlcTimestamp.MIN : least;
   }
 
+  /** Moves the cursors past a batch that leaves no gap, and returns that of its sender. */
+  static Cursor advance(SortedMap<OriginPartition, Cursor> cursors, ChangeBatch batch) {
+    ChangeBatch.Source sender = batch.source();
+    addNewPartitions(cursors, sender);
+    Cursor next = cursors.getOrDefault(sender.origin(), Cursor.NONE).after(batch);
+    cursors.put(sender.origin(), next);
+    // Until then their cursors hold the region's frontier, because their rows are on their way.
+    if (!sender.merged().at().isAfter(next.frontier())) {
+      for (int merged : sender.merged().ids()) {
+        cursors.merge(
+            new OriginPartition(sender.origin().origin(), merged),
+            Cursor.ofMerged(sender),
+            (known, ended) -> known.isMerged() ? known : ended);
+      }
+    }
+    return next;
+  }
+
   /**
    * Adds a cursor for each partition that a split has added to the sender's region. It begins at
    * the region's frontier, which has not passed the split: the parent's batches name the new number
    * of partitions from there on. So that frontier waits for the child, and never falls.
    */
-  static void addNewPartitions(
+  private static void addNewPartitions(
       SortedMap<OriginPartition, Cursor> cursors, ChangeBatch.Source sender) {
     Origin origin = sender.origin().origin();
     if (cursors.containsKey(new OriginPartition(origin, sender.partitions() - 1))) {
@@ -97,6 +127,7 @@ public final class OriginFrontier {
         known.stream().map(Cursor::frontier).min(Comparator.naturalOrder()).orElseThrow();
     Freeze freeze =
         known.stream()
+            .filter(cursor -> !cursor.isMerged())
             .map(cursor -> cursor.freezes().received())
             .min(Comparator.comparingInt(Freeze::homeVersion))
             .orElseThrow();

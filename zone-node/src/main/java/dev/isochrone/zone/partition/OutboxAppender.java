@@ -47,7 +47,7 @@ public final class OutboxAppender {
     store.conflicts().counters().record(appended);
   }
 
-  /** Adds a change that the partition's parent has made and counted. */
+  /** Adds a change that another partition has made and counted. */
   void appendInherited(LongFunction<Change> change) {
     entryChanges.add(new Appended(change.apply(++last), /* isCopy= */ false));
   }

@@ -7,27 +7,41 @@ import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.placement.PartitionEntry;
 import dev.isochrone.placement.SlotRange;
+import dev.isochrone.zone.store.record.Cursor;
+import dev.isochrone.zone.store.record.PartitionIdentity;
 import dev.isochrone.zone.store.record.PartitionMetadata;
+import dev.isochrone.zone.store.record.SplitProgress;
 import java.time.Duration;
 import java.util.Optional;
 
 /**
- * Refuses rows that a replica no longer has, or not yet, because of a split: docs/adr/0038. The
- * node's directory can be ahead of the replica's log or behind it.
+ * Refuses rows that a replica no longer has, or not yet, because of a split or merge:
+ * docs/adr/0038. The node's directory can be ahead of the replica's log or behind it.
  */
 public final class OwnSlots {
   public static final Refusal SPLITTING =
       Refusal.later(
           RefusalCode.NOT_READY,
-          "the row's partition is being split; retry in a moment",
+          "the row's partition is being split or merged; retry in a moment",
           Duration.ofMillis(100));
+
+  public static final Refusal SENDER_MERGED =
+      Refusal.later(
+          RefusalCode.NOT_READY,
+          "the sending partition has merged into another one, which has sent its changes",
+          Duration.ofSeconds(1));
 
   /** Where a stored key has its slot, after the table id and the kind. */
   private static final int SLOT_AT = 5;
 
   private OwnSlots() {}
 
-  /** Refuses a replica that is still copying its rows. Call it before reading. */
+  /** Refuses a row that the replica is still copying. Call it before reading. */
+  public static Optional<Refusal> checkCopied(PartitionReplica replica, StoredKey key) {
+    return checkBegun(replica).or(() -> check(replica.metadata(), key));
+  }
+
+  /** Refuses a child that is still copying its rows. Call it before reading. */
   public static Optional<Refusal> checkBegun(PartitionReplica replica) {
     return refuseIf(replica.splitPlan().isAdopting(replica.metadata()));
   }
@@ -63,6 +77,18 @@ public final class OwnSlots {
             .identity()
             .map(own -> !own.slots().equals(partition.slots()))
             .orElse(partition.isChild()));
+  }
+
+  /**
+   * Refuses a part of a batch whose sender has merged, or that was made before this partition took
+   * more slots: it would move the cursor past their changes.
+   */
+  static Optional<Refusal> checkPart(
+      Command.Remote part, Cursor cursor, Optional<PartitionIdentity> own, SplitProgress split) {
+    return cursor.isMerged()
+        ? Optional.of(SENDER_MERGED)
+        : refuseIf(
+            !split.merged().isEmpty() && part.layoutVersion() < own.orElseThrow().layoutVersion());
   }
 
   private static Optional<Refusal> refuseIf(boolean isSplitting) {

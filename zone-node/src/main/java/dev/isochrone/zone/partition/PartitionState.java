@@ -252,8 +252,12 @@ public final class PartitionState {
       ChangeBatch batch = remote.batch();
       OriginPartition origin = batch.source().origin();
       Cursor cursor = cursors.getOrDefault(origin, Cursor.NONE);
-      if (departures.isSealed(origin.origin())) {
-        return new ApplyResult.Refused(DepartureRefusals.SEALED);
+      Optional<Refusal> outdated =
+          departures.isSealed(origin.origin())
+              ? Optional.of(DepartureRefusals.SEALED)
+              : OwnSlots.checkPart(remote, cursor, identity, split);
+      if (outdated.isPresent()) {
+        return new ApplyResult.Refused(outdated.get());
       }
       boolean isLocal =
           identity.isEmpty() || identity.get().self().origin().equals(origin.origin());
@@ -270,10 +274,7 @@ public final class PartitionState {
         return refused(
             RefusalCode.INVALID_REQUEST, "invalid change from " + origin + ": " + e.problem());
       }
-      OriginFrontier.addNewPartitions(cursors, batch.source());
-      Cursor next = cursors.getOrDefault(origin, cursor).after(batch);
-      cursors.put(origin, next);
-      return new ApplyResult.Received(next);
+      return new ApplyResult.Received(OriginFrontier.advance(cursors, batch));
     }
 
     @Override
@@ -357,6 +358,7 @@ public final class PartitionState {
       PeerProgress progress = peers.get(begin.peer());
       if (progress != null
           && progress.copyBegin() == begin.former()
+          && split.adopted().isEmpty() // The copy would skip the rows of a merge that is under way.
           && !departures.isSealed(begin.peer())) {
         peers.put(begin.peer(), progress.copying(outboxLastBefore));
       }

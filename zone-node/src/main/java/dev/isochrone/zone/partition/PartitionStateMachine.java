@@ -40,9 +40,11 @@ final class PartitionStateMachine implements ReplicatedStateMachine<ProposalBatc
   private volatile boolean hasLeft;
   private volatile HlcTimestamp lastChange;
 
-  @GuardedBy("this") private PartitionReplica.@Nullable Listener listener;
+  @GuardedBy("this")
+  private PartitionReplica.@Nullable Listener listener;
 
-  @GuardedBy("this") private boolean isLeader;
+  @GuardedBy("this")
+  private boolean isLeader;
 
   PartitionStateMachine(PartitionStore store, PartitionReplica.Context context) {
     this.store = store;
@@ -66,7 +68,7 @@ final class PartitionStateMachine implements ReplicatedStateMachine<ProposalBatc
     return state.metadata();
   }
 
-  /** Freezes and splits count as changes: after them, others write some of the rows. */
+  /** Freezes, splits and merges count as changes: after them, others write some of the rows. */
   HlcTimestamp lastChange() {
     return lastChange
         .max(metadata().tables().freeze().at())
@@ -85,7 +87,7 @@ final class PartitionStateMachine implements ReplicatedStateMachine<ProposalBatc
 
   @Override
   public void apply(LogPosition position, ByteBuffer entry, @Nullable ProposalBatch batch) {
-    int partitionsBefore = state.metadata().tables().split().partitions();
+    HlcTimestamp lastSplit = state.metadata().tables().split().since();
     OutboxWatermark before = state.metadata().time().announced();
     store.addLoggedBytes(entry.remaining());
     bytesSinceApplied = 0;
@@ -106,8 +108,8 @@ final class PartitionStateMachine implements ReplicatedStateMachine<ProposalBatc
               }
               peerWaits.onApplied(metadata().tables().peers());
             });
-    if (state.metadata().tables().split().partitions() != partitionsBefore) {
-      var unused = store.flush(); // The child copies its rows from the disk.
+    if (!state.metadata().tables().split().since().equals(lastSplit)) {
+      var unused = store.flush(); // The other partition copies its rows from the disk.
     }
     if (!time.announced().equals(before)) {
       notifyAnnounced();

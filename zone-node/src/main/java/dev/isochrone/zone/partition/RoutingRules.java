@@ -12,6 +12,7 @@ import dev.isochrone.model.row.Freeze;
 import dev.isochrone.zone.store.record.ActiveRule;
 import dev.isochrone.zone.store.record.Departures;
 import dev.isochrone.zone.store.record.PartitionIdentity;
+import dev.isochrone.zone.store.record.PartitionMetadata;
 import dev.isochrone.zone.store.record.PeerProgress;
 import java.time.Duration;
 import java.util.Collection;
@@ -36,6 +37,17 @@ record RoutingRules(
           RefusalCode.NOT_READY,
           "the table is new, and its partition does not know it yet",
           Duration.ofMillis(100));
+
+  /** The rules of a partition whose log has begun. */
+  static RoutingRules of(PartitionMetadata metadata) {
+    PartitionMetadata.Tables tables = metadata.tables();
+    return new RoutingRules(
+        tables.rules(),
+        metadata.identity().orElseThrow(),
+        tables.peers().values(),
+        tables.departures(),
+        tables.freeze());
+  }
 
   /** The rule of the row's table; empty if the table has none here yet. */
   Optional<ActiveRule> forRow(StoredKey key) {

@@ -71,6 +71,32 @@ record RowCopier(PartitionRows rows, OutboxAppender outbox, RoutingRules rules) 
     }
   }
 
+  /**
+   * Appends a row of a partition that merges into this one, if a copy of all rows would have it.
+   */
+  void inherit(StoredKey key, StoredRow row) {
+    Origin writer = row.version().stamp().origin();
+    if (isMultiMaster(key)
+        || isOwn(writer)
+        || hasDeparted(writer)
+        || row.version().homeEpoch() >= HomeVersions.FIRST) {
+      inherit(Change.copy(1, key, row.record()));
+    }
+  }
+
+  /** Appends a conflict record of a partition that merges into this one. */
+  void inherit(ConflictRecord conflict) {
+    copied(conflict).forEach(this::inherit);
+  }
+
+  /** Appends a change of a partition that merges into this one, for all peers. */
+  void inherit(Change change) {
+    if (rules.hasPeers()
+        && rules.forRow(change.key()).filter(rule -> !rule.isDropped()).isPresent()) {
+      outbox.appendInherited(change::withSequence);
+    }
+  }
+
   private List<Change> copied(StoredKey key, StoredRow row) {
     List<Change> changes = new ArrayList<>();
     Origin writer = row.version().stamp().origin();
@@ -81,18 +107,21 @@ record RowCopier(PartitionRows rows, OutboxAppender outbox, RoutingRules rules) 
     } else if (row.version().homeEpoch() >= HomeVersions.FIRST) {
       changes.add(Change.copy(1, key, row.record()));
     }
-    for (ConflictRecord conflict : conflicts(key)) {
-      if (isSentByAll(conflict)) {
-        changes.add(Change.conflictCopy(1, conflict));
-      } else if (isOwn(conflict.id().origin())) {
-        // A peer may know the conflict, but not yet that it was withdrawn.
-        changes.add(Change.conflict(1, conflict.in(ConflictRecord.State.RECORDED)));
-        if (conflict.state() == ConflictRecord.State.WITHDRAWN) {
-          changes.add(Change.withdrawn(1, conflict.id()));
-        }
-      }
-    }
+    conflicts(key).forEach(conflict -> changes.addAll(copied(conflict)));
     return changes;
+  }
+
+  private List<Change> copied(ConflictRecord conflict) {
+    if (isSentByAll(conflict)) {
+      return List.of(Change.conflictCopy(1, conflict));
+    } else if (!isOwn(conflict.id().origin())) {
+      return List.of();
+    }
+    // A peer may know the conflict, but not yet that it was withdrawn.
+    Change recorded = Change.conflict(1, conflict.in(ConflictRecord.State.RECORDED));
+    return conflict.state() == ConflictRecord.State.WITHDRAWN
+        ? List.of(recorded, Change.withdrawn(1, conflict.id()))
+        : List.of(recorded);
   }
 
   private List<Change> relayed(StoredKey key, StoredRow row) {

@@ -13,6 +13,7 @@ import dev.isochrone.placement.Residency;
 import dev.isochrone.placement.Succession;
 import dev.isochrone.zone.store.record.Departures;
 import dev.isochrone.zone.store.record.KeyedRow;
+import dev.isochrone.zone.store.record.PartitionIdentity;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -36,7 +37,10 @@ public final class RowHandOver {
   /** Used by the thread that calls {@link #next}. */
   private @Nullable Pass pass;
 
-  private volatile List<Departure> completed = List.of();
+  private volatile Optional<Task> completed = Optional.empty();
+
+  /** What a pass is for. A merge adds slots, whose rows an earlier pass has not seen. */
+  private record Task(List<Departure> departures, Optional<PartitionIdentity> identity) {}
 
   public RowHandOver(PartitionReplica replica, Supplier<Directory> directory, Region region) {
     this.replica = replica;
@@ -46,7 +50,11 @@ public final class RowHandOver {
 
   /** Whether the outbox has got all rows for exactly these pending departures. Thread-safe. */
   public boolean isComplete(List<Departure> departures) {
-    return completed.equals(departures);
+    return completed.equals(Optional.of(task(departures)));
+  }
+
+  private Task task(List<Departure> departures) {
+    return new Task(departures, replica.metadata().identity());
   }
 
   /** Proposes the next rows for the outbox, like {@link PeerCopier#next}. */
@@ -64,8 +72,9 @@ public final class RowHandOver {
         || current.departure(region).filter(Departure::isSealed).isPresent()) {
       return Optional.empty();
     }
-    if (pass == null || !pass.departures.equals(pending)) {
-      pass = new Pass(current, pending);
+    Task task = task(pending);
+    if (pass == null || !pass.task.equals(task)) {
+      pass = new Pass(current, task);
     }
     return pass.next();
   }
@@ -115,7 +124,7 @@ public final class RowHandOver {
   /** One pass over the rows, for one list of departures. */
   private final class Pass {
     private final Directory planned;
-    private final List<Departure> departures;
+    private final Task task;
     private final Map<Integer, TableSpec> tables = new HashMap<>();
     private final Set<Source> sources = new HashSet<>();
     private final RowPass rows = new RowPass(replica, (metadata, row) -> choose(row));
@@ -124,9 +133,9 @@ public final class RowHandOver {
 
     private record Source(int table, Region home) {}
 
-    Pass(Directory planned, List<Departure> departures) {
+    Pass(Directory planned, Task task) {
       this.planned = planned;
-      this.departures = departures;
+      this.task = task;
       for (TableSpec table : planned.tables().values()) {
         for (Region home : planned.homes(table)) {
           if (Recipients.handsOver(planned, table, home, region)) {
@@ -139,7 +148,7 @@ public final class RowHandOver {
 
     Optional<CompletableFuture<Outcome<ApplyResult.Acknowledged>>> next() {
       if (sources.isEmpty()) {
-        completed = departures;
+        completed = Optional.of(task);
         return Optional.empty();
       }
       chosen.clear();
@@ -154,7 +163,7 @@ public final class RowHandOver {
                 if (outcome instanceof Outcome.Done<?>) {
                   position = step.upTo();
                   if (step.isLast()) {
-                    completed = departures;
+                    completed = Optional.of(task);
                   }
                 }
                 return outcome;

@@ -51,13 +51,21 @@ record SplitApplier(
       return isAt(adopt.after()) ? Optional.of(adopt(adopt)) : Optional.empty();
     } else if (step instanceof SplitStep.Begin begin) {
       // The child's writes must be later than every time that its parent had closed for them.
-      return isAt(begin.after()) && entryAt.isAfter(begin.gift().parent().time().last())
+      return isAt(begin.after()) && entryAt.isAfter(begin.gift().giver().time().last())
           ? Optional.of(begin(begin.gift()))
           : Optional.empty();
     } else if (step instanceof SplitStep.Release release) {
       return release(release);
+    } else if (step instanceof SplitStep.Absorb absorb) {
+      return merger().absorb(absorb);
+    } else if (step instanceof SplitStep.Take take) {
+      return merger().take(take);
     }
     throw new AssertionError(step);
+  }
+
+  private MergeApplier merger() {
+    return new MergeApplier(before, rows, outbox, sessions, entryAt);
   }
 
   private SplitProgress split() {
@@ -68,24 +76,24 @@ record SplitApplier(
     return new Result(before.identity(), before.time(), before.tables().with(next));
   }
 
-  /** After a loss the parent waits for an operator, because the child would hide it. */
+  /** After a loss a partition waits for an operator, because the other one would hide it. */
   private Optional<Result> give(SplitStep.Give give) {
-    boolean isDue =
-        before
-            .identity()
-            .filter(own -> own.layoutVersion() < give.kept().layoutVersion())
-            .isPresent();
+    boolean isDue = before.identity().filter(give::isDueFor).isPresent();
     if (!isDue || split().gift().isPresent() || before.lineage().loss().isPresent()) {
       return Optional.empty();
     }
-    SplitProgress.Gift gift = new SplitProgress.Gift(give.child(), before);
+    SplitProgress.Gift gift = new SplitProgress.Gift(give.taker(), before);
     return Optional.of(
         new Result(Optional.of(give.kept()), before.time(), before.tables().with(after(gift))));
   }
 
-  private static SplitProgress after(SplitProgress.Gift gift) {
+  private SplitProgress after(SplitProgress.Gift gift) {
     return new SplitProgress(
-        gift.partition() + 1, gift.parent().time().last().next(), Optional.of(gift), Bytes.EMPTY);
+        Math.max(split().partitions(), gift.partition() + 1),
+        gift.giver().time().last().next(),
+        Optional.of(gift),
+        Bytes.EMPTY,
+        split().merged());
   }
 
   private boolean isAt(Bytes position) {
@@ -107,7 +115,7 @@ record SplitApplier(
     } catch (FormatException e) { // The leader has verified each entry.
       throw new IllegalStateException("this replica's log has a damaged step of a split", e);
     }
-    return with(SplitProgress.adopting(adopt.upTo()));
+    return with(split().adopting(adopt.upTo()));
   }
 
   private void adopt(ColumnFamily family, KvEntry entry) throws FormatException {
@@ -138,12 +146,12 @@ record SplitApplier(
   }
 
   private Result begin(SplitProgress.Gift gift) {
-    PartitionMetadata parent = gift.parent();
+    PartitionMetadata parent = gift.giver();
     SortedMap<Origin, PeerProgress> peers = new TreeMap<>(parent.tables().peers());
     peers.replaceAll((peer, progress) -> inherit(progress));
     HlcTimestamp closed = parent.time().closed();
     return new Result(
-        Optional.of(gift.child()),
+        Optional.of(gift.taker()),
         new PartitionMetadata.Time(
             before.time().last(), closed, new OutboxWatermark(outbox.last(), closed)),
         parent.tables().withPeers(peers).with(after(gift).completed()));

@@ -9,16 +9,23 @@ import dev.isochrone.zone.store.record.SplitProgress;
 import java.util.List;
 
 /**
- * A step of a split, in the log of the parent or of the child: docs/adr/0038. A step that comes
- * twice or too late has no effect.
+ * A step of a split or merge, in the log of the parent or of the child: docs/adr/0038 and 0040. A
+ * step that comes twice or too late has no effect.
  */
 public sealed interface SplitStep {
   /**
-   * The parent gives slots away. Their rows do not change from here on.
+   * A partition gives slots away. Their rows do not change from here on.
    *
-   * @param kept the parent with the slots that it keeps
+   * @param kept this partition with the slots that it keeps; none if it merges
+   * @param taker the other one, with all slots that it will have
    */
-  record Give(PartitionIdentity kept, PartitionIdentity child) implements SplitStep {}
+  record Give(PartitionIdentity kept, PartitionIdentity taker) implements SplitStep {
+    /** Whether a partition with this identity has yet to give the slots away. */
+    boolean isDueFor(PartitionIdentity own) {
+      return own.layoutVersion() < kept.layoutVersion()
+          && !own.slots().stream().allMatch(kept::covers);
+    }
+  }
 
   /**
    * The child takes a part of what its parent's store has of it.
@@ -50,6 +57,21 @@ public sealed interface SplitStep {
     public Release {
       rows = List.copyOf(rows);
       conflicts = List.copyOf(conflicts);
+    }
+  }
+
+  /** The parent takes a part of the store of a child that merges into it. */
+  record Absorb(int child, Adopt part) implements SplitStep {}
+
+  /**
+   * The parent has copied everything, and serves the child's slots.
+   *
+   * @param after the position up to which it had come
+   * @param sessions the ids of the child's sessions
+   */
+  record Take(Bytes after, SplitProgress.Gift gift, List<Long> sessions) implements SplitStep {
+    public Take {
+      sessions = List.copyOf(sessions);
     }
   }
 }

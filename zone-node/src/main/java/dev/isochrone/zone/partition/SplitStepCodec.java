@@ -15,6 +15,8 @@ final class SplitStepCodec {
   private static final int ADOPT = 2;
   private static final int BEGIN = 3;
   private static final int RELEASE = 4;
+  private static final int ABSORB = 5;
+  private static final int TAKE = 6;
 
   private SplitStepCodec() {}
 
@@ -22,10 +24,16 @@ final class SplitStepCodec {
     ByteWriter out = new ByteWriter(256);
     if (step instanceof SplitStep.Give give) {
       return SplitProgressCodec.write(
-          SplitProgressCodec.write(out.u8(GIVE), give.kept()), give.child());
+          SplitProgressCodec.write(out.u8(GIVE), give.kept()), give.taker());
     } else if (step instanceof SplitStep.Adopt adopt) {
-      return SplitProgressCodec.write(
-          out.u8(ADOPT).bytes(adopt.after()).bytes(adopt.upTo()), adopt.entries());
+      return write(out.u8(ADOPT), adopt);
+    } else if (step instanceof SplitStep.Absorb absorb) {
+      return write(out.u8(ABSORB).u32(absorb.child()), absorb.part());
+    } else if (step instanceof SplitStep.Take take) {
+      SplitProgressCodec.write(out.u8(TAKE).bytes(take.after()), take.gift());
+      out.varint(take.sessions().size());
+      take.sessions().forEach(out::u64);
+      return out;
     } else if (step instanceof SplitStep.Begin begin) {
       return SplitProgressCodec.write(out.u8(BEGIN).bytes(begin.after()), begin.gift());
     } else if (step instanceof SplitStep.Release release) {
@@ -38,18 +46,36 @@ final class SplitStepCodec {
     throw new AssertionError(step);
   }
 
+  private static ByteWriter write(ByteWriter out, SplitStep.Adopt adopt) {
+    return SplitProgressCodec.write(out.bytes(adopt.after()).bytes(adopt.upTo()), adopt.entries());
+  }
+
   static SplitStep decode(ByteReader in) throws FormatException {
     int kind = in.u8();
     return switch (kind) {
       case GIVE ->
           new SplitStep.Give(SplitProgressCodec.identity(in), SplitProgressCodec.identity(in));
-      case ADOPT -> new SplitStep.Adopt(in.bytes(), in.bytes(), SplitProgressCodec.entries(in));
+      case ADOPT -> adopt(in);
       case BEGIN -> new SplitStep.Begin(in.bytes(), SplitProgressCodec.gift(in));
       case RELEASE -> release(in);
+      case ABSORB -> new SplitStep.Absorb(in.nonNegativeInt("child"), adopt(in));
+      case TAKE -> new SplitStep.Take(in.bytes(), SplitProgressCodec.gift(in), sessions(in));
       default ->
           throw new FormatException(
               FormatException.Problem.NEWER_FORMAT, "step of a split of kind " + kind);
     };
+  }
+
+  private static SplitStep.Adopt adopt(ByteReader in) throws FormatException {
+    return new SplitStep.Adopt(in.bytes(), in.bytes(), SplitProgressCodec.entries(in));
+  }
+
+  private static List<Long> sessions(ByteReader in) throws FormatException {
+    List<Long> ids = new ArrayList<>();
+    for (int left = in.count(Long.BYTES); left > 0; left--) {
+      ids.add(in.u64());
+    }
+    return ids;
   }
 
   private static SplitStep.Release release(ByteReader in) throws FormatException {

@@ -2,6 +2,7 @@ package dev.isochrone.zone.retention;
 
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.Origin;
+import dev.isochrone.model.row.MergedPartitions;
 import dev.isochrone.model.row.OriginPartition;
 import dev.isochrone.zone.store.record.Cursor;
 import dev.isochrone.zone.store.record.PartitionMetadata;
@@ -23,6 +24,7 @@ import java.util.stream.Collectors;
  */
 final class DeletionHorizon {
   private Set<Origin> regions = Set.of();
+  private MergedPartitions merged = MergedPartitions.NONE;
   private HlcTimestamp horizon = HlcTimestamp.MIN;
 
   /** The first survey, and the horizon once its changes have passed. */
@@ -30,9 +32,18 @@ final class DeletionHorizon {
 
   private HlcTimestamp next = HlcTimestamp.MIN;
 
-  /** The horizon. It begins anew if a region joins, which may have written rows already. */
+  /**
+   * The horizon. It begins anew if a region joins, which may have written rows already, and after a
+   * merge, which adds rows of other senders.
+   */
   HlcTimestamp current(PartitionMetadata metadata) {
-    return PartitionProgress.of(metadata).regions().equals(regions) ? horizon : HlcTimestamp.MIN;
+    return PartitionProgress.of(metadata).regions().equals(regions) && !hasMerged(metadata)
+        ? horizon
+        : HlcTimestamp.MIN;
+  }
+
+  private boolean hasMerged(PartitionMetadata metadata) {
+    return !metadata.tables().split().merged().equals(merged);
   }
 
   /** Takes the result of a {@link Survey}. Ignores it unless all know exactly the asked regions. */
@@ -45,7 +56,7 @@ final class DeletionHorizon {
       horizon = HlcTimestamp.MIN;
       return;
     }
-    if (!asked.equals(regions) || !offsets(others).equals(offsets(first))) {
+    if (!asked.equals(regions) || hasMerged(metadata) || !offsets(others).equals(offsets(first))) {
       horizon = HlcTimestamp.MIN;
     } else if (hasPassed(metadata, others)) {
       horizon = next;
@@ -53,6 +64,7 @@ final class DeletionHorizon {
       return;
     }
     regions = asked;
+    merged = metadata.tables().split().merged();
     first = List.copyOf(others);
     next =
         all.stream().map(PartitionProgress::complete).min(Comparator.naturalOrder()).orElseThrow();

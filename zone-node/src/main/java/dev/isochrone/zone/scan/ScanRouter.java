@@ -144,7 +144,7 @@ final class ScanRouter {
     if (leader.isPresent() || isLeaderRequired) {
       return Refusal.notLeader(localRegion(), leader);
     }
-    return layout().partitions().get(scan.partition()).replicas().stream()
+    return layout().partition(scan.partition()).replicas().stream()
         .filter(replica -> !replica.equals(context.localNode().node()))
         .findFirst()
         .flatMap(replica -> Optional.ofNullable(context.localNode().region().nodes().get(replica)))

@@ -179,6 +179,7 @@ final class ScanStaleness {
     return metadata.tables().cursors().entrySet().stream()
         .filter(cursor -> cursor.getKey().origin().equals(origin))
         .map(Map.Entry::getValue)
+        .filter(cursor -> !cursor.isMerged())
         .map(Cursor::frontier)
         .reduce(HlcTimestamp.MIN, HlcTimestamp::max);
   }

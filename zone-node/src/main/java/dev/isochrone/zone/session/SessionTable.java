@@ -210,6 +210,53 @@ public final class SessionTable {
     }
   }
 
+  /**
+   * Adds the results that a session has in a partition that merges into this one. A session that
+   * may have ended here does not begin again, because its results are gone.
+   */
+  public void join(SessionRecord other, HlcTimestamp at) {
+    Session session = findLive(other.id(), at);
+    if (session == null && !isOld(other.opened(), at)) {
+      adopt(other, at);
+    } else if (session != null && session.opened.equals(other.opened())) {
+      other
+          .results()
+          .forEach(
+              (sequence, result) -> {
+                if (session.results.putIfAbsent(sequence, result) == null) {
+                  resultCount++;
+                  addToDigest(session, sequence, result, /* sign= */ 1);
+                }
+              });
+      raiseFloor(session, other.floor());
+      while (session.results.size() > bounds.resultsPerSessionMax()) {
+        raiseFloor(session, session.results.firstKey() + 1);
+      }
+      markUsed(session, at);
+    }
+  }
+
+  /**
+   * Ends the sessions that may have ended in a partition that merges into this one. A write that it
+   * applied would be applied here once more.
+   *
+   * @param others the sessions that it had at this time
+   */
+  public void endOldExcept(Set<Long> others, HlcTimestamp at) {
+    for (Session session : List.copyOf(live.values())) {
+      if (isOld(session.opened, at) && !others.contains(session.id)) {
+        live.remove(session.id);
+        usedByEntry.remove(session);
+        onEnded(session);
+      }
+    }
+  }
+
+  /** Whether a session with this opening time can have ended, and can't be created any more. */
+  private boolean isOld(HlcTimestamp opened, HlcTimestamp at) {
+    return at.millis() - opened.millis() > idleMillisMax;
+  }
+
   /** Completes a log entry with this timestamp, and ends idle sessions. */
   public void endEntry(HlcTimestamp at) {
     usedByEntry.sort(Comparator.comparingLong(session -> session.id));
@@ -286,7 +333,7 @@ public final class SessionTable {
 
   private @Nullable Refusal validateNew(SessionSequence write, HlcTimestamp at) {
     long age = at.millis() - write.opened().millis();
-    if (age > idleMillisMax) {
+    if (isOld(write.opened(), at)) {
       return Refusal.of(
           RefusalCode.SESSION_EXPIRED,
           "the session is unknown to this partition and was opened more than "

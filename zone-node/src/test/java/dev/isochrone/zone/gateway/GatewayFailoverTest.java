@@ -9,6 +9,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.Origin;
+import dev.isochrone.model.Stamp;
+import dev.isochrone.model.Version;
+import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.request.Condition;
@@ -16,6 +19,10 @@ import dev.isochrone.model.request.Consistency;
 import dev.isochrone.model.request.KeyForm;
 import dev.isochrone.model.request.WriteAnswer;
 import dev.isochrone.model.request.WriteRequest;
+import dev.isochrone.model.row.Change;
+import dev.isochrone.model.row.ChangeBatch;
+import dev.isochrone.model.row.RecordCodec;
+import dev.isochrone.model.row.RowVersion;
 import dev.isochrone.wire.failover.UnreceivedQuery;
 import dev.isochrone.wire.failover.UnreceivedWrites;
 import dev.isochrone.zone.TwoRegions;
@@ -27,6 +34,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -55,6 +63,32 @@ class GatewayFailoverTest {
     assertThat(refusal(node.read(LYON, Consistency.STRONG, header()))).isEqualTo(FENCED);
     assertThat(done(node.read(LYON, Consistency.EVENTUAL, header())).document()).isEmpty();
     visit();
+  }
+
+  @Test
+  void strongRead_heirsVersionArrivesBeforeTheDirectory_isRefused() {
+    done(node.write(LYON, header()));
+    StoredKey key = node.replica.store().outbox(0, 1 << 20).changes().get(0).key();
+    RowVersion own =
+        done(CompletableFuture.completedFuture(node.replica.readLocal(key))).orElseThrow();
+    Version later = new Version(3, new Stamp(own.version().stamp().at(), new Origin(2)));
+    RowVersion ofHeir =
+        new RowVersion(later, false, own.writtenBy(), own.cause(), own.context(), own.payload());
+    ChangeBatch closed = GatewayFixture.closedIn(new Origin(2), node.wallMillis);
+    done(
+        node.replica.receive(
+            new ChangeBatch(
+                closed.source(),
+                ChangeBatch.Interval.complete(0, 1),
+                false,
+                closed.closed(),
+                0,
+                List.of(new Change(1, key, RecordCodec.encode(key, ofHeir))))));
+
+    assertThat(refusal(node.read(LYON, Consistency.STRONG, header())).code())
+        .isEqualTo(RefusalCode.HOME_MOVING);
+    assertThat(done(node.read(LYON, Consistency.EVENTUAL, header())).header().version())
+        .contains(later);
   }
 
   @Test

@@ -9,11 +9,7 @@ import static dev.isochrone.zone.partition.Entries.put;
 import static dev.isochrone.zone.partition.Entries.write;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.isochrone.consensus.LogPosition;
-import dev.isochrone.hlc.Ticker;
-import dev.isochrone.model.bytes.ByteReader;
 import dev.isochrone.model.bytes.Bytes;
-import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.model.key.Slot;
 import dev.isochrone.model.key.StoredKeyRange;
 import dev.isochrone.model.request.SessionSequence;
@@ -23,16 +19,11 @@ import dev.isochrone.model.row.OriginPartition;
 import dev.isochrone.model.row.RowKey;
 import dev.isochrone.placement.SlotRange;
 import dev.isochrone.replication.OutboxSlice;
-import dev.isochrone.zone.store.PartitionStore;
-import dev.isochrone.zone.store.StoreConfig;
-import dev.isochrone.zone.store.StoreVerifier;
-import dev.isochrone.zone.store.kv.KvSnapshot;
-import dev.isochrone.zone.store.kv.MemoryEngine;
 import dev.isochrone.zone.store.record.PartitionIdentity;
 import dev.isochrone.zone.store.record.PartitionMetadata;
 import dev.isochrone.zone.store.record.PeerProgress;
 import java.util.List;
-import java.util.function.Function;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -44,9 +35,9 @@ class SplitStateTest {
           identity(0, new SlotRange(0, 99), new SlotRange(200, 299)),
           identity(1, new SlotRange(100, 199), new SlotRange(300, Slot.COUNT - 1)));
 
-  private final Replica parent = new Replica();
-  private final Replica child = new Replica();
-  private long now;
+  private final AtomicLong now = new AtomicLong();
+  private final MemoryReplica parent = new MemoryReplica(now);
+  private final MemoryReplica child = new MemoryReplica(now);
 
   @BeforeEach
   void begin() {
@@ -72,7 +63,7 @@ class SplitStateTest {
     parent.apply(new Command.Split(GIVE));
 
     for (long id = 0; id < 1_000; id++) {
-      boolean isGiven = GIVE.child().contains(key(id));
+      boolean isGiven = GIVE.taker().contains(key(id));
       assertThat(child.store.newest(key(id)).isPresent()).isEqualTo(isGiven);
       assertThat(parent.store.newest(key(id)).isPresent()).isEqualTo(!isGiven);
     }
@@ -181,7 +172,7 @@ class SplitStateTest {
     int steps = 0;
     for (; child.metadata().identity().isEmpty(); steps++) {
       Bytes after = child.metadata().tables().split().adopted();
-      Command step = new Command.Split(read(reader -> reader.adopt(after)));
+      Command step = new Command.Split(parent.readGift(reader -> reader.adopt(after)));
       child.apply(step);
       child.restart();
       child.apply(step);
@@ -192,65 +183,10 @@ class SplitStateTest {
   /** Each step is that of a new leader, which begins at the first row. */
   private void release() {
     while (parent.metadata().tables().split().gift().isPresent()) {
-      Command step = new Command.Split(read(reader -> reader.release(Bytes.EMPTY)).step());
+      Command step =
+          new Command.Split(parent.readGift(reader -> reader.release(Bytes.EMPTY)).step());
       parent.apply(step, step);
     }
     parent.restart();
-  }
-
-  private <T> T read(Function<GiftReader, T> reading) {
-    parent.restart();
-    try (KvSnapshot store = parent.store.flushed()) {
-      return reading.apply(
-          new GiftReader(store, parent.metadata().tables().split().gift().orElseThrow()));
-    }
-  }
-
-  private final class Replica {
-    MemoryEngine engine = new MemoryEngine();
-    PartitionStore store = open();
-    PartitionState state = new PartitionState(store);
-
-    PartitionStore open() {
-      return PartitionStore.open(
-          engine,
-          StoreConfig.DEFAULT,
-          Ticker.system(),
-          "split-test",
-          failure -> {
-            throw new AssertionError(failure);
-          });
-    }
-
-    PartitionMetadata metadata() {
-      return state.metadata();
-    }
-
-    /** Applies the commands as a follower does: from their bytes. */
-    List<ApplyResult> apply(Command... commands) {
-      Command[] decoded = new Command[commands.length];
-      for (int i = 0; i < commands.length; i++) {
-        try {
-          decoded[i] = CommandCodec.decode(new ByteReader(CommandCodec.encode(commands[i])));
-        } catch (FormatException e) {
-          throw new AssertionError(e);
-        }
-      }
-      assertThat(decoded).isEqualTo(commands);
-      now += 10;
-      return state.apply(new LogPosition(1, now), Entries.entry(now, decoded));
-    }
-
-    void restart() {
-      PartitionMetadata before = metadata();
-      store.close();
-      engine = engine.reopened();
-      store = open();
-      state = new PartitionState(store);
-      assertThat(metadata()).isEqualTo(before);
-      try (KvSnapshot content = store.flushed()) {
-        assertThat(StoreVerifier.verify(content, () -> true).applied()).isEqualTo(before.applied());
-      }
-    }
   }
 }

@@ -26,6 +26,8 @@ import dev.isochrone.model.table.LeasePolicy;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.Directory;
+import dev.isochrone.placement.Layout;
+import dev.isochrone.wire.cluster.PartitionMerge;
 import dev.isochrone.wire.cluster.PartitionSplit;
 import dev.isochrone.wire.failover.FailoverOrder;
 import dev.isochrone.wire.failover.LeaseState;
@@ -38,8 +40,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Moves the homes of the workloads' rows, fails regions over and splits partitions, as an operator
- * does, and tells the workloads what to expect. Not thread-safe.
+ * Moves the homes of the workloads' rows, fails regions over, and splits and merges partitions, as
+ * an operator does, and tells the workloads what to expect. Not thread-safe.
  */
 final class HomeChanges implements AutoCloseable {
   /** The controllers may have to elect a leader first, and servers to start again. */
@@ -90,7 +92,9 @@ final class HomeChanges implements AutoCloseable {
     } else if (change instanceof Fault.UseLeases leases) {
       return useLeases(leases.length());
     } else if (change instanceof Fault.Split split) {
-      return split(regions.get(split.region()));
+      return split(regions.get(split.region()), splits);
+    } else if (change instanceof Fault.Merge merge) {
+      return merge(regions.get(merge.region()));
     }
     throw new AssertionError(change);
   }
@@ -232,8 +236,8 @@ final class HomeChanges implements AutoCloseable {
   }
 
   /** Waits for killed nodes first, because their region can't spare another one before. */
-  private Nemesis.FaultRemoval split(Region region) throws IOException {
-    int partition = splits++;
+  private Nemesis.FaultRemoval split(Region region, int partition) throws IOException {
+    splits++;
     Optional<PartitionSplit> split =
         check(
             "split " + splits + " begins",
@@ -256,6 +260,39 @@ final class HomeChanges implements AutoCloseable {
                                 : Optional.empty()));
       }
     };
+  }
+
+  /** Splits a partition, and begins to merge its child. */
+  private Nemesis.FaultRemoval merge(Region region) throws IOException {
+    Layout before =
+        order(
+            "the list of partitions",
+            operator -> patiently(() -> Optional.of(operator.partitions().layout(region))));
+    split(region, before.partitions().get(splits % before.partitions().size()).id()).run();
+    int child = before.entries().size();
+    Optional<PartitionMerge> begun =
+        check(
+            "merge " + splits + " begins",
+            region,
+            operator -> patiently(() -> Optional.of(merge(operator, region, child))));
+    return () -> {
+      if (begun.isPresent()) {
+        Optional<PartitionMerge> unused =
+            check(
+                "merge " + splits + " ends",
+                region,
+                operator ->
+                    patiently(
+                        () ->
+                            Optional.of(merge(operator, region, child))
+                                .filter(merge -> merge.stage() == PartitionMerge.Stage.ENDED)));
+      }
+    };
+  }
+
+  private static PartitionMerge merge(IsochroneClient operator, Region region, int child)
+      throws RefusedException {
+    return operator.partitions().merge(region, child, /* isDryRun= */ false);
   }
 
   private interface Attempt<T> {

@@ -143,6 +143,14 @@ public sealed interface Fault {
     }
   }
 
+  /** A partition of a region is split, and then merges back. Begins and ends with the merge. */
+  record Merge(int region) implements ChangeHomes {
+    @Override
+    public int requiredRegions() {
+      return region + 1;
+    }
+  }
+
   private static void requireTwoRegions(int from, int to) {
     if (from == to) {
       throw new IllegalArgumentException("rows need another region as their home, such as B for A");

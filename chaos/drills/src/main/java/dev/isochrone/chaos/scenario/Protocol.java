@@ -78,7 +78,15 @@ public enum Protocol {
       step("child has all rows", "has all rows of partition", NONE),
       step("child serves", "serves its slots", NONE),
       step("parent removes rows", "removes the rows of partition", NONE),
-      step("split ends", "split is complete", NONE));
+      step("split ends", "split is complete", NONE)),
+
+  /** A partition merges: docs/adr/0040. Each step needs its own merge. */
+  MERGE(
+      "a merge",
+      step("child gives slots", "returns its slots to partition", NONE),
+      step("parent copies rows", "takes back rows of partition", NONE),
+      step("parent has all rows", "has taken back all rows of partition", NONE),
+      step("parent serves", "serves the slots of partition", NONE));
 
   /**
    * One step.

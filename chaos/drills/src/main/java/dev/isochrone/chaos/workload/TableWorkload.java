@@ -12,6 +12,7 @@ import dev.isochrone.hlc.Ticker;
 import dev.isochrone.model.NodeId;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.model.refusal.RefusalKind;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
@@ -24,6 +25,9 @@ import java.util.SortedSet;
 
 /** A workload on a single table; runs a {@link WorkloadDefinition}. */
 final class TableWorkload implements DrillWorkload {
+  /** Servers that have just started on a busy machine may miss the short timeout of the clients. */
+  private static final int PREPARE_ATTEMPTS_MAX = 10;
+
   private final WorkloadContext context;
   private final WorkloadDefinition definition;
   private final WorkerPool pool;
@@ -44,8 +48,20 @@ final class TableWorkload implements DrillWorkload {
 
   @Override
   public void prepare() throws RefusedException, InterruptedException {
-    Schema schema = schema();
-    drop(schema); // A killed run may have left its table.
+    for (int attempt = 1; ; attempt++) {
+      try {
+        createTable(schema());
+        return;
+      } catch (RefusedException e) {
+        if (e.refusal().kind() == RefusalKind.NEVER || attempt == PREPARE_ATTEMPTS_MAX) {
+          throw e;
+        }
+      }
+    }
+  }
+
+  private void createTable(Schema schema) throws RefusedException, InterruptedException {
+    drop(schema); // A killed run or an earlier attempt may have left the table.
     int id = schema.createTable(definition.table()).id();
     // Nodes that are down receive the table when they start again.
     SortedSet<NodeId> unused =

@@ -57,6 +57,10 @@ final class ProductLines {
       case "child serves" -> split("serves its slots");
       case "parent removes rows" -> split("removes the rows of partition ");
       case "split ends" -> split("split is complete");
+      case "child gives slots" -> split("returns its slots to partition ");
+      case "parent copies rows" -> split("takes back rows of partition ");
+      case "parent has all rows" -> split("has taken back all rows of partition ");
+      case "parent serves" -> split("serves the slots of partition ");
       default -> throw new AssertionError("no line for the step " + name);
     };
   }

@@ -29,6 +29,7 @@ class TimedFaultTest {
         "for 8s, fail over A to C",
         "for 8s, fail back A",
         "for 8s, split B",
+        "for 8s, merge B",
         "for 8s, use leases of 4s",
         "for 8s, restart nodes of A in turn",
         "after 2s, for 1500ms, pause nodes of A and controllers of B",

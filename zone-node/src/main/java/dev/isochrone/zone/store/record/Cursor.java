@@ -22,6 +22,12 @@ public record Cursor(
     Freezes freezes) {
   public static final Cursor NONE = new Cursor(0, HlcTimestamp.MIN, 0, 0, 0);
 
+  /** Takes the place of a partition that has merged into another one, and sends nothing more. */
+  public static Cursor ofMerged(ChangeBatch.Source namedBy) {
+    return new Cursor(
+        0, HlcTimestamp.MAX, namedBy.layoutVersion(), namedBy.partitions(), Long.MAX_VALUE);
+  }
+
   /** The cursor of a partition that has frozen no version. */
   public Cursor(
       long sequence, HlcTimestamp frontier, long layoutVersion, int partitions, long settled) {
@@ -40,6 +46,25 @@ public record Cursor(
         batch.source().partitions(),
         Math.max(settled, batch.settled()),
         freezes.after(batch.freeze(), reached));
+  }
+
+  public boolean isMerged() {
+    return frontier.equals(HlcTimestamp.MAX);
+  }
+
+  /** The cursor that is true for the rows of two partitions, of which each has one of these. */
+  public Cursor lower(Cursor other) {
+    if (isMerged() || other.isMerged()) {
+      return isMerged() ? other : this;
+    }
+    Freezes behind = receivedFreeze() <= other.receivedFreeze() ? freezes : other.freezes;
+    return new Cursor(
+        Math.min(sequence, other.sequence),
+        frontier.isAfter(other.frontier) ? other.frontier : frontier,
+        Math.max(layoutVersion, other.layoutVersion),
+        Math.max(partitions, other.partitions),
+        Math.min(settled, other.settled),
+        new Freezes(Math.max(heardFreeze(), other.heardFreeze()), behind.awaited, behind.received));
   }
 
   /** The greatest home version that the partition is known to have frozen. */

@@ -7,7 +7,9 @@ import dev.isochrone.placement.SlotRange;
 import java.util.List;
 import java.util.Optional;
 
-/** The identity of a partition, set by the first command of its log (INIT), or by a split. */
+/**
+ * The identity of a partition, set by the first command of its log (INIT), or by a split or merge.
+ */
 public record PartitionIdentity(OriginPartition self, long layoutVersion, List<SlotRange> slots) {
   public PartitionIdentity {
     slots = List.copyOf(slots);
@@ -38,12 +40,19 @@ public record PartitionIdentity(OriginPartition self, long layoutVersion, List<S
     return next > others.last();
   }
 
-  /** Whether splits can have made one identity from the other. */
+  /** Whether the partition has given all its slots away. */
+  public boolean isEmpty() {
+    return slots.isEmpty();
+  }
+
+  /**
+   * Whether splits and merges can have made one identity from the other. They keep the first slot.
+   */
   public boolean isRelatedTo(PartitionIdentity other) {
-    PartitionIdentity older = layoutVersion < other.layoutVersion ? this : other;
-    PartitionIdentity newer = layoutVersion < other.layoutVersion ? other : this;
+    boolean hasSameFirst =
+        isEmpty() || other.isEmpty() || slots.get(0).first() == other.slots.get(0).first();
     return layoutVersion == other.layoutVersion
         ? equals(other)
-        : self.equals(other.self) && newer.slots.stream().allMatch(older::covers);
+        : self.equals(other.self) && hasSameFirst;
   }
 }

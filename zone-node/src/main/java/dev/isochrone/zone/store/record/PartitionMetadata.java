@@ -49,6 +49,15 @@ public record PartitionMetadata(
     return identity.isPresent() && tables.departures().contains(identity.get().self().origin());
   }
 
+  /** Whether the log has all tables, departures and home versions that another log has. */
+  public boolean knowsDirectoryOf(PartitionMetadata other) {
+    return tables.freeze().homeVersion() >= other.tables.freeze().homeVersion()
+        && other.tables.departures().byOrigin().values().stream()
+            .allMatch(tables.departures()::hasReached)
+        && other.tables.rules().values().stream()
+            .allMatch(rule -> rule.isDropped() || tables.rules().containsKey(rule.tableId()));
+  }
+
   /** Returns a copy with another {@code sessionDigest}. */
   public PartitionMetadata withSessionDigest(long other) {
     return new PartitionMetadata(applied, identity, time, outbox, lineage, digest, other, tables);

@@ -5,6 +5,7 @@ import dev.isochrone.model.bytes.ByteReader;
 import dev.isochrone.model.bytes.ByteWriter;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.bytes.FormatException;
+import dev.isochrone.model.row.MergedPartitions;
 import dev.isochrone.zone.store.kv.ColumnFamily;
 import dev.isochrone.zone.store.kv.KvBatch;
 import dev.isochrone.zone.store.kv.KvChange;
@@ -17,46 +18,54 @@ import java.util.Optional;
 
 /** Encodes what splits put into stores and logs: docs/formats.md, sections 8 and 11. */
 public final class SplitProgressCodec {
+  private static final int HAS_MERGED = 1 << 31;
+
   private SplitProgressCodec() {}
 
   static Bytes encode(SplitProgress split) {
-    ByteWriter out = new ByteWriter().u32(split.partitions()).hlc(split.since());
-    out.bytes(split.adopted());
+    boolean hasMerged = !split.merged().isEmpty();
+    ByteWriter out = new ByteWriter().u32(split.partitions() | (hasMerged ? HAS_MERGED : 0));
+    out.hlc(split.since()).bytes(split.adopted());
+    if (hasMerged) {
+      split.merged().write(out);
+    }
     split.gift().ifPresent(gift -> write(out, gift));
     return out.toBytes();
   }
 
   static SplitProgress read(ByteReader in) throws FormatException {
-    int partitions = in.nonNegativeInt("partitions");
+    int word = in.u32();
     HlcTimestamp since = in.hlc();
     Bytes adopted = in.bytes();
+    MergedPartitions merged =
+        (word & HAS_MERGED) == 0 ? MergedPartitions.NONE : MergedPartitions.read(in);
     Optional<SplitProgress.Gift> gift =
         in.remaining() == 0 ? Optional.empty() : Optional.of(gift(in));
     in.checkEnd("split");
-    return new SplitProgress(partitions, since, gift, adopted);
+    return new SplitProgress(word & ~HAS_MERGED, since, gift, adopted, merged);
   }
 
-  /** Writes the parent's metadata as the entries that a store would have of it. */
+  /** Writes the giver's metadata as the entries that a store would have of it. */
   public static ByteWriter write(ByteWriter out, SplitProgress.Gift gift) {
     List<KvChange.Put> entries =
-        KvBatch.of(PartitionMetadataCodec.changes(PartitionMetadata.EMPTY, gift.parent()))
+        KvBatch.of(PartitionMetadataCodec.changes(PartitionMetadata.EMPTY, gift.giver()))
             .changes()
             .stream()
             .filter(KvChange.Put.class::isInstance)
             .map(KvChange.Put.class::cast)
             .toList();
-    return write(write(out, gift.child()), entries);
+    return write(write(out, gift.taker()), entries);
   }
 
   public static SplitProgress.Gift gift(ByteReader in) throws FormatException {
-    PartitionIdentity child = identity(in);
+    PartitionIdentity taker = identity(in);
     try (MemoryEngine engine = new MemoryEngine()) {
       engine.write(KvBatch.of(entries(in)));
       try (KvSnapshot snapshot = engine.snapshot()) {
-        return new SplitProgress.Gift(child, PartitionMetadataCodec.read(snapshot));
+        return new SplitProgress.Gift(taker, PartitionMetadataCodec.read(snapshot));
       }
     } catch (StoreException | IllegalArgumentException e) {
-      throw FormatException.malformed("metadata of the parent: " + e.getMessage());
+      throw FormatException.malformed("metadata of the giver: " + e.getMessage());
     }
   }
 

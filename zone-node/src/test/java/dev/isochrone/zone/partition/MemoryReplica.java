@@ -1,0 +1,80 @@
+package dev.isochrone.zone.partition;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.isochrone.consensus.LogPosition;
+import dev.isochrone.hlc.Ticker;
+import dev.isochrone.model.bytes.ByteReader;
+import dev.isochrone.model.bytes.FormatException;
+import dev.isochrone.zone.store.PartitionStore;
+import dev.isochrone.zone.store.StoreConfig;
+import dev.isochrone.zone.store.StoreVerifier;
+import dev.isochrone.zone.store.kv.KvSnapshot;
+import dev.isochrone.zone.store.kv.MemoryEngine;
+import dev.isochrone.zone.store.record.PartitionMetadata;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
+
+/** The state of a partition on a store in memory. */
+final class MemoryReplica {
+  private final AtomicLong now;
+  MemoryEngine engine = new MemoryEngine();
+  PartitionStore store = open();
+  PartitionState state = new PartitionState(store);
+
+  /** Creates an empty replica. Each entry advances the time, which replicas can share. */
+  MemoryReplica(AtomicLong now) {
+    this.now = now;
+  }
+
+  private PartitionStore open() {
+    return PartitionStore.open(
+        engine,
+        StoreConfig.DEFAULT,
+        Ticker.system(),
+        "split-test",
+        failure -> {
+          throw new AssertionError(failure);
+        });
+  }
+
+  PartitionMetadata metadata() {
+    return state.metadata();
+  }
+
+  /** Applies the commands as a follower does: from their bytes. */
+  List<ApplyResult> apply(Command... commands) {
+    Command[] decoded = new Command[commands.length];
+    for (int i = 0; i < commands.length; i++) {
+      try {
+        decoded[i] = CommandCodec.decode(new ByteReader(CommandCodec.encode(commands[i])));
+      } catch (FormatException e) {
+        throw new AssertionError(e);
+      }
+    }
+    assertThat(decoded).isEqualTo(commands);
+    long millis = now.addAndGet(10);
+    return state.apply(new LogPosition(1, millis), Entries.entry(millis, decoded));
+  }
+
+  <T> T readGift(Function<GiftReader, T> reading) {
+    restart();
+    try (KvSnapshot content = store.flushed()) {
+      return reading.apply(
+          new GiftReader(content, metadata().tables().split().gift().orElseThrow()));
+    }
+  }
+
+  void restart() {
+    PartitionMetadata before = metadata();
+    store.close();
+    engine = engine.reopened();
+    store = open();
+    state = new PartitionState(store);
+    assertThat(metadata()).isEqualTo(before);
+    try (KvSnapshot content = store.flushed()) {
+      assertThat(StoreVerifier.verify(content, () -> true).applied()).isEqualTo(before.applied());
+    }
+  }
+}
