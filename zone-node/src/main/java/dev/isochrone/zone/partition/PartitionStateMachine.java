@@ -40,11 +40,9 @@ final class PartitionStateMachine implements ReplicatedStateMachine<ProposalBatc
   private volatile boolean hasLeft;
   private volatile HlcTimestamp lastChange;
 
-  @GuardedBy("this")
-  private PartitionReplica.@Nullable Listener listener;
+  @GuardedBy("this") private PartitionReplica.@Nullable Listener listener;
 
-  @GuardedBy("this")
-  private boolean isLeader;
+  @GuardedBy("this") private boolean isLeader;
 
   PartitionStateMachine(PartitionStore store, PartitionReplica.Context context) {
     this.store = store;
