@@ -89,7 +89,7 @@ import picocli.CommandLine.Spec;
     exitCodeListHeading = "%nExit codes:%n",
     exitCodeList = {
       "0:success",
-      "1:get: the row does not exist; verify: regions have different rows",
+      "1:get, conflicts: the row or record does not exist; verify: regions have different rows",
       "2:the command line or the input is invalid; do not retry",
       "3:temporarily refused, or a part of the cluster did not respond; retry",
       "4:refused because the row has changed; read it again before retrying",

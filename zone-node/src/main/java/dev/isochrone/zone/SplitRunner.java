@@ -64,15 +64,16 @@ final class SplitRunner {
 
   /**
    * Whether the members of this log must stay, because the leaders of the two partitions each need
-   * a replica of the other.
+   * a replica of the other. A partition that merges is deleted where it is.
    */
   boolean holds(Layout layout, int log) {
-    return find(layout)
-        .filter(
-            transfer ->
-                log == layout.partition(transfer.giver()).log()
-                    || log == layout.partition(transfer.taker()).log())
-        .isPresent();
+    return layout.partition(log).isMerging()
+        || find(layout)
+            .filter(
+                transfer ->
+                    log == layout.partition(transfer.giver()).log()
+                        || log == layout.partition(transfer.taker()).log())
+            .isPresent();
   }
 
   /** Looks at the logs themselves, because a replica's plan may be older than the layout. */

@@ -189,6 +189,14 @@ public final class BenchCommand implements Callable<Integer> {
               + " --rate, also in the warm-up; then the staleness that it states without writes.")
   private Optional<String> lagTo = Optional.empty();
 
+  @Option(
+      names = "--move-to",
+      paramLabel = "REGION",
+      description =
+          "Measure how long puts that are sent at --rate pause when their rows move. Each repetition"
+              + " moves the rows of the pinned table to this region and back.")
+  private Optional<String> moveTo = Optional.empty();
+
   @Mixin private OutputOptions output = new OutputOptions();
 
   @Spec private CommandSpec spec;
@@ -222,9 +230,13 @@ public final class BenchCommand implements Callable<Integer> {
     } catch (IllegalArgumentException e) {
       throw new InputException(String.valueOf(e.getMessage()));
     }
-    if (lagTo.isPresent() && (rate == 0 || !workloads.equals(List.of(Workload.PUT)))) {
+    if (lagTo.isPresent() && moveTo.isPresent()) {
+      throw new InputException("--lag-to and --move-to are separate measurements; choose one");
+    } else if (lagTo.or(() -> moveTo).isPresent()
+        && (rate == 0 || !workloads.equals(List.of(Workload.PUT)))) {
       throw new InputException(
-          "--lag-to measures puts at a fixed rate: set --rate, and omit --workload");
+          (lagTo.isPresent() ? "--lag-to" : "--move-to")
+              + " measures puts at a fixed rate: set --rate, and omit --workload");
     }
     if (localProcesses) {
       try (BenchCluster cluster = BenchCluster.start(dir, partitions, nodeJvm)) {
@@ -250,6 +262,11 @@ public final class BenchCommand implements Callable<Integer> {
     try (IsochroneClient client = IsochroneClient.connect(sized);
         BenchRunner runner =
             BenchRunner.of(client, table, requestOptions, timeout, plan.maxConcurrency())) {
+      if (moveTo.isPresent()) {
+        MoveProbe probe = MoveProbe.of(client, table, region(client, "--move-to", moveTo.get()));
+        output.print(MoveProbe.toOutput(runner.runMoves(plan, probe)));
+        return;
+      }
       spec.commandLine().getErr().println(plan);
       runner.preload();
       BenchReport.print(output, plan, requestOptions, runner.run(plan));
@@ -260,11 +277,7 @@ public final class BenchCommand implements Callable<Integer> {
       BenchPlan plan, BenchRunner.RequestOptions requestOptions, ClientConfig config, String name)
       throws Exception {
     try (IsochroneClient writer = IsochroneClient.connect(config)) {
-      Set<Region> regions = writer.directory().regions().keySet();
-      if (!Region.isName(name) || !regions.contains(new Region(name))) {
-        throw new InputException("--lag-to " + name + ": the cluster's regions are " + regions);
-      }
-      Region region = new Region(name);
+      Region region = region(writer, "--lag-to", name);
       try (IsochroneClient reader = IsochroneClient.connect(config.withRegion(region));
           BenchRunner runner =
               BenchRunner.of(writer, table, requestOptions, timeout, plan.maxConcurrency())) {
@@ -275,5 +288,14 @@ public final class BenchCommand implements Callable<Integer> {
         output.print(runner.runLag(plan, probe).toOutput());
       }
     }
+  }
+
+  private static Region region(IsochroneClient client, String option, String name)
+      throws InputException {
+    Set<Region> regions = client.directory().regions().keySet();
+    if (!Region.isName(name) || !regions.contains(new Region(name))) {
+      throw new InputException(option + " " + name + ": the cluster's regions are " + regions);
+    }
+    return new Region(name);
   }
 }

@@ -5,11 +5,14 @@ import dev.isochrone.cli.Terminal;
 import dev.isochrone.client.IsochroneClient;
 import dev.isochrone.client.Table;
 import dev.isochrone.hlc.Ticker;
+import dev.isochrone.model.Region;
+import dev.isochrone.model.home.HomeMove;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.request.Consistency;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -183,6 +186,34 @@ final class BenchRunner implements AutoCloseable {
           new ClosedLoop.Run(1, time, new RequestRate(LAG_SAMPLES_PER_SECOND)));
       return new LagReport(runs, probe.staleness());
     }
+  }
+
+  /** Measures puts at the plan's rate, while their rows move away and back in each repetition. */
+  List<MoveProbe.Run> runMoves(BenchPlan plan, MoveProbe probe)
+      throws InterruptedException, RefusedException {
+    Duration time = plan.runDuration();
+    ClosedLoop.Run each = new ClosedLoop.Run(plan.maxConcurrency(), time, plan.rate());
+    List<MoveProbe.Run> runs = new ArrayList<>();
+    try (ProgressBar bar =
+        bar("measure", plan.warmUp().plus(time.multipliedBy(2L * plan.repeat())).toSeconds())) {
+      run(
+          bar,
+          "warm-up",
+          requests::put,
+          new ClosedLoop.Run(plan.maxConcurrency(), plan.warmUp(), plan.rate()));
+      for (int i = 0; i < plan.repeat(); i++) {
+        for (Region to : probe.roundTrip()) {
+          CompletableFuture<HomeMove> move = probe.move(to);
+          runs.add(new MoveProbe.Run(to, run(bar, "to " + to, requests::put, each)));
+          try {
+            HomeMove unused = move.join();
+          } catch (CompletionException e) {
+            rethrow(e);
+          }
+        }
+      }
+    }
+    return runs;
   }
 
   @Override

@@ -21,8 +21,8 @@ import picocli.CommandLine.Spec;
     name = "merge",
     description = {
       "Returns a partition's slots to the one that it was split from, and waits for the end.",
-      "Its rows are unavailable until the other partition has copied them. A merge goes on if this"
-          + " command is interrupted."
+      "Its rows are unavailable until the other partition has copied them. Once that has begun, the merge"
+          + " goes on if this command is interrupted."
     },
     mixinStandardHelpOptions = true,
     footerHeading = "%nExample:%n",

@@ -4,6 +4,8 @@ import static dev.isochrone.cli.region.Outcomes.done;
 import static dev.isochrone.cli.region.Outcomes.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.isochrone.cli.Command;
 import dev.isochrone.cli.ExitCode;
 import dev.isochrone.client.ClientConfig;
@@ -104,6 +106,21 @@ class HomeMovesTest {
     assertThat(done(run("home history users -o json")))
         .contains("\"kind\":\"key\"")
         .doesNotContain("ap-south/");
+  }
+
+  @Test
+  void bench_moveTo_movesAwayAndBackWithoutRefusals() throws Exception {
+    done(run("table create bench --key id:string --pinned eu-west"));
+    String bench =
+        "bench --rate 10 --keys 5 --warm 0s --seconds 1 --repeat 1 --timeout 60s -o json";
+
+    JsonNode moves =
+        new ObjectMapper().readTree(done(run(bench + " --move-to us-east"))).get("moves");
+
+    assertThat(moves.findValuesAsText("to")).containsExactly(US, EU);
+    assertThat(moves.findValues("refused")).hasSize(2).allMatch(JsonNode::isEmpty);
+    assertThat(client.homes().history(TableName.parse("bench"))).hasSize(2);
+    assertRefused(bench + " --move-to eu-west", ExitCode.INPUT, "pinned to another region");
   }
 
   @Test

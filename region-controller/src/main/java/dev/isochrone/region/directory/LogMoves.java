@@ -76,16 +76,22 @@ final class LogMoves {
     if (move == null || move.version() != command.version()) {
       return state;
     }
+    Layout layout = state.layout().orElseThrow();
+    Optional<PartitionEntry> merging = layout.merging();
+    if (merging.isPresent() && merging.get().log() == command.log()) {
+      return state; // Only the leader of its parent can tell that it is no longer needed.
+    }
     SortedMap<Integer, Move> moves = new TreeMap<>(state.moves());
     moves.remove(command.log());
-    Layout before = state.layout().orElseThrow();
-    List<NodeId> nodes = before.partition(command.log()).isMerging() ? List.of() : move.to();
-    RegionDirectoryState ended =
-        changed(
-            state,
-            Optional.of(before.moved(command.log(), nodes)),
-            withoutFormer(state, command.log(), nodes),
-            moves);
+    SortedMap<NodeId, SortedMap<Integer, LogPosition>> logs =
+        withoutFormer(state.logs(), layout.sharing(command.log()), move.to());
+    layout = layout.moved(command.log(), move.to());
+    if (merging.isPresent() && layout.mergeTarget(merging.get()).log() == command.log()) {
+      moves.remove(merging.get().log());
+      logs = withoutFormer(logs, List.of(merging.get()), List.of());
+      layout = layout.moved(merging.get().log(), List.of());
+    }
+    RegionDirectoryState ended = changed(state, Optional.of(layout), logs, moves);
     return move.isForMerge() ? PartitionMerges.continueAfterMove(ended, command.log()) : ended;
   }
 
@@ -124,22 +130,19 @@ final class LogMoves {
 
   /** The nodes that no longer have the log delete theirs, so its end must not be expected there. */
   private static SortedMap<NodeId, SortedMap<Integer, LogPosition>> withoutFormer(
-      RegionDirectoryState state, int log, List<NodeId> nodes) {
-    Set<Integer> moved =
-        state.layout().orElseThrow().sharing(log).stream()
-            .map(PartitionEntry::id)
-            .collect(Collectors.toSet());
+      SortedMap<NodeId, SortedMap<Integer, LogPosition>> before,
+      List<PartitionEntry> partitions,
+      List<NodeId> nodes) {
+    Set<Integer> moved = partitions.stream().map(PartitionEntry::id).collect(Collectors.toSet());
     SortedMap<NodeId, SortedMap<Integer, LogPosition>> logs = new TreeMap<>();
-    state
-        .logs()
-        .forEach(
-            (node, positions) -> {
-              SortedMap<Integer, LogPosition> kept = new TreeMap<>(positions);
-              if (!nodes.contains(node)) {
-                kept.keySet().removeAll(moved);
-              }
-              logs.put(node, kept);
-            });
+    before.forEach(
+        (node, positions) -> {
+          SortedMap<Integer, LogPosition> kept = new TreeMap<>(positions);
+          if (!nodes.contains(node)) {
+            kept.keySet().removeAll(moved);
+          }
+          logs.put(node, kept);
+        });
     return logs;
   }
 

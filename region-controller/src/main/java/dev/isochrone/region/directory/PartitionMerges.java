@@ -57,15 +57,14 @@ public final class PartitionMerges {
     Layout layout = state.layout().orElseThrow();
     PartitionEntry child = layout.partition(command.partition());
     PartitionEntry target = layout.mergeTarget(child);
-    return stage(state, child, target)
-        .map(stage -> new PartitionMerge(child.id(), target.id(), stage));
+    return stage(state, child).map(stage -> new PartitionMerge(child.id(), target.id(), stage));
   }
 
   private static Optional<PartitionMerge.Stage> stage(
-      RegionDirectoryState state, PartitionEntry child, PartitionEntry target) {
-    if (child.isMerged() && !state.moves().containsKey(target.log())) {
+      RegionDirectoryState state, PartitionEntry child) {
+    if (child.isMerged()) {
       return Optional.of(PartitionMerge.Stage.ENDED);
-    } else if (child.isMerged() || child.isMerging()) {
+    } else if (child.isMerging()) {
       return Optional.of(PartitionMerge.Stage.COPYING);
     }
     return Optional.ofNullable(state.moves().get(child.id()))

@@ -59,7 +59,22 @@ class PartitionMergesTest {
   }
 
   @Test
-  void merge_parentMovesMeanwhile_isGivenUp() {
+  void merge_logsGetOtherTargetsMeanwhile_endsWithTheMoveOfTheParent() {
+    RegionDirectoryState apart = withChildElsewhere();
+    RegionDirectoryState moving = apart.apply(MERGE).state();
+    RegionDirectoryState begun = moving.apply(new EndMove(2, moving.version())).state();
+    RegionDirectoryState drained =
+        begun.apply(new StartMove(0, layout(apart).partition(2).replicas())).state();
+
+    RegionDirectoryState merged = drained.apply(new EndMove(0, drained.version())).state();
+
+    assertThat(drained.apply(new EndMove(2, begun.version())).state()).isEqualTo(drained);
+    assertThat(stage(merged)).contains(Stage.ENDED);
+    assertThat(merged.moves()).isEmpty();
+  }
+
+  @Test
+  void merge_parentMovesWhileTheChildMovesToIt_isGivenUp() {
     RegionDirectoryState apart = withChildElsewhere();
     RegionDirectoryState moving = apart.apply(MERGE).state();
 

@@ -95,10 +95,8 @@ public final class OriginFrontier {
     // Until then their cursors hold the region's frontier, because their rows are on their way.
     if (!sender.merged().at().isAfter(next.frontier())) {
       for (int merged : sender.merged().ids()) {
-        cursors.merge(
-            new OriginPartition(sender.origin().origin(), merged),
-            Cursor.ofMerged(sender),
-            (known, ended) -> known.isMerged() ? known : ended);
+        OriginPartition child = new OriginPartition(sender.origin().origin(), merged);
+        cursors.put(child, cursors.getOrDefault(child, Cursor.NONE).merged(sender));
       }
     }
     return next;

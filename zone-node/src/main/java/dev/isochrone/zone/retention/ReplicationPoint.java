@@ -25,6 +25,19 @@ record ReplicationPoint(long written, SortedMap<OriginPartition, Long> received)
     return new ReplicationPoint(metadata.outbox().last(), received);
   }
 
+  /** Whether a sender has merged since. Its parent sends these changes, under other sequences. */
+  boolean isOutdated(PartitionMetadata metadata) {
+    return received.entrySet().stream()
+        .anyMatch(
+            from ->
+                from.getValue() > 0
+                    && metadata
+                        .tables()
+                        .cursors()
+                        .getOrDefault(from.getKey(), Cursor.NONE)
+                        .isMerged());
+  }
+
   /**
    * Whether every region has applied these changes. If so, no region sends one of them again, and
    * none lacks one. A peer that needs a copy of all rows, or gets one, has not applied them,

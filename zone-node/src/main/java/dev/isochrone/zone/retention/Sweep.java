@@ -59,7 +59,7 @@ final class Sweep {
   /** Reads at most one slice, and proposes at most one removal. */
   void step() {
     finishRemoval();
-    if (waiting == null) {
+    if (waiting == null || (removal == null && waiting.point().isOutdated(replica.metadata()))) {
       waiting = read();
     }
     Slice slice = waiting;

@@ -6,6 +6,7 @@ import dev.isochrone.conflict.ForgottenDeletions;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.Origin;
 import dev.isochrone.model.Region;
+import dev.isochrone.model.row.ChangeBatch;
 import dev.isochrone.model.row.OriginPartition;
 import dev.isochrone.placement.Departure;
 import dev.isochrone.testing.ForSeeds;
@@ -14,6 +15,7 @@ import dev.isochrone.zone.store.record.Departures;
 import dev.isochrone.zone.store.record.PartitionMetadata;
 import dev.isochrone.zone.store.record.PeerProgress;
 import dev.isochrone.zone.store.record.PeerProgress.State;
+import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 import java.util.random.RandomGeneratorFactory;
@@ -84,7 +86,35 @@ class ReplicationPointTest {
     int unused = forgottenBy(seed, UnaryOperator.identity());
   }
 
-  /** Otherwise the test above would prove nothing. */
+  @Test
+  void isAppliedByAll_senderHasMerged_needsANewPoint() {
+    OriginPartition child = new OriginPartition(new Origin(2), 1);
+    Cursor waiting = new Cursor(5, HlcTimestamp.MIN, 2, 2, 4);
+    ReplicationPoint point = ReplicationPoint.of(with(child, waiting));
+    PartitionMetadata merged = with(child, waiting.merged(new ChangeBatch.Source(child, 3, 2)));
+
+    assertThat(point.isAppliedByAll(merged)).isFalse();
+    assertThat(point.isOutdated(merged)).isTrue();
+    assertThat(ReplicationPoint.of(merged).isAppliedByAll(merged)).isTrue();
+    assertThat(ReplicationPoint.of(merged).isOutdated(merged)).isFalse();
+  }
+
+  private static PartitionMetadata with(OriginPartition sender, Cursor cursor) {
+    PartitionMetadata none = PartitionMetadata.EMPTY;
+    return new PartitionMetadata(
+        none.applied(),
+        none.identity(),
+        none.time(),
+        none.outbox(),
+        none.digest(),
+        new PartitionMetadata.Tables(
+            new TreeMap<>(Map.of(sender, cursor)),
+            new TreeMap<>(),
+            new TreeMap<>(),
+            new TreeMap<>()));
+  }
+
+  /** Otherwise the test with random histories would prove nothing. */
   @Test
   void model_forgetsDeletions() {
     assertThat(

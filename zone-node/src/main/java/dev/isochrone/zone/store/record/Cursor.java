@@ -22,10 +22,10 @@ public record Cursor(
     Freezes freezes) {
   public static final Cursor NONE = new Cursor(0, HlcTimestamp.MIN, 0, 0, 0);
 
-  /** Takes the place of a partition that has merged into another one, and sends nothing more. */
-  public static Cursor ofMerged(ChangeBatch.Source namedBy) {
+  /** The cursor once its partition has merged into another one, and sends nothing more. */
+  public Cursor merged(ChangeBatch.Source namedBy) {
     return new Cursor(
-        0, HlcTimestamp.MAX, namedBy.layoutVersion(), namedBy.partitions(), Long.MAX_VALUE);
+        0, HlcTimestamp.MAX, namedBy.layoutVersion(), namedBy.partitions(), 0, freezes);
   }
 
   /** The cursor of a partition that has frozen no version. */
