@@ -46,16 +46,19 @@ public record RegionControllerConfig(
     ListenAddresses listenAddresses,
     Optional<TlsConfig> tls) {
 
-  /** Slow elections: a lost majority between continents is not an emergency of seconds. */
+  /**
+   * Twice the election timeouts of partitions, for round trips around the world. No more, because
+   * failovers and region leases wait for an election, which can take three timeouts.
+   */
   public static final GroupConfig GROUP =
       new GroupConfig(
-          Duration.ofMillis(1_500),
-          Duration.ofMillis(3_000),
+          Duration.ofSeconds(1),
+          Duration.ofSeconds(2),
           Duration.ofSeconds(5),
           2 << 20,
           /* keptEntriesMax= */ 65_536);
 
-  private static final int ELECTIONS_UNTIL_LOST = 20;
+  private static final int ELECTIONS_UNTIL_LOST = 30;
 
   public static final Duration RECONCILE_INTERVAL = Duration.ofMillis(500);
 
