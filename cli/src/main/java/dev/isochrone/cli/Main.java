@@ -16,6 +16,7 @@ import dev.isochrone.cli.replication.ReplicationCommand;
 import dev.isochrone.cli.server.ControllerCommand;
 import dev.isochrone.cli.server.InitCommand;
 import dev.isochrone.cli.server.NodeCommand;
+import dev.isochrone.cli.shell.ShellCommand;
 import dev.isochrone.cli.status.StatusCommand;
 import dev.isochrone.cli.table.ResidencyCommand;
 import dev.isochrone.cli.table.TableCommand;
@@ -83,6 +84,7 @@ import picocli.CommandLine.Spec;
       LocalCommand.class,
       BenchCommand.class,
       ChaosCommand.class,
+      ShellCommand.class,
       CompletionCommand.class,
       CommandLine.HelpCommand.class
     },
@@ -127,12 +129,13 @@ public final class Main implements Runnable {
     return run(line -> line.setOut(out).setErr(err), args);
   }
 
-  private static int run(UnaryOperator<CommandLine> printing, String... given) {
+  /** Runs the command in this process, with further settings, and returns its exit code. */
+  public static int run(UnaryOperator<CommandLine> settings, String... given) {
     String[] args = helpAsOption(given);
     SLF4JBridgeHandler.removeHandlersForRootLogger();
     SLF4JBridgeHandler.install();
     Optional<CommandLine> single = args.length == 0 ? Optional.empty() : createCommand(args[0]);
-    return configure(printing.apply(single.orElseGet(() -> new CommandLine(new Main()))))
+    return configure(settings.apply(single.orElseGet(() -> new CommandLine(new Main()))))
         .setExecutionExceptionHandler(Main::handleFailure)
         .execute(single.isPresent() ? Arrays.copyOfRange(args, 1, args.length) : args);
   }

@@ -17,12 +17,21 @@ public final class Terminal {
    * systems picocli guesses.
    */
   public static boolean isTerminal() {
-    Path error = Path.of("/proc/self/fd/2");
-    if (!Files.isSymbolicLink(error)) {
+    return isTerminal(2);
+  }
+
+  /** Returns whether standard input is a terminal. */
+  public static boolean isInputTerminal() {
+    return isTerminal(0);
+  }
+
+  private static boolean isTerminal(int descriptor) {
+    Path stream = Path.of("/proc/self/fd/" + descriptor);
+    if (!Files.isSymbolicLink(stream)) {
       return CommandLine.Help.Ansi.AUTO.enabled();
     }
     try {
-      String target = Files.readSymbolicLink(error).toString();
+      String target = Files.readSymbolicLink(stream).toString();
       return target.startsWith("/dev/pts/") || target.startsWith("/dev/tty");
     } catch (IOException e) {
       return false;

@@ -1,4 +1,4 @@
-/** {@code isochrone partition}: shows and splits partitions. */
+/** {@code isochrone partition}: shows, splits and merges partitions. */
 @NullMarked
 package dev.isochrone.cli.partition;
 

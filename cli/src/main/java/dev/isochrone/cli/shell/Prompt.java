@@ -1,0 +1,74 @@
+package dev.isochrone.cli.shell;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.jline.reader.Candidate;
+import org.jline.reader.Completer;
+import org.jline.reader.EndOfFileException;
+import org.jline.reader.LineReader;
+import org.jline.reader.LineReaderBuilder;
+import org.jline.reader.UserInterruptException;
+import org.jline.terminal.Terminal;
+import picocli.AutoComplete;
+import picocli.CommandLine.Model.CommandSpec;
+
+/** Reads commands from a person, with line editing, history and completion. */
+final class Prompt {
+  private final LineReader reader;
+
+  /**
+   * Creates a prompt.
+   *
+   * @param commands all commands, for completion
+   * @param history keeps the lines for later shells
+   */
+  Prompt(Terminal terminal, CommandSpec commands, Optional<Path> history) throws IOException {
+    LineReaderBuilder builder =
+        LineReaderBuilder.builder()
+            .terminal(terminal)
+            .completer(completer(commands))
+            .option(LineReader.Option.DISABLE_EVENT_EXPANSION, true); // ! and \ are text.
+    if (history.isPresent()) {
+      createPrivate(history.get());
+      builder.variable(LineReader.HISTORY_FILE, history.get());
+    }
+    this.reader = builder.build();
+  }
+
+  /** Lines have keys and values, so only their owner may read them. */
+  private static void createPrivate(Path file) throws IOException {
+    if (!Files.exists(file)) {
+      Files.createFile(
+          file, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+    }
+  }
+
+  private static Completer completer(CommandSpec commands) {
+    return (reader, line, candidates) -> {
+      List<CharSequence> words = new ArrayList<>();
+      AutoComplete.complete(
+          commands, line.words().toArray(String[]::new), line.wordIndex(), 0, line.cursor(), words);
+      words.stream()
+          .map(CharSequence::toString)
+          .distinct()
+          .map(Candidate::new)
+          .forEach(candidates::add);
+    };
+  }
+
+  /** The next line; empty after Ctrl-D. Ctrl-C discards what was typed. */
+  Optional<String> next() {
+    try {
+      return Optional.of(reader.readLine("isochrone> "));
+    } catch (UserInterruptException e) {
+      return Optional.of("");
+    } catch (EndOfFileException e) {
+      return Optional.empty();
+    }
+  }
+}

@@ -1,0 +1,68 @@
+package dev.isochrone.cli.shell;
+
+import dev.isochrone.cli.ExitCode;
+import dev.isochrone.cli.InputException;
+import dev.isochrone.cli.Main;
+import java.io.PrintWriter;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalInt;
+import java.util.Set;
+import picocli.CommandLine;
+import picocli.CommandLine.Model.OptionSpec;
+
+/**
+ * Runs the lines of one shell.
+ *
+ * @param defaults by name, the values of options that a line may omit
+ */
+record Session(Map<String, String> defaults, PrintWriter out, PrintWriter err) {
+  /** These run until their process ends, or handle Ctrl-C for it. */
+  private static final Set<String> NEED_OWN_PROCESS =
+      Set.of("shell", "controller", "demo", "chaos");
+
+  private static final Set<String> ENDS = Set.of("exit", "quit");
+
+  /** Runs a line, and returns its exit code; empty if it ends the shell. */
+  OptionalInt run(String line) {
+    try {
+      List<String> words = Words.of(line);
+      if (!words.isEmpty() && words.get(0).equals("isochrone")) {
+        words = words.subList(1, words.size());
+      }
+      if (words.isEmpty()) {
+        return OptionalInt.of(ExitCode.DONE.number());
+      }
+      return ENDS.contains(words.get(0)) ? OptionalInt.empty() : OptionalInt.of(run(words));
+    } catch (InputException e) {
+      err.println("isochrone: " + e.getMessage());
+      return OptionalInt.of(ExitCode.INPUT.number());
+    } finally {
+      out.flush();
+      err.flush();
+    }
+  }
+
+  private int run(List<String> words) throws InputException {
+    if (needsOwnProcess(words)) {
+      throw new InputException(
+          "'" + words.get(0) + "' needs a process of its own; run it outside the shell");
+    }
+    return Main.run(this::configure, words.toArray(String[]::new));
+  }
+
+  /** {@code node} starts a server, unless a subcommand follows. */
+  private static boolean needsOwnProcess(List<String> words) {
+    return NEED_OWN_PROCESS.contains(words.get(0))
+        || (words.get(0).equals("node") && (words.size() == 1 || words.get(1).startsWith("-")));
+  }
+
+  private CommandLine configure(CommandLine command) {
+    return command
+        .setOut(out)
+        .setErr(err)
+        .setDefaultValueProvider(
+            argument ->
+                argument instanceof OptionSpec option ? defaults.get(option.longestName()) : null);
+  }
+}
