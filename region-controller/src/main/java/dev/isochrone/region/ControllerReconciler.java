@@ -139,7 +139,12 @@ final class ControllerReconciler {
           voters.mirror(mirror.state().version()).thenAccept(copy -> updateMirror(mirror, copy));
     }
     bind();
-    if (votesAlone && globalDirectory.state().cluster().isEmpty() && restoring.isDone()) {
+    // After a restart the directory looks empty until this controller has applied its log.
+    boolean isEmpty =
+        globalDirectory instanceof VotingGlobalDirectory voted
+            && voted.group().isLeader()
+            && voted.state().cluster().isEmpty();
+    if (votesAlone && isEmpty && restoring.isDone()) {
       globalRestore
           .next()
           .ifPresent(

@@ -68,7 +68,8 @@ record MoveProbe(Homes homes, TableName table, Region home, Region other) {
           } catch (RefusedException | InterruptedException e) {
             throw new CompletionException(e);
           }
-        });
+        },
+        task -> new Thread(task, "bench-move").start());
   }
 
   static CommandOutput toOutput(List<Run> runs) {
