@@ -35,7 +35,9 @@ class ConflictPageTokenTest {
     Bytes token = begin(SPLIT).encode(TABLE);
 
     assertThatThrownBy(() -> ConflictPageToken.decode(token, TABLE, MERGED))
-        .hasMessageContaining("begin it again");
+        .isInstanceOfSatisfying(
+            RefusedException.class,
+            e -> assertThat(e.refusal().message()).contains("begin it again"));
   }
 
   private static ConflictPageToken begin(Layout layout) throws RefusedException {
