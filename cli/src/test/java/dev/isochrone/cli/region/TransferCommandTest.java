@@ -60,7 +60,7 @@ class TransferCommandTest {
       Command withoutReplica = transfer(endpoint, "eu-west", "0", "us-east-a");
       assertThat(withoutReplica.code()).isEqualTo(ExitCode.INPUT.number());
       assertThat(withoutReplica.err()).contains("its replicas on eu-west-a, eu-west-b, eu-west-c");
-      assertThat(transfer(endpoint, "eu-west", "4", to.name()).err()).contains("partitions 0 to 0");
+      assertThat(transfer(endpoint, "eu-west", "4", to.name()).err()).contains("no partition 4");
       assertThat(transfer(endpoint, "mars", "0", to.name()).err()).contains("no region mars");
 
       // A cluster whose tables are defined in a file refuses changes.
