@@ -221,7 +221,7 @@ public final class Main implements Runnable {
     return ExitCode.DEFECT.number();
   }
 
-  /** The message of a failure. For the most common errors of files, the JDK's is only the path. */
+  /** The failure's message. Adds the reason to file errors for which the JDK gives only a path. */
   static String describe(Exception failure) {
     if (failure instanceof FileSystemException file && file.getReason() == null) {
       String reason = FILE_ERRORS.getOrDefault(file.getClass(), file.getClass().getSimpleName());

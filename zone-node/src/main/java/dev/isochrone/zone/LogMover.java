@@ -212,7 +212,7 @@ final class LogMover implements AutoCloseable {
         boolean unused = context.replicas().tryClose(log);
       } else if (group.isLeader()
           && region.moves().containsKey(log)
-          && !splits.holds(region.layout(), log)) {
+          && !splits.mustKeepMembers(region.layout(), log)) {
         lead(region, log, group);
       }
     }

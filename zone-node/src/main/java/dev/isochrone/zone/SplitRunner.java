@@ -47,7 +47,7 @@ final class SplitRunner {
   private final BooleanSupplier isDiskFull;
   private final Ticker ticker;
 
-  /** What the next fields are about. */
+  /** The split or merge last worked on. When it changes, the fields below are reset. */
   private Transfer transfer = new Transfer(-1, -1);
 
   /** How far the parent has removed the child's rows while this node led it. */
@@ -63,10 +63,10 @@ final class SplitRunner {
   }
 
   /**
-   * Whether the members of this log must stay, because the leaders of the two partitions each need
-   * a replica of the other. A partition that merges is deleted where it is.
+   * Whether this log must stay on its nodes. In a split or merge, each leader needs a local replica
+   * of the other partition. A partition that merges stays too, because it is deleted, not moved.
    */
-  boolean holds(Layout layout, int log) {
+  boolean mustKeepMembers(Layout layout, int log) {
     return layout.partition(log).isMerging()
         || find(layout)
             .filter(

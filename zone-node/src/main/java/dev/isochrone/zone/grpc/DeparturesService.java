@@ -102,11 +102,11 @@ public final class DeparturesService extends DeparturesGrpc.DeparturesImplBase {
     }
   }
 
-  /** The hand-over comes first, so that the flush waits until the peers have its rows. */
+  /** Waits until rows for new holders are in the outbox, so that the flush covers them too. */
   private CompletableFuture<Optional<Refusal>> flush(FlushRequest request) throws RefusedException {
     DepartureFlush flush = read(request);
     PartitionReplica leader = findLeader(request);
-    // The caller has to flush the child too, and begins again when it has heard of it.
+    // The controller does not know of a split yet. Once it does, it flushes the new partition too.
     if (request.getPartitions() > 0
         && leader.metadata().tables().split().partitions() > request.getPartitions()) {
       return CompletableFuture.completedFuture(Optional.of(SPLIT));
