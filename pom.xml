@@ -61,6 +61,7 @@
     <assertj.version>3.27.7</assertj.version>
     <awaitility.version>4.3.0</awaitility.version>
     <caffeine.version>3.3.1</caffeine.version>
+    <commons-codec.version>1.19.0</commons-codec.version>
     <commons-compress.version>1.28.0</commons-compress.version>
     <!-- The last Error Prone compiled for 17; its annotations go with Guava's need. -->
     <error-prone.version>2.42.0</error-prone.version>
@@ -225,13 +226,18 @@
       </dependency>
       <dependency>
         <groupId>org.apache.ratis</groupId>
-        <artifactId>ratis-metrics-default</artifactId>
+        <artifactId>ratis-metrics-api</artifactId>
         <version>${ratis.version}</version>
       </dependency>
       <dependency>
         <groupId>org.jetbrains.xodus</groupId>
         <artifactId>xodus-environment</artifactId>
         <version>${xodus.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>commons-codec</groupId>
+        <artifactId>commons-codec</artifactId>
+        <version>${commons-codec.version}</version>
       </dependency>
       <dependency>
         <groupId>org.apache.commons</groupId>

@@ -174,7 +174,7 @@
                   <executable>${project.basedir}/src/main/launcher/release.sh</executable>
                   <arguments>
                     <argument>${project.build.directory}</argument>
-                    <argument>${java.home}</argument>
+                    <argument>${isochrone.runtime}</argument>
                     <argument>${project.version}</argument>
                     <argument>${project.build.outputTimestamp}</argument>
                   </arguments>
@@ -227,7 +227,7 @@
                     <from>${isochrone.release}</from>
                     <into>/opt/isochrone</into>
                     <includes>
-                      <include>{isochrone,LICENSE,NOTICE,lib/isochrone-*}</include>
+                      <include>{isochrone,isochrone.aot,LICENSE,NOTICE,lib/isochrone-*}</include>
                     </includes>
                   </path>
                 </paths>
@@ -265,6 +265,8 @@
                 <ports>7400-7403</ports>
                 <user>65532:65532</user>
                 <workingDirectory>/var/lib/isochrone</workingDirectory>
+                <!-- With other times of the jars, the JVM would ignore its ahead-of-time cache. -->
+                <filesModificationTime>${project.build.outputTimestamp}</filesModificationTime>
                 <creationTime>${project.build.outputTimestamp}</creationTime>
               </container>
             </configuration>
@@ -305,6 +307,8 @@
         </plugins>
       </build>
       <properties>
+        <!-- The JDK from which the release's Java is made: 25, even if an older one builds. -->
+        <isochrone.runtime>${java.home}</isochrone.runtime>
         <isochrone.release>${project.build.directory}/release/isochrone-${project.version}</isochrone.release>
       </properties>
     </profile>

@@ -9,7 +9,7 @@ engine:
   cache: 128MiB
   allow-ram-disk: false
 store:
-  memtable: 64MiB
+  memtable: 40MiB
   memory: 192MiB
   flush-interval: 30s
   row-cache: 64MiB

@@ -2,7 +2,7 @@
 # Creates a release from the build of cli: a tarball of a directory with its own Java runtime. For container images without a
 # Linux distribution, it also collects the system files that this directory needs.
 #
-#   release.sh TARGET JAVA_HOME VERSION TIME   the target directory of cli, a JDK, and the modification time for all files
+#   release.sh TARGET JAVA_HOME VERSION TIME   the target directory of cli, the JDK to ship, and the modification time for all files
 set -euo pipefail
 target=$1 java_home=$2 version=$3 time=$4
 module=$(cd "$(dirname "$0")/../../.." && pwd)
@@ -29,7 +29,8 @@ for server in node controller; do
 done
 cp "$target/isochrone-cli-$version.jar" "$release/lib"
 (cd "$target" && tr : '\n' <launcher.classpath | xargs cp -t "$release/lib")
-"$java_home/bin/jlink" --output "$release/runtime" --add-modules "$modules" --compress=2 --strip-debug --no-header-files --no-man-pages
+(cd "$release/lib" && printf '%s\n' *.jar | LC_ALL=C sort >classpath)
+"$java_home/bin/jlink" --output "$release/runtime" --add-modules "$modules" --strip-debug --no-header-files --no-man-pages
 
 # Native libraries are moved from the jars to the runtime, where the JVM finds them. Otherwise each start would copy them to /tmp,
 # which fails if /tmp is mounted with noexec. Zstd searches its jar first, so they are deleted there.
@@ -53,7 +54,21 @@ find "$work" -name '*.so' | grep -E "/(linux|native)/.*$processor" | xargs cp -t
 find "$work/zstd" -type f ! -name '*.class' ! -path '*/META-INF/*' -delete
 "$java_home/bin/jar" --create --no-manifest --file "$zstd" -C "$work/zstd" .
 
-"$release/runtime/bin/java" -Xshare:dump >/dev/null # class data archive of the JDK, for faster starts
+# The JVM compares the times of the jars with those in its cache, so they get the times that the tarball and the image give them.
+touch --date="$time" "$release"/lib/*
+if "$release/runtime/bin/java" -XX:+UseCompactObjectHeaders -Xshare:dump >/dev/null 2>&1; then
+  echo "Training the ahead-of-time cache, for about three minutes"
+  # Adapters are machine code, and could use instructions that only this machine's processor has.
+  mkdir "$work/training"
+  ISOCHRONE_JAVA_OPTS="-XX:AOTCacheOutput=$work/isochrone.aot -XX:+UnlockDiagnosticVMOptions -XX:-AOTAdapterCaching" \
+    "$release/isochrone" train "$work/training" >"$target/training.log" 2>&1 && mv "$work/isochrone.aot" "$release" || {
+    echo "release.sh: the training failed; see $target/training.log" >&2
+    exit 1
+  }
+else
+  echo "This release starts more slowly than it could, because its Java is older than 25. Set -Disochrone.runtime to a JDK 25."
+  "$release/runtime/bin/java" -Xshare:dump >/dev/null # class data archive of the JDK
+fi
 
 tar --create --gzip --file "$target/$name-linux-$(uname -m).tar.gz" --directory "$target/release" \
   --sort=name --owner=0 --group=0 --numeric-owner --mode=u+w,go=u-w --mtime="$time" "$name"

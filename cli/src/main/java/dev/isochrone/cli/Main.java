@@ -1,6 +1,7 @@
 package dev.isochrone.cli;
 
 import dev.isochrone.cli.bench.BenchCommand;
+import dev.isochrone.cli.bench.TrainCommand;
 import dev.isochrone.cli.certificate.CertCommand;
 import dev.isochrone.cli.chaos.ChaosCommand;
 import dev.isochrone.cli.conflict.ConflictsCommand;
@@ -83,6 +84,7 @@ import picocli.CommandLine.Spec;
       ExportCommand.class,
       LocalCommand.class,
       BenchCommand.class,
+      TrainCommand.class,
       ChaosCommand.class,
       ShellCommand.class,
       CompletionCommand.class,

@@ -1,7 +1,5 @@
 package dev.isochrone.model;
 
-import java.util.Comparator;
-
 /**
  * Identifies a version of a row and orders it among the row's versions: by home epoch, then by
  * stamp. The first write of a new home region is therefore newer than every write of the old one,
@@ -10,9 +8,6 @@ import java.util.Comparator;
  * @param homeEpoch the number of home changes of the row, starting at 1; 0 in multi-master tables
  */
 public record Version(int homeEpoch, Stamp stamp) implements Comparable<Version> {
-  private static final Comparator<Version> ORDER =
-      Comparator.comparingInt(Version::homeEpoch).thenComparing(Version::stamp);
-
   public Version {
     if (homeEpoch < 0) {
       throw new IllegalArgumentException("home epoch " + homeEpoch);
@@ -21,7 +16,8 @@ public record Version(int homeEpoch, Stamp stamp) implements Comparable<Version>
 
   @Override
   public int compareTo(Version version) {
-    return ORDER.compare(this, version);
+    int byEpoch = Integer.compare(homeEpoch, version.homeEpoch);
+    return byEpoch != 0 ? byEpoch : stamp.compareTo(version.stamp);
   }
 
   @Override

@@ -12,8 +12,8 @@ import java.util.Optional;
  *
  * @param mainClass main class of the command {@code isochrone}
  * @param classPath class path in the JVM's syntax
- * @param archive class data archive for this class path, which makes JVMs start faster; a JVM
- *     ignores it if it is missing or does not match
+ * @param archive class data archive for this class path, or ahead-of-time cache ({@code *.aot}),
+ *     which makes JVMs start faster; a JVM ignores it if it is missing or does not match
  * @param jvmOptions options that override those every node needs (ADR 0004); {@code {node}} is
  *     replaced by the node's name
  * @param engine storage engine section of the node's configuration file
@@ -25,8 +25,10 @@ public record NodeCommandLine(
     List<String> jvmOptions,
     NodeFile.Engine engine) {
   private static final String ARCHIVE = "-XX:SharedArchiveFile=";
+  private static final String AOT_CACHE = "-XX:AOTCache=";
   private static final String NODE = "{node}";
   private static final int SUN_MISC_UNSAFE_SINCE = 23;
+  private static final int COMPACT_HEADERS_SINCE = 25;
 
   public NodeCommandLine {
     jvmOptions = List.copyOf(jvmOptions);
@@ -47,8 +49,8 @@ public record NodeCommandLine(
       String mainClass, List<String> jvmOptions, NodeFile.Engine engine) {
     Optional<Path> archive =
         ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
-            .filter(argument -> argument.startsWith(ARCHIVE))
-            .map(argument -> Path.of(argument.substring(ARCHIVE.length())))
+            .filter(argument -> argument.startsWith(ARCHIVE) || argument.startsWith(AOT_CACHE))
+            .map(argument -> Path.of(argument.substring(argument.indexOf('=') + 1)))
             .findFirst();
     return new NodeCommandLine(
         mainClass, System.getProperty("java.class.path"), archive, jvmOptions, engine);
@@ -75,12 +77,10 @@ public record NodeCommandLine(
     if (Runtime.version().feature() >= SUN_MISC_UNSAFE_SINCE) {
       command.add("--sun-misc-unsafe-memory-access=allow");
     }
-    archive.ifPresent(
-        file -> {
-          command.add(ARCHIVE + file);
-          command.add("-Xlog:cds=off");
-          command.add("-Xlog:cds+dynamic=off");
-        });
+    if (Runtime.version().feature() >= COMPACT_HEADERS_SINCE) {
+      command.add("-XX:+UseCompactObjectHeaders");
+    }
+    archive.map(NodeCommandLine::archiveOptions).ifPresent(command::addAll);
     command.add("-Xmx1g");
     command.add("-XX:-UsePerfData");
     jvmOptions.forEach(option -> command.add(option.replace(NODE, node)));
@@ -89,5 +89,11 @@ public record NodeCommandLine(
     command.add(mainClass);
     command.addAll(arguments);
     return List.copyOf(command);
+  }
+
+  private static List<String> archiveOptions(Path file) {
+    return file.toString().endsWith(".aot")
+        ? List.of(AOT_CACHE + file, "-Xlog:aot=off", "-Xlog:cds=off")
+        : List.of(ARCHIVE + file, "-Xlog:cds=off", "-Xlog:cds+dynamic=off");
   }
 }

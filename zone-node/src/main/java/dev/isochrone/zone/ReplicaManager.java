@@ -29,6 +29,7 @@ import dev.isochrone.zone.retention.RetentionThread;
 import dev.isochrone.zone.stats.ReplicaStats;
 import dev.isochrone.zone.store.CacheCounts;
 import dev.isochrone.zone.store.PartitionStore;
+import dev.isochrone.zone.store.checkpoint.CheckpointManager;
 import dev.isochrone.zone.store.transfer.StateArrival;
 import dev.isochrone.zone.watchdog.ProgressSample;
 import dev.isochrone.zone.watchdog.SafeguardMonitor;
@@ -369,8 +370,10 @@ final class ReplicaManager implements Gateway.Replicas {
   private boolean isLogTooLarge(OpenReplica open) {
     long unpurgedMax = UNPURGED_ENTRIES_MAX * context.config().group().entryBytesMax();
     try {
-      return (open.replica().logBytes() - unpurgedMax) / 4
-          > context.config().store().checkpointEveryBytes();
+      long excess = (open.replica().logBytes() - unpurgedMax) / 4;
+      long every = context.config().store().checkpointEveryBytes();
+      return excess > every // The store's size takes longer to find.
+          && excess > CheckpointManager.intervalBytes(every, open.replica().store().storedBytes());
     } catch (UncheckedIOException e) { // For example, too many files are open.
       return !open.safeguards().overdue().purge().isZero();
     }

@@ -37,6 +37,8 @@ class ForbiddenApiTest {
           "dev.isochrone.zone.ZoneNode -> java.security.SecureRandom.<init>",
           "dev.isochrone.local.InProcessCluster -> java.security.SecureRandom.<init>",
           "dev.isochrone.client.Dispatcher$RequestIds -> java.util.UUID.randomUUID",
+          // The key of a hash table's function, which changes no result.
+          "dev.isochrone.zone.store.memory.HashIndex -> java.security.SecureRandom.<init>",
           // Jitter of retries. RetryState receives it as an argument.
           "dev.isochrone.client.Dispatcher -> java.util.concurrent.ThreadLocalRandom.current",
           "dev.isochrone.cli.Main -> java.lang.System.exit");

@@ -3,8 +3,6 @@ package dev.isochrone.cli.bench;
 import dev.isochrone.cli.Main;
 import dev.isochrone.client.ClientConfig;
 import dev.isochrone.local.ChildProcessCluster;
-import dev.isochrone.local.FreePorts;
-import dev.isochrone.local.InProcessClusterConfig;
 import dev.isochrone.local.NodeCommandLine;
 import dev.isochrone.zone.config.NodeFile;
 import java.io.IOException;
@@ -17,6 +15,10 @@ import java.util.stream.Stream;
 
 /** A three-node cluster that exists for the duration of a benchmark. */
 final class BenchCluster implements AutoCloseable {
+  /** What the launchers add for a server (ADR 0042). */
+  private static final List<String> SERVER_OPTIONS =
+      List.of("-Xmn48m", "-XX:MaxTenuringThreshold=1", "-XX:MaxHeapFreeRatio=100");
+
   private final ChildProcessCluster processes;
   private final Optional<Path> toRemove;
 
@@ -33,21 +35,13 @@ final class BenchCluster implements AutoCloseable {
   static BenchCluster start(Optional<Path> dir, int partitions, List<String> jvmOptions)
       throws IOException, InterruptedException {
     Path data = dir.isPresent() ? dir.get() : Files.createTempDirectory("isochrone-bench-");
-    int nodes = BenchTable.regions().values().stream().mapToInt(List::size).sum();
     ChildProcessCluster processes =
         ChildProcessCluster.start(
-            new InProcessClusterConfig(
-                    "bench",
-                    data,
-                    FreePorts.baseFor(nodes),
-                    BenchTable.regions(),
-                    List.of(BenchTable.table()),
-                    InProcessClusterConfig.Clocks.SYSTEM)
-                .with(
-                    InProcessClusterConfig.RegionSettings.PLAIN.partitions(
-                        BenchTable.HOME, partitions)),
+            BenchTable.cluster(data, partitions),
             NodeCommandLine.ofThisProcess(
-                Main.class.getName(), jvmOptions, new NodeFile.Engine(/* cache= */ null, null)));
+                Main.class.getName(),
+                Stream.concat(SERVER_OPTIONS.stream(), jvmOptions.stream()).toList(),
+                new NodeFile.Engine(/* cache= */ null, null)));
     BenchCluster cluster =
         new BenchCluster(processes, dir.isPresent() ? Optional.empty() : Optional.of(data));
     try {

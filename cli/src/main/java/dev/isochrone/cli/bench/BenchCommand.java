@@ -22,6 +22,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
@@ -37,11 +38,15 @@ import picocli.CommandLine.Spec;
     mixinStandardHelpOptions = true,
     footerHeading = "%nExamples:%n",
     footer = {
+      "  isochrone bench --quick",
       "  isochrone bench --local-processes --workload put,get --concurrency 1,64,256",
       "  isochrone bench --rate 5000 --lag-to us-east",
       "  isochrone bench --endpoints 127.0.0.1:7400 --workload conditional-put --warm 10s -o json"
     })
 public final class BenchCommand implements Callable<Integer> {
+  private static final Set<String> QUICK_OPTIONS =
+      Set.of("--quick", "--baseline", "--local-processes", "--dir", "--node-jvm", "--output");
+
   @Mixin private EndpointOptions endpoints = new EndpointOptions();
 
   @Option(
@@ -50,6 +55,21 @@ public final class BenchCommand implements Callable<Integer> {
           "Start a cluster of three nodes in one region on this machine, measure it and stop"
               + " it.")
   private boolean localProcesses;
+
+  @Option(
+      names = "--quick",
+      description =
+          "Run a fixed benchmark of a minute on local processes, and show its rates as multiples of"
+              + " a baseline.")
+  private boolean quick;
+
+  @Option(
+      names = "--baseline",
+      paramLabel = "FILE",
+      description =
+          "With --quick: the JSON output of an earlier run (default: that of the developers'"
+              + " machine with 2 cores).")
+  private Optional<Path> baseline = Optional.empty();
 
   @Option(
       names = "--dir",
@@ -164,6 +184,17 @@ public final class BenchCommand implements Callable<Integer> {
   private int repeat;
 
   @Option(
+      names = "--each",
+      description = "Show each repetition, in the order of time, instead of their median.")
+  private boolean showEach;
+
+  @Option(
+      names = "--no-preload",
+      description =
+          "Do not write the rows before the measurement: they exist, or the first puts count too.")
+  private boolean skipPreload;
+
+  @Option(
       names = "--rate",
       paramLabel = "N",
       defaultValue = "0",
@@ -211,6 +242,11 @@ public final class BenchCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws Exception {
+    if (quick) {
+      return measureQuickly();
+    } else if (baseline.isPresent()) {
+      throw new InputException("--baseline is for --quick; add that option");
+    }
     if (partitions < 1 || partitions > LayoutPlanner.PARTITIONS_MAX) {
       throw new InputException(
           "--partitions must be from 1 to " + LayoutPlanner.PARTITIONS_MAX + ", not " + partitions);
@@ -248,6 +284,19 @@ public final class BenchCommand implements Callable<Integer> {
     return ExitCode.DONE.number();
   }
 
+  private int measureQuickly() throws Exception {
+    for (OptionSpec given : spec.commandLine().getParseResult().matchedOptions()) {
+      if (!QUICK_OPTIONS.contains(given.longestName())) {
+        throw new InputException("--quick is a fixed benchmark; omit " + given.longestName());
+      }
+    }
+    Baseline earlier = baseline.isPresent() ? Baseline.read(baseline.get()) : Baseline.stored();
+    try (BenchCluster cluster = BenchCluster.start(dir, /* partitions= */ 1, nodeJvm)) {
+      output.print(QuickBench.toOutput(QuickBench.run(cluster.client()), earlier));
+    }
+    return ExitCode.DONE.number();
+  }
+
   private void measure(
       BenchPlan plan, BenchRunner.RequestOptions requestOptions, ClientConfig config)
       throws Exception {
@@ -268,8 +317,14 @@ public final class BenchCommand implements Callable<Integer> {
         return;
       }
       spec.commandLine().getErr().println(plan);
-      runner.preload();
-      BenchReport.print(output, plan, requestOptions, runner.run(plan));
+      if (!skipPreload) {
+        runner.preload();
+      }
+      List<WorkloadResult> results = runner.run(plan);
+      if (showEach) {
+        results = results.stream().flatMap(result -> result.eachRun().stream()).toList();
+      }
+      BenchReport.print(output, plan, requestOptions, results);
     }
   }
 

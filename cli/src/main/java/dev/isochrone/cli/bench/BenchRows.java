@@ -10,8 +10,8 @@ import java.util.Map;
 import java.util.random.RandomGenerator;
 
 /**
- * The keys and documents of a benchmark, generated in advance, so that the measured loop only sends
- * requests. Immutable.
+ * The keys and documents of a benchmark. Documents are generated in advance; keys are not, because
+ * millions of them would fill the client's heap. Immutable.
  */
 final class BenchRows {
   /**
@@ -19,7 +19,9 @@ final class BenchRows {
    */
   private static final int DOCUMENTS = 1_024;
 
-  private final KeyForm.Typed[] keys;
+  private static final String KEY_ZERO = "key-000000000000";
+
+  private final int keys;
   private final Document[] documents;
 
   /**
@@ -29,10 +31,7 @@ final class BenchRows {
    * @param valueBytes size of the only field of each document
    */
   BenchRows(int keys, int valueBytes, RandomGenerator random) {
-    this.keys = new KeyForm.Typed[keys];
-    for (int i = 0; i < keys; i++) {
-      this.keys[i] = new KeyForm.Typed(Key.of(new KeyPart.Text(String.format("key-%012d", i))));
-    }
+    this.keys = keys;
     this.documents = new Document[DOCUMENTS];
     for (int i = 0; i < DOCUMENTS; i++) {
       byte[] value = new byte[valueBytes];
@@ -42,11 +41,13 @@ final class BenchRows {
   }
 
   int count() {
-    return keys.length;
+    return keys;
   }
 
   KeyForm.Typed key(int number) {
-    return keys[number];
+    String digits = Integer.toString(number);
+    String text = KEY_ZERO.substring(0, KEY_ZERO.length() - digits.length()) + digits;
+    return new KeyForm.Typed(Key.of(new KeyPart.Text(text)));
   }
 
   /** Returns the document with this number, modulo the number of documents. */

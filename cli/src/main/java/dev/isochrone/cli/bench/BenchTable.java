@@ -1,5 +1,7 @@
 package dev.isochrone.cli.bench;
 
+import dev.isochrone.local.FreePorts;
+import dev.isochrone.local.InProcessClusterConfig;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.Zone;
 import dev.isochrone.model.table.HomeRule;
@@ -9,6 +11,8 @@ import dev.isochrone.model.table.Partitioning;
 import dev.isochrone.model.table.TableLocality;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
@@ -37,5 +41,18 @@ public final class BenchTable {
         new TableSpec.Placement(
             TableLocality.REGIONAL_BY_TABLE, new HomeRule.Pinned(HOME), Partitioning.HASH),
         TableSpec.Versions.FIRST);
+  }
+
+  /** Returns a cluster with this region and table, on free ports. */
+  static InProcessClusterConfig cluster(Path dir, int partitions) throws IOException {
+    int nodes = regions().values().stream().mapToInt(List::size).sum();
+    return new InProcessClusterConfig(
+            "bench",
+            dir,
+            FreePorts.baseFor(nodes),
+            regions(),
+            List.of(table()),
+            InProcessClusterConfig.Clocks.SYSTEM)
+        .with(InProcessClusterConfig.RegionSettings.PLAIN.partitions(HOME, partitions));
   }
 }

@@ -9,11 +9,11 @@ import java.util.TreeMap;
 /**
  * The repeated runs of one workload at one concurrency level.
  *
- * @param runs at least one run, ascending by rate
+ * @param runs at least one run, in the order of time
  */
 record WorkloadResult(Workload workload, int outstanding, List<RunResult> runs) {
   WorkloadResult {
-    runs = runs.stream().sorted(Comparator.comparingDouble(RunResult::rate)).toList();
+    runs = List.copyOf(runs);
     if (runs.isEmpty()) {
       throw new IllegalArgumentException("no runs");
     }
@@ -23,15 +23,15 @@ record WorkloadResult(Workload workload, int outstanding, List<RunResult> runs) 
    * Returns the run with the median rate; of an even number, the slower of the two in the middle.
    */
   RunResult median() {
-    return runs.get((runs.size() - 1) / 2);
+    return byRate().get((runs.size() - 1) / 2);
   }
 
   RunResult slowest() {
-    return runs.get(0);
+    return byRate().get(0);
   }
 
   RunResult fastest() {
-    return runs.get(runs.size() - 1);
+    return byRate().get(runs.size() - 1);
   }
 
   /** Returns the number of refused requests by code, over all runs. */
@@ -39,5 +39,16 @@ record WorkloadResult(Workload workload, int outstanding, List<RunResult> runs) 
     SortedMap<RefusalCode, Long> all = new TreeMap<>();
     runs.forEach(run -> run.refused().forEach((code, count) -> all.merge(code, count, Long::sum)));
     return all;
+  }
+
+  /** Returns a result for each run, in the order of time. */
+  List<WorkloadResult> eachRun() {
+    return runs.stream()
+        .map(run -> new WorkloadResult(workload, outstanding, List.of(run)))
+        .toList();
+  }
+
+  private List<RunResult> byRate() {
+    return runs.stream().sorted(Comparator.comparingDouble(RunResult::rate)).toList();
   }
 }

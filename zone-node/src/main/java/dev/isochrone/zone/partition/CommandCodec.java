@@ -60,8 +60,7 @@ final class CommandCodec {
 
   static Command decode(ByteReader in) throws FormatException {
     int kind = in.u8();
-    Bytes content = in.bytes();
-    ByteReader body = new ByteReader(content);
+    ByteReader body = in.slice(in.count(1));
     try {
       Command command =
           switch (kind) {
@@ -111,7 +110,7 @@ final class CommandCodec {
     int count = in.count(2);
     List<Mutation> mutations = new ArrayList<>(count);
     for (int i = 0; i < count; i++) {
-      mutations.add(MutationCodec.decode(new ByteReader(in.bytes())));
+      mutations.add(MutationCodec.decode(in.slice(in.count(1))));
     }
     return new Command.Write(session, mutations);
   }

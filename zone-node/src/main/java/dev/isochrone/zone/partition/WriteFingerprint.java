@@ -1,9 +1,9 @@
 package dev.isochrone.zone.partition;
 
-import com.google.common.hash.Hashing;
 import dev.isochrone.model.bytes.ByteWriter;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.row.RecordCodec;
+import org.apache.commons.codec.digest.MurmurHash3;
 
 /**
  * A 64-bit hash of a write's content, used to recognise retries. It does not depend on the rule
@@ -34,7 +34,10 @@ final class WriteFingerprint {
           .context()
           .ifPresent(causalContext -> RecordCodec.context(out.u8(CONTEXT), causalContext));
     }
-    // asLong reads the first eight bytes as little-endian; the stored format is big-endian.
-    return Long.reverseBytes(out.withBytes(Hashing.murmur3_128()::hashBytes).asLong());
+    // The hash's first eight bytes are little-endian; the stored format reads them as big-endian.
+    long[] hash =
+        out.withBytes(
+            (array, from, length) -> MurmurHash3.hash128x64(array, from, length, /* seed= */ 0));
+    return Long.reverseBytes(hash[0]);
   }
 }

@@ -1,11 +1,9 @@
 package dev.isochrone.zone.store;
 
-import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.zone.store.kv.KvEngine;
 import dev.isochrone.zone.store.memory.Flusher;
+import dev.isochrone.zone.store.memory.RowTable;
 import dev.isochrone.zone.store.record.PartitionMetadata;
-import dev.isochrone.zone.store.record.StoredRow;
-import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
@@ -27,7 +25,7 @@ record FlushPipeline(PartitionMetadata metadata, Flusher flusher, AfterFlush aft
     }
 
     @Override
-    public void onWritten(Map<StoredKey, StoredRow> rows) {
+    public void onWritten(RowTable rows) {
       cache.putFlushed(rows);
     }
 

@@ -48,8 +48,8 @@ import org.jspecify.annotations.Nullable;
  * restart.
  *
  * <p>Threads: methods marked "apply thread" must be called by the thread that applies entries, or
- * after it has ended. All others are thread-safe and take no lock. Readers see a row as soon as it
- * is written, but its outbox change only after the entry has ended.
+ * after it has ended. All others are thread-safe. Readers see a row as soon as it is written, but
+ * its outbox change only after the entry has ended.
  */
 public final class PartitionStore implements AutoCloseable {
   /**
@@ -165,17 +165,12 @@ public final class PartitionStore implements AutoCloseable {
         engine, config, ticker, name, FlushPipeline.withoutThread(engine, afterFlush, onFailure));
   }
 
-  /**
-   * Flushes the oldest frozen memtable of a store without a flusher thread; false if there is none
-   * or the flusher has stopped.
-   */
+  /** Without a flusher thread: flushes the oldest frozen memtable; false if it did not. */
   public boolean flushStep() {
     return flusher.flushNext();
   }
 
-  /**
-   * The metadata found when the store was opened; {@link PartitionMetadata#EMPTY} for a new store.
-   */
+  /** The metadata found when the store was opened; empty for a new store. */
   public PartitionMetadata openedMetadata() {
     return openedMetadata;
   }
@@ -198,6 +193,11 @@ public final class PartitionStore implements AutoCloseable {
    */
   public Optional<StoredRow> newest(StoredKey key) {
     return rows.newest(key);
+  }
+
+  /** Like {@link #newest}, but does not cache the row. */
+  public Optional<StoredRow> newestToReplace(StoredKey key) {
+    return rows.newestToReplace(key);
   }
 
   /**
@@ -249,9 +249,7 @@ public final class PartitionStore implements AutoCloseable {
     outbox.append(change);
   }
 
-  /**
-   * Apply thread: deletes all changes up to {@code upTo}, inclusive; see {@link OutboxStore#trim}.
-   */
+  /** Apply thread: deletes changes up to this one, inclusive; see {@link OutboxStore#trim}. */
   public void trimOutbox(long upTo) {
     if (!outbox.isTrimmed(upTo)) {
       insideEntry = true;

@@ -3,8 +3,10 @@ package dev.isochrone.zone.store;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import dev.isochrone.model.key.StoredKey;
+import dev.isochrone.zone.store.memory.RowTable;
 import dev.isochrone.zone.store.record.StoredRow;
-import java.util.Map;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
@@ -14,20 +16,21 @@ import java.util.function.Function;
 
 /**
  * Caches single rows of the engine, and the absence of rows, within a size limit. It sits between
- * memtables and engine. Readers add the rows that they fetched from the engine. The flusher adds
- * the rows that it wrote, so that a frequently written row is not read back after each flush.
- * Thread-safe.
+ * memtables and engine, and has two parts. The rows of the latest flushes stay as they are, so that
+ * a frequently written row is not read back after each flush. Behind them are the rows that readers
+ * fetched from the engine. Thread-safe.
  *
  * <p>If a reader did not find a row in the memtables, the cached row is never older than the
  * engine's. <em>Why:</em> a flush first commits the engine's transaction, then increments the
- * generation and caches its rows ({@link #putFlushed}), and then removes the memtable from the
- * view. A reader notes the generation before it takes its engine snapshot.
+ * generation, forgets the fetched rows that it replaced and adds its own ({@link #putFlushed}), and
+ * then removes the memtable from the view. The flushes that stay are always the latest ones, and
+ * are searched newest first. A reader notes the generation before it takes its engine snapshot.
  *
  * <ul>
  *   <li>If the reader's snapshot is older than the transaction, so is the generation it noted. It
  *       caches its row under the read lock, and only if the generation is unchanged. So either the
  *       row is dropped, or it is cached before the flush gets the write lock, and the flush then
- *       replaces it.
+ *       forgets it.
  *   <li>If the reader noted the new generation, its snapshot contains the transaction.
  *   <li>Between the transaction and the flush's update, the cache may still have an old row. Only a
  *       reader that missed the new row in memory can find it. The new row stays in memory until
@@ -39,11 +42,14 @@ import java.util.function.Function;
  * generation and still take a snapshot without the transaction.
  */
 final class RowCache {
-  /** Estimated size of a cached row's objects and map entries, in addition to its bytes. */
+  /** Estimated size of a fetched row's objects and map entries, in addition to its bytes. */
   private static final int OVERHEAD_BYTES = 280;
 
+  /** Each flush that stays costs every miss another search. */
+  private static final int FLUSHES_MAX = 3;
+
   private final long bytesMax;
-  private final Cache<StoredKey, Optional<StoredRow>> rows;
+  private final Cache<StoredKey, Optional<StoredRow>> fetched;
   private final ReadWriteLock lock = new ReentrantReadWriteLock();
   private final LongAdder hits = new LongAdder();
   private final LongAdder misses = new LongAdder();
@@ -51,17 +57,21 @@ final class RowCache {
   /** Incremented under the write lock. */
   private final AtomicLong generation = new AtomicLong();
 
+  /** Newest first. Changed by the flusher, or while it is suspended. */
+  private volatile List<RowTable> flushes = List.of();
+
   /**
    * Creates an empty cache.
    *
-   * @param bytesMax the size limit; 0 disables the cache
+   * @param bytesMax the size limit, of which flushes take up to three quarters; 0 disables the
+   *     cache
    */
   RowCache(long bytesMax) {
     this.bytesMax = bytesMax;
-    this.rows =
+    this.fetched =
         Caffeine.newBuilder()
             .maximumWeight(bytesMax)
-            .weigher(RowCache::bytesOf)
+            .weigher(RowCache::weigh)
             .executor(Runnable::run) // Maintenance is short and needs no thread pool.
             .build();
   }
@@ -69,12 +79,22 @@ final class RowCache {
   /**
    * The row from the cache or else from {@code engine}, which must take its snapshot inside the
    * call.
+   *
+   * @param keep whether a row from the engine is cached
    */
-  Optional<StoredRow> newest(StoredKey key, Function<StoredKey, Optional<StoredRow>> engine) {
+  Optional<StoredRow> newest(
+      StoredKey key, boolean keep, Function<StoredKey, Optional<StoredRow>> engine) {
     if (bytesMax == 0) {
       return engine.apply(key);
     }
-    Optional<StoredRow> cached = rows.getIfPresent(key);
+    for (RowTable flush : flushes) {
+      StoredRow written = flush.newest(key);
+      if (written != null) {
+        hits.increment();
+        return written.isRemoved() ? Optional.empty() : Optional.of(written);
+      }
+    }
+    Optional<StoredRow> cached = fetched.getIfPresent(key);
     if (cached != null) {
       hits.increment();
       return cached;
@@ -82,7 +102,9 @@ final class RowCache {
     misses.increment();
     long generationBefore = generation.get();
     Optional<StoredRow> row = engine.apply(key);
-    put(key, row, generationBefore);
+    if (keep) {
+      put(key, row, generationBefore);
+    }
     return row;
   }
 
@@ -90,30 +112,26 @@ final class RowCache {
     lock.readLock().lock();
     try {
       if (expectedGeneration == generation.get()) {
-        rows.put(key, row);
+        fetched.put(key, row);
       }
     } finally {
       lock.readLock().unlock();
     }
   }
 
-  /**
-   * Caches rows that the engine now has, and forgets removed ones. They must still be in the
-   * memtables.
-   */
-  void putFlushed(Map<StoredKey, StoredRow> written) {
+  /** Caches the rows that the engine has just received. They must still be in the memtables. */
+  void putFlushed(RowTable written) {
+    if (written.isEmpty()) {
+      return;
+    }
     advanceGeneration();
-    if (bytesMax > 0) {
-      written.forEach(this::putFlushed);
+    written.forEachKey(fetched::invalidate);
+    List<RowTable> latest = new ArrayList<>(flushes);
+    latest.add(0, written);
+    while (latest.size() > FLUSHES_MAX || bytesOf(latest) > bytesMax / 4 * 3) {
+      latest.remove(latest.size() - 1);
     }
-  }
-
-  private void putFlushed(StoredKey key, StoredRow row) {
-    if (row.isRemoved()) {
-      rows.invalidate(key);
-    } else {
-      rows.put(key, Optional.of(row));
-    }
+    setFlushes(latest);
   }
 
   /**
@@ -122,7 +140,13 @@ final class RowCache {
    */
   void clear() {
     advanceGeneration();
-    rows.invalidateAll();
+    fetched.invalidateAll();
+    setFlushes(List.of());
+  }
+
+  private void setFlushes(List<RowTable> latest) {
+    flushes = List.copyOf(latest);
+    fetched.policy().eviction().orElseThrow().setMaximum(bytesMax - bytesOf(latest));
   }
 
   private void advanceGeneration() {
@@ -135,11 +159,15 @@ final class RowCache {
   }
 
   CacheCounts counts() {
-    long bytes = rows.policy().eviction().map(bound -> bound.weightedSize().orElse(0)).orElse(0L);
-    return new CacheCounts(hits.sum(), misses.sum(), bytes);
+    long fetchedBytes = fetched.policy().eviction().orElseThrow().weightedSize().orElse(0);
+    return new CacheCounts(hits.sum(), misses.sum(), fetchedBytes + bytesOf(flushes));
   }
 
-  private static int bytesOf(StoredKey key, Optional<StoredRow> row) {
+  private static long bytesOf(List<RowTable> tables) {
+    return tables.stream().mapToLong(RowTable::bytes).sum();
+  }
+
+  private static int weigh(StoredKey key, Optional<StoredRow> row) {
     return OVERHEAD_BYTES
         + key.bytes().length()
         + row.map(storedRow -> storedRow.record().length()).orElse(0);

@@ -16,13 +16,22 @@ import java.util.Optional;
 record RowLookup(ReadSource source, RowCache cache) {
   /** The newest version of a row; see {@link PartitionStore#newest}. */
   Optional<StoredRow> newest(StoredKey key) {
+    return find(key, /* keep= */ true);
+  }
+
+  /** The same for a row that is about to be replaced, and therefore not worth caching. */
+  Optional<StoredRow> newestToReplace(StoredKey key) {
+    return find(key, /* keep= */ false);
+  }
+
+  private Optional<StoredRow> find(StoredKey key, boolean keep) {
     while (true) {
       MemtableView view = source.readableView();
       StoredRow inMemory = view.newest(key);
       Optional<StoredRow> row =
           inMemory == null
-              ? cache.newest(key, this::newestInEngine)
-              : Optional.of(inMemory).filter(found -> !found.isRemoved());
+              ? cache.newest(key, keep, this::newestInEngine)
+              : inMemory.isRemoved() ? Optional.empty() : Optional.of(inMemory);
       if (view.installCount() == source.view().installCount()) {
         return row;
       }

@@ -73,6 +73,32 @@ class RowCacheTest {
     assertThat(store.newest(key)).contains(second);
   }
 
+  /** The flush hides the older row only as long as the cache keeps that flush. */
+  @Test
+  void newest_afterManyFlushes_returnsNoReplacedRow() {
+    inEngineOnly(1);
+    store.newest(key);
+    StoredRow second = put(2);
+    flush();
+
+    for (int n = 2; n < 10; n++) {
+      StoredKey other = Samples.key(n);
+      store.putRow(other, Samples.row(other, Samples.version(n), 20), Optional.empty());
+      long at = ++index;
+      store.endEntry(() -> Samples.metadata(at, 0, 0));
+      flush();
+      assertThat(store.newest(key)).contains(second);
+    }
+  }
+
+  @Test
+  void newestToReplace_rowInEngine_isNotCached() {
+    StoredRow row = inEngineOnly(1);
+
+    assertThat(store.newestToReplace(key)).contains(row);
+    assertThat(store.cacheCounts().bytes()).isZero();
+  }
+
   /** The reader's snapshot is older than the flush, but it would cache its row afterwards. */
   @Test
   void newest_flushAfterSnapshot_cachesNoOldRow() {

@@ -1,5 +1,6 @@
 package dev.isochrone.zone.store.checkpoint;
 
+import com.google.common.math.LongMath;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.isochrone.consensus.LogPosition;
 import dev.isochrone.zone.store.RecoveryPoints;
@@ -36,6 +37,12 @@ public final class CheckpointManager implements RecoveryPoints {
    * value. An idle partition writes this many small entries in four hours.
    */
   static final long EVERY_ENTRIES = 65_536;
+
+  /**
+   * A store waits one interval for each such part of its size. Each checkpoint reads the whole
+   * store, so with a fixed interval, the work for a write would grow with the store.
+   */
+  private static final long STORED_BYTES_PER_INTERVAL = 2L << 30;
 
   private static final int RETRIES_PER_INTERVAL = 8;
 
@@ -145,6 +152,12 @@ public final class CheckpointManager implements RecoveryPoints {
     return CheckpointFiles.newestPosition(replicaDirectory.resolve("checkpoints"));
   }
 
+  /** The growth of the log after which a store of this size gets its next checkpoint. */
+  public static long intervalBytes(long everyBytes, long storedBytes) {
+    return LongMath.saturatedMultiply(
+        everyBytes, Math.max(1, storedBytes / STORED_BYTES_PER_INTERVAL));
+  }
+
   /** The opened engine. The store that uses it closes it. */
   public FileEngine engine() {
     return engine;
@@ -158,8 +171,9 @@ public final class CheckpointManager implements RecoveryPoints {
   @Override
   public void onFlushed(PartitionMetadata metadata, long logBytes) {
     int parts = failing ? RETRIES_PER_INTERVAL : 1;
+    long dueBytes = intervalBytes(everyBytes, engine.storedBytes());
     boolean due =
-        logBytes - lastCopyLogBytes >= everyBytes / parts
+        logBytes - lastCopyLogBytes >= dueBytes / parts
             || metadata.applied().index() - lastCopyIndex >= EVERY_ENTRIES / parts;
     if (!due || invalidated || !metadata.applied().isAfter(lastCheckpoint) || isVerifying()) {
       return;

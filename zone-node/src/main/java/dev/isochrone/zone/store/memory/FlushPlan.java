@@ -26,7 +26,7 @@ final class FlushPlan {
   static KvBatch batch(PartitionMetadata current, Memtable frozen) {
     PartitionMetadata target = frozen.metadata();
     List<KvChange> changes = new ArrayList<>();
-    frozen.rows().forEach((key, versions) -> row(key, versions, changes));
+    frozen.rows().forEachRow(row -> row(row, changes));
     // Outbox sequences have no gaps, so the keys to delete are known without reading.
     long last = Math.min(target.outbox().trimmed(), current.outbox().last());
     for (long sequence = current.outbox().trimmed() + 1; sequence <= last; sequence++) {
@@ -40,14 +40,15 @@ final class FlushPlan {
     return KvBatch.of(changes); // Most changes are already in order, so sorting takes one pass.
   }
 
-  private static void row(StoredKey key, VersionChain versions, List<KvChange> changes) {
-    StoredRow row = versions.newest();
+  private static void row(RowTable.ChangedRow changed, List<KvChange> changes) {
+    StoredKey key = changed.key();
+    StoredRow row = changed.newest();
     if (!row.isRemoved()) {
       changes.add(
           new KvChange.Put(
               ColumnFamily.ROWS, new RowKey(key, row.version()).encode(), row.record()));
     }
-    versions
+    changed
         .versionBefore()
         .filter(version -> row.isRemoved() || !version.equals(row.version()))
         .map(version -> new RowKey(key, version).encode())

@@ -1,14 +1,11 @@
 package dev.isochrone.zone.store.memory;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.zone.session.SessionChanges;
 import dev.isochrone.zone.store.kv.KvEngine;
 import dev.isochrone.zone.store.kv.StoreException;
 import dev.isochrone.zone.store.kv.StoreException.Problem;
 import dev.isochrone.zone.store.record.PartitionMetadata;
-import dev.isochrone.zone.store.record.StoredRow;
-import java.util.Map;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
@@ -37,7 +34,7 @@ public final class Flusher {
   /** Notified after each flush, on the flusher's thread; an exception stops the store. */
   public interface FlushListener {
     /** The engine has these rows, and readers still find them in the memtables. */
-    void onWritten(Map<StoredKey, StoredRow> rows);
+    void onWritten(RowTable rows);
 
     /**
      * The engine durably holds this metadata, and nothing else writes to it until this method
@@ -248,7 +245,7 @@ public final class Flusher {
     }
     try {
       engine.write(FlushPlan.batch(flushedMetadata, frozen));
-      listener.onWritten(frozen.newest());
+      listener.onWritten(frozen.rows());
       removeFlushed(frozen);
       frozen.flushed().complete(frozen.metadata().applied());
       listener.onFlushed(frozen.metadata());

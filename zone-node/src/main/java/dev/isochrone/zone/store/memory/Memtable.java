@@ -1,6 +1,5 @@
 package dev.isochrone.zone.store.memory;
 
-import com.google.common.collect.Maps;
 import dev.isochrone.consensus.LogPosition;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.key.StoredKey;
@@ -13,12 +12,9 @@ import dev.isochrone.zone.store.record.StoredConflict;
 import dev.isochrone.zone.store.record.StoredRow;
 import java.util.Collections;
 import java.util.Iterator;
-import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
-import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentNavigableMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import org.jspecify.annotations.Nullable;
@@ -30,18 +26,14 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Memtable {
   /**
-   * Estimated size of a row's or change's objects, in addition to its bytes: map nodes, keys,
-   * versions, stamps and array headers, in a heap with compressed pointers.
+   * Estimated size of a change's or conflict record's objects, in addition to its bytes: map nodes,
+   * keys, versions, stamps and array headers, in a heap with compressed pointers.
    */
   static final int OVERHEAD_BYTES = 320;
 
   private final long outboxBase;
 
-  /** All rows by key, for writes and point reads. {@code keyIndex} has them in key order. */
-  private final Map<StoredKey, VersionChain> rowsByKey = new ConcurrentHashMap<>();
-
-  private final LazyKeyIndex keyIndex = new LazyKeyIndex();
-
+  private final RowTable rows = new RowTable();
   private final ConcurrentNavigableMap<Long, OutboxRecord> outbox = new ConcurrentSkipListMap<>();
 
   /** By encoded id, which is the key in the engine. */
@@ -53,7 +45,7 @@ public final class Memtable {
   private SessionChanges sessions = SessionChanges.NONE;
 
   // The apply thread writes these, any thread reads them.
-  private volatile long bytes;
+  private volatile long bytes; // of the outbox and the conflict records
   private volatile long outboxCompleteUpTo;
 
   /**
@@ -74,16 +66,7 @@ public final class Memtable {
    */
   public void put(
       StoredKey key, StoredRow row, Optional<StoredRow> replaced, SnapshotTracker.Entry entry) {
-    VersionChain existing = rowsByKey.get(key);
-    if (existing == null) {
-      VersionChain chain = new VersionChain(key, replaced.map(StoredRow::version), row, entry);
-      keyIndex.add(chain);
-      rowsByKey.put(key, chain);
-      addBytes(bytesOf(chain));
-    } else {
-      // The replaced version never reaches the engine; the version to delete there is an older one.
-      addBytes(existing.replace(row, entry));
-    }
+    rows.put(key, row, replaced, entry);
   }
 
   /** Adds a conflict record, or replaces the previous one with the same id. */
@@ -117,38 +100,16 @@ public final class Memtable {
   }
 
   @Nullable StoredRow newest(StoredKey key) {
-    VersionChain chain = rowsByKey.get(key);
-    return chain == null ? null : chain.newest();
+    return rows.newest(key);
   }
 
-  /** The newest version of each row, unordered; a view. Only for a frozen memtable. */
-  Map<StoredKey, StoredRow> newest() {
-    return Maps.transformValues(rowsByKey, VersionChain::newest);
-  }
-
-  /** All rows, ascending. */
-  SortedMap<StoredKey, VersionChain> rows() {
-    return keyIndex.rows();
+  RowTable rows() {
+    return rows;
   }
 
   /** The rows of a range as of an entry, ascending. Reads lazily. */
   Iterator<KeyedRow> rows(StoredKeyRange range, long entryNumber) {
-    if (range.isEmpty()) {
-      return Collections.emptyIterator();
-    }
-    return keyIndex
-        .rows()
-        .subMap(new StoredKey(range.from()), new StoredKey(range.to()))
-        .entrySet()
-        .stream()
-        .<KeyedRow>mapMulti(
-            (entry, output) -> {
-              StoredRow row = entry.getValue().asOf(entryNumber);
-              if (row != null) {
-                output.accept(new KeyedRow(entry.getKey(), row));
-              }
-            })
-        .iterator();
+    return range.isEmpty() ? Collections.emptyIterator() : rows.range(range, entryNumber);
   }
 
   NavigableMap<Bytes, StoredConflict> conflicts() {
@@ -186,16 +147,12 @@ public final class Memtable {
 
   /** The estimated size in memory. */
   public long bytes() {
-    return bytes;
+    return bytes + rows.bytes();
   }
 
   @SuppressWarnings("NonAtomicVolatileUpdate") // One thread writes.
   private void addBytes(long delta) {
     bytes += delta;
-  }
-
-  private static long bytesOf(VersionChain chain) {
-    return chain.key().bytes().length() + chain.bytes() + OVERHEAD_BYTES;
   }
 
   private static long bytesOf(StoredConflict conflict) {

@@ -1,10 +1,8 @@
 package dev.isochrone.zone.store.record;
 
-import com.google.common.hash.HashCode;
-import com.google.common.hash.Hashing;
 import dev.isochrone.model.bytes.ByteWriter;
 import dev.isochrone.model.bytes.Bytes;
-import java.nio.ByteBuffer;
+import org.apache.commons.codec.digest.MurmurHash3;
 
 /**
  * A sum modulo 2^128 of hashes of all newest row versions and conflict records. All replicas have
@@ -19,13 +17,11 @@ public record Digest(long high, long low) {
    * @param key its key in the store
    */
   public static Digest of(Bytes key, Bytes record) {
-    HashCode hash =
-        new ByteWriter(key.length() + record.length())
-            .raw(key)
-            .raw(record)
-            .withBytes(Hashing.murmur3_128()::hashBytes);
-    ByteBuffer halves = ByteBuffer.wrap(hash.asBytes());
-    return new Digest(halves.getLong(), halves.getLong());
+    long[] hash =
+        MurmurHash3.hash128x64(
+            new ByteWriter(key.length() + record.length()).raw(key).raw(record).toArray());
+    // The hash's bytes are little-endian halves; the stored format reads them as big-endian.
+    return new Digest(Long.reverseBytes(hash[0]), Long.reverseBytes(hash[1]));
   }
 
   public Digest plus(Digest other) {

@@ -18,11 +18,6 @@ public final class StoredRow {
   private final int homeEpoch;
   private final Bytes record;
 
-  // The row's contribution to the digest, computed on first use; (0, 0) means not computed. Only
-  // the apply thread uses them.
-  private long digestHigh;
-  private long digestLow;
-
   /**
    * Creates a row.
    *
@@ -56,19 +51,9 @@ public final class StoredRow {
     return record;
   }
 
-  /**
-   * The row's contribution to its partition's digest. Only the apply thread may call this.
-   *
-   * @param key the row's key; must be the same in each call
-   */
+  /** The row's contribution to its partition's digest. */
   public Digest digest(StoredKey key) {
-    if (digestHigh == 0 && digestLow == 0) {
-      Digest computed = Digest.of(new RowKey(key, version()).encode(), record);
-      digestHigh = computed.high();
-      digestLow = computed.low();
-      return computed;
-    }
-    return new Digest(digestHigh, digestLow);
+    return Digest.of(new RowKey(key, version()).encode(), record);
   }
 
   /** Whether both versions were created in the same incarnation of the same region. */

@@ -41,6 +41,11 @@ public final class XodusEngine implements FileEngine {
    */
   private static final long CLOSE_WAIT_SECONDS = 10;
 
+  private static final int PAGE_BYTES = 4 << 10;
+
+  /** The cleaner works while less than this share of the files is in use. */
+  private static final int USED_PERCENT_MIN = 70;
+
   private static final int CLOSING = Integer.MIN_VALUE;
 
   private final EnvironmentImpl environment;
@@ -137,11 +142,16 @@ public final class XodusEngine implements FileEngine {
   private static EnvironmentConfig settings(XodusConfig config) {
     return new EnvironmentConfig()
         .setMemoryUsage(config.cacheBytes())
+        // A read of one row misses the cache several times in a large store. With pages of 64 KiB,
+        // the default, it would copy a quarter of a megabyte. The files do not depend on this size.
+        .setLogCachePageSize(PAGE_BYTES)
         // write() syncs each batch itself, outside of the commit's lock.
         .setLogDurableWrite(false)
         // "Clearing" an invalid log deletes the whole database.
         .setLogClearInvalid(false)
         .setLogAllowRamDisk(config.allowRamDisk())
+        // With the default of 50 %, small rows would take more than three times their size.
+        .setGcMinUtilization(USED_PERCENT_MIN)
         // Exclusive transactions of the cleaner would block writers for up to a second.
         .setGcUseExclusiveTransaction(false)
         // A snapshot that is still open after the wait in close() must not keep the lock file.

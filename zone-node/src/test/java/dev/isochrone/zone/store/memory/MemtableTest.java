@@ -13,7 +13,7 @@ class MemtableTest {
 
   /** Otherwise a frequently written row would fill the memory. */
   @Test
-  void put_versionsWithoutSnapshot_areDropped() {
+  void put_versionsWithoutSnapshot_reuseTheirPlace() {
     SnapshotTracker tracker = new SnapshotTracker(PartitionMetadata.EMPTY);
     Memtable memtable = new Memtable(0);
     StoredKey key = Samples.key(1);
@@ -38,6 +38,6 @@ class MemtableTest {
         tracker.beginEntry());
 
     assertThat(withOneOpen).isLessThan(3 * 500);
-    assertThat(memtable.bytes()).isLessThan(withOneOpen);
+    assertThat(memtable.bytes()).isEqualTo(withOneOpen);
   }
 }

@@ -1,0 +1,102 @@
+package dev.isochrone.zone.store.memory;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.common.collect.ImmutableList;
+import com.google.common.collect.Iterators;
+import dev.isochrone.model.Version;
+import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.model.key.StoredKey;
+import dev.isochrone.model.key.StoredKeyRange;
+import dev.isochrone.testing.ForSeeds;
+import dev.isochrone.zone.store.Samples;
+import dev.isochrone.zone.store.record.KeyedRow;
+import dev.isochrone.zone.store.record.PartitionMetadata;
+import dev.isochrone.zone.store.record.StoredRow;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.random.RandomGenerator;
+import org.junit.jupiter.api.Test;
+
+/** Compares the packed rows with a sorted map. */
+class RowTableTest {
+  private static final StoredKeyRange ALL =
+      new StoredKeyRange(Bytes.EMPTY, Bytes.wrap(new byte[] {(byte) 0xff}));
+
+  private final SnapshotTracker tracker = new SnapshotTracker(PartitionMetadata.EMPTY);
+  private final RowTable table = new RowTable();
+  private final NavigableMap<StoredKey, StoredRow> model = new TreeMap<>();
+  private long versions;
+
+  /** Enough rows for several arrays and hash tables, and some that need an array of their own. */
+  @ForSeeds(20)
+  void randomWrites_withSnapshotsAndScans_matchModel(long seed) {
+    RandomGenerator random = Samples.random(seed);
+    Map<Long, List<KeyedRow>> snapshots = new TreeMap<>();
+    for (int step = 0; step < 5_000; step++) {
+      StoredKey key = Samples.key(random.nextInt(2_000));
+      assertThat(table.newest(key)).isEqualTo(model.get(key));
+      put(key, random.nextInt(200) == 0 ? random.nextInt(300_000) : random.nextInt(1, 300));
+      long entry = tracker.lastEntry().number();
+      if (random.nextInt(10) == 0) {
+        StoredKeyRange range = ALL.atOrAbove(key.bytes());
+        assertThat(ImmutableList.copyOf(Iterators.limit(table.range(range, entry), 20)))
+            .isEqualTo(rows(model.tailMap(key), 20));
+      }
+      if (random.nextInt(500) == 0) {
+        tracker.prepare();
+        tracker.open(entry);
+        snapshots.put(entry, rows(model, model.size()));
+      }
+    }
+
+    snapshots.forEach(
+        (entry, rows) -> assertThat(ImmutableList.copyOf(table.range(ALL, entry))).isEqualTo(rows));
+    List<KeyedRow> flushed = new ArrayList<>();
+    table.forEachRow(row -> flushed.add(new KeyedRow(row.key(), row.newest())));
+    assertThat(flushed).isEqualTo(rows(model, model.size()));
+  }
+
+  @Test
+  void put_rowThatKeepsGrowing_takesAFewTimesItsSize() {
+    for (int bytes = 1; bytes <= 10_000; bytes++) {
+      put(Samples.key(1), bytes);
+    }
+
+    assertThat(table.bytes()).isLessThan(70_000);
+  }
+
+  @Test
+  void forEachRow_overwrittenRow_namesVersionBeforeTheMemtable() {
+    StoredKey key = Samples.key(1);
+    StoredRow inEngine = Samples.row(key, Samples.version(++versions), 10);
+    model.put(key, inEngine);
+    put(key, 10);
+    put(key, 500);
+    put(Samples.key(2), 10);
+
+    Map<StoredKey, Optional<Version>> before = new TreeMap<>();
+    table.forEachRow(row -> before.put(row.key(), row.versionBefore()));
+
+    assertThat(before)
+        .isEqualTo(Map.of(key, Optional.of(inEngine.version()), Samples.key(2), Optional.empty()));
+  }
+
+  private void put(StoredKey key, int payloadBytes) {
+    StoredRow row = Samples.row(key, Samples.version(++versions), payloadBytes);
+    table.put(key, row, Optional.ofNullable(model.put(key, row)), tracker.beginEntry());
+    tracker.endEntry(() -> PartitionMetadata.EMPTY);
+  }
+
+  private static List<KeyedRow> rows(SortedMap<StoredKey, StoredRow> rows, int limit) {
+    return rows.entrySet().stream()
+        .limit(limit)
+        .map(row -> new KeyedRow(row.getKey(), row.getValue()))
+        .toList();
+  }
+}
