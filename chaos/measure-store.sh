@@ -36,7 +36,7 @@ start() {
   node=$!
   until "$isochrone" get bench key-000000000000 >/dev/null 2>&1 || [ $? = 1 ]; do
     kill -0 "$node" 2>/dev/null || { echo "measure-store.sh: the node ended; see $dir/log" >&2 && exit 1; }
-    sleep 0.2
+    sleep 0.5
   done
 }
 
@@ -55,12 +55,12 @@ SECONDS=0
 bench --workload get -w 1 --warm 0s --seconds 1 >/dev/null
 echo "== loaded in $SECONDS s"
 sizes "after the load"
-bench --no-preload --workload get -w 64 --warm 10s --seconds 10
-bench --no-preload --workload scan --scan-rows 10000 -w 2 --warm 10s --seconds 10
+bench --no-preload --workload get -w 64 --warm 6s --seconds 5
+bench --no-preload --workload scan --scan-rows "$((1000000 / value_bytes))" -w 2 --warm 5s --seconds 5
 bench --no-preload --workload put -w 256 --warm 10s --seconds 30
-echo "== 500 gets/s beside 3,000 puts/s, whose rows are flushed and cleaned"
-bench --no-preload --workload put -w 256 --rate 3000 --warm 0s --seconds 70 >/dev/null &
-bench --no-preload --workload get -w 64 --rate 500 --warm 10s --seconds 60
+echo "== 500 gets/s beside 2,000 puts/s, whose rows are flushed"
+bench --no-preload --workload put -w 256 --rate 2000 --warm 0s --seconds 50 >/dev/null &
+bench --no-preload --workload get -w 64 --rate 500 --warm 8s --seconds 40
 wait $!
 sizes "after the overwrites"
 kill -9 "$node"

@@ -227,7 +227,7 @@
                     <from>${isochrone.release}</from>
                     <into>/opt/isochrone</into>
                     <includes>
-                      <include>{isochrone,isochrone.aot,LICENSE,NOTICE,lib/isochrone-*}</include>
+                      <include>{isochrone,*.aot,LICENSE,NOTICE,lib/isochrone-*}</include>
                     </includes>
                   </path>
                 </paths>

@@ -29,7 +29,8 @@ for server in node controller; do
 done
 cp "$target/isochrone-cli-$version.jar" "$release/lib"
 (cd "$target" && tr : '\n' <launcher.classpath | xargs cp -t "$release/lib")
-(cd "$release/lib" && printf '%s\n' *.jar | LC_ALL=C sort >classpath)
+# shellcheck disable=SC2016 # The launcher expands $root.
+(cd "$release/lib" && echo "class_path=\"$(printf '$root/lib/%s\n' *.jar | LC_ALL=C sort | paste -s -d :)\"" >classpath)
 "$java_home/bin/jlink" --output "$release/runtime" --add-modules "$modules" --strip-debug --no-header-files --no-man-pages
 
 # Native libraries are moved from the jars to the runtime, where the JVM finds them. Otherwise each start would copy them to /tmp,
@@ -54,17 +55,23 @@ find "$work" -name '*.so' | grep -E "/(linux|native)/.*$processor" | xargs cp -t
 find "$work/zstd" -type f ! -name '*.class' ! -path '*/META-INF/*' -delete
 "$java_home/bin/jar" --create --no-manifest --file "$zstd" -C "$work/zstd" .
 
+# train servers|commands CACHE: records what the JVM does for them. Adapters stay out of the cache, because they are machine code and
+# could use instructions that only this machine's processor has.
+train() {
+  ISOCHRONE_JAVA_OPTS="-XX:AOTCacheOutput=$work/$2 -XX:+UnlockDiagnosticVMOptions -XX:-AOTAdapterCaching" \
+    "$release/isochrone" train "$1" "$work/$1" >>"$target/release/training.log" 2>&1 || {
+    echo "release.sh: the training failed; see $target/release/training.log" >&2
+    exit 1
+  }
+}
+
 # The JVM compares the times of the jars with those in its cache, so they get the times that the tarball and the image give them.
 touch --date="$time" "$release"/lib/*
 if "$release/runtime/bin/java" -XX:+UseCompactObjectHeaders -Xshare:dump >/dev/null 2>&1; then
-  echo "Training the ahead-of-time cache, for about three minutes"
-  # Adapters are machine code, and could use instructions that only this machine's processor has.
-  mkdir "$work/training"
-  ISOCHRONE_JAVA_OPTS="-XX:AOTCacheOutput=$work/isochrone.aot -XX:+UnlockDiagnosticVMOptions -XX:-AOTAdapterCaching" \
-    "$release/isochrone" train "$work/training" >"$target/training.log" 2>&1 && mv "$work/isochrone.aot" "$release" || {
-    echo "release.sh: the training failed; see $target/training.log" >&2
-    exit 1
-  }
+  echo "Training the ahead-of-time caches, for about four minutes"
+  train commands command.aot
+  train servers server.aot
+  mv "$work"/*.aot "$release"
 else
   echo "This release starts more slowly than it could, because its Java is older than 25. Set -Disochrone.runtime to a JDK 25."
   "$release/runtime/bin/java" -Xshare:dump >/dev/null # class data archive of the JDK

@@ -39,8 +39,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
-import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.bridge.SLF4JBridgeHandler;
 import picocli.CommandLine;
@@ -101,7 +101,6 @@ import picocli.CommandLine.Spec;
       "70:internal error, or a server stopped after an unrecoverable error"
     })
 public final class Main implements Runnable {
-  private static final Logger LOG = LoggerFactory.getLogger(Main.class);
 
   private static final Map<Class<?>, String> FILE_ERRORS =
       Map.of(
@@ -118,7 +117,19 @@ public final class Main implements Runnable {
 
   /** Runs the command and ends the process with the command's exit code. */
   public static void main(String[] args) {
-    System.exit(run(args));
+    // Otherwise Netty would start the flight recorder's classes, only to describe its buffers.
+    System.setProperty("io.grpc.netty.shaded.io.netty.jfr.enabled", "false");
+    // Configuring the log and creating the command take equally long, so they run in parallel.
+    CompletableFuture<?> log =
+        CompletableFuture.supplyAsync(
+            LoggerFactory::getILoggerFactory, task -> new Thread(task, "log-start").start());
+    System.exit(
+        run(
+            line -> {
+              var unused = log.join();
+              return line;
+            },
+            args));
   }
 
   /** Runs the command in this process and returns its exit code. */
@@ -218,7 +229,7 @@ public final class Main implements Runnable {
       err.println("isochrone: " + describe(failure));
       return ExitCode.INPUT.number();
     }
-    LOG.error("{} failed", command.getCommandName(), failure);
+    LoggerFactory.getLogger(Main.class).error("{} failed", command.getCommandName(), failure);
     err.println("isochrone: internal error: " + failure);
     return ExitCode.DEFECT.number();
   }

@@ -2,6 +2,7 @@ package dev.isochrone.chaos.architecture;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.isochrone.cli.bench.BenchCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,7 +20,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the launcher in a minimal checkout. Scripts replace Java and Maven. */
 class LauncherTest {
@@ -131,21 +131,42 @@ class LauncherTest {
    * bash.
    */
   @ParameterizedTest
-  @ValueSource(strings = {"17", "25"})
-  void start_release_usesSameFlagsAsCheckout(String version) throws Exception {
+  @CsvSource({"17,get", "25,get", "25,node", "25,scan"})
+  void start_release_usesSameFlagsAsCheckout(String version, String command) throws Exception {
     Path release = createRelease(version);
     createMavenBuild();
     Map<String, String> environment =
         Map.of("FAKE_VERSION", version, "ISOCHRONE_JAVA_OPTS", "-Xmx4g -Dx=y");
 
-    Run ofRelease = run(release.resolve("isochrone"), environment, "get", "a b");
-    Run ofCheckout = isochrone(environment, "get", "a b");
+    Run ofRelease = run(release.resolve("isochrone"), environment, command, "a b");
+    Run ofCheckout = isochrone(environment, command, "a b");
 
     assertThat(ofRelease.err()).isEmpty();
     assertThat(ofRelease.out())
-        .contains("<-cp>\n<%s/lib/*>\n".formatted(release.toRealPath()))
-        .endsWith("<dev.isochrone.cli.Main>\n<get>\n<a b>\n");
+        .contains("<-cp>\n<%s/lib/a.jar>\n".formatted(release.toRealPath()))
+        .endsWith("<dev.isochrone.cli.Main>\n<%s>\n<a b>\n".formatted(command));
     assertThat(withoutPaths(ofRelease)).isEqualTo(withoutPaths(ofCheckout));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"node,server.aot", "local,server.aot", "get,command.aot"})
+  void start_releaseWithCaches_usesThatOfTheCommand(String command, String cache) throws Exception {
+    Path release = createRelease("25");
+    Files.createFile(release.resolve("server.aot"));
+    Files.createFile(release.resolve("command.aot"));
+
+    assertThat(run(release.resolve("isochrone"), Map.of(), command).out())
+        .contains("<-XX:AOTCache=%s>".formatted(release.toRealPath().resolve(cache)))
+        .doesNotContain("SharedArchiveFile");
+  }
+
+  /** Otherwise the benchmark would measure other servers than those that users run. */
+  @Test
+  void start_node_hasTheOptionsOfTheBenchmarksNodes() throws Exception {
+    assertThat(isochrone(Map.of(), "node").out())
+        .contains(
+            "<-XX:-UsePerfData>\n<%s>\n<-cp>"
+                .formatted(String.join(">\n<", BenchCluster.SERVER_OPTIONS)));
   }
 
   /** With an ASCII locale, Java silently replaces all other characters. */
@@ -179,6 +200,9 @@ class LauncherTest {
     Path launcher = Repository.ofThisBuild().root().resolve("cli/src/main/dist/isochrone");
     Files.copy(launcher, release.resolve("isochrone"), StandardCopyOption.COPY_ATTRIBUTES);
     Files.createFile(release.resolve("isochrone.jsa"));
+    Files.writeString(
+        Files.createDirectories(release.resolve("lib")).resolve("classpath"),
+        "class_path=\"$root/lib/a.jar\"\n");
     Path runtime = Files.createDirectories(release.resolve("runtime"));
     Files.writeString(runtime.resolve("release"), "JAVA_VERSION=\"%s.0.1\"\n".formatted(version));
     Files.createSymbolicLink(runtime.resolve("bin"), home.resolve("bin"));

@@ -14,6 +14,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Tests an unpacked release in an empty directory. Skipped unless the build has created one: {@code
@@ -63,6 +65,25 @@ class ReleaseTest {
             "New York again: written in eu-west",
             "New Amsterdam",
             "its rows are back: written in us-east");
+  }
+
+  /** With AOTMode=on the JVM fails instead of ignoring a cache that does not match its jars. */
+  @ParameterizedTest
+  @ValueSource(strings = {"node", "get"})
+  void caches_afterUnpacking_matchTheRelease(String command) throws Exception {
+    assumeTrue(Files.exists(release.resolve("server.aot")), "the release's Java is older than 25");
+
+    String output =
+        Tool.find("env", "every distribution contains it")
+            .run(
+                release,
+                TIMEOUT,
+                "ISOCHRONE_JAVA_OPTS=-XX:AOTMode=on",
+                "./isochrone",
+                command,
+                "--help");
+
+    assertThat(output).startsWith("Usage: isochrone " + command);
   }
 
   @Test

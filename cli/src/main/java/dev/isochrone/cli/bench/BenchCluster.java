@@ -14,10 +14,17 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /** A three-node cluster that exists for the duration of a benchmark. */
-final class BenchCluster implements AutoCloseable {
+public final class BenchCluster implements AutoCloseable {
   /** What the launchers add for a server (ADR 0042). */
-  private static final List<String> SERVER_OPTIONS =
-      List.of("-Xmn48m", "-XX:MaxTenuringThreshold=1", "-XX:MaxHeapFreeRatio=100");
+  public static final List<String> SERVER_OPTIONS =
+      List.of(
+          "-Xmn48m",
+          "-XX:MaxTenuringThreshold=1",
+          "-XX:MaxHeapFreeRatio=100",
+          "-XX:MaxInlineLevel=6",
+          "-XX:FreqInlineSize=100",
+          "-XX:InlineSmallCode=700",
+          "-XX:LoopOptsCount=8");
 
   private final ChildProcessCluster processes;
   private final Optional<Path> toRemove;

@@ -7,59 +7,86 @@ import dev.isochrone.local.InProcessClusterConfig;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
 /**
- * {@code isochrone train}: does what servers and commands usually do, in one process, so that the
- * JVM can record which classes they need and how their methods behave. The build of a release turns
- * this record into the JVM's ahead-of-time cache (ADR 0042).
+ * {@code isochrone train}: does what servers or commands usually do, so that this JVM can record
+ * which classes they need and how their methods behave. The build of a release turns the record
+ * into an ahead-of-time cache (ADR 0042).
  */
 @Command(
     name = "train",
     hidden = true,
-    description = "Runs the workload that trains the Java of a release.",
+    description = "Runs a workload that trains the Java of a release.",
     mixinStandardHelpOptions = true,
     footerHeading = "%nExamples:%n",
-    footer = "  isochrone train /tmp/training")
+    footer = "  isochrone train servers /tmp/training")
 public final class TrainCommand implements Callable<Integer> {
-  /**
-   * The JVM later favours the methods that it had fully compiled here. So puts run until the
-   * compiler is done, and also one by one, which is what makes the code for a log entry hot.
-   */
-  private static final List<String> ON_CLUSTER =
+  private static final List<String> SHORT_COMMANDS =
       List.of(
-          "bench --workload put -w 256,32,1 --warm 50s --seconds 20 --repeat 1",
-          "bench --workload get,scan --scan-rows 1000 -w 16 --warm 0s --seconds 8 --repeat 1 --no-preload",
           "put bench a {\"b\":1}",
           "get bench a",
           "get bench a -o json",
           "where bench a",
-          "delete bench a",
           "scan bench --limit 10",
+          "delete bench a",
           "table list",
           "status");
 
-  @Parameters(paramLabel = "DIR", description = "An empty directory for the cluster's data.")
+  /**
+   * The JVM later favours the methods that it had fully compiled here. So puts run until the
+   * compiler is done, and also one by one, which makes the code for a log entry hot.
+   */
+  private static final List<String> LOADS =
+      List.of(
+          "bench --workload put -w 256,32,1 --warm 50s --seconds 20 --repeat 1",
+          "bench --workload get,scan --scan-rows 1000 -w 16 --warm 0s --seconds 8 --repeat 1"
+              + " --no-preload");
+
+  enum Subject {
+    SERVERS,
+    COMMANDS
+  }
+
+  @Parameters(index = "0", paramLabel = "servers|commands", description = "What runs in this JVM.")
+  private Subject subject = Subject.SERVERS;
+
+  @Parameters(index = "1", paramLabel = "DIR", description = "A new directory for a cluster.")
   private Path dir = Path.of("");
 
   @Override
-  public Integer call() throws IOException {
-    run("help");
+  public Integer call() throws IOException, InterruptedException {
+    if (subject == Subject.SERVERS) {
+      trainServers();
+    } else {
+      try (BenchCluster cluster =
+          BenchCluster.start(Optional.of(dir), /* partitions= */ 1, List.of())) {
+        runAll(SHORT_COMMANDS, cluster.client().endpoints().get(0).toString());
+      }
+    }
+    return ExitCode.DONE.number();
+  }
+
+  private void trainServers() throws IOException {
     run("demo --exit --short --population 400000 --port 0");
     InProcessClusterConfig config = BenchTable.cluster(dir, /* partitions= */ 1);
     CompletableFuture<Throwable> failure = new CompletableFuture<>();
     InProcessCluster cluster =
         InProcessCluster.start(config, (node, cause) -> failure.complete(cause));
     try (cluster) {
-      ON_CLUSTER.forEach(command -> run(command + " --endpoints 127.0.0.1:" + config.portBase()));
+      runAll(LOADS, "127.0.0.1:" + config.portBase());
     }
     if (failure.isDone()) {
       throw new IllegalStateException("a node failed", failure.join());
     }
-    return ExitCode.DONE.number();
+  }
+
+  private static void runAll(List<String> commands, String endpoint) {
+    commands.forEach(command -> run(command + " --endpoints " + endpoint));
   }
 
   private static void run(String command) {

@@ -5,6 +5,7 @@ import java.io.File;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.apache.ratis.RaftConfigKeys;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.grpc.GrpcConfigKeys;
 import org.apache.ratis.server.RaftServerConfigKeys;
@@ -45,6 +46,7 @@ final class RatisSettings {
   }
 
   private static void network(RaftProperties properties, RatisConfig config) {
+    RaftConfigKeys.Rpc.setType(properties, new ThriftyGrpc());
     GrpcConfigKeys.Server.setHost(properties, config.listen().host());
     GrpcConfigKeys.Server.setPort(properties, config.listen().port());
     GrpcConfigKeys.Admin.setHost(properties, config.listen().host());

@@ -1,0 +1,85 @@
+package dev.isochrone.consensus.ratis;
+
+import java.time.Duration;
+import java.util.Collections;
+import java.util.Map;
+import java.util.WeakHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
+import org.apache.ratis.conf.Parameters;
+import org.apache.ratis.grpc.GrpcFactory;
+import org.apache.ratis.grpc.server.GrpcLogAppender;
+import org.apache.ratis.rpc.RpcFactory;
+import org.apache.ratis.rpc.RpcType;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.leader.FollowerInfo;
+import org.apache.ratis.server.leader.LeaderState;
+import org.apache.ratis.server.leader.LogAppender;
+
+/**
+ * Ratis' gRPC transport, except that one follower that the majority does not need gets its entries
+ * in batches. Each request to a follower costs a dozen thread switches and a sync, whatever its
+ * size. Ratis creates this class by its name.
+ *
+ * <p>Only the time of sending changes, so Raft's safety does not depend on it. If the other
+ * follower stalls, commits wait for one pause; from then on they need this follower, which
+ * therefore gets no further one. The idea is that of "thrifty" in Moraru et al., <i>There Is More
+ * Consensus in Egalitarian Parliaments</i>, 2013.
+ */
+public final class ThriftyGrpc implements RpcType {
+  private static final Duration PAUSE = Duration.ofMillis(10);
+
+  @Override
+  public String name() {
+    return ThriftyGrpc.class.getName();
+  }
+
+  @Override
+  public RpcFactory newFactory(Parameters parameters) {
+    return new Factory(parameters);
+  }
+
+  private static final class Factory extends GrpcFactory {
+    /** Whether a follower of this leader pauses. Two at once would stop the commits. */
+    private final Map<LeaderState, AtomicBoolean> isPausing =
+        Collections.synchronizedMap(new WeakHashMap<>());
+
+    Factory(Parameters parameters) {
+      super(parameters);
+    }
+
+    @Override
+    public LogAppender newLogAppender(
+        RaftServer.Division member, LeaderState leader, FollowerInfo follower) {
+      return new Appender(
+          member, leader, follower, isPausing.computeIfAbsent(leader, key -> new AtomicBoolean()));
+    }
+  }
+
+  private static final class Appender extends GrpcLogAppender {
+    private final AtomicBoolean isPausing;
+
+    Appender(
+        RaftServer.Division member,
+        LeaderState leader,
+        FollowerInfo follower,
+        AtomicBoolean isPausing) {
+      super(member, leader, follower);
+      this.isPausing = isPausing;
+    }
+
+    /**
+     * Called by the appender's thread after each request, without locks. It pauses here, because
+     * each new entry would end the wait that follows.
+     */
+    @Override
+    public long getWaitTimeMs() {
+      boolean wasNotNeeded = getFollower().getMatchIndex() < getRaftLog().getLastCommittedIndex();
+      if (wasNotNeeded && isPausing.compareAndSet(false, true)) {
+        LockSupport.parkNanos(PAUSE.toNanos());
+        isPausing.set(false);
+      }
+      return super.getWaitTimeMs();
+    }
+  }
+}
