@@ -52,8 +52,13 @@ is_ready() {
   (exec 3<>"/dev/tcp/${at%:*}/${at##*:}" && printf 'GET /readyz HTTP/1.0\r\n\r\n' >&3 && grep -q ' 200 ' <&3) 2>/dev/null
 }
 
+# A process that has just been started does not have the server's command line yet, so this looks for two seconds.
 require_running() {
-  pid_of "$1" >/dev/null || die "$(basename "$1") has exited. The last lines of its log, $1/log:"$'\n'"$(tail -n 5 "$1/log")"
+  for _ in $(seq 20); do
+    ! pid_of "$1" >/dev/null || return 0
+    sleep 0.1
+  done
+  die "$(basename "$1") has exited. The last lines of its log, $1/log:"$'\n'"$(tail -n 5 "$1/log")"
 }
 
 await_ready() {

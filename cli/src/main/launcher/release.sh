@@ -56,10 +56,10 @@ find "$work/zstd" -type f ! -name '*.class' ! -path '*/META-INF/*' -delete
 "$java_home/bin/jar" --create --no-manifest --file "$zstd" -C "$work/zstd" .
 
 # train servers|commands CACHE: records what the JVM does for them. Adapters stay out of the cache, because they are machine code and
-# could use instructions that only this machine's processor has.
+# could use instructions that only this machine's processor has. The nodes' data is not in $work, which may be in memory.
 train() {
   ISOCHRONE_JAVA_OPTS="-XX:AOTCacheOutput=$work/$2 -XX:+UnlockDiagnosticVMOptions -XX:-AOTAdapterCaching" \
-    "$release/isochrone" train "$1" "$work/$1" >>"$target/release/training.log" 2>&1 || {
+    "$release/isochrone" train "$1" "$target/release/training/$1" >>"$target/release/training.log" 2>&1 || {
     echo "release.sh: the training failed; see $target/release/training.log" >&2
     exit 1
   }
@@ -72,6 +72,7 @@ if "$release/runtime/bin/java" -XX:+UseCompactObjectHeaders -Xshare:dump >/dev/n
   train commands command.aot
   train servers server.aot
   mv "$work"/*.aot "$release"
+  rm -r "$target/release/training"
 else
   echo "This release starts more slowly than it could, because its Java is older than 25. Set -Disochrone.runtime to a JDK 25."
   "$release/runtime/bin/java" -Xshare:dump >/dev/null # class data archive of the JDK

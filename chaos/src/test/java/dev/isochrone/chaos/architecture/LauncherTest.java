@@ -1,5 +1,6 @@
 package dev.isochrone.chaos.architecture;
 
+import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.isochrone.cli.bench.BenchCluster;
@@ -158,6 +159,18 @@ class LauncherTest {
     assertThat(run(release.resolve("isochrone"), Map.of(), command).out())
         .contains("<-XX:AOTCache=%s>".formatted(release.toRealPath().resolve(cache)))
         .doesNotContain("SharedArchiveFile");
+  }
+
+  /** The JVM refuses to start with a cache and such an option. */
+  @ParameterizedTest
+  @ValueSource(strings = {"-Xshare:off", "-XX:SharedArchiveFile=a.jsa"})
+  void start_releaseWithUsersArchiveOption_omitsCache(String option) throws Exception {
+    Path release = createRelease("25");
+    Files.createFile(release.resolve("server.aot"));
+
+    Run run = run(release.resolve("isochrone"), Map.of("ISOCHRONE_JAVA_OPTS", option), "node");
+
+    assertThat(run.out()).contains(option).doesNotContain("AOTCache");
   }
 
   /** Otherwise the benchmark would measure other servers than those that users run. */

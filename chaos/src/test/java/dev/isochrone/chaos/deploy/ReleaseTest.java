@@ -86,6 +86,20 @@ class ReleaseTest {
     assertThat(output).startsWith("Usage: isochrone " + command);
   }
 
+  /** The servers get the command's cache, which must agree with their own options. */
+  @Test
+  void localUp_startsServers() throws Exception {
+    Tool env = Tool.find("env", "every distribution contains it");
+    String dir = "--dir=" + empty.resolve("world");
+    try {
+      env.run(release, TIMEOUT, "./isochrone", "local", "up", dir, "--regions=eu-west", "--zones=1");
+
+      assertThat(env.run(release, TIMEOUT, "./isochrone", "local", "status", dir)).contains("eu-west-a");
+    } finally {
+      env.run(release, TIMEOUT, "./isochrone", "local", "down", dir);
+    }
+  }
+
   @Test
   void systemdUnits_startInstalledLauncher() {
     for (String server : List.of("node", "controller")) {

@@ -15,7 +15,7 @@ import picocli.CommandLine.Option;
 public final class LocalClusterOption {
   /** A dozen JVMs share a machine, so they get small heaps and only the fast compiler. */
   private static final List<String> JVM_OPTIONS =
-      List.of("-Xmx320m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-Xshare:auto");
+      List.of("-Xmx320m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1");
 
   @Option(
       names = {"-d", "--dir"},

@@ -22,8 +22,8 @@ import org.apache.ratis.server.leader.LogAppender;
  * size. Ratis creates this class by its name.
  *
  * <p>Only the time of sending changes, so Raft's safety does not depend on it. If the other
- * follower stalls, commits wait for one pause; from then on they need this follower, which
- * therefore gets no further one. The idea is that of "thrifty" in Moraru et al., <i>There Is More
+ * follower stalls, commits wait until this one has answered for its last batch. From then on they
+ * need it, so it no longer pauses. The idea is that of "thrifty" in Moraru et al., <i>There Is More
  * Consensus in Egalitarian Parliaments</i>, 2013.
  */
 public final class ThriftyGrpc implements RpcType {
@@ -40,7 +40,7 @@ public final class ThriftyGrpc implements RpcType {
   }
 
   private static final class Factory extends GrpcFactory {
-    /** Whether a follower of this leader pauses. Two at once would stop the commits. */
+    /** Whether a follower of this leader pauses. */
     private final Map<LeaderState, AtomicBoolean> isPausing =
         Collections.synchronizedMap(new WeakHashMap<>());
 
@@ -57,15 +57,15 @@ public final class ThriftyGrpc implements RpcType {
   }
 
   private static final class Appender extends GrpcLogAppender {
-    private final AtomicBoolean isPausing;
+    private final FollowerPauses pauses;
 
     Appender(
         RaftServer.Division member,
         LeaderState leader,
         FollowerInfo follower,
-        AtomicBoolean isPausing) {
+        AtomicBoolean isAnyPausing) {
       super(member, leader, follower);
-      this.isPausing = isPausing;
+      this.pauses = new FollowerPauses(isAnyPausing);
     }
 
     /**
@@ -74,10 +74,11 @@ public final class ThriftyGrpc implements RpcType {
      */
     @Override
     public long getWaitTimeMs() {
-      boolean wasNotNeeded = getFollower().getMatchIndex() < getRaftLog().getLastCommittedIndex();
-      if (wasNotNeeded && isPausing.compareAndSet(false, true)) {
+      // In this order, the follower's own answer can't make it look behind.
+      long commitIndex = getRaftLog().getLastCommittedIndex();
+      if (pauses.tryBegin(commitIndex, getFollower().getMatchIndex())) {
         LockSupport.parkNanos(PAUSE.toNanos());
-        isPausing.set(false);
+        pauses.end();
       }
       return super.getWaitTimeMs();
     }
