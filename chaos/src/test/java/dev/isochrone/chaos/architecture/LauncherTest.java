@@ -1,6 +1,5 @@
 package dev.isochrone.chaos.architecture;
 
-import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.isochrone.cli.bench.BenchCluster;
@@ -21,6 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the launcher in a minimal checkout. Scripts replace Java and Maven. */
 class LauncherTest {

@@ -92,9 +92,11 @@ class ReleaseTest {
     Tool env = Tool.find("env", "every distribution contains it");
     String dir = "--dir=" + empty.resolve("world");
     try {
-      env.run(release, TIMEOUT, "./isochrone", "local", "up", dir, "--regions=eu-west", "--zones=1");
+      env.run(
+          release, TIMEOUT, "./isochrone", "local", "up", dir, "--regions=eu-west", "--zones=1");
 
-      assertThat(env.run(release, TIMEOUT, "./isochrone", "local", "status", dir)).contains("eu-west-a");
+      assertThat(env.run(release, TIMEOUT, "./isochrone", "local", "status", dir))
+          .contains("eu-west-a");
     } finally {
       env.run(release, TIMEOUT, "./isochrone", "local", "down", dir);
     }
