@@ -215,6 +215,12 @@ final class Controllers implements AutoCloseable {
     }
   }
 
+  /** Whether a controller refused a call with {@code NOT_READY}, as it does while catching up. */
+  static boolean isNotReady(Throwable failure) {
+    return failure instanceof StatusRuntimeException e
+        && GrpcRefusals.ofWrite(e, GrpcRefusals.SendState.SENT).code() == RefusalCode.NOT_READY;
+  }
+
   /**
    * Calls the region's controllers one after another, following redirects, until one accepts the
    * call or refuses it for longer.

@@ -67,6 +67,7 @@ class LostVoterTest {
       int firstId = createTable(controllers, cluster, "orders");
       await()
           .atMost(DEADLINE)
+          .ignoreExceptionsMatching(Controllers::isNotReady)
           .until(
               () -> {
                 node.copy = controllers.at("eu-c1").fetch(FetchRequest.getDefaultInstance());

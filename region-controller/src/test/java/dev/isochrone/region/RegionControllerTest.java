@@ -234,6 +234,10 @@ class RegionControllerTest {
       String cluster = createCluster(controllers);
       CreateTableRequest request = request(cluster, "wish", "orders", EU);
       controllers.callLeader(at -> at.createTable(request), EU);
+      // A follower outside the majority may not know the cluster or the leader yet.
+      for (String id : List.of("eu-c0", "us-c0", "sa-c0")) {
+        await().atMost(DEADLINE).until(() -> controllers.global(id).tables().size() == 1);
+      }
 
       List<Refusal> refusals =
           List.of("eu-c0", "us-c0", "sa-c0").stream()

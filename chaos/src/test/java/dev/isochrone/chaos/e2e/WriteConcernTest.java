@@ -102,8 +102,12 @@ class WriteConcernTest {
     assertThat(letters.get(KEY).document()).contains(text("three"));
 
     cluster.cluster.start(away);
-    ThreeRegionCluster.await()
-        .untilAsserted(() -> assertThat(read(AP_SOUTH)).isEqualTo(text("three")));
+    Table restarted = Objects.requireNonNull(elsewhere.get(AP_SOUTH));
+    ThreeRegionCluster.await() // The row may be absent while the node replays its log.
+        .untilAsserted(
+            () ->
+                assertThat(restarted.get(KEY, Consistency.EVENTUAL).document())
+                    .contains(text("three")));
     letters.with(WriteConcern.ALL).put(KEY, text("four"));
     assertThat(read(AP_SOUTH)).isEqualTo(text("four"));
   }
