@@ -12,7 +12,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
  */
 final class FollowerPauses {
   static final int PAUSES_BETWEEN_TRIALS = 100;
-  static final int TRIAL_CHECKS = 100;
+  static final int TRIAL_CHECKS = 32;
 
   private final AtomicBoolean isAnyPausing;
   private int pauses;

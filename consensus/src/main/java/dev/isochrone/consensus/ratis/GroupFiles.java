@@ -74,6 +74,7 @@ record GroupFiles(Path directory, GroupId id) {
         segment.copyUpTo(end.index(), log());
       }
     }
+    new LogShelf(former.log()).linkInto(log());
     Path members = former.log().resolve(MEMBERS);
     if (Files.exists(members)
         && LogEntryProto.parseFrom(Files.readAllBytes(members)).getIndex() <= end.index()) {
@@ -91,13 +92,20 @@ record GroupFiles(Path directory, GroupId id) {
   /**
    * Prepares the log for a start with this state.
    *
+   * @param keptBytes how much of the log before the state Ratis gets
+   * @return the segments that Ratis does not get
    * @throws LogLostException if there is a state, but its log is missing or begins after it
    */
-  <P extends Proposal> void prepare(ReplicatedStateMachine<P> state) throws IOException {
+  <P extends Proposal> LogShelf prepare(ReplicatedStateMachine<P> state, long keptBytes)
+      throws IOException {
     checkLogExists(state.highestDurable());
+    LogShelf shelf = new LogShelf(log());
+    shelf.restore();
     removeIncompleteEntry(state.durableUpTo());
     deleteOutdatedLog(state.checkpointedUpTo());
     checkNoGap(state.durableUpTo());
+    shelf.shelveBefore(state.durableUpTo().index(), keptBytes);
+    return shelf;
   }
 
   private void checkLogExists(LogPosition durable) throws IOException {

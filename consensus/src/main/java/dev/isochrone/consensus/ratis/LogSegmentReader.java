@@ -35,7 +35,8 @@ import org.apache.ratis.util.SizeInBytes;
  * @param to the index of the last entry; empty if the segment was still open for writing
  */
 record LogSegmentReader(Path path, long from, OptionalLong to) {
-  private static final Pattern NAME = Pattern.compile("log_(?:(\\d+)-(\\d+)|inprogress_(\\d+))");
+  private static final Pattern NAME =
+      Pattern.compile("(?<prefix>.*)log_(?:(?<from>\\d+)-(?<to>\\d+)|inprogress_(?<open>\\d+))");
 
   /** Far above the size of any entry. */
   private static final SizeInBytes ENTRY_BYTES_MAX = SizeInBytes.valueOf(64L << 20);
@@ -47,12 +48,12 @@ record LogSegmentReader(Path path, long from, OptionalLong to) {
     List<LogSegmentReader> files;
     try (Stream<Path> all = Files.list(directory)) {
       files =
-          all.flatMap(path -> parse(path).stream())
+          all.flatMap(path -> parse(path, /* prefix= */ "").stream())
               .sorted(Comparator.comparingLong(LogSegmentReader::from))
               .toList();
     }
     for (int i = 1; i < files.size(); i++) {
-      if (files.get(i - 1).to().orElse(-1) + 1 != files.get(i).from()) {
+      if (!files.get(i - 1).isContinuedBy(files.get(i))) {
         throw new IOException(files.get(i).path() + " does not continue the previous segment");
       }
     }
@@ -60,21 +61,28 @@ record LogSegmentReader(Path path, long from, OptionalLong to) {
   }
 
   /** Ignores empty files: they were just created, and Ratis would delete them. */
-  private static Optional<LogSegmentReader> parse(Path path) {
+  static Optional<LogSegmentReader> parse(Path path, String prefix) {
     Matcher name = NAME.matcher(path.getFileName().toString());
-    if (!name.matches() || path.toFile().length() == 0) {
+    if (!name.matches() || !name.group("prefix").equals(prefix) || path.toFile().length() == 0) {
       return Optional.empty();
     }
     return Optional.of(
-        name.group(3) == null
+        name.group("open") == null
             ? new LogSegmentReader(
-                path, Long.parseLong(name.group(1)), OptionalLong.of(Long.parseLong(name.group(2))))
-            : new LogSegmentReader(path, Long.parseLong(name.group(3)), OptionalLong.empty()));
+                path,
+                Long.parseLong(name.group("from")),
+                OptionalLong.of(Long.parseLong(name.group("to"))))
+            : new LogSegmentReader(path, Long.parseLong(name.group("open")), OptionalLong.empty()));
   }
 
   /** The index of the last complete entry; the one before {@link #from} if there is none. */
   long end() {
     return to.orElseGet(() -> from + entries().size() - 1);
+  }
+
+  /** Whether the other segment continues this one without a gap. */
+  boolean isContinuedBy(LogSegmentReader other) {
+    return to.isPresent() && to.getAsLong() + 1 == other.from;
   }
 
   /** Whether the segment may contain an entry at or after this index. */

@@ -59,6 +59,9 @@ public final class RatisNode implements AutoCloseable {
   /** More than all groups of a node can block at the same time. */
   private static final int CALL_THREADS_MAX = 1_024;
 
+  /** A start reads this many segments before the durable state, for members that are behind. */
+  static final int KEPT_SEGMENTS = 32;
+
   private final RatisConfig config;
   private final Timeouts timeouts;
   private final Path groupsDirectory;
@@ -71,6 +74,10 @@ public final class RatisNode implements AutoCloseable {
   private final ClientId administrator = ClientId.randomId();
   private final AtomicLong calls = new AtomicLong();
   private final Map<GroupId, RatisGroup<?>> groups = new ConcurrentHashMap<>();
+  private final Map<GroupId, Shelved> shelves = new ConcurrentHashMap<>();
+
+  /** The old segments of a group's log, and the state whose next checkpoint replaces them. */
+  private record Shelved(LogShelf segments, ReplicatedStateMachine<?> state) {}
 
   private RatisNode(
       RatisConfig config,
@@ -106,7 +113,10 @@ public final class RatisNode implements AutoCloseable {
               .collect(Collectors.toSet()));
       probe.onInterval();
       groups.values().forEach(RatisGroup::stepDownWithoutMajority);
-    } catch (RuntimeException e) { // An exception would end the schedule.
+      for (Shelved shelved : shelves.values()) {
+        shelved.segments().deleteBefore(shelved.state().checkpointedUpTo().index());
+      }
+    } catch (IOException | RuntimeException e) { // An exception would end the schedule.
       LOG.debug("not watched in this interval", e);
     }
   }
@@ -222,7 +232,10 @@ public final class RatisNode implements AutoCloseable {
     if (isDeleting(id)) {
       throw new IllegalStateException("the files of group " + id + " are not deleted completely");
     }
-    files(id).prepare(state);
+    if (machines.containsKey(RaftGroupId.valueOf(id.value()))) { // before its files are touched
+      throw alreadyJoined(id);
+    }
+    LogShelf shelf = files(id).prepare(state, (long) KEPT_SEGMENTS * config.segmentBytesMax());
     RaftGroupId raftId = RaftGroupId.valueOf(id.value());
     RatisGroup<P> group =
         new RatisGroup<>(
@@ -232,19 +245,32 @@ public final class RatisNode implements AutoCloseable {
             new RatisGroup.ServerContext(config, server, timeouts),
             () -> leave(id));
     if (machines.putIfAbsent(raftId, group.ratisStateMachine()) != null) {
-      throw new IllegalArgumentException("this node has already joined group " + id);
+      throw alreadyJoined(id);
     }
     try {
       add(raftId, files(id).hasLeft() ? List.of() : members);
-      group.division();
-    } catch (IOException | RuntimeException e) {
+      ApplySignal.replace(group.division(), new LastingSignal(id));
+    } catch (IOException | RuntimeException | LinkageError e) {
       machines.remove(raftId);
       group.beginClose();
       group.endClose();
       throw e;
     }
     groups.put(id, group);
+    shelves.put(id, new Shelved(shelf, state));
     return group;
+  }
+
+  private static IllegalArgumentException alreadyJoined(GroupId id) {
+    return new IllegalArgumentException("this node has already joined group " + id);
+  }
+
+  /** Leaves a complete log behind, which is all that earlier releases can read. */
+  private void restoreShelved(GroupId id) throws IOException {
+    Shelved shelved = shelves.remove(id);
+    if (shelved != null) {
+      shelved.segments().restore();
+    }
   }
 
   /**
@@ -306,7 +332,9 @@ public final class RatisNode implements AutoCloseable {
               raftId,
               /* deleteDirectory= */ false,
               /* renameDirectory= */ false));
+      restoreShelved(id);
     } finally {
+      shelves.remove(id);
       machines.remove(raftId);
       groups.remove(id);
     }
@@ -319,6 +347,9 @@ public final class RatisNode implements AutoCloseable {
     watch.shutdownNow();
     try {
       server.close();
+      for (GroupId id : shelves.keySet()) {
+        restoreShelved(id);
+      }
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     } finally {

@@ -15,6 +15,7 @@ import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.leader.LogAppender;
+import org.apache.ratis.util.AwaitForSignal;
 
 /**
  * Ratis' gRPC transport, except that one follower that the majority does not need gets its entries
@@ -58,6 +59,7 @@ public final class ThriftyGrpc implements RpcType {
 
   private static final class Appender extends GrpcLogAppender {
     private final FollowerPauses pauses;
+    private final AwaitForSignal signal = new LastingSignal(this);
 
     Appender(
         RaftServer.Division member,
@@ -66,6 +68,29 @@ public final class ThriftyGrpc implements RpcType {
         AtomicBoolean isAnyPausing) {
       super(member, leader, follower);
       this.pauses = new FollowerPauses(isAnyPausing);
+    }
+
+    @Override
+    public AwaitForSignal getEventAwaitForSignal() {
+      return signal;
+    }
+
+    /**
+     * Ratis also calls this for each answer and each commit, which usually leave nothing to send.
+     */
+    @Override
+    public void notifyLogAppender() {
+      if (hasWork()) {
+        signal.signal();
+      }
+    }
+
+    private boolean hasWork() {
+      try {
+        return shouldSendAppendEntries() || getLeaderState().isFollowerBootstrapping(getFollower());
+      } catch (IllegalStateException e) { // The log is closed, so wake the thread to end it.
+        return true;
+      }
     }
 
     /**

@@ -20,6 +20,7 @@ import dev.isochrone.testing.TestPorts;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -28,7 +29,10 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.ratis.client.RaftClient;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.protocol.Message;
@@ -37,6 +41,7 @@ import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.exceptions.StateMachineException;
 import org.apache.ratis.retry.RetryPolicies;
+import org.apache.ratis.util.AwaitForSignal;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -166,6 +171,79 @@ class RatisNodeTest {
   }
 
   @Test
+  void applySignal_replaced_wakesTheApplyThread() throws IOException {
+    Group<TestProposal> group =
+        node.join(id, List.of(config.listen()), new RecordingStateMachine(), ALONE);
+    until(group::isLeader);
+    AtomicBoolean isWaiting = new AtomicBoolean();
+    AtomicBoolean isSignalled = new AtomicBoolean();
+    ApplySignal.replace(
+        ((RatisGroup<TestProposal>) group).division(),
+        new AwaitForSignal(id) {
+          @Override
+          public boolean await(long time, TimeUnit unit) throws InterruptedException {
+            isWaiting.set(true);
+            return super.await(time, unit);
+          }
+
+          @Override
+          public void signal() {
+            isSignalled.set(true);
+            super.signal();
+          }
+        });
+    until(isWaiting::get);
+
+    assertThat(group.propose(new TestProposal("one")).join()).isInstanceOf(Applied.class);
+
+    until(isSignalled::get);
+  }
+
+  @Test
+  void join_longLogSinceCheckpoint_shelvesItUntilItIsNeededOrPurged(@TempDir Path directory)
+      throws IOException {
+    RatisConfig small = config(directory, TestPorts.free(), /* segmentBytesMax= */ 1_024);
+    List<Member> members = List.of(small.listen());
+    List<String> texts =
+        IntStream.range(0, 4 * RatisNode.KEPT_SEGMENTS).mapToObj(i -> "x".repeat(800) + i).toList();
+    GroupId continued = new GroupId(UUID.randomUUID());
+    try (RatisNode own = RatisNode.start(small, scheduler)) {
+      RecordingStateMachine first = new RecordingStateMachine();
+      Group<TestProposal> group = own.join(id, members, first, ALONE);
+      until(group::isLeader);
+      texts.forEach(text -> group.propose(new TestProposal(text)).join());
+      first.persist();
+      group.close();
+
+      Group<TestProposal> restarted = own.join(id, members, first.afterCrash(), ALONE);
+      until(restarted::isLeader);
+      assertThat(shelvedFiles(small, id)).isGreaterThan(RatisNode.KEPT_SEGMENTS);
+
+      // The new group finds the files as a crash leaves them, and has lost its state.
+      own.found(continued, id, first.durableUpTo());
+      RecordingStateMachine recovered = new RecordingStateMachine();
+      until(own.join(continued, members, recovered, ALONE)::isLeader);
+      assertThat(recovered.texts()).isEqualTo(texts);
+
+      restarted.close();
+      assertThat(shelvedFiles(small, id)).as("after a clean stop").isZero();
+
+      RecordingStateMachine last = first.afterCrash();
+      until(own.join(id, members, last, ALONE)::isLeader);
+      assertThat(shelvedFiles(small, id)).isPositive();
+      last.checkpoint();
+      until(() -> shelvedFiles(small, id) == 0);
+    }
+  }
+
+  private static long shelvedFiles(RatisConfig config, GroupId group) throws IOException {
+    Path log = RatisNode.groupsIn(config).resolve(group.toString()).resolve("current");
+    try (Stream<Path> files = Files.list(log)) {
+      return files.filter(file -> file.getFileName().toString().startsWith("shelved_")).count();
+    }
+  }
+
+  @Test
   void propose_tooManyPending_isOverloaded() throws IOException {
     RecordingStateMachine stateMachine = new RecordingStateMachine();
     Group<TestProposal> group = node.join(id, List.of(config.listen()), stateMachine, ALONE);
@@ -205,6 +283,10 @@ class RatisNodeTest {
   }
 
   private static RatisConfig config(Path directory, int port) {
+    return config(directory, port, 8 << 20);
+  }
+
+  private static RatisConfig config(Path directory, int port, int segmentBytesMax) {
     RatisConfig wide =
         RatisConfig.of(
             new Member(new MemberId("m0"), "127.0.0.1", port),
@@ -214,7 +296,7 @@ class RatisNodeTest {
         wide.listen(),
         wide.directory(),
         wide.groups(),
-        wide.segmentBytesMax(),
+        segmentBytesMax,
         PENDING_MAX,
         wide.pendingBytesMax(),
         wide.confirmationsMax(),

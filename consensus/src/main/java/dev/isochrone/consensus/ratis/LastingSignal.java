@@ -1,0 +1,37 @@
+package dev.isochrone.consensus.ratis;
+
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import org.apache.ratis.util.AwaitForSignal;
+
+/**
+ * Wakes one thread, even if that thread begins to wait only after the signal.
+ *
+ * <p>The threads of Ratis 3.3.0 look for work and then wait, and its own class drops a signal
+ * between the two. A committed entry then waits 100 ms until it is applied, and a new entry waits
+ * for the next heartbeat until it is sent.
+ */
+final class LastingSignal extends AwaitForSignal {
+  private final Semaphore signals = new Semaphore(0);
+
+  LastingSignal(Object name) {
+    super(name);
+  }
+
+  @Override
+  public void signal() {
+    if (signals.availablePermits() == 0) {
+      signals.release();
+    }
+  }
+
+  @Override
+  public void await() throws InterruptedException {
+    signals.acquire();
+  }
+
+  @Override
+  public boolean await(long time, TimeUnit unit) throws InterruptedException {
+    return signals.tryAcquire(time, unit);
+  }
+}

@@ -1,0 +1,119 @@
+package dev.isochrone.consensus.ratis;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * The old segments of a log, under names that Ratis ignores. Thread-safe.
+ *
+ * <p>Ratis reads its whole log at a start, and the log of a large store has gigabytes, because it
+ * reaches back to the last checkpoint. Only a recovery from that checkpoint needs the entries that
+ * the store already contains. So every start first restores all segments, and then shelves those
+ * that it does not need.
+ */
+final class LogShelf {
+  private static final String PREFIX = "shelved_";
+
+  /** Deleting a segment takes milliseconds. */
+  private static final int DELETIONS_AT_ONCE_MAX = 8;
+
+  private final Path directory;
+
+  /** Oldest first. */
+  private final Deque<LogSegmentReader> segments = new ArrayDeque<>(); // guarded by this
+
+  /**
+   * Finds the shelved segments of a log.
+   *
+   * @param directory may be absent
+   */
+  LogShelf(Path directory) throws IOException {
+    this.directory = directory;
+    segments.addAll(find(PREFIX));
+  }
+
+  /**
+   * Gives Ratis back the segments that its log continues. Ratis must not be using the log. Older
+   * ones are before a purged part, and stay until {@link #deleteBefore}.
+   */
+  synchronized void restore() throws IOException {
+    List<LogSegmentReader> all = new ArrayList<>(find(""));
+    all.addAll(segments);
+    all.sort(Comparator.comparingLong(LogSegmentReader::from).reversed());
+    for (int i = 0; i < all.size() && (i == 0 || all.get(i).isContinuedBy(all.get(i - 1))); i++) {
+      LogSegmentReader segment = all.get(i);
+      if (segment.equals(segments.peekLast())) {
+        var unused = rename(segment, name(segment).substring(PREFIX.length()));
+        segments.removeLast();
+      }
+    }
+  }
+
+  /**
+   * Shelves the segments before this index, except for the latest ones, from which other members
+   * may catch up. Ratis must not be using the log.
+   *
+   * @param keptBytes how much of the log before the index stays with Ratis
+   */
+  synchronized void shelveBefore(long index, long keptBytes) throws IOException {
+    List<LogSegmentReader> before =
+        find("").stream().filter(segment -> !segment.mayContain(index)).toList();
+    int shelved = before.size();
+    for (long kept = 0; shelved > 0 && kept < keptBytes; shelved--) {
+      kept += Files.size(before.get(shelved - 1).path());
+    }
+    for (LogSegmentReader segment : before.subList(0, shelved)) {
+      segments.add(rename(segment, PREFIX + name(segment)));
+    }
+  }
+
+  /** Deletes a few of the segments that end before this index. */
+  synchronized void deleteBefore(long index) throws IOException {
+    for (int i = 0; i < DELETIONS_AT_ONCE_MAX; i++) {
+      if (segments.isEmpty() || segments.getFirst().mayContain(index)) {
+        return;
+      }
+      Files.deleteIfExists(segments.getFirst().path());
+      segments.removeFirst();
+    }
+  }
+
+  /** Shares the shelved segments with a log that continues this one. */
+  synchronized void linkInto(Path other) throws IOException {
+    for (LogSegmentReader segment : segments) {
+      Files.createLink(other.resolve(name(segment)), segment.path());
+    }
+  }
+
+  /** The segments whose names have this prefix, oldest first. */
+  private List<LogSegmentReader> find(String prefix) throws IOException {
+    if (!Files.isDirectory(directory)) {
+      return List.of();
+    }
+    try (Stream<Path> files = Files.list(directory)) {
+      return files
+          .flatMap(file -> LogSegmentReader.parse(file, prefix).stream())
+          .sorted(Comparator.comparingLong(LogSegmentReader::from))
+          .toList();
+    }
+  }
+
+  /** Needs no sync, because {@link #restore} accepts each segment under either name. */
+  private LogSegmentReader rename(LogSegmentReader segment, String name) throws IOException {
+    Path target = directory.resolve(name);
+    Files.move(segment.path(), target, StandardCopyOption.ATOMIC_MOVE);
+    return new LogSegmentReader(target, segment.from(), segment.to());
+  }
+
+  private static String name(LogSegmentReader segment) {
+    return segment.path().getFileName().toString();
+  }
+}
