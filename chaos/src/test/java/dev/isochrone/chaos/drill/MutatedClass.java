@@ -37,8 +37,9 @@ enum MutatedClass {
   /** The store persists its position first, and the rows only later. */
   FLUSHED_IN_PARTS(
       "zone-node/src/main/java/dev/isochrone/zone/store/memory/Flusher.java",
-      "engine.write(FlushPlan.batch(flushedMetadata, frozen));",
-      "var parts = FlushPlan.batch(flushedMetadata, frozen).changes().stream().collect(java.util.stream"
+      "engine.write(FlushPlan.batch(flushedMetadata, frozen, pace::step), pace::step);",
+      "var parts = FlushPlan.batch(flushedMetadata, frozen, () -> {}).changes().stream()"
+          + ".collect(java.util.stream"
           + ".Collectors.partitioningBy(one -> one.family()"
           + " == dev.isochrone.zone.store.kv.ColumnFamily.ROWS));"
           + " engine.write(dev.isochrone.zone.store.kv.KvBatch.of(parts.get(false)));"

@@ -18,8 +18,8 @@ public final class BenchCluster implements AutoCloseable {
   /** What the launchers add for a server (ADR 0042). */
   public static final List<String> SERVER_OPTIONS =
       List.of(
-          "-Xmn48m",
-          "-XX:MaxTenuringThreshold=1",
+          "-Xmn32m",
+          "-XX:MaxTenuringThreshold=0",
           "-XX:MaxHeapFreeRatio=100",
           "-XX:MaxInlineLevel=6",
           "-XX:FreqInlineSize=100",

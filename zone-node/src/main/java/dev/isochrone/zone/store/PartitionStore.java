@@ -12,7 +12,6 @@ import dev.isochrone.zone.store.kv.KvSnapshot;
 import dev.isochrone.zone.store.kv.StoreException;
 import dev.isochrone.zone.store.memory.ConflictLog;
 import dev.isochrone.zone.store.memory.Flusher;
-import dev.isochrone.zone.store.memory.Memtable;
 import dev.isochrone.zone.store.memory.MemtableView;
 import dev.isochrone.zone.store.memory.OutboxStore;
 import dev.isochrone.zone.store.memory.ReadSource;
@@ -287,6 +286,9 @@ public final class PartitionStore implements AutoCloseable {
     completeEntry(metadata);
     view.active().endEntry(outbox.last());
     flushIfDue();
+    if (isFull()) {
+      var unused = flusher.hurry();
+    }
     flusher.awaitBelow(STALL_FACTOR * config.memoryBytesMax());
   }
 
@@ -314,7 +316,7 @@ public final class PartitionStore implements AutoCloseable {
         || (view.frozen().isEmpty() && ticker.nanos() - firstEndNanos >= flushDelayNanos);
   }
 
-  private Memtable freeze(CompletedEntry completed) {
+  private void freeze(CompletedEntry completed) {
     PartitionMetadata metadata = completed.metadata().get();
     if (!metadata.applied().isAfter(lastFrozen)) {
       throw new IllegalStateException(
@@ -326,7 +328,7 @@ public final class PartitionStore implements AutoCloseable {
     }
     lastFrozen = metadata.applied();
     completedEntry = null;
-    return flusher.rotate(metadata, completed.sessions().get());
+    flusher.rotate(metadata, completed.sessions().get());
   }
 
   /**
@@ -340,12 +342,10 @@ public final class PartitionStore implements AutoCloseable {
     }
     CompletedEntry pending = completedEntry;
     if (pending != null) {
-      return freeze(pending).flushed().copy();
+      freeze(pending);
     }
-    MemtableView view = readableView();
-    return view.frozen().isEmpty()
-        ? CompletableFuture.completedFuture(durable())
-        : view.frozen().get(view.frozen().size() - 1).flushed().copy();
+    readableView();
+    return flusher.hurry();
   }
 
   /** Reads the outbox after {@code from}, without copies; see {@link OutboxStore#slice}. */

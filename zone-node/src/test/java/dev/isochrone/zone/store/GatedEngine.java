@@ -16,6 +16,7 @@ final class GatedEngine implements KvEngine {
   private final KvEngine engine;
   private final Semaphore permits = new Semaphore(OPEN);
   private final List<KvBatch> written = new ArrayList<>();
+  private volatile int reportedChanges;
   private volatile @Nullable RuntimeException failure;
   private volatile @Nullable Runnable beforeSnapshot;
   private volatile @Nullable Runnable afterSnapshot;
@@ -42,6 +43,11 @@ final class GatedEngine implements KvEngine {
   void unblock() {
     permits.drainPermits();
     permits.release(OPEN);
+  }
+
+  /** Lets each write report this many changes, as if its batch were that large. */
+  void reportChanges(int count) {
+    reportedChanges = count;
   }
 
   /** Makes all further writes fail without effect. */
@@ -92,6 +98,14 @@ final class GatedEngine implements KvEngine {
     synchronized (this) {
       written.add(batch);
     }
+  }
+
+  @Override
+  public void write(KvBatch batch, Runnable afterChange) {
+    for (int i = 0; i < reportedChanges; i++) {
+      afterChange.run();
+    }
+    write(batch);
   }
 
   @Override

@@ -226,7 +226,11 @@ final class CheckpointFiles {
       for (Path file : files.toList()) {
         String name = file.getFileName().toString();
         if (name.endsWith(".xd")) {
-          lengths.put(name, Files.size(file));
+          try {
+            lengths.put(name, Files.size(file));
+          } catch (NoSuchFileException e) {
+            // The cleaner of an open engine has just deleted it.
+          }
         }
       }
     }

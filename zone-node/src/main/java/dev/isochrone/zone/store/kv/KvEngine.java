@@ -25,6 +25,15 @@ public interface KvEngine extends AutoCloseable {
    */
   void write(KvBatch batch);
 
+  /**
+   * Writes like {@link #write(KvBatch)}.
+   *
+   * @param afterChange may be called after each change, and may block to slow the write down
+   */
+  default void write(KvBatch batch, Runnable afterChange) {
+    write(batch);
+  }
+
   /** The approximate size of the content on disk. */
   long storedBytes();
 

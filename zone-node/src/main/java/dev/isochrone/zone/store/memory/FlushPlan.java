@@ -14,7 +14,7 @@ import dev.isochrone.zone.store.record.StoredRow;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Computes the batch that brings the engine to the state of a frozen memtable. A pure function. */
+/** Computes the batch that brings the engine to the state of a frozen memtable. */
 final class FlushPlan {
   private FlushPlan() {}
 
@@ -22,11 +22,18 @@ final class FlushPlan {
    * Computes the batch.
    *
    * @param current the engine's current metadata, which is that of the previous memtable
+   * @param afterRow called after each row
    */
-  static KvBatch batch(PartitionMetadata current, Memtable frozen) {
+  static KvBatch batch(PartitionMetadata current, Memtable frozen, Runnable afterRow) {
     PartitionMetadata target = frozen.metadata();
     List<KvChange> changes = new ArrayList<>();
-    frozen.rows().forEachRow(row -> row(row, changes));
+    frozen
+        .rows()
+        .forEachRow(
+            row -> {
+              row(row, changes);
+              afterRow.run();
+            });
     // Outbox sequences have no gaps, so the keys to delete are known without reading.
     long last = Math.min(target.outbox().trimmed(), current.outbox().last());
     for (long sequence = current.outbox().trimmed() + 1; sequence <= last; sequence++) {

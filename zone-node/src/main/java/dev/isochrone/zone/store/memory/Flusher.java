@@ -1,12 +1,16 @@
 package dev.isochrone.zone.store.memory;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import dev.isochrone.consensus.LogPosition;
 import dev.isochrone.zone.session.SessionChanges;
 import dev.isochrone.zone.store.kv.KvEngine;
 import dev.isochrone.zone.store.kv.StoreException;
 import dev.isochrone.zone.store.kv.StoreException.Problem;
 import dev.isochrone.zone.store.record.PartitionMetadata;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.Condition;
+import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -55,6 +59,8 @@ public final class Flusher {
   private volatile @Nullable Throwable failure;
 
   @GuardedBy("lock") private boolean writing;
+
+  @GuardedBy("lock") private boolean isAwaited;
 
   @GuardedBy("lock") private @Nullable StopMode stopMode;
 
@@ -127,7 +133,7 @@ public final class Flusher {
   }
 
   /** Freezes the active memtable with this metadata and queues it. Called by the apply thread. */
-  public Memtable rotate(PartitionMetadata metadata, SessionChanges sessions) {
+  public void rotate(PartitionMetadata metadata, SessionChanges sessions) {
     requireNotFailed();
     lock.lock();
     try {
@@ -135,7 +141,24 @@ public final class Flusher {
       active.freeze(metadata, sessions);
       view = view.rotated();
       changed.signalAll();
-      return active;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /**
+   * Flushes all frozen memtables at full speed.
+   *
+   * @return completed on the flusher's thread, with the position that is then durable
+   */
+  public CompletableFuture<LogPosition> hurry() {
+    lock.lock();
+    try {
+      List<Memtable> frozen = view.frozen();
+      isAwaited = !frozen.isEmpty();
+      return isAwaited
+          ? frozen.get(frozen.size() - 1).flushed().copy()
+          : CompletableFuture.completedFuture(flushedMetadata.applied());
     } finally {
       lock.unlock();
     }
@@ -244,7 +267,8 @@ public final class Flusher {
       return false;
     }
     try {
-      engine.write(FlushPlan.batch(flushedMetadata, frozen));
+      FlushPace pace = new FlushPace(this::isUrgent, LockSupport::parkNanos);
+      engine.write(FlushPlan.batch(flushedMetadata, frozen, pace::step), pace::step);
       listener.onWritten(frozen.rows());
       removeFlushed(frozen);
       frozen.flushed().complete(frozen.metadata().applied());
@@ -254,6 +278,17 @@ public final class Flusher {
     } catch (Throwable e) { // The store can't continue without flushes, whatever the failure.
       fail(e);
       return false;
+    }
+  }
+
+  /** Whether a caller or another memtable waits for the running flush. */
+  private boolean isUrgent() {
+    lock.lock();
+    try {
+      // A suspended view has no frozen memtable.
+      return thread == null || stopMode != null || isAwaited || view.frozen().size() != 1;
+    } finally {
+      lock.unlock();
     }
   }
 
@@ -281,6 +316,7 @@ public final class Flusher {
     try {
       flushedMetadata = frozen.metadata();
       view = view.without(frozen);
+      isAwaited &= !view.frozen().isEmpty();
       changed.signalAll();
     } finally {
       lock.unlock();

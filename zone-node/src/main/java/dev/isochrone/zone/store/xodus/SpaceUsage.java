@@ -38,6 +38,9 @@ final class SpaceUsage {
    */
   private static final int UNLISTED_MAX = 64;
 
+  /** The free space that Xodus reports for a file that it has not counted. */
+  private static final long UNKNOWN = Long.MAX_VALUE;
+
   private final EnvironmentImpl environment;
   private final Path file;
 
@@ -96,6 +99,7 @@ final class SpaceUsage {
                 new RunnableJob(
                     () -> {
                       isKnown = true;
+                      adjustCleaner();
                       environment.getGC().wake(/* estimateTotalUtilization= */ true);
                     }),
                 start);
@@ -106,16 +110,31 @@ final class SpaceUsage {
     Log log = environment.getLog();
     long used = 0;
     for (long address : log.getAllFileAddresses()) {
-      used += log.getFileSize(address) - environment.getGC().getFileFreeBytes(address);
+      long free = environment.getGC().getFileFreeBytes(address);
+      used += log.getFileSize(address) - (free == UNKNOWN ? 0 : free);
     }
     return Math.max(0, used);
   }
 
-  /** Replaces the record. */
-  void save() {
-    if (!isKnown) {
-      return;
+  /** Whether the cleaner has work. */
+  boolean needsCleaning() {
+    return environment.getGC().getUtilizationProfile().totalUtilizationPercent()
+        < environment.getEnvironmentConfig().getGcMinUtilization();
+  }
+
+  /** Replaces the record, and adjusts the cleaner to the store's size. */
+  void onWritten() {
+    if (isKnown) {
+      save();
+      adjustCleaner();
     }
+  }
+
+  private void adjustCleaner() {
+    environment.getEnvironmentConfig().setGcMinUtilization(CleaningThreshold.usedPercent(bytes()));
+  }
+
+  private void save() {
     Log log = environment.getLog();
     StringBuilder text = new StringBuilder();
     for (long address : log.getAllFileAddresses()) {

@@ -41,10 +41,7 @@ public final class XodusEngine implements FileEngine {
    */
   private static final long CLOSE_WAIT_SECONDS = 10;
 
-  private static final int PAGE_BYTES = 4 << 10;
-
-  /** The cleaner works while less than this share of the files is in use. */
-  private static final int USED_PERCENT_MIN = 70;
+  static final int PAGE_BYTES = 4 << 10;
 
   private static final int CLOSING = Integer.MIN_VALUE;
 
@@ -150,10 +147,12 @@ public final class XodusEngine implements FileEngine {
         // "Clearing" an invalid log deletes the whole database.
         .setLogClearInvalid(false)
         .setLogAllowRamDisk(config.allowRamDisk())
-        // With the default of 50 %, small rows would take more than three times their size.
-        .setGcMinUtilization(USED_PERCENT_MIN)
+        .setGcMinUtilization(CleaningThreshold.usedPercent(0)) // until the size is known
         // Exclusive transactions of the cleaner would block writers for up to a second.
         .setGcUseExclusiveTransaction(false)
+        // The cleaner reads a whole flush again for each of its files, until one of them is
+        // deleted. So delete early; open snapshots still keep their files.
+        .setGcFilesDeletionDelay(0)
         // A snapshot that is still open after the wait in close() must not keep the lock file.
         .setEnvCloseForcedly(true)
         .setEnvGatherStatistics(false)
@@ -195,15 +194,22 @@ public final class XodusEngine implements FileEngine {
   }
 
   @Override
-  public synchronized void write(KvBatch batch) {
+  public void write(KvBatch batch) {
+    write(batch, () -> {});
+  }
+
+  @Override
+  public synchronized void write(KvBatch batch, Runnable afterChange) {
     if (failed || gate.get() < 0) {
       throw new StoreException(Problem.CLOSED, "engine");
     }
     // Stays set if anything fails before the sync returns: a failed write must not be retried.
     failed = true;
     try {
+      // The one cleaner of all stores must not wait for a slow transaction.
+      Runnable pace = usage.needsCleaning() ? () -> {} : afterChange;
       Map<ColumnFamily, Store> now =
-          environment.computeInExclusiveTransaction(transaction -> apply(batch, transaction));
+          environment.computeInExclusiveTransaction(transaction -> apply(batch, transaction, pace));
       environment.flushAndSync();
       stores = now;
     } catch (RuntimeException e) {
@@ -215,13 +221,14 @@ public final class XodusEngine implements FileEngine {
     }
     failed = false;
     if (batch.emptied().isEmpty()) {
-      usage.save();
+      usage.onWritten();
     } else {
       usage.awaitCount(); // Xodus counts again after a store was emptied.
     }
   }
 
-  private Map<ColumnFamily, Store> apply(KvBatch batch, Transaction transaction) {
+  private Map<ColumnFamily, Store> apply(
+      KvBatch batch, Transaction transaction, Runnable afterChange) {
     for (ColumnFamily family : batch.emptied()) {
       environment.truncateStore(family.storeName(), transaction);
     }
@@ -238,6 +245,7 @@ public final class XodusEngine implements FileEngine {
       } else {
         throw new AssertionError(change);
       }
+      afterChange.run();
     }
     return target;
   }

@@ -15,9 +15,12 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import jetbrains.exodus.ArrayByteIterable;
 import jetbrains.exodus.ByteIterable;
+import jetbrains.exodus.FixedLengthByteIterable;
 import jetbrains.exodus.env.Cursor;
 import jetbrains.exodus.env.Store;
 import jetbrains.exodus.env.Transaction;
+import jetbrains.exodus.log.BlockByteIterator;
+import jetbrains.exodus.log.ByteIterableWithAddress;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -102,7 +105,26 @@ final class XodusSnapshot implements KvSnapshot {
 
   /** Copies the bytes: Xodus's array may be longer than the value and may be part of a page. */
   private static Bytes bytes(ByteIterable iterable) {
+    if (iterable instanceof FixedLengthByteIterable part
+        && part.getSource() instanceof ByteIterableWithAddress stored
+        && stored.iterator(part.getOffset()) instanceof BlockByteIterator pages) {
+      return readPages(pages, stored.getDataAddress() + part.getOffset(), part.getLength());
+    }
     return Bytes.wrap(Arrays.copyOf(iterable.getBytesUnsafe(), iterable.getLength()));
+  }
+
+  /**
+   * Copies a value that spans several pages, one page at a time. Xodus 2.0.1 itself copies such a
+   * value byte by byte.
+   */
+  private static Bytes readPages(BlockByteIterator pages, long address, int length) {
+    byte[] value = new byte[length];
+    int copied = 0;
+    while (copied < length) {
+      int restOfPage = XodusEngine.PAGE_BYTES - (int) ((address + copied) % XodusEngine.PAGE_BYTES);
+      copied += pages.nextBytes(value, copied, Math.min(restOfPage, length - copied));
+    }
+    return Bytes.wrap(value);
   }
 
   /**

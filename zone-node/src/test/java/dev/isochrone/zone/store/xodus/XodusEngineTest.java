@@ -9,19 +9,29 @@ import dev.isochrone.zone.store.kv.KvBatch;
 import dev.isochrone.zone.store.kv.KvChange;
 import dev.isochrone.zone.store.kv.KvEngine;
 import dev.isochrone.zone.store.kv.KvEngineContract;
+import dev.isochrone.zone.store.kv.KvEntry;
 import dev.isochrone.zone.store.kv.KvSnapshot;
 import dev.isochrone.zone.store.kv.StoreException;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Random;
+import java.util.stream.IntStream;
+import jetbrains.exodus.log.LogUtil;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class XodusEngineTest extends KvEngineContract {
+  private static final int OVERWRITTEN_ROWS = 250;
+
   @TempDir Path directory;
   private final Map<KvEngine, Path> opened = new HashMap<>();
 
@@ -75,6 +85,76 @@ class XodusEngineTest extends KvEngineContract {
     closing.join(5_000);
     assertThat(closing.isAlive()).isFalse();
     openAt(at(engine)).close();
+  }
+
+  @Test
+  void snapshot_valuesAcrossPagesAndFiles_areReadExactly() {
+    Random random = new Random(1);
+    List<KvChange.Put> puts = new ArrayList<>();
+    for (int i = 0; i < 2_000; i++) {
+      byte[] value = new byte[random.nextInt(3 * XodusEngine.PAGE_BYTES)];
+      random.nextBytes(value);
+      puts.add(new KvChange.Put(ColumnFamily.ROWS, key(i), Bytes.wrap(value)));
+    }
+    KvEngine engine = open();
+    engine.write(KvBatch.of(puts));
+
+    try (KvSnapshot snapshot = engine.snapshot()) {
+      assertThat(snapshot.from(ColumnFamily.ROWS, Bytes.EMPTY))
+          .toIterable()
+          .containsExactlyElementsOf(
+              puts.stream().map(put -> new KvEntry(put.key(), put.value())).toList());
+    }
+    engine.close();
+  }
+
+  @Test
+  void snapshot_cleanerHasPassedItsFiles_keepsThemUntilItIsClosed() throws IOException {
+    KvEngine earlier = open();
+    Bytes first = overwrite(earlier, 1);
+    earlier.close();
+    // Writes can't wake the cleaner while a snapshot is open. After a start with several files, it
+    // looks for work by itself.
+    KvEngine engine = reopen(earlier);
+    Files.deleteIfExists(at(engine).resolve(SpaceUsage.FILE));
+    Awaitility.await().atMost(Duration.ofMinutes(1)).until(() -> !usage(engine).isEmpty());
+    Path oldestFile = at(engine).resolve(LogUtil.getLogFilename(0));
+    KvSnapshot snapshot = engine.snapshot();
+    for (int round = 2; round < 7; round++) {
+      var unused = overwrite(engine, round);
+    }
+    // Xodus counts a cleaned file as entirely used until it deletes it.
+    Awaitility.await()
+        .atMost(Duration.ofMinutes(1))
+        .until(() -> usage(engine).contains("0 " + (8 << 20)));
+
+    assertThat(oldestFile).exists();
+    assertThat(snapshot.from(ColumnFamily.ROWS, Bytes.EMPTY))
+        .toIterable()
+        .hasSize(OVERWRITTEN_ROWS)
+        .allMatch(entry -> entry.value().equals(first));
+    snapshot.close();
+    Awaitility.await().atMost(Duration.ofMinutes(1)).until(() -> !Files.exists(oldestFile));
+    engine.close();
+  }
+
+  /** Each file's address and used bytes; empty until Xodus has counted them. */
+  private List<String> usage(KvEngine engine) throws IOException {
+    engine.write(KvBatch.put(ColumnFamily.META, key(1), key(1))); // A write renews the record.
+    Path record = at(engine).resolve(SpaceUsage.FILE);
+    return Files.exists(record) ? Files.readAllLines(record) : List.of();
+  }
+
+  /** Writes several files, always under the same keys, and returns the value. */
+  private static Bytes overwrite(KvEngine engine, int round) {
+    byte[] value = new byte[100_000];
+    Arrays.fill(value, (byte) round);
+    engine.write(
+        KvBatch.of(
+            IntStream.range(0, OVERWRITTEN_ROWS)
+                .mapToObj(row -> new KvChange.Put(ColumnFamily.ROWS, key(row), Bytes.wrap(value)))
+                .toList()));
+    return Bytes.wrap(value);
   }
 
   /** Xodus reliably refuses a value of the size of a log file. */
