@@ -92,19 +92,16 @@ record GroupFiles(Path directory, GroupId id) {
   /**
    * Prepares the log for a start with this state.
    *
-   * @param keptBytes how much of the log before the state Ratis gets
-   * @return the segments that Ratis does not get
+   * @return the shelf of the log, which has only segments before a purged part
    * @throws LogLostException if there is a state, but its log is missing or begins after it
    */
-  <P extends Proposal> LogShelf prepare(ReplicatedStateMachine<P> state, long keptBytes)
-      throws IOException {
+  <P extends Proposal> LogShelf prepare(ReplicatedStateMachine<P> state) throws IOException {
     checkLogExists(state.highestDurable());
     LogShelf shelf = new LogShelf(log());
     shelf.restore();
     removeIncompleteEntry(state.durableUpTo());
     deleteOutdatedLog(state.checkpointedUpTo());
     checkNoGap(state.durableUpTo());
-    shelf.shelveBefore(state.durableUpTo().index(), keptBytes);
     return shelf;
   }
 

@@ -60,7 +60,10 @@ record LogSegmentReader(Path path, long from, OptionalLong to) {
     return files;
   }
 
-  /** Ignores empty files: they were just created, and Ratis would delete them. */
+  /**
+   * The segment in a file whose name has this prefix. Ignores empty files: they were just created,
+   * and Ratis would delete them.
+   */
   static Optional<LogSegmentReader> parse(Path path, String prefix) {
     Matcher name = NAME.matcher(path.getFileName().toString());
     if (!name.matches() || !name.group("prefix").equals(prefix) || path.toFile().length() == 0) {
@@ -78,6 +81,12 @@ record LogSegmentReader(Path path, long from, OptionalLong to) {
   /** The index of the last complete entry; the one before {@link #from} if there is none. */
   long end() {
     return to.orElseGet(() -> from + entries().size() - 1);
+  }
+
+  /** The name of the file while it is not shelved. */
+  String ratisName() {
+    String name = path.getFileName().toString();
+    return name.substring(name.indexOf("log_"));
   }
 
   /** Whether the other segment continues this one without a gap. */
@@ -179,7 +188,7 @@ record LogSegmentReader(Path path, long from, OptionalLong to) {
       int unused =
           LogSegment.readSegmentFile(
               path.toFile(),
-              LogSegmentPath.matchLogSegment(path).getStartEnd(),
+              LogSegmentPath.matchLogSegment(path.resolveSibling(ratisName())).getStartEnd(),
               ENTRY_BYTES_MAX,
               CorruptionPolicy.EXCEPTION,
               /* raftLogMetrics= */ null,

@@ -41,17 +41,32 @@ final class LogShelf {
   }
 
   /**
-   * Gives Ratis back the segments that its log continues. Ratis must not be using the log. Older
-   * ones are before a purged part, and stay until {@link #deleteBefore}.
+   * The segments of the log under either name, oldest first. Omits shelved segments before a purged
+   * part; they stay until {@link #deleteBefore}.
+   *
+   * @throws IOException also if a segment is missing
    */
-  synchronized void restore() throws IOException {
+  synchronized List<LogSegmentReader> wholeLog() throws IOException {
     List<LogSegmentReader> all = new ArrayList<>(find(""));
     all.addAll(segments);
-    all.sort(Comparator.comparingLong(LogSegmentReader::from).reversed());
-    for (int i = 0; i < all.size() && (i == 0 || all.get(i).isContinuedBy(all.get(i - 1))); i++) {
-      LogSegmentReader segment = all.get(i);
-      if (segment.equals(segments.peekLast())) {
-        var unused = rename(segment, name(segment).substring(PREFIX.length()));
+    all.sort(Comparator.comparingLong(LogSegmentReader::from));
+    int first = Math.max(0, all.size() - 1);
+    while (first > 0 && all.get(first - 1).isContinuedBy(all.get(first))) {
+      first--;
+    }
+    if (!all.subList(0, first).stream().allMatch(LogShelf::isShelved)) {
+      throw new IOException(all.get(first).path() + " does not continue the previous segment");
+    }
+    return all.subList(first, all.size());
+  }
+
+  /** Gives Ratis the whole log back. Ratis must not be using it. */
+  synchronized void restore() throws IOException {
+    List<LogSegmentReader> log = wholeLog();
+    // Newest first, so that Ratis' part never has a gap.
+    for (int i = log.size() - 1; i >= 0; i--) {
+      if (isShelved(log.get(i))) {
+        var unused = rename(log.get(i), log.get(i).ratisName());
         segments.removeLast();
       }
     }
@@ -81,8 +96,7 @@ final class LogShelf {
       if (segments.isEmpty() || segments.getFirst().mayContain(index)) {
         return;
       }
-      Files.deleteIfExists(segments.getFirst().path());
-      segments.removeFirst();
+      Files.deleteIfExists(segments.removeFirst().path());
     }
   }
 
@@ -106,11 +120,15 @@ final class LogShelf {
     }
   }
 
-  /** Needs no sync, because {@link #restore} accepts each segment under either name. */
+  /** Needs no sync, because {@link #wholeLog} accepts each segment under either name. */
   private LogSegmentReader rename(LogSegmentReader segment, String name) throws IOException {
     Path target = directory.resolve(name);
     Files.move(segment.path(), target, StandardCopyOption.ATOMIC_MOVE);
     return new LogSegmentReader(target, segment.from(), segment.to());
+  }
+
+  private static boolean isShelved(LogSegmentReader segment) {
+    return name(segment).startsWith(PREFIX);
   }
 
   private static String name(LogSegmentReader segment) {

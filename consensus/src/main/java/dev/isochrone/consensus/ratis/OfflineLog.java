@@ -60,11 +60,12 @@ public final class OfflineLog {
    * @throws java.io.UncheckedIOException from the stream, if the log is damaged
    */
   public Stream<Entry> entries(long from) throws IOException {
-    return LogSegmentReader.list(directory).stream()
-        .filter(file -> file.mayContain(from))
-        .flatMap(file -> file.entries().stream())
-        .filter(entry -> entry.getIndex() >= from && entry.hasStateMachineLogEntry())
-        .map(OfflineLog::entry);
+    return new LogShelf(directory)
+        .wholeLog().stream()
+            .filter(file -> file.mayContain(from))
+            .flatMap(file -> file.entries().stream())
+            .filter(entry -> entry.getIndex() >= from && entry.hasStateMachineLogEntry())
+            .map(OfflineLog::entry);
   }
 
   /**
@@ -73,7 +74,7 @@ public final class OfflineLog {
    * committed entry.
    */
   public LogPosition end() throws IOException {
-    List<LogSegmentReader> files = LogSegmentReader.list(directory);
+    List<LogSegmentReader> files = new LogShelf(directory).wholeLog();
     for (int i = files.size() - 1; i >= 0; i--) {
       List<LogEntryProto> entries = files.get(i).entries();
       if (!entries.isEmpty()) {

@@ -74,10 +74,7 @@ public final class RatisNode implements AutoCloseable {
   private final ClientId administrator = ClientId.randomId();
   private final AtomicLong calls = new AtomicLong();
   private final Map<GroupId, RatisGroup<?>> groups = new ConcurrentHashMap<>();
-  private final Map<GroupId, Shelved> shelves = new ConcurrentHashMap<>();
-
-  /** The old segments of a group's log, and the state whose next checkpoint replaces them. */
-  private record Shelved(LogShelf segments, ReplicatedStateMachine<?> state) {}
+  private final LogShelves shelves = new LogShelves();
 
   private RatisNode(
       RatisConfig config,
@@ -113,10 +110,8 @@ public final class RatisNode implements AutoCloseable {
               .collect(Collectors.toSet()));
       probe.onInterval();
       groups.values().forEach(RatisGroup::stepDownWithoutMajority);
-      for (Shelved shelved : shelves.values()) {
-        shelved.segments().deleteBefore(shelved.state().checkpointedUpTo().index());
-      }
-    } catch (IOException | RuntimeException e) { // An exception would end the schedule.
+      shelves.deleteOutdated();
+    } catch (RuntimeException e) { // An exception would end the schedule.
       LOG.debug("not watched in this interval", e);
     }
   }
@@ -232,11 +227,12 @@ public final class RatisNode implements AutoCloseable {
     if (isDeleting(id)) {
       throw new IllegalStateException("the files of group " + id + " are not deleted completely");
     }
-    if (machines.containsKey(RaftGroupId.valueOf(id.value()))) { // before its files are touched
+    RaftGroupId raftId = RaftGroupId.valueOf(id.value());
+    if (machines.containsKey(raftId)) { // before its files are touched
       throw alreadyJoined(id);
     }
-    LogShelf shelf = files(id).prepare(state, (long) KEPT_SEGMENTS * config.segmentBytesMax());
-    RaftGroupId raftId = RaftGroupId.valueOf(id.value());
+    LogShelf shelf = files(id).prepare(state);
+    shelves.shelve(id, shelf, state, (long) KEPT_SEGMENTS * config.segmentBytesMax());
     RatisGroup<P> group =
         new RatisGroup<>(
             id,
@@ -257,20 +253,11 @@ public final class RatisNode implements AutoCloseable {
       throw e;
     }
     groups.put(id, group);
-    shelves.put(id, new Shelved(shelf, state));
     return group;
   }
 
   private static IllegalArgumentException alreadyJoined(GroupId id) {
     return new IllegalArgumentException("this node has already joined group " + id);
-  }
-
-  /** Leaves a complete log behind, which is all that earlier releases can read. */
-  private void restoreShelved(GroupId id) throws IOException {
-    Shelved shelved = shelves.remove(id);
-    if (shelved != null) {
-      shelved.segments().restore();
-    }
   }
 
   /**
@@ -332,9 +319,8 @@ public final class RatisNode implements AutoCloseable {
               raftId,
               /* deleteDirectory= */ false,
               /* renameDirectory= */ false));
-      restoreShelved(id);
+      shelves.restore(id);
     } finally {
-      shelves.remove(id);
       machines.remove(raftId);
       groups.remove(id);
     }
@@ -347,9 +333,7 @@ public final class RatisNode implements AutoCloseable {
     watch.shutdownNow();
     try {
       server.close();
-      for (GroupId id : shelves.keySet()) {
-        restoreShelved(id);
-      }
+      shelves.restoreAll();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     } finally {

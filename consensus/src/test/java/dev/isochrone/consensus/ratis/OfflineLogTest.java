@@ -93,6 +93,15 @@ class OfflineLogTest {
   }
 
   @Test
+  void entries_shelvedSegments_areRead() throws IOException {
+    LogPosition last = stateMachine.entries().get(ENTRY_COUNT - 1).position();
+    new LogShelf(current()).shelveBefore(last.index(), /* keptBytes= */ 0);
+
+    assertThat(LogSegmentReader.list(current())).hasSize(1);
+    assertThat(read(0)).isEqualTo(stateMachine.entries());
+  }
+
+  @Test
   void entries_fromIndex_startThere() throws IOException {
     LogPosition middle = stateMachine.entries().get(ENTRY_COUNT / 2).position();
 

@@ -1,0 +1,65 @@
+package dev.isochrone.consensus.ratis;
+
+import dev.isochrone.consensus.GroupId;
+import dev.isochrone.consensus.ReplicatedStateMachine;
+import java.io.IOException;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The {@link LogShelf} of each group of a node. Failures are only logged, because the next start
+ * finds the segments under either name. Thread-safe.
+ */
+final class LogShelves {
+  private static final Logger LOG = LoggerFactory.getLogger(LogShelves.class);
+
+  private final Map<GroupId, Shelved> shelves = new ConcurrentHashMap<>();
+
+  /** The old segments of a log, and the state whose next checkpoint replaces them. */
+  private record Shelved(LogShelf shelf, ReplicatedStateMachine<?> state) {}
+
+  /**
+   * Shelves what the durable state contains, before Ratis opens the log.
+   *
+   * @param keptBytes how much of the log before the state stays with Ratis
+   */
+  void shelve(GroupId id, LogShelf shelf, ReplicatedStateMachine<?> state, long keptBytes) {
+    shelves.put(id, new Shelved(shelf, state));
+    try {
+      shelf.shelveBefore(state.durableUpTo().index(), keptBytes);
+    } catch (IOException e) {
+      LOG.warn("{}: old log segments were not shelved, so the start takes longer", id, e);
+    }
+  }
+
+  /** Deletes a few of the segments that a checkpoint has passed. */
+  void deleteOutdated() {
+    shelves.forEach(
+        (id, shelved) -> {
+          try {
+            shelved.shelf().deleteBefore(shelved.state().checkpointedUpTo().index());
+          } catch (IOException e) {
+            LOG.warn("{}: an old log segment was not deleted; it stays until a restart", id, e);
+          }
+        });
+  }
+
+  /** Leaves a log that earlier releases can read. Ratis must have closed it. */
+  void restore(GroupId id) {
+    Shelved shelved = shelves.remove(id);
+    try {
+      if (shelved != null) {
+        shelved.shelf().restore();
+      }
+    } catch (IOException e) {
+      LOG.warn("{}: old log segments stay shelved until the next start", id, e);
+    }
+  }
+
+  /** Restores the logs of all groups. */
+  void restoreAll() {
+    shelves.keySet().forEach(this::restore);
+  }
+}
