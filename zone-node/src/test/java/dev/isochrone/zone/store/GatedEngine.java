@@ -102,7 +102,7 @@ final class GatedEngine implements KvEngine {
 
   @Override
   public void write(KvBatch batch, Runnable afterChange) {
-    for (int i = 0; i < reportedChanges; i++) {
+    for (int left = reportedChanges; left > 0; left--) {
       afterChange.run();
     }
     write(batch);

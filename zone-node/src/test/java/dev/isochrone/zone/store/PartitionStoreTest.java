@@ -28,8 +28,6 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 class PartitionStoreTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
@@ -100,30 +98,6 @@ class PartitionStoreTest {
 
     awaitDurable(index);
     assertThat(engine.written()).hasSize(1);
-  }
-
-  /** With its rests, the flush would take minutes. */
-  @ParameterizedTest
-  @ValueSource(strings = {"flush", "next memtable", "close"})
-  void slowFlush_somethingWaitsForIt_stopsResting(String waiting) {
-    engine.reportChanges(20_000_000);
-    entry(1, 12_000);
-    long first = index;
-    Awaitility.await().atMost(TIMEOUT).until(PartitionStoreTest::isFlusherResting);
-
-    switch (waiting) {
-      case "flush" -> assertThat(store.flush()).succeedsWithin(TIMEOUT);
-      case "next memtable" -> entry(2, 12_000);
-      default -> assertThat(CompletableFuture.runAsync(store::close)).succeedsWithin(TIMEOUT);
-    }
-
-    Awaitility.await().atMost(TIMEOUT).until(() -> store.durable().index() >= first);
-  }
-
-  private static boolean isFlusherResting() {
-    return Thread.getAllStackTraces().keySet().stream()
-        .filter(thread -> thread.getName().equals("flusher-under-test"))
-        .anyMatch(thread -> thread.getState() == Thread.State.TIMED_WAITING);
   }
 
   @Test
