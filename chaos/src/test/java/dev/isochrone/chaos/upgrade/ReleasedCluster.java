@@ -22,6 +22,7 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
@@ -101,6 +102,14 @@ record ReleasedCluster(Release release, LocalDeployment deployment) implements A
     deployment.start(List.of(server));
     awaitReady(server);
     return messages;
+  }
+
+  /** Waits until a server has noted the end of the upgrade, which each one learns by itself. */
+  void awaitFinalized(String server) {
+    Path identity = deployment.directory().resolve(server).resolve("data/identity.properties");
+    Awaitility.await()
+        .atMost(Duration.ofMinutes(1))
+        .until(() -> Files.readString(identity).contains("format.level"));
   }
 
   /** The result of a command of this build. */

@@ -127,6 +127,7 @@ class RollingUpgradeTest {
         .untilAsserted(
             () -> assertThat(cluster.command("status")).doesNotContain("the upgrade is not final"));
     for (String server : List.of("eu-west-a", "eu-west-controller")) {
+      cluster.awaitFinalized(server);
       assertThat(cluster.startReleasedFails(server)).contains("keep this directory");
     }
   }
