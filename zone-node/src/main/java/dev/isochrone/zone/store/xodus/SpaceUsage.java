@@ -21,8 +21,8 @@ import org.slf4j.LoggerFactory;
  * was added since; it then reads the complete environment to count again.
  *
  * <p>The record is not synced: it matters only if the files survive, as after a process crash. It
- * may be a few files behind. The cleaner considers files that it does not list unused, so it checks
- * them first and copies their content.
+ * may be a few files behind. The cleaner takes files that are missing from the record as unused,
+ * and cleans them first. It still copies their live data.
  */
 final class SpaceUsage {
   static final String FILE = "usage";
@@ -33,8 +33,8 @@ final class SpaceUsage {
   private static final String END = "end";
 
   /**
-   * Maximum number of files that a valid record does not list: more than two flushes write. Copying
-   * more of them could take longer than counting again.
+   * A record that lacks more than this many files is ignored, because cleaning them could take
+   * longer than counting again. Two flushes write fewer files than this.
    */
   private static final int UNLISTED_MAX = 64;
 
@@ -50,7 +50,7 @@ final class SpaceUsage {
   SpaceUsage(EnvironmentImpl environment) {
     this.environment = environment;
     this.file = Path.of(environment.getLocation()).resolve(FILE);
-    awaitCount();
+    onCountStarted();
   }
 
   /** Makes Xodus use the record of this directory, if there is a valid one. */
@@ -87,8 +87,11 @@ final class SpaceUsage {
     return isComplete && unlisted <= UNLISTED_MAX;
   }
 
-  /** Called when Xodus begins to count: its job is queued before this one. */
-  void awaitCount() {
+  /**
+   * Marks the usage as unknown until Xodus has counted it, and then wakes the cleaner. Call it
+   * after Xodus has queued its count. Does not block.
+   */
+  void onCountStarted() {
     isKnown = false;
     long start = environment.getCreated() + environment.getEnvironmentConfig().getGcStartIn();
     var unused =
@@ -105,7 +108,7 @@ final class SpaceUsage {
                 start);
   }
 
-  /** The size of the files without their free space. That counts as used until it is known. */
+  /** The bytes in use. A file that Xodus has not counted yet is taken as fully used. */
   long bytes() {
     Log log = environment.getLog();
     long used = 0;

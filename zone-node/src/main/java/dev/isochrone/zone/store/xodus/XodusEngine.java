@@ -37,7 +37,8 @@ import jetbrains.exodus.env.Transaction;
  */
 public final class XodusEngine implements FileEngine {
   /**
-   * Reads take milliseconds at most. Only an export takes longer, and it fails if it is cut off.
+   * How long close() waits for open snapshots. Reads take milliseconds; an export may take longer
+   * than this, and then fails.
    */
   private static final long CLOSE_WAIT_SECONDS = 10;
 
@@ -57,14 +58,15 @@ public final class XodusEngine implements FileEngine {
 
   private final CountDownLatch drained = new CountDownLatch(1);
 
-  @GuardedBy("this") private boolean failed;
+  /** Whether the engine is read-only, or a write or sync is running or has failed. */
+  @GuardedBy("this") private boolean refusesWrites;
 
   private XodusEngine(
-      EnvironmentImpl environment, Map<ColumnFamily, Store> stores, boolean failed) {
+      EnvironmentImpl environment, Map<ColumnFamily, Store> stores, boolean refusesWrites) {
     this.environment = environment;
     this.usage = new SpaceUsage(environment);
     this.stores = stores;
-    this.failed = failed;
+    this.refusesWrites = refusesWrites;
   }
 
   /**
@@ -150,8 +152,8 @@ public final class XodusEngine implements FileEngine {
         .setGcMinUtilization(CleaningThreshold.usedPercent(0)) // until the size is known
         // Exclusive transactions of the cleaner would block writers for up to a second.
         .setGcUseExclusiveTransaction(false)
-        // The cleaner reads a whole flush again for each of its files, until one of them is
-        // deleted. So delete early; open snapshots still keep their files.
+        // A batch can span several files. For each one, the cleaner reads the whole batch again,
+        // until one of them is deleted. So delete at once; open snapshots still keep their files.
         .setGcFilesDeletionDelay(0)
         // A snapshot that is still open after the wait in close() must not keep the lock file.
         .setEnvCloseForcedly(true)
@@ -200,13 +202,14 @@ public final class XodusEngine implements FileEngine {
 
   @Override
   public synchronized void write(KvBatch batch, Runnable afterChange) {
-    if (failed || gate.get() < 0) {
+    if (refusesWrites || gate.get() < 0) {
       throw new StoreException(Problem.CLOSED, "engine");
     }
     // Stays set if anything fails before the sync returns: a failed write must not be retried.
-    failed = true;
+    refusesWrites = true;
     try {
-      // The one cleaner of all stores must not wait for a slow transaction.
+      // afterChange slows the write down. Skip it while the cleaner has work: all engines share one
+      // cleaner thread, which would wait for this transaction.
       Runnable pace = usage.needsCleaning() ? () -> {} : afterChange;
       Map<ColumnFamily, Store> now =
           environment.computeInExclusiveTransaction(transaction -> apply(batch, transaction, pace));
@@ -219,11 +222,11 @@ public final class XodusEngine implements FileEngine {
       // Xodus silently skips the sync of a closed environment.
       throw new StoreException(Problem.IO, "Xodus closed the environment during a write");
     }
-    failed = false;
+    refusesWrites = false;
     if (batch.emptied().isEmpty()) {
       usage.onWritten();
     } else {
-      usage.awaitCount(); // Xodus counts again after a store was emptied.
+      usage.onCountStarted(); // Xodus counts again after a store was emptied.
     }
   }
 
@@ -256,7 +259,7 @@ public final class XodusEngine implements FileEngine {
    */
   @Override
   public synchronized void withFrozenFiles(FilesCopy copier) throws IOException {
-    if (failed || gate.get() < 0) {
+    if (refusesWrites || gate.get() < 0) {
       throw new StoreException(Problem.CLOSED, "engine");
     }
     Transaction transaction = environment.beginExclusiveTransaction();
@@ -276,13 +279,13 @@ public final class XodusEngine implements FileEngine {
   }
 
   private synchronized void sync() {
-    failed = true; // Stays set if the sync fails.
+    refusesWrites = true; // Stays set if the sync fails.
     try {
       environment.flushAndSync();
     } catch (RuntimeException e) {
       throw new StoreException(Problem.IO, "could not sync the environment", e);
     }
-    failed = false;
+    refusesWrites = false;
   }
 
   /** The files of an environment in log order: their names are log addresses. */
