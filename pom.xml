@@ -83,12 +83,15 @@
     <lincheck.version>3.7</lincheck.version>
     <logback.version>1.6.6</logback.version>
     <micrometer.version>1.17.2</micrometer.version>
+    <nimbus.version>10.10</nimbus.version>
     <nullaway.version>0.13.8</nullaway.version>
+    <password4j.version>1.8.4</password4j.version>
     <picocli.version>4.7.7</picocli.version>
     <progressbar.version>0.10.1</progressbar.version>
     <protobuf.version>4.36.2</protobuf.version>
     <ratis.version>3.3.0</ratis.version>
     <slf4j.version>2.0.20</slf4j.version>
+    <tink.version>1.24.0</tink.version>
     <toxiproxy-java.version>2.1.11</toxiproxy-java.version>
     <xodus.version>2.0.1</xodus.version>
     <zstd.version>1.5.7-28</zstd.version>
@@ -263,6 +266,21 @@
         <groupId>com.google.guava</groupId>
         <artifactId>guava</artifactId>
         <version>${guava.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.google.crypto.tink</groupId>
+        <artifactId>tink</artifactId>
+        <version>${tink.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.nimbusds</groupId>
+        <artifactId>nimbus-jose-jwt</artifactId>
+        <version>${nimbus.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.password4j</groupId>
+        <artifactId>password4j</artifactId>
+        <version>${password4j.version}</version>
       </dependency>
       <dependency>
         <groupId>info.picocli</groupId>

@@ -37,7 +37,8 @@ public record ZoneNodeConfig(
     DiskWatermarks disk,
     RetentionConfig retention,
     Optional<TlsConfig> tls,
-    Observability observability) {
+    Observability observability,
+    SecurityConfig security) {
   private static final Logger LOG = LoggerFactory.getLogger(ZoneNodeConfig.class);
 
   /**
@@ -99,7 +100,8 @@ public record ZoneNodeConfig(
         DiskWatermarks.DEFAULT,
         RetentionConfig.DEFAULT,
         Optional.empty(),
-        Observability.DEFAULT);
+        Observability.DEFAULT,
+        SecurityConfig.DEFAULT);
   }
 
   public ZoneNodeConfig {
@@ -148,7 +150,8 @@ public record ZoneNodeConfig(
         disk,
         retention,
         tls,
-        observability);
+        observability,
+        security);
   }
 
   /** The same with another engine configuration. */
@@ -165,7 +168,8 @@ public record ZoneNodeConfig(
         disk,
         retention,
         tls,
-        observability);
+        observability,
+        security);
   }
 
   /** The same with another TLS configuration. */
@@ -182,7 +186,8 @@ public record ZoneNodeConfig(
         disk,
         retention,
         tls,
-        observability);
+        observability,
+        security);
   }
 
   /** The same with other observability settings. */
@@ -199,6 +204,25 @@ public record ZoneNodeConfig(
         disk,
         retention,
         tls,
-        observability);
+        observability,
+        security);
+  }
+
+  /** The same with other security settings. */
+  public ZoneNodeConfig with(SecurityConfig security) {
+    return new ZoneNodeConfig(
+        node,
+        region,
+        dataDir,
+        offsetMax,
+        intervals,
+        group,
+        store,
+        engine,
+        disk,
+        retention,
+        tls,
+        observability,
+        security);
   }
 }

@@ -84,7 +84,8 @@ class LongOutageTest {
               config.disk(),
               config.retention(),
               config.tls(),
-              config.observability());
+              config.observability(),
+              config.security());
         }
       };
 

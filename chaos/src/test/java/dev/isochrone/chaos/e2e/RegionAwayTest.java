@@ -56,7 +56,8 @@ class RegionAwayTest {
               new DiskWatermarks(0.85, 0.92, 0.9, Optional.of(limits)),
               config.retention(),
               config.tls(),
-              config.observability());
+              config.observability(),
+              config.security());
         }
       };
 

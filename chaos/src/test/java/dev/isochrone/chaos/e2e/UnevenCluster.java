@@ -125,7 +125,8 @@ final class UnevenCluster implements AutoCloseable {
             disk.warn(), disk.refuse(), disk.resume(), Optional.of(OutboxLimits.DEFAULT)),
         config.retention(),
         config.tls(),
-        config.observability());
+        config.observability(),
+        config.security());
   }
 
   void kill(NodeId node) {

@@ -66,7 +66,8 @@ public record NodeFile(
     @Nullable Http http,
     @Nullable LogPart log,
     @Nullable Duration slowRequest,
-    @Nullable TlsPart tls) {
+    @Nullable TlsPart tls,
+    @Nullable Security security) {
 
   /**
    * How a node registers with the controllers of its region.
@@ -313,6 +314,7 @@ public record NodeFile(
         http,
         null,
         null,
+        null,
         null);
   }
 
@@ -340,7 +342,8 @@ public record NodeFile(
         http,
         logPart,
         slowRequest,
-        tls);
+        tls,
+        security);
   }
 
   /** The same file with other TLS settings. */
@@ -362,7 +365,8 @@ public record NodeFile(
         http,
         log,
         slowRequest,
-        tlsPart.orElse(null));
+        tlsPart.orElse(null),
+        security);
   }
 
   /** Reads a node's file, and the cluster file that it may name. */
@@ -437,7 +441,8 @@ public record NodeFile(
             or(
                 store == null ? null : store.compareEvery,
                 ZoneNodeConfig.Observability.DEFAULT.compareEvery()),
-            ProcessDiagnostics.GUEST));
+            ProcessDiagnostics.GUEST),
+        Security.config(security, file));
   }
 
   /** The hosts that the node binds. */

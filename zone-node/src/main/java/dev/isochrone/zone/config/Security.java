@@ -1,0 +1,17 @@
+package dev.isochrone.zone.config;
+
+import dev.isochrone.server.config.OidcPart;
+import dev.isochrone.zone.SecurityConfig;
+import java.nio.file.Path;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** The security settings in a node's configuration file; see {@link SecurityConfig}. */
+public record Security(@Nullable OidcPart oidc) {
+  /** The settings of this file, with defaults for absent values. */
+  static SecurityConfig config(@Nullable Security part, Path file) {
+    return part == null
+        ? SecurityConfig.DEFAULT
+        : new SecurityConfig(Optional.ofNullable(part.oidc).map(oidc -> oidc.config(file)));
+  }
+}
