@@ -1,0 +1,148 @@
+package dev.isochrone.testing;
+
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.opentest4j.TestAbortedException;
+
+/** A real Vault in development mode: on loopback, in memory, unsealed. */
+public final class VaultServer implements AutoCloseable {
+
+  public static final String ROOT_TOKEN = "root-token-of-a-test";
+
+  private static final Duration START_TIMEOUT = Duration.ofMinutes(2);
+
+  private final HttpClient http = HttpClient.newHttpClient();
+  private final Process process;
+  private final URI address;
+  private final Path tokenFile;
+
+  private VaultServer(Process process, URI address, Path tokenFile) {
+    this.process = process;
+    this.address = address;
+    this.tokenFile = tokenFile;
+  }
+
+  /**
+   * Starts Vault and waits until it serves. Without the program, the test is skipped, or fails if
+   * {@code chaos.required} is set.
+   *
+   * @param directory gets the file with the root token
+   */
+  public static VaultServer start(Path directory) throws IOException {
+    String listen = "127.0.0.1:" + TestPorts.free();
+    Path tokenFile = Files.writeString(directory.resolve("vault-token"), ROOT_TOKEN + "\n");
+    Path config = Files.writeString(directory.resolve("vault.hcl"), "disable_clustering = true\n");
+    ProcessBuilder builder =
+        new ProcessBuilder(
+                program().toString(), "server", "-dev", "-dev-no-store-token", "-config=" + config)
+            .redirectErrorStream(true);
+    builder.environment().clear();
+    builder.environment().put("HOME", directory.toString());
+    builder.environment().put("VAULT_DEV_LISTEN_ADDRESS", listen);
+    builder.environment().put("VAULT_DEV_ROOT_TOKEN_ID", ROOT_TOKEN);
+    Process process = builder.start();
+    CompletableFuture<Void> started = new CompletableFuture<>();
+    Thread reader = new Thread(() -> watch(process, started), "vault-output");
+    reader.setDaemon(true);
+    reader.start();
+    try {
+      started.orTimeout(START_TIMEOUT.toSeconds(), TimeUnit.SECONDS).join();
+    } catch (RuntimeException e) {
+      process.destroyForcibly();
+      throw e;
+    }
+    return new VaultServer(process, URI.create("http://" + listen), tokenFile);
+  }
+
+  private static void watch(Process process, CompletableFuture<Void> started) {
+    StringBuilder output = new StringBuilder();
+    try (BufferedReader lines = process.inputReader(StandardCharsets.UTF_8)) {
+      for (String line = lines.readLine(); line != null; line = lines.readLine()) {
+        output.append(line).append('\n');
+        if (line.startsWith("Root Token:")) {
+          started.complete(null);
+        }
+      }
+    } catch (IOException e) {
+      output.append(e);
+    }
+    started.completeExceptionally(new IllegalStateException("Vault ended:\n" + output));
+  }
+
+  private static Path program() {
+    Stream<Path> tools =
+        Stream.iterate(Path.of("").toAbsolutePath(), Objects::nonNull, Path::getParent)
+            .map(directory -> directory.resolve("chaos/.tools"));
+    Stream<Path> path =
+        Arrays.stream(System.getenv().getOrDefault("PATH", "").split(":", -1)).map(Path::of);
+    Optional<Path> found =
+        Stream.concat(tools, path)
+            .map(directory -> directory.resolve("vault"))
+            .filter(Files::isExecutable)
+            .findFirst();
+    String reason = "vault is not installed: run chaos/install-vault.sh";
+    if (found.isEmpty() && Boolean.getBoolean("chaos.required")) {
+      throw new AssertionError(reason);
+    }
+    return found.orElseThrow(() -> new TestAbortedException(reason));
+  }
+
+  /** Returns {@code http://127.0.0.1:PORT}. */
+  public URI address() {
+    return address;
+  }
+
+  /** Returns a file that holds the root token. */
+  public Path tokenFile() {
+    return tokenFile;
+  }
+
+  /** Calls {@code /v1/PATH} as root and returns the body. The call must succeed. */
+  public String call(String method, String path, String json)
+      throws IOException, InterruptedException {
+    HttpResponse<String> response =
+        http.send(
+            HttpRequest.newBuilder(address.resolve("/v1/" + path))
+                .header("X-Vault-Token", ROOT_TOKEN)
+                .method(method, HttpRequest.BodyPublishers.ofString(json))
+                .build(),
+            HttpResponse.BodyHandlers.ofString());
+    if (response.statusCode() >= 300) {
+      throw new AssertionError(path + ": " + response.statusCode() + " " + response.body());
+    }
+    return response.body();
+  }
+
+  /** Creates the key {@code vault:transit/NAME}, and mounts the engine if necessary. */
+  public void createTransitKey(String name) throws IOException, InterruptedException {
+    if (!call("GET", "sys/mounts", "").contains("\"transit/\"")) {
+      call("POST", "sys/mounts/transit", "{\"type\":\"transit\"}");
+    }
+    call("POST", "transit/keys/" + name, "{}");
+  }
+
+  /** Destroys a key of {@link #createTransitKey}. */
+  public void deleteTransitKey(String name) throws IOException, InterruptedException {
+    call("POST", "transit/keys/" + name + "/config", "{\"deletion_allowed\":true}");
+    call("DELETE", "transit/keys/" + name, "");
+  }
+
+  @Override
+  public void close() {
+    process.destroyForcibly().onExit().join();
+  }
+}

@@ -1,0 +1,105 @@
+package dev.isochrone.server.encryption;
+
+import dev.isochrone.server.encryption.WrappingKeyException.Kind;
+import java.net.URI;
+import java.time.Duration;
+import java.util.HexFormat;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.core.SdkBytes;
+import software.amazon.awssdk.core.exception.SdkException;
+import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
+import software.amazon.awssdk.regions.Region;
+import software.amazon.awssdk.services.kms.KmsClient;
+import software.amazon.awssdk.services.kms.KmsClientBuilder;
+import software.amazon.awssdk.services.kms.model.IncorrectKeyException;
+import software.amazon.awssdk.services.kms.model.InvalidCiphertextException;
+import software.amazon.awssdk.services.kms.model.NotFoundException;
+
+/**
+ * A key of AWS KMS. Credentials come from the SDK's default chain. The SDK's classes load with this
+ * class, so servers with other keys don't pay for them.
+ */
+final class AwsKmsWrappingKey implements WrappingKey {
+
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
+
+  private final WrappingKeyUri.AwsKms uri;
+  private final Optional<URI> endpoint;
+  private @Nullable KmsClient client;
+
+  AwsKmsWrappingKey(WrappingKeyUri.AwsKms uri, Optional<URI> endpoint) {
+    this.uri = uri;
+    this.endpoint = endpoint;
+  }
+
+  @Override
+  public byte[] wrap(byte[] secret, byte[] associatedData) throws WrappingKeyException {
+    try {
+      return client()
+          .encrypt(
+              request ->
+                  request
+                      .keyId(uri.arn())
+                      .plaintext(SdkBytes.fromByteArray(secret))
+                      .encryptionContext(context(associatedData)))
+          .ciphertextBlob()
+          .asByteArray();
+    } catch (SdkException e) {
+      throw failure(e);
+    }
+  }
+
+  @Override
+  public byte[] unwrap(byte[] wrapped, byte[] associatedData) throws WrappingKeyException {
+    try {
+      return client()
+          .decrypt(
+              request ->
+                  request
+                      .keyId(uri.arn())
+                      .ciphertextBlob(SdkBytes.fromByteArray(wrapped))
+                      .encryptionContext(context(associatedData)))
+          .plaintext()
+          .asByteArray();
+    } catch (SdkException e) {
+      throw failure(e);
+    }
+  }
+
+  /** The same context as in Tink's own KMS client. */
+  private static Map<String, String> context(byte[] associatedData) {
+    return associatedData.length == 0
+        ? Map.of()
+        : Map.of("associatedData", HexFormat.of().formatHex(associatedData));
+  }
+
+  /** A key that is disabled, or waits for its deletion, can come back: it is unavailable. */
+  private WrappingKeyException failure(SdkException e) {
+    Kind kind = Kind.UNAVAILABLE;
+    if (e instanceof NotFoundException) {
+      kind = Kind.MISSING;
+    } else if (e instanceof InvalidCiphertextException || e instanceof IncorrectKeyException) {
+      kind = Kind.WRONG;
+    }
+    return new WrappingKeyException(
+        kind, uri, e.getClass().getSimpleName() + ": " + e.getMessage());
+  }
+
+  private synchronized KmsClient client() {
+    if (client == null) {
+      KmsClientBuilder builder =
+          KmsClient.builder()
+              .region(Region.of(uri.region()))
+              .httpClientBuilder(
+                  UrlConnectionHttpClient.builder()
+                      .connectionTimeout(TIMEOUT)
+                      .socketTimeout(TIMEOUT))
+              .overrideConfiguration(settings -> settings.apiCallTimeout(TIMEOUT));
+      endpoint.ifPresent(builder::endpointOverride);
+      client = builder.build();
+    }
+    return client;
+  }
+}

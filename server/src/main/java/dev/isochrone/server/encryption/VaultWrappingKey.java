@@ -1,0 +1,159 @@
+package dev.isochrone.server.encryption;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.isochrone.server.encryption.WrappingKeyException.Kind;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.cert.Certificate;
+import java.security.cert.CertificateFactory;
+import java.time.Duration;
+import java.util.Base64;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManagerFactory;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A key of Vault's transit engine, 1.13 or newer. It must be of an AEAD type, as the default is.
+ */
+final class VaultWrappingKey implements WrappingKey {
+
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
+  private static final Pattern TOKEN = Pattern.compile("\\p{Graph}+");
+
+  private final ObjectMapper json = new ObjectMapper();
+  private final WrappingKeyUri.Vault uri;
+  private final Optional<KeyServiceConfig.Vault> server;
+  private @Nullable HttpClient client;
+
+  VaultWrappingKey(WrappingKeyUri.Vault uri, Optional<KeyServiceConfig.Vault> server) {
+    this.uri = uri;
+    this.server = server;
+  }
+
+  @Override
+  public byte[] wrap(byte[] secret, byte[] associatedData) throws WrappingKeyException {
+    // With a token that may create keys, "encrypt" would create a mistyped or destroyed one.
+    Answer key = call("keys", Map.of());
+    if (key.status() == 404 && key.body().path("errors").isEmpty()) {
+      throw new WrappingKeyException(Kind.MISSING, uri, "Vault has no such key");
+    }
+    Answer answer =
+        call(
+            "encrypt",
+            Map.of("plaintext", base64(secret), "associated_data", base64(associatedData)));
+    return field(answer, "ciphertext").getBytes(StandardCharsets.US_ASCII);
+  }
+
+  @Override
+  public byte[] unwrap(byte[] wrapped, byte[] associatedData) throws WrappingKeyException {
+    String ciphertext = new String(wrapped, StandardCharsets.US_ASCII);
+    Answer answer =
+        call(
+            "decrypt", Map.of("ciphertext", ciphertext, "associated_data", base64(associatedData)));
+    return Base64.getDecoder().decode(field(answer, "plaintext"));
+  }
+
+  private record Answer(int status, JsonNode body) {}
+
+  private String field(Answer answer, String name) throws WrappingKeyException {
+    JsonNode value = answer.body().path("data").path(name);
+    if (answer.status() == 200 && value.isTextual()) {
+      return value.asText();
+    }
+    String error = answer.body().path("errors").path(0).asText().replaceAll("\\s+", " ").strip();
+    Kind kind = Kind.UNAVAILABLE;
+    if (answer.status() == 400 && error.contains("key not found")) {
+      kind = Kind.MISSING;
+    } else if (answer.status() == 400
+        && (error.contains("authentication failed") || error.contains("invalid ciphertext"))) {
+      kind = Kind.WRONG;
+    }
+    throw new WrappingKeyException(kind, uri, "Vault answers " + answer.status() + " " + error);
+  }
+
+  /** Posts the fields, or gets the resource if there are none. */
+  private Answer call(String operation, Map<String, String> fields) throws WrappingKeyException {
+    KeyServiceConfig.Vault vault =
+        server.orElseThrow(() -> unavailable("security.encryption.vault is not configured"));
+    try {
+      String token = Files.readString(vault.tokenFile()).strip();
+      if (!TOKEN.matcher(token).matches()) {
+        throw unavailable(vault.tokenFile() + " does not hold a token");
+      }
+      HttpRequest.Builder request =
+          HttpRequest.newBuilder(
+                  vault.address().resolve("/v1/" + uri.mount() + "/" + operation + "/" + uri.key()))
+              .header("X-Vault-Token", token)
+              .timeout(TIMEOUT);
+      if (!fields.isEmpty()) {
+        request.POST(HttpRequest.BodyPublishers.ofByteArray(json.writeValueAsBytes(fields)));
+      }
+      HttpResponse<byte[]> response =
+          client(vault).send(request.build(), HttpResponse.BodyHandlers.ofByteArray());
+      return new Answer(response.statusCode(), parse(response.body()));
+    } catch (IOException | GeneralSecurityException e) {
+      throw unavailable("the call to " + vault.address() + " failed: " + e);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw unavailable("the call was interrupted");
+    }
+  }
+
+  /** Drops the parser's message, which may quote a key. */
+  private JsonNode parse(byte[] body) throws WrappingKeyException {
+    try {
+      return json.readTree(body);
+    } catch (IOException e) {
+      throw unavailable("the answer is not JSON");
+    }
+  }
+
+  private synchronized HttpClient client(KeyServiceConfig.Vault vault)
+      throws IOException, GeneralSecurityException {
+    if (client == null) {
+      HttpClient.Builder builder =
+          HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).connectTimeout(TIMEOUT);
+      if (vault.caFile().isPresent()) {
+        builder.sslContext(trusting(vault.caFile().get()));
+      }
+      client = builder.build();
+    }
+    return client;
+  }
+
+  private static SSLContext trusting(Path caFile) throws IOException, GeneralSecurityException {
+    KeyStore authorities = KeyStore.getInstance(KeyStore.getDefaultType());
+    authorities.load(null, null);
+    try (InputStream in = Files.newInputStream(caFile)) {
+      for (Certificate each : CertificateFactory.getInstance("X.509").generateCertificates(in)) {
+        authorities.setCertificateEntry("authority-" + authorities.size(), each);
+      }
+    }
+    TrustManagerFactory trust =
+        TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+    trust.init(authorities);
+    SSLContext context = SSLContext.getInstance("TLS");
+    context.init(null, trust.getTrustManagers(), null);
+    return context;
+  }
+
+  private WrappingKeyException unavailable(String reason) {
+    return new WrappingKeyException(Kind.UNAVAILABLE, uri, reason);
+  }
+
+  private static String base64(byte[] bytes) {
+    return Base64.getEncoder().encodeToString(bytes);
+  }
+}
