@@ -3,18 +3,17 @@ package dev.isochrone.zone;
 import dev.isochrone.consensus.ratis.RatisNode;
 import dev.isochrone.hlc.ClockBound;
 import dev.isochrone.hlc.HybridClock;
-import dev.isochrone.hlc.ObserveResult;
 import dev.isochrone.hlc.PhysicalClock;
 import dev.isochrone.model.ClusterId;
 import dev.isochrone.model.NodeId;
 import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.NodeEntry;
 import dev.isochrone.placement.RegionEntry;
-import dev.isochrone.replication.ClockSkewGuard;
 import dev.isochrone.replication.grpc.ReplicationService;
 import dev.isochrone.server.CloseOnFailure;
 import dev.isochrone.server.ListenConfig;
 import dev.isochrone.server.RpcServer;
+import dev.isochrone.server.audit.AuditLog;
 import dev.isochrone.server.diagnostics.DiagnosticText;
 import dev.isochrone.server.diagnostics.ServerDiagnostics;
 import dev.isochrone.server.diagnostics.ServersService;
@@ -85,6 +84,7 @@ record NodeServices(
     NodeStats stats,
     NodeMetrics metrics,
     ServersService diagnostics,
+    AuditLog audit,
     List<RpcServer> servers) {
 
   /** Resources that the node's services share; opened first and closed last. */
@@ -122,6 +122,7 @@ record NodeServices(
     streams.close();
     servers.forEach(RpcServer::close);
     diagnostics.close();
+    audit.close();
   }
 
   /** Ends everything that reads from a snapshot of a store. */
@@ -141,6 +142,8 @@ record NodeServices(
       ReplicaManager replicas,
       CloseOnFailure cleanup)
       throws IOException {
+    AuditLog audit = openAudit(params, clocks);
+    cleanup.add(audit);
     HybridClock clock = clocks.clock();
     LocalNode localNode = localNode(params);
     Gateway gateway = gateway(params, clocks, resources, replicas, localNode);
@@ -160,13 +163,15 @@ record NodeServices(
     LongAdder clockRejections = new LongAdder();
     LastingStreams lasting =
         new LastingStreams(
-            replication(params, clocks, resources, replicas, gateway, clockRejections),
+            ReplicationServices.create(
+                params, clocks, resources, replicas, gateway, clockRejections),
             IdleServices.create(params, clock, gateway.replicaStaleness(), resources.channels()),
             new TermsService(groupMembers(params, replicas)));
     NodeMetrics metrics =
         new NodeMetrics(
             view::status, replicas::stats, stats, metricCounts(clockRejections, replicas));
     resources.tls().ifPresent(tls -> CertificateMeter.bind(metrics.registry(), tls));
+    audit.bind(metrics.registry());
     ServersService diagnostics = diagnostics(params, view, metrics);
     cleanup.add(diagnostics);
     RpcServer internal =
@@ -195,7 +200,19 @@ record NodeServices(
         stats,
         metrics,
         diagnostics,
+        audit,
         List.of(client, internal));
+  }
+
+  private static AuditLog openAudit(Params params, Gateway.Clocks clocks) throws IOException {
+    ZoneNodeConfig config = params.config();
+    return AuditLog.open(
+        params.nodeContext().data().root(),
+        new AuditLog.Owner(config.node().name(), config.region().name()),
+        config.security().audit(),
+        params.physicalClock(),
+        clocks.ticker(),
+        params.random());
   }
 
   private static LocalNode localNode(Params params) {
@@ -238,26 +255,6 @@ record NodeServices(
         replicas,
         requestForwarder(directory, localNode, resources),
         params.random());
-  }
-
-  private static ReplicationService replication(
-      Params params,
-      Gateway.Clocks clocks,
-      NodeResources resources,
-      ReplicaManager replicas,
-      Gateway gateway,
-      LongAdder clockRejections) {
-    return new ReplicationServiceFactory(
-            params.nodeContext().directory(),
-            params.region(),
-            params.nodeContext().self().id(),
-            gateway,
-            replicas)
-        .open(
-            resources.channels(),
-            clocks.ticker(),
-            countRejections(clockRejections, timestampGuard(params, resources, clocks.clock())),
-            params.onFailure());
   }
 
   /** Starts the server for other nodes. */
@@ -395,13 +392,6 @@ record NodeServices(
         replicas::removed);
   }
 
-  private static ReplicationService.Time timestampGuard(
-      Params params, NodeResources resources, HybridClock clock) {
-    return new ReplicationService.Time(
-        clock::observe,
-        ClockSkewGuard.of(resources.clockProber().clock(), params.config().offsetMax()));
-  }
-
   private static ServersService diagnostics(Params params, ClusterView view, NodeMetrics metrics) {
     NodeEntry self = params.nodeContext().self();
     ServerDiagnostics diagnostics =
@@ -418,26 +408,6 @@ record NodeServices(
                 new ServerDiagnostics.DiagnosticSource(
                     "metrics.txt", () -> metrics.metrics().text())));
     return new ServersService(diagnostics, params.nodeContext().controllerClient());
-  }
-
-  /** Counts the timestamps of other regions that the clock or the guard rejects. */
-  private static ReplicationService.Time countRejections(
-      LongAdder rejections, ReplicationService.Time guard) {
-    return new ReplicationService.Time(
-        reading -> {
-          ObserveResult observeResult = guard.observe().apply(reading);
-          if (observeResult instanceof ObserveResult.TooFarAhead) {
-            rejections.increment();
-          }
-          return observeResult;
-        },
-        at -> {
-          long ahead = guard.guard().tooFarAheadMillis(at);
-          if (ahead > 0) {
-            rejections.increment();
-          }
-          return ahead;
-        });
   }
 
   private static ClusterView clusterView(

@@ -1,6 +1,7 @@
 package dev.isochrone.zone;
 
 import dev.isochrone.server.access.OidcConfig;
+import dev.isochrone.server.audit.AuditConfig;
 import java.util.Optional;
 
 /**
@@ -8,6 +9,7 @@ import java.util.Optional;
  *
  * @param oidc the OpenID provider whose tokens the node accepts
  */
-public record SecurityConfig(Optional<OidcConfig> oidc) {
-  public static final SecurityConfig DEFAULT = new SecurityConfig(Optional.empty());
+public record SecurityConfig(Optional<OidcConfig> oidc, AuditConfig audit) {
+  public static final SecurityConfig DEFAULT =
+      new SecurityConfig(Optional.empty(), AuditConfig.DEFAULT);
 }

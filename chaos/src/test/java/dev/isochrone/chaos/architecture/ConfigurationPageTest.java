@@ -53,7 +53,7 @@ class ConfigurationPageTest {
 
   /** Another valid value for keys that don't accept any text. */
   private static final Map<String, String> CHOICES =
-      Map.of("log.format", "json", "log.level", "debug");
+      Map.of("log.format", "json", "log.level", "debug", "security.audit.level", "all");
 
   private static final Pattern OF_ENVIRONMENT = Pattern.compile("\\$\\{env:([A-Z_]+)");
 

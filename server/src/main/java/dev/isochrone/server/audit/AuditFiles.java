@@ -1,0 +1,230 @@
+package dev.isochrone.server.audit;
+
+import dev.isochrone.server.disk.DurableFile;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Locale;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The files of one chain. Each is named after the sequence number of its first record. One thread
+ * writes; any thread may read {@link #end}.
+ */
+final class AuditFiles {
+  private static final Logger LOG = LoggerFactory.getLogger(AuditFiles.class);
+  private static final Pattern NAME = Pattern.compile("([0-9]{18})\\.jsonl");
+
+  /** The last record that is on the disk, its file, and the size of that file. */
+  record End(ChainHead head, long file, long bytes) {}
+
+  private final Path directory;
+  private final AuditLog.Owner owner;
+  private final AuditConfig config;
+  private final List<String> repairs = new ArrayList<>();
+  private volatile End end;
+
+  /** Whether a failed write may have left bytes behind the end. */
+  private boolean hasRemains;
+
+  private AuditFiles(Path directory, AuditLog.Owner owner, AuditConfig config, ChainHead start) {
+    this.directory = directory;
+    this.owner = owner;
+    this.config = config;
+    this.end = new End(start, 1, 0);
+  }
+
+  /** Continues the chain in the directory, or begins one with this id. */
+  static AuditFiles open(Path directory, AuditLog.Owner owner, AuditConfig config, long id)
+      throws IOException {
+    createDirectory(directory);
+    AuditFiles files = new AuditFiles(directory, owner, config, ChainHead.start(id));
+    files.recover();
+    return files;
+  }
+
+  private static void createDirectory(Path directory) throws IOException {
+    if (!Files.isDirectory(directory)) {
+      Files.createDirectory(
+          directory,
+          PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwxr-x---")));
+      DurableFile.sync(directory.toAbsolutePath().resolveSibling("."));
+    }
+  }
+
+  /** The files by the sequence number of their first record. */
+  static NavigableMap<Long, Path> list(Path directory) throws IOException {
+    NavigableMap<Long, Path> files = new TreeMap<>();
+    if (Files.isDirectory(directory)) {
+      try (Stream<Path> all = Files.list(directory)) {
+        for (Path file : all.toList()) {
+          Matcher name = NAME.matcher(String.valueOf(file.getFileName()));
+          if (name.matches()) {
+            files.put(Long.parseLong(name.group(1)), file);
+          }
+        }
+      }
+    }
+    return files;
+  }
+
+  /**
+   * Finds the last intact record. Damaged lines stay, and their sequence numbers are not reused.
+   */
+  private void recover() throws IOException {
+    NavigableMap<Long, Path> files = list(directory);
+    if (files.isEmpty()) {
+      return;
+    }
+    long newest = files.lastKey();
+    long bytes = removeTornLine(path(newest));
+    ChainHead last = end.head();
+    long damaged = 0;
+    search:
+    for (Path file : files.descendingMap().values()) {
+      String text = Files.readString(file, StandardCharsets.ISO_8859_1);
+      for (int to = text.lastIndexOf('\n'); to >= 0; ) {
+        int before = text.lastIndexOf('\n', to - 1);
+        String line = text.substring(before + 1, to).strip();
+        Optional<AuditRecord> record = AuditRecord.parseIntact(line);
+        if (record.isPresent()) {
+          last = record.get().head();
+          break search;
+        }
+        damaged += line.isEmpty() ? 0 : 1;
+        to = before;
+      }
+    }
+    long sequence = Math.max(last.sequence() + damaged, newest - 1);
+    if (sequence > last.sequence()) {
+      repairs.add(
+          "records %d to %d are damaged or missing".formatted(last.sequence() + 1, sequence));
+    }
+    end = new End(new ChainHead(last.chain(), sequence, last.hash()), newest, bytes);
+  }
+
+  /** Returns the remaining size. No caller was told that such a line is on the disk. */
+  private long removeTornLine(Path file) throws IOException {
+    byte[] content = Files.readAllBytes(file);
+    int size = content.length;
+    while (size > 0 && content[size - 1] != '\n') {
+      size--;
+    }
+    if (size < content.length) {
+      repairs.add("removed an incomplete last line of %d bytes".formatted(content.length - size));
+    }
+    try (FileChannel out = FileChannel.open(file, StandardOpenOption.WRITE)) {
+      // Also lines that a killed process did not sync must be durable before they are exported.
+      out.truncate(size).force(false);
+    }
+    return size;
+  }
+
+  /** What was wrong with the files when they were opened. */
+  List<String> repairs() {
+    return List.copyOf(repairs);
+  }
+
+  End end() {
+    return end;
+  }
+
+  /**
+   * Writes and syncs entries, and removes them from the queue.
+   *
+   * @throws IOException the entries that are still in the queue were not written
+   */
+  void append(Deque<AuditEntry> entries) throws IOException {
+    while (!entries.isEmpty()) {
+      prepareFile();
+      ChainHead head = end.head();
+      StringBuilder lines = new StringBuilder();
+      for (AuditEntry entry : entries) {
+        AuditRecord record = AuditRecord.after(head, owner.node(), owner.region(), entry);
+        lines.append(record.line()).append('\n');
+        head = record.head();
+        if (end.bytes() + lines.length() >= config.fileBytes()) {
+          break;
+        }
+      }
+      long written = head.sequence() - end.head().sequence();
+      write(lines.toString().getBytes(StandardCharsets.US_ASCII));
+      end = new End(head, end.file(), end.bytes() + lines.length());
+      for (long i = 0; i < written; i++) {
+        entries.removeFirst();
+      }
+    }
+  }
+
+  /** Begins a new file if the current one is full, or was changed by another process. */
+  private void prepareFile() throws IOException {
+    createDirectory(directory);
+    Path file = path(end.file());
+    if (hasRemains && Files.isRegularFile(file)) {
+      try (FileChannel out = FileChannel.open(file, StandardOpenOption.WRITE)) {
+        out.truncate(end.bytes()).force(false);
+      }
+    }
+    hasRemains = false;
+    boolean isChanged = end.bytes() > 0 && (!Files.exists(file) || Files.size(file) != end.bytes());
+    if (isChanged) {
+      LOG.warn(
+          "the audit file {} was changed by another process; run `isochrone audit verify`", file);
+    }
+    if (isChanged || end.bytes() >= config.fileBytes()) {
+      end = new End(end.head(), end.head().sequence() + 1, 0);
+    }
+  }
+
+  private void write(byte[] lines) throws IOException {
+    hasRemains = true;
+    try (FileChannel out =
+        FileChannel.open(path(end.file()), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+      ByteBuffer buffer = ByteBuffer.wrap(lines);
+      while (buffer.hasRemaining()) {
+        out.write(buffer, end.bytes() + buffer.position());
+      }
+      out.force(false);
+    }
+    if (end.bytes() == 0) {
+      DurableFile.sync(directory);
+    }
+    hasRemains = false;
+  }
+
+  /** Removes the oldest files beyond the size limit, each after a record that says so. */
+  void trim(Instant now) throws IOException {
+    NavigableMap<Long, Path> files = list(directory);
+    long bytes = 0;
+    for (Path file : files.values()) {
+      bytes += Files.size(file);
+    }
+    while (files.size() > 1 && bytes > config.bytesMax()) {
+      Path oldest = files.pollFirstEntry().getValue();
+      append(new ArrayDeque<>(List.of(AuditEntry.trim(now, files.firstKey()))));
+      bytes -= Files.size(oldest);
+      Files.delete(oldest);
+    }
+  }
+
+  private Path path(long first) {
+    return directory.resolve(String.format(Locale.ROOT, "%018d.jsonl", first));
+  }
+}

@@ -1,0 +1,296 @@
+package dev.isochrone.server.audit;
+
+import dev.isochrone.hlc.PhysicalClock;
+import dev.isochrone.hlc.Ticker;
+import dev.isochrone.model.table.TableName;
+import io.micrometer.core.instrument.FunctionCounter;
+import io.micrometer.core.instrument.MeterRegistry;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A node's audit log: one chain of records in {@code DATA-DIR/audit}. Callers only queue events.
+ * One thread hashes, writes and syncs them. While the disk fails, changes and audited requests are
+ * refused, and events that were already accepted wait in memory. Thread-safe.
+ */
+public final class AuditLog implements AuditTrail, AutoCloseable {
+  /** The name of the log's directory in a node's data directory. */
+  public static final String DIRECTORY = "audit";
+
+  private static final Logger LOG = LoggerFactory.getLogger(AuditLog.class);
+  private static final String SECRET = "audit-secret";
+
+  /** While more entries wait for a failing disk, results of changes are only counted. */
+  private static final int UNWRITTEN_MAX = 65_536;
+
+  private static final long CLOSE_MILLIS = 10_000;
+
+  /** The node that writes a chain. */
+  public record Owner(String node, String region) {}
+
+  private final Path directory;
+  private final AuditLevel level;
+  private final AuditFiles files;
+  private final KeyHasher hasher;
+  private final PhysicalClock clock;
+  private final AuditQueue queue;
+  private final Thread writer;
+  private final long sequenceAtStart;
+  private final LongAdder failures = new LongAdder();
+  private final LongAdder countedRefusals = new LongAdder();
+  private volatile boolean isKilled;
+
+  // Only the writer uses these.
+  private final Deque<AuditEntry> unwritten = new ArrayDeque<>();
+  private long recordedFailures;
+  private long trimmedAtFile;
+  private boolean isFailing;
+
+  private AuditLog(
+      Path directory,
+      AuditLevel level,
+      AuditFiles files,
+      KeyHasher hasher,
+      PhysicalClock clock,
+      Ticker ticker) {
+    this.directory = directory;
+    this.level = level;
+    this.files = files;
+    this.hasher = hasher;
+    this.clock = clock;
+    this.queue = new AuditQueue(clock, ticker);
+    this.writer = new Thread(this::run, "audit");
+    this.sequenceAtStart = files.end().head().sequence();
+  }
+
+  /**
+   * Continues the chain in the data directory, or begins one.
+   *
+   * @param secureRandom for the id of a new chain and for a new secret
+   * @throws IOException the files or the secret can't be read
+   */
+  public static AuditLog open(
+      Path dataDir,
+      Owner owner,
+      AuditConfig config,
+      PhysicalClock clock,
+      Ticker ticker,
+      LongSupplier secureRandom)
+      throws IOException {
+    KeyHasher hasher =
+        config.secretFile().isPresent()
+            ? KeyHasher.read(config.secretFile().get())
+            : KeyHasher.readOrCreate(dataDir.resolve(SECRET), secureRandom);
+    Path directory = dataDir.resolve(DIRECTORY);
+    AuditFiles files = AuditFiles.open(directory, owner, config, secureRandom.getAsLong());
+    AuditLog log = new AuditLog(directory, config.level(), files, hasher, clock, ticker);
+    for (String repair : files.repairs()) {
+      LOG.warn("the audit log in {}: {}", directory, repair);
+      log.note(AuditEntry.REPAIR, repair);
+    }
+    log.note(AuditEntry.START, "level " + config.level().name().toLowerCase(Locale.ROOT));
+    log.flush();
+    log.writer.setName("audit-" + owner.node());
+    log.writer.setDaemon(true);
+    log.writer.start();
+    return log;
+  }
+
+  @Override
+  public boolean records(AuditLevel wanted) {
+    return wanted.compareTo(level) <= 0;
+  }
+
+  @Override
+  public boolean tryAppend(AuditEvent event) {
+    boolean isTaken = queue.offer(AuditQueue.Kind.REQUEST, event, Optional.empty());
+    if (!isTaken) {
+      failures.increment();
+    }
+    return isTaken;
+  }
+
+  @Override
+  public CompletableFuture<Boolean> appendDurably(AuditEvent event) {
+    CompletableFuture<Boolean> written = new CompletableFuture<>();
+    if (!queue.offer(AuditQueue.Kind.CHANGE, event, Optional.of(written))) {
+      failures.increment();
+      written.complete(false);
+    }
+    return written;
+  }
+
+  @Override
+  public void appendRefusal(AuditEvent event) {
+    if (!queue.offerRefusal(event)) {
+      countedRefusals.increment();
+    }
+  }
+
+  /** Registers the log's metrics. */
+  public void bind(MeterRegistry registry) {
+    FunctionCounter.builder(
+            "isochrone_audit_records",
+            this,
+            log -> (double) (log.files.end().head().sequence() - log.sequenceAtStart))
+        .description("Records written to the audit log")
+        .register(registry);
+    FunctionCounter.builder("isochrone_audit_failures", failures, LongAdder::doubleValue)
+        .description("Events that the audit log could not take or write")
+        .register(registry);
+    FunctionCounter.builder(
+            "isochrone_audit_counted_refusals", countedRefusals, LongAdder::doubleValue)
+        .description("Refusals that the audit log counted, without a record for each")
+        .register(registry);
+  }
+
+  Path directory() {
+    return directory;
+  }
+
+  AuditFiles.End end() {
+    return files.end();
+  }
+
+  KeyHasher hasher() {
+    return hasher;
+  }
+
+  private void run() {
+    try {
+      AuditQueue.Batch batch;
+      do {
+        batch = queue.take();
+        write(batch);
+      } while (!batch.isLast());
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    } finally {
+      queue.close();
+    }
+  }
+
+  private void write(AuditQueue.Batch batch) {
+    boolean isWritten = false;
+    try {
+      // After a failure the old entries go first, so that a failing disk adds no `started` ones.
+      boolean canWrite = !isKilled && (!isFailing || flush());
+      for (AuditQueue.Item item : batch.items()) {
+        boolean mustWait =
+            !item.event().result().equals(AuditEvent.STARTED) || item.written().isEmpty();
+        if (canWrite || (mustWait && unwritten.size() < UNWRITTEN_MAX)) {
+          add(item);
+        } else {
+          failures.increment();
+        }
+      }
+      unwritten.addAll(batch.summaries());
+      if (canWrite) {
+        noteFailures();
+        if (batch.isLast()) {
+          note(AuditEntry.STOP, "");
+        }
+        isWritten = flush();
+      }
+    } finally {
+      for (AuditQueue.Item item : batch.items()) {
+        if (item.written().isPresent()) {
+          item.written().get().complete(isWritten);
+        }
+      }
+    }
+  }
+
+  private void add(AuditQueue.Item item) {
+    AuditEvent event = item.event();
+    String table = event.table().map(TableName::toString).orElse("");
+    int from = 0;
+    do {
+      int to = Math.min(event.keys().size(), from + AuditEntry.KEYS_MAX);
+      List<String> keys =
+          event.keys().subList(from, to).stream()
+              .map(key -> hasher.hash(KeyHasher.digest(table, key)))
+              .toList();
+      unwritten.add(
+          new AuditEntry(
+              item.time(),
+              event.principal(),
+              event.address(),
+              event.call(),
+              event.result(),
+              table,
+              keys,
+              event.detail(),
+              from == 0 ? 1 : 0));
+      from = to;
+    } while (from < event.keys().size());
+  }
+
+  private void noteFailures() {
+    long count = failures.sum() - recordedFailures;
+    if (count > 0) {
+      recordedFailures += count;
+      note(AuditEntry.FAILURE, count + " events could not be recorded");
+    }
+  }
+
+  private void note(String call, String detail) {
+    unwritten.add(AuditEntry.ofLog(Instant.ofEpochMilli(clock.millis()), call, detail));
+  }
+
+  /** Returns whether all entries are on the disk. */
+  private boolean flush() {
+    try {
+      files.append(unwritten);
+      if (trimmedAtFile != files.end().file()) {
+        files.trim(Instant.ofEpochMilli(clock.millis()));
+        trimmedAtFile = files.end().file();
+      }
+      if (isFailing) {
+        LOG.info("the audit log can be written again");
+      }
+      isFailing = false;
+    } catch (IOException | RuntimeException e) {
+      if (!isFailing) {
+        LOG.error(
+            "the audit log in {} can't be written, so audited calls are refused", directory, e);
+        failures.increment();
+        note(
+            AuditEntry.FAILURE,
+            "a write failed; calls that started just before may have been refused");
+        recordedFailures++;
+      }
+      isFailing = true;
+    }
+    queue.setFailing(isFailing);
+    return !isFailing;
+  }
+
+  /** Stops as a crash would: waiting events are not written. */
+  public void kill() {
+    isKilled = true;
+    close();
+  }
+
+  /** Writes the waiting events and a last record. */
+  @Override
+  public void close() {
+    queue.close();
+    try {
+      writer.join(CLOSE_MILLIS);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+}

@@ -1,0 +1,19 @@
+package dev.isochrone.server.audit;
+
+import java.util.HexFormat;
+
+/**
+ * The last record of a chain, as far as its holder knows.
+ *
+ * @param chain the random id of the chain: 16 hexadecimal digits
+ * @param sequence 0 before the first record
+ * @param hash 64 hexadecimal digits; zeros before the first record
+ */
+public record ChainHead(String chain, long sequence, String hash) {
+  static final String NO_HASH = "0".repeat(64);
+
+  /** The head of a chain without records. */
+  static ChainHead start(long id) {
+    return new ChainHead(HexFormat.of().toHexDigits(id), 0, NO_HASH);
+  }
+}
