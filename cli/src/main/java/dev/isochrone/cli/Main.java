@@ -1,5 +1,6 @@
 package dev.isochrone.cli;
 
+import dev.isochrone.cli.audit.AuditCommand;
 import dev.isochrone.cli.bench.BenchCommand;
 import dev.isochrone.cli.bench.TrainCommand;
 import dev.isochrone.cli.certificate.CertCommand;
@@ -80,6 +81,7 @@ import picocli.CommandLine.Spec;
       NodeCommand.class,
       UpgradeCommand.class,
       CertCommand.class,
+      AuditCommand.class,
       ImportCommand.class,
       ExportCommand.class,
       LocalCommand.class,
@@ -93,7 +95,7 @@ import picocli.CommandLine.Spec;
     exitCodeListHeading = "%nExit codes:%n",
     exitCodeList = {
       "0:success",
-      "1:get, conflicts: the row or record does not exist; verify: regions have different rows",
+      "1:get, conflicts: the row or record does not exist; verify: regions have different rows; audit: a log is damaged",
       "2:the command line or the input is invalid; do not retry",
       "3:temporarily refused, or a part of the cluster did not respond; retry",
       "4:refused because the row has changed; read it again before retrying",

@@ -14,6 +14,7 @@ import dev.isochrone.server.CloseOnFailure;
 import dev.isochrone.server.ListenConfig;
 import dev.isochrone.server.RpcServer;
 import dev.isochrone.server.audit.AuditLog;
+import dev.isochrone.server.audit.AuditService;
 import dev.isochrone.server.diagnostics.DiagnosticText;
 import dev.isochrone.server.diagnostics.ServerDiagnostics;
 import dev.isochrone.server.diagnostics.ServersService;
@@ -189,6 +190,7 @@ record NodeServices(
             scans,
             view,
             diagnostics,
+            audit,
             comparisons);
     cleanup.add(client);
     return new NodeServices(
@@ -312,6 +314,7 @@ record NodeServices(
       ScanManager scans,
       ClusterView view,
       ServersService diagnostics,
+      AuditLog audit,
       ComparisonServices comparisons)
       throws IOException {
     Gateway gateway = context.gateway();
@@ -349,6 +352,7 @@ record NodeServices(
                 gateway.directory().cluster().id(), params.nodeContext().controllerClient()),
             new TrafficServices.ForClients(params.region().region(), gateway),
             diagnostics,
+            new AuditService(audit),
             comparisons.forClients(),
             new LinksService(
                 new LinkPauseHandler(localNode, gateway, replicas, replicas::applyPauses))));

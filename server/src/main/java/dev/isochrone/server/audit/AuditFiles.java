@@ -69,6 +69,11 @@ final class AuditFiles {
     }
   }
 
+  /** Whether a node could have named this file. */
+  static boolean isLogFile(Path file) {
+    return NAME.matcher(String.valueOf(file.getFileName())).matches();
+  }
+
   /** The files by the sequence number of their first record. */
   static NavigableMap<Long, Path> list(Path directory) throws IOException {
     NavigableMap<Long, Path> files = new TreeMap<>();
@@ -140,6 +145,10 @@ final class AuditFiles {
   /** What was wrong with the files when they were opened. */
   List<String> repairs() {
     return List.copyOf(repairs);
+  }
+
+  AuditLog.Owner owner() {
+    return owner;
   }
 
   End end() {

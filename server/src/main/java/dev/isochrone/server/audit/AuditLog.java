@@ -155,6 +155,10 @@ public final class AuditLog implements AuditTrail, AutoCloseable {
         .register(registry);
   }
 
+  String node() {
+    return files.owner().node();
+  }
+
   Path directory() {
     return directory;
   }

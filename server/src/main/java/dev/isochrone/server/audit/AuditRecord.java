@@ -35,7 +35,7 @@ public record AuditRecord(
     String previous,
     String hash) {
   /** No record is longer. */
-  public static final int LINE_MAX = 32 << 10;
+  public static final int LINE_MAX = 64 << 10;
 
   private static final Pattern NAME = Pattern.compile("[!-~]{1,256}");
   private static final Pattern HASH = Pattern.compile("[0-9a-f]{64}");

@@ -1,0 +1,162 @@
+package dev.isochrone.server.audit;
+
+import com.google.protobuf.ByteString;
+import dev.isochrone.api.v1.AuditGrpc;
+import dev.isochrone.api.v1.AuditPosition;
+import dev.isochrone.api.v1.ReadAuditAnswer;
+import dev.isochrone.api.v1.ReadAuditRequest;
+import dev.isochrone.model.refusal.Refusal;
+import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.wire.ProtoBytes;
+import dev.isochrone.wire.grpc.GrpcRefusals;
+import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.stub.StreamObserver;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The gRPC service {@code isochrone.v1.Audit}. It reads files on one thread with a short queue, and
+ * returns only bytes that are synced. The thread ends when it is idle.
+ */
+public final class AuditService extends AuditGrpc.AuditImplBase {
+  private static final Logger LOG = LoggerFactory.getLogger(AuditService.class);
+  private static final int PAGE_BYTES_MAX = 1 << 20;
+  private static final int WAITING_MAX = 8;
+
+  private final AuditLog log;
+  private final ThreadPoolExecutor executor;
+
+  public AuditService(AuditLog log) {
+    this.log = log;
+    this.executor =
+        new ThreadPoolExecutor(
+            /* corePoolSize= */ 0,
+            /* maximumPoolSize= */ 1,
+            /* keepAliveTime= */ 10,
+            TimeUnit.SECONDS,
+            new ArrayBlockingQueue<>(WAITING_MAX),
+            task -> {
+              Thread thread = new Thread(task, "audit-read-" + log.node());
+              thread.setDaemon(true);
+              return thread;
+            });
+  }
+
+  @Override
+  public void readAudit(ReadAuditRequest request, StreamObserver<ReadAuditAnswer> observer) {
+    ((ServerCallStreamObserver<ReadAuditAnswer>) observer).setOnCancelHandler(() -> {});
+    AuditPosition at = request.getPosition();
+    if ((request.getFromSequence()
+            | at.getFile()
+            | at.getOffset()
+            | at.getEndFile()
+            | at.getEndOffset())
+        < 0) {
+      refuse(
+          Refusal.of(RefusalCode.INVALID_REQUEST, "a sequence number or position is too large"),
+          observer);
+      return;
+    }
+    try {
+      executor.execute(() -> answer(request, observer));
+    } catch (RejectedExecutionException e) {
+      refuse(
+          later(RefusalCode.OVERLOADED, "is busy with other readers of its audit log"), observer);
+    }
+  }
+
+  private void answer(ReadAuditRequest request, StreamObserver<ReadAuditAnswer> observer) {
+    try {
+      observer.onNext(read(request));
+      observer.onCompleted();
+    } catch (NoSuchFileException e) {
+      refuse(
+          later(RefusalCode.NOT_READY, "removed an old audit file while it was read; begin again"),
+          observer);
+    } catch (IOException | RuntimeException e) {
+      LOG.error("could not read the audit log", e);
+      refuse(
+          later(RefusalCode.NOT_READY, "can't read its audit log; see its server log"), observer);
+    }
+  }
+
+  ReadAuditAnswer read(ReadAuditRequest request) throws IOException {
+    ReadAuditAnswer.Builder answer = ReadAuditAnswer.newBuilder().setNode(log.node());
+    AuditPosition at = request.hasPosition() ? request.getPosition() : begin(request, answer);
+    NavigableMap<Long, Path> files =
+        AuditFiles.list(log.directory()).headMap(at.getEndFile(), true);
+    Path file = files.get(at.getFile());
+    if (file == null) {
+      if (at.getFile() == 0) {
+        return answer.build();
+      }
+      throw new NoSuchFileException(Long.toString(at.getFile()));
+    }
+    long size;
+    try (FileChannel in = FileChannel.open(file, StandardOpenOption.READ)) {
+      size = at.getFile() == at.getEndFile() ? Math.min(in.size(), at.getEndOffset()) : in.size();
+      int length = (int) Math.max(0, Math.min(PAGE_BYTES_MAX, size - at.getOffset()));
+      InputStream bytes =
+          java.nio.channels.Channels.newInputStream(in.position(Math.min(size, at.getOffset())));
+      answer.setContent(ByteString.copyFrom(bytes.readNBytes(length)));
+    }
+    long offset = at.getOffset() + answer.getContent().size();
+    Long nextFile = files.higherKey(at.getFile());
+    if (offset < size) {
+      answer.setNext(at.toBuilder().setOffset(offset));
+    } else if (nextFile != null) {
+      answer.setNext(at.toBuilder().setFile(nextFile).setOffset(0));
+    }
+    return answer.build();
+  }
+
+  /** Fills in what only the first page has, and returns its position; file 0 if there is none. */
+  private AuditPosition begin(ReadAuditRequest request, ReadAuditAnswer.Builder answer)
+      throws IOException {
+    // The list comes first, so that the end includes the record about each file that it lacks.
+    NavigableMap<Long, Path> all = AuditFiles.list(log.directory());
+    AuditFiles.End end = log.end();
+    NavigableMap<Long, Path> files = all.headMap(end.file(), true);
+    answer
+        .setChain(end.head().chain())
+        .setLastSequence(end.head().sequence())
+        .setLastHash(end.head().hash());
+    if (!request.getKeyDigest().isEmpty()) {
+      answer.setKeyHash(log.hasher().hash(ProtoBytes.fromProto(request.getKeyDigest())));
+    }
+    AuditPosition.Builder at =
+        AuditPosition.newBuilder().setEndFile(end.file()).setEndOffset(end.bytes());
+    Map.Entry<Long, Path> first = files.floorEntry(request.getFromSequence());
+    if (first != null) {
+      String text = Files.readString(first.getValue(), StandardCharsets.ISO_8859_1);
+      at.setFile(first.getKey())
+          .setOffset(text.indexOf('\n' + AuditRecord.prefix(request.getFromSequence())) + 1L);
+    } else if (!files.isEmpty()) {
+      at.setFile(files.firstKey());
+    }
+    return at.build();
+  }
+
+  private Refusal later(RefusalCode code, String what) {
+    return Refusal.later(code, log.node() + " " + what, Duration.ofSeconds(1));
+  }
+
+  private static void refuse(Refusal refusal, StreamObserver<?> observer) {
+    observer.onError(GrpcRefusals.toStatus(refusal, /* requestId= */ ""));
+  }
+}
