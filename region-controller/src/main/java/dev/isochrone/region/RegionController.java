@@ -25,6 +25,7 @@ import dev.isochrone.region.control.VotingGlobalDirectory;
 import dev.isochrone.region.directory.DirectoryView;
 import dev.isochrone.region.directory.RegionDirectoryCommand;
 import dev.isochrone.region.directory.RegionDirectoryState;
+import dev.isochrone.region.grpc.AccessDirectoryService;
 import dev.isochrone.region.grpc.ControllerPeerClient;
 import dev.isochrone.region.grpc.ControllerPeerService;
 import dev.isochrone.region.grpc.DirectoriesService;
@@ -181,6 +182,7 @@ public final class RegionController implements AutoCloseable {
                   new HomeDirectoryService(new HomeMover(controlPlane, PhysicalClock.system())),
                   new FencingService(
                       failovers, config.voters().stream().map(ControllerEntry::internal).toList()),
+                  new AccessDirectoryService(controlPlane),
                   load.service(),
                   monitoring.servers()));
       cleanup.add(server);

@@ -66,7 +66,7 @@ public final class GrpcRefusals {
         withoutLargeRow(RefusalWire.withCurrentFields(refusal, requestId));
     Metadata trailers = new Metadata();
     trailers.put(DETAILS, details.toByteArray());
-    Status status = status(refusal.kind()).withDescription(details.getMessage());
+    Status status = status(refusal.code()).withDescription(details.getMessage());
     if (details.getSerializedSize() <= STATUS_DETAILS_BYTES_MAX) {
       trailers.put(STATUS_DETAILS, toStatusDetails(status, details).toByteArray());
     }
@@ -137,6 +137,14 @@ public final class GrpcRefusals {
     return TlsFailureMessage.ofServer(failure)
         .map(explanation -> Refusal.of(RefusalCode.NOT_TRUSTED, explanation))
         .orElseGet(() -> Refusal.later(RefusalCode.HOME_UNREACHABLE, message, Duration.ZERO));
+  }
+
+  private static Status status(RefusalCode code) {
+    return switch (code) {
+      case NOT_AUTHENTICATED -> Status.UNAUTHENTICATED;
+      case NOT_PERMITTED -> Status.PERMISSION_DENIED;
+      default -> status(code.kind());
+    };
   }
 
   static Status status(RefusalKind kind) {

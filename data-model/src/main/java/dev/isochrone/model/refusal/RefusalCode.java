@@ -228,6 +228,16 @@ public enum RefusalCode {
       NEVER,
       "The server belongs to a region that was removed from the cluster.",
       "Stop the servers of that region."),
+  NOT_AUTHENTICATED(
+      415,
+      NEVER,
+      "The caller's password or token is missing, wrong or expired.",
+      "Run `isochrone login`, get a new token from your provider, or use a client certificate."),
+  NOT_PERMITTED(
+      416,
+      NEVER,
+      "No grant of the caller permits the request, or the caller may not know whether the table exists.",
+      "Run `isochrone whoami` to see your grants; an administrator adds one with `isochrone grant`."),
 
   OUTCOME_UNKNOWN(
       500,

@@ -89,7 +89,9 @@ class RefusalCodeTest {
               SEQUENCE_REUSED,
               NO_SINGLE_HOME,
               NOT_RESIDENT,
-              REGION_REMOVED ->
+              REGION_REMOVED,
+              NOT_AUTHENTICATED,
+              NOT_PERMITTED ->
               false;
           case CONDITION_FAILED, UNREAD, OUTCOME_UNKNOWN, TOO_FEW_REGIONS -> false;
         };

@@ -5,6 +5,7 @@ import dev.isochrone.model.FormatLevel;
 import dev.isochrone.model.NodeId;
 import dev.isochrone.model.Origin;
 import dev.isochrone.model.Region;
+import dev.isochrone.model.access.AccessChange;
 import dev.isochrone.model.home.MoveReason;
 import dev.isochrone.model.home.ScopePath;
 import dev.isochrone.model.table.Column;
@@ -189,4 +190,7 @@ public sealed interface GlobalDirectoryCommand {
 
   /** Notes that every node obeys this version of the lease policy, if it is the present one. */
   record EnforceLeases(int version) implements GlobalDirectoryCommand {}
+
+  /** Changes users, roles or grants. Controllers of the first release can't read it. */
+  record ChangeAccess(AccessChange change) implements GlobalDirectoryCommand {}
 }

@@ -4,6 +4,7 @@ import dev.isochrone.model.FormatLevel;
 import dev.isochrone.model.NodeId;
 import dev.isochrone.model.Origin;
 import dev.isochrone.model.Region;
+import dev.isochrone.model.access.AccessPolicy;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.table.DomainName;
@@ -48,7 +49,8 @@ public record GlobalDirectoryState(
     DepartureRecords departures,
     CopyPlan copyPlan,
     MovedHomes homes,
-    LeasePolicy leases) {
+    LeasePolicy leases,
+    AccessPolicy access) {
 
   /** More than there are changes within seconds. */
   static final int SKIPPED_VERSIONS = 1_000;
@@ -72,7 +74,8 @@ public record GlobalDirectoryState(
           DepartureRecords.NONE,
           CopyPlan.NONE,
           MovedHomes.NONE,
-          LeasePolicy.NONE);
+          LeasePolicy.NONE,
+          AccessPolicy.NONE);
 
   public GlobalDirectoryState {
     regions = Collections.unmodifiableSortedMap(new TreeMap<>(regions));
@@ -111,6 +114,8 @@ public record GlobalDirectoryState(
       return withLeases(leases.with(set.settings()));
     } else if (command instanceof GlobalDirectoryCommand.EnforceLeases enforce) {
       return withLeases(leases.obeyed(enforce.version()));
+    } else if (command instanceof GlobalDirectoryCommand.ChangeAccess change) {
+      return new AccessChanges(this).apply(change.change());
     } else if (command instanceof GlobalDirectoryCommand.AddRegion add) {
       return addRegion(add.spec());
     } else if (command instanceof GlobalDirectoryCommand.MoveControllers move) {

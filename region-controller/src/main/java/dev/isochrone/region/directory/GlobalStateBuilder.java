@@ -2,6 +2,7 @@ package dev.isochrone.region.directory;
 
 import dev.isochrone.model.NodeId;
 import dev.isochrone.model.Region;
+import dev.isochrone.model.access.AccessPolicy;
 import dev.isochrone.model.table.DomainName;
 import dev.isochrone.model.table.LeasePolicy;
 import dev.isochrone.model.table.TableName;
@@ -26,6 +27,7 @@ public final class GlobalStateBuilder {
   private CopyPlan copyPlan;
   private MovedHomes homes;
   private LeasePolicy leases;
+  private AccessPolicy access;
 
   GlobalStateBuilder(GlobalDirectoryState state) {
     version = state.version();
@@ -40,6 +42,7 @@ public final class GlobalStateBuilder {
     copyPlan = state.copyPlan();
     homes = state.homes();
     leases = state.leases();
+    access = state.access();
   }
 
   public GlobalStateBuilder version(long version) {
@@ -102,6 +105,11 @@ public final class GlobalStateBuilder {
     return this;
   }
 
+  public GlobalStateBuilder access(AccessPolicy access) {
+    this.access = access;
+    return this;
+  }
+
   public GlobalDirectoryState build() {
     return new GlobalDirectoryState(
         version,
@@ -115,6 +123,7 @@ public final class GlobalStateBuilder {
         departures,
         copyPlan,
         homes,
-        leases);
+        leases,
+        access);
   }
 }

@@ -3,6 +3,7 @@ package dev.isochrone.region.format;
 import dev.isochrone.model.ClusterId;
 import dev.isochrone.model.FormatLevel;
 import dev.isochrone.model.NodeId;
+import dev.isochrone.model.access.AccessCodec;
 import dev.isochrone.model.bytes.ByteReader;
 import dev.isochrone.model.bytes.ByteWriter;
 import dev.isochrone.model.bytes.Bytes;
@@ -32,6 +33,7 @@ public final class GlobalDirectoryCommandCodec implements Codec<GlobalDirectoryC
   private static final int RESTORE = 14;
   private static final int BEGIN_DEPARTURE = 15;
   private static final int END_DEPARTURES = 16;
+  private static final int CHANGE_ACCESS = 40;
 
   @Override
   public Bytes encode(GlobalDirectoryCommand command) {
@@ -69,6 +71,8 @@ public final class GlobalDirectoryCommandCodec implements Codec<GlobalDirectoryC
       LeaseCodecs.settings(out.u8(LeaseCodecs.SET_LEASES), set.settings());
     } else if (command instanceof GlobalDirectoryCommand.EnforceLeases enforce) {
       out.u8(LeaseCodecs.ENFORCE_LEASES).u32(enforce.version());
+    } else if (command instanceof GlobalDirectoryCommand.ChangeAccess change) {
+      out.u8(CHANGE_ACCESS).bytes(AccessCodec.encode(change.change()));
     } else {
       ofTables(out, command);
     }
@@ -138,6 +142,8 @@ public final class GlobalDirectoryCommandCodec implements Codec<GlobalDirectoryC
       case LeaseCodecs.SET_LEASES -> new GlobalDirectoryCommand.SetLeases(LeaseCodecs.settings(in));
       case LeaseCodecs.ENFORCE_LEASES ->
           new GlobalDirectoryCommand.EnforceLeases(in.nonNegativeInt("lease policy"));
+      case CHANGE_ACCESS ->
+          new GlobalDirectoryCommand.ChangeAccess(AccessCodec.decodeChange(in.bytes()));
       default ->
           throw new FormatException(
               FormatException.Problem.NEWER_FORMAT, "global command of kind " + kind);

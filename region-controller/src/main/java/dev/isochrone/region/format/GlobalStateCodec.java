@@ -4,6 +4,8 @@ import dev.isochrone.model.FormatLevel;
 import dev.isochrone.model.NodeId;
 import dev.isochrone.model.Origin;
 import dev.isochrone.model.Region;
+import dev.isochrone.model.access.AccessCodec;
+import dev.isochrone.model.access.AccessPolicy;
 import dev.isochrone.model.bytes.ByteReader;
 import dev.isochrone.model.bytes.ByteWriter;
 import dev.isochrone.model.bytes.Bytes;
@@ -51,6 +53,9 @@ public final class GlobalStateCodec implements Codec<GlobalDirectoryState> {
   /** Format with any home version, and a policy of region leases that has changed. */
   private static final int WITH_LEASES = 8;
 
+  /** Format with any lease policy, and an access policy that has changed. */
+  private static final int WITH_ACCESS = 9;
+
   @Override
   public Bytes encode(GlobalDirectoryState state) {
     int format = format(state);
@@ -86,6 +91,9 @@ public final class GlobalStateCodec implements Codec<GlobalDirectoryState> {
     if (format >= WITH_LEASES) {
       LeaseCodecs.policy(out, state.leases());
     }
+    if (format >= WITH_ACCESS) {
+      out.bytes(AccessCodec.encode(state.access()));
+    }
     if (format >= WITH_LATER_REGIONS) {
       CodecSupport.<RegionRecord>list(
           out, laterRegions(state), (to, region) -> to.origin(region.origin()));
@@ -98,6 +106,9 @@ public final class GlobalStateCodec implements Codec<GlobalDirectoryState> {
   }
 
   private static int format(GlobalDirectoryState state) {
+    if (state.access().version() > 0) {
+      return WITH_ACCESS;
+    }
     if (state.leases().version() > 0) {
       return WITH_LEASES;
     }
@@ -122,7 +133,7 @@ public final class GlobalStateCodec implements Codec<GlobalDirectoryState> {
   @Override
   public GlobalDirectoryState decode(Bytes bytes) throws FormatException {
     int first = bytes.isEmpty() ? PLAIN : bytes.at(0);
-    int format = first > PLAIN && first <= WITH_LEASES ? first : PLAIN;
+    int format = first > PLAIN && first <= WITH_ACCESS ? first : PLAIN;
     return CodecSupport.decode(bytes, FORM, format, in -> state(in, format));
   }
 
@@ -148,7 +159,8 @@ public final class GlobalStateCodec implements Codec<GlobalDirectoryState> {
             format >= WITH_DEPARTURES ? DepartureCodecs.records(in) : DepartureRecords.NONE,
             format >= WITH_COPY_PLAN ? CopyPlanCodec.read(in) : CopyPlan.NONE,
             format >= WITH_HOMES ? HomeCodecs.homes(in) : MovedHomes.NONE,
-            format >= WITH_LEASES ? LeaseCodecs.policy(in) : LeasePolicy.NONE);
+            format >= WITH_LEASES ? LeaseCodecs.policy(in) : LeasePolicy.NONE,
+            format >= WITH_ACCESS ? AccessCodec.decodePolicy(in.bytes()) : AccessPolicy.NONE);
     return format >= WITH_LATER_REGIONS ? withLaterRegions(state, in, format) : state;
   }
 

@@ -221,7 +221,8 @@ public final class DirectoriesWire {
                 region,
                 view.globalVersion(),
                 view.regionVersion(),
-                fits ? states : FetchedDirectory.States.NONE));
+                fits ? states : FetchedDirectory.States.NONE,
+                view.global().access()));
   }
 
   private static FetchAnswer current(DirectoryView view, Region region) {

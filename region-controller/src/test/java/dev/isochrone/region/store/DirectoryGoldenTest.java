@@ -11,6 +11,7 @@ import dev.isochrone.model.NodeId;
 import dev.isochrone.model.Origin;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.Zone;
+import dev.isochrone.model.access.AccessPolicy;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.model.document.ValueType;
@@ -147,7 +148,8 @@ class DirectoryGoldenTest {
         new DepartureRecords(new TreeMap<>(departures)),
         CopyPlan.NONE,
         MovedHomes.NONE,
-        LeasePolicy.NONE);
+        LeasePolicy.NONE,
+        AccessPolicy.NONE);
   }
 
   @Test
@@ -341,7 +343,8 @@ class DirectoryGoldenTest {
         DepartureRecords.NONE,
         CopyPlan.NONE,
         MovedHomes.NONE,
-        LeasePolicy.NONE);
+        LeasePolicy.NONE,
+        AccessPolicy.NONE);
   }
 
   static void requireGlobal(String name, GlobalDirectoryCommand command) throws Exception {
@@ -361,8 +364,7 @@ class DirectoryGoldenTest {
   }
 
   private static byte[] file(String name) throws IOException {
-    String path = "/golden/" + name;
-    try (InputStream in = DirectoryGoldenTest.class.getResourceAsStream(path)) {
+    try (InputStream in = DirectoryGoldenTest.class.getResourceAsStream("/golden/" + name)) {
       if (in == null) {
         throw new AssertionError("no golden file " + name);
       }

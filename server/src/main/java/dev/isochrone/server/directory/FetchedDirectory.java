@@ -1,6 +1,7 @@
 package dev.isochrone.server.directory;
 
 import dev.isochrone.model.Region;
+import dev.isochrone.model.access.AccessPolicy;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.placement.Directory;
 
@@ -11,9 +12,15 @@ import dev.isochrone.placement.Directory;
  * @param globalVersion version of the global directory it is based on
  * @param regionVersion version of the region directory it is based on
  * @param states both directories as controllers store them, which can restore them
+ * @param access the users, roles and grants; only servers get them
  */
 public record FetchedDirectory(
-    Directory directory, Region region, long globalVersion, long regionVersion, States states) {
+    Directory directory,
+    Region region,
+    long globalVersion,
+    long regionVersion,
+    States states,
+    AccessPolicy access) {
   /** Encoded directories; empty in copies from the first release, and if they are very large. */
   public record States(Bytes global, Bytes region) {
     public static final States NONE = new States(Bytes.EMPTY, Bytes.EMPTY);
@@ -29,7 +36,7 @@ public record FetchedDirectory(
   /** A copy as the first release sends it. */
   public FetchedDirectory(
       Directory directory, Region region, long globalVersion, long regionVersion) {
-    this(directory, region, globalVersion, regionVersion, States.NONE);
+    this(directory, region, globalVersion, regionVersion, States.NONE, AccessPolicy.NONE);
   }
 
   /**

@@ -6,8 +6,12 @@ import dev.isochrone.api.internal.v1.LogMove;
 import dev.isochrone.model.Endpoint;
 import dev.isochrone.model.NodeId;
 import dev.isochrone.model.Region;
+import dev.isochrone.model.access.AccessCodec;
+import dev.isochrone.model.access.AccessPolicy;
 import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.model.refusal.Outcome;
+import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.Move;
@@ -37,6 +41,9 @@ public final class FetchedDirectoryWire {
             .setRegionVersion(copy.regionVersion())
             .setRegionState(ByteString.copyFrom(copy.states().region().shared()))
             .setGlobalState(ByteString.copyFrom(copy.states().global().shared()));
+    if (copy.access().version() > 0) {
+      proto.setAccessPolicy(ByteString.copyFrom(AccessCodec.encode(copy.access()).shared()));
+    }
     copy.directory().region(copy.region()).stream()
         .flatMap(region -> region.nodes().values().stream())
         .flatMap(node -> node.raft().stream())
@@ -76,6 +83,7 @@ public final class FetchedDirectoryWire {
       moves.put(move.getLog(), move(move, FieldPath.of("move").element(moves.size())));
     }
     Directory directory = DirectoryWire.fromProto(answer.getDirectory()).orThrow();
+    AccessPolicy access = access(answer.getAccessPolicy());
     return FieldPath.of("raft")
         .construct(
             () ->
@@ -86,7 +94,19 @@ public final class FetchedDirectoryWire {
                     answer.getRegionVersion(),
                     new FetchedDirectory.States(
                         Bytes.wrap(answer.getGlobalState().toByteArray()),
-                        Bytes.wrap(answer.getRegionState().toByteArray()))));
+                        Bytes.wrap(answer.getRegionState().toByteArray())),
+                    access));
+  }
+
+  private static AccessPolicy access(ByteString bytes) throws RefusedException {
+    try {
+      return bytes.isEmpty()
+          ? AccessPolicy.NONE
+          : AccessCodec.decodePolicy(Bytes.wrap(bytes.toByteArray()));
+    } catch (FormatException e) {
+      throw FieldPath.of("access_policy")
+          .refused(RefusalCode.NEWER_FORMAT, String.valueOf(e.getMessage()));
+    }
   }
 
   private static Move move(LogMove move, FieldPath path) throws RefusedException {

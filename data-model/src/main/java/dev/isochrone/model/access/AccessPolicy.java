@@ -1,0 +1,85 @@
+package dev.isochrone.model.access;
+
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
+/**
+ * The users, roles and grants of a cluster. Users and roles share one set of names. Roles of the
+ * cluster hold only built-in roles, so there are no chains or cycles.
+ *
+ * @param version grows with every change; 0 before the first
+ * @param isEnabled whether nodes refuse what the grants don't permit
+ */
+public record AccessPolicy(
+    long version,
+    boolean isEnabled,
+    SortedMap<String, PasswordKey> users,
+    SortedSet<String> roles,
+    SortedSet<Grant> grants) {
+  public static final int USERS_MAX = 1_000;
+  public static final int ROLES_MAX = 200;
+  public static final int GRANTS_MAX = 2_000;
+
+  /** Keeps the global directory small enough for one log entry. */
+  public static final int BYTES_MAX = 384 << 10;
+
+  /** The policy of a new cluster, and of one without controllers. */
+  public static final AccessPolicy NONE =
+      new AccessPolicy(0, false, new TreeMap<>(), new TreeSet<>(), new TreeSet<>());
+
+  public AccessPolicy {
+    users = Collections.unmodifiableSortedMap(new TreeMap<>(users));
+    roles = Collections.unmodifiableSortedSet(new TreeSet<>(roles));
+    grants = Collections.unmodifiableSortedSet(new TreeSet<>(grants));
+  }
+
+  /** The grants that a caller holds itself or through its groups. */
+  public List<Grant> grantsOf(Identity caller) {
+    return grants.stream().filter(grant -> caller.is(grant.holder())).toList();
+  }
+
+  /** What a caller may do while access control is enabled. */
+  public Rights rightsOf(Identity caller) {
+    return new Rights(
+        grantsOf(caller).stream()
+            .flatMap(this::expand)
+            .filter(right -> right.acceptsCaller(caller.region()))
+            .toList());
+  }
+
+  /** Whether any caller may change this policy. */
+  boolean hasAdministrator() {
+    return grants.stream()
+        .filter(grant -> !isRole(grant.holder()))
+        .flatMap(this::expand)
+        .anyMatch(right -> right.includes(Action.ADMIN) && right.coversTable(Target.CLUSTER));
+  }
+
+  boolean isRole(Principal holder) {
+    return holder.kind() == Principal.Kind.LOCAL && roles.contains(holder.name());
+  }
+
+  private Stream<Right> expand(Grant grant) {
+    Optional<BuiltInRole> builtIn = BuiltInRole.named(grant.role());
+    if (builtIn.isPresent()) {
+      return Stream.of(new Right(builtIn.get(), grant.conditions(), grant.conditions()));
+    }
+    return grantsOf(Identity.of(Principal.local(grant.role()))).stream()
+        .flatMap(
+            held ->
+                BuiltInRole.named(held.role()).stream()
+                    .map(role -> new Right(role, held.conditions(), grant.conditions())));
+  }
+
+  /** Omits the users' keys. */
+  @Override
+  public String toString() {
+    return "AccessPolicy[version %d, %s]".formatted(version, isEnabled ? "enabled" : "disabled");
+  }
+}

@@ -1,0 +1,52 @@
+package dev.isochrone.model.access;
+
+import dev.isochrone.model.Region;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Set;
+
+/** What one caller may do. Grants only add rights; nothing denies. Immutable. */
+public final class Rights {
+  private final List<Right> rights;
+
+  Rights(List<Right> rights) {
+    this.rights = rights;
+  }
+
+  /** Whether the caller may do this to all of the target. Several grants can share its homes. */
+  public boolean permits(Action action, Target target) {
+    boolean hasAny = false;
+    for (Right right : rights) {
+      if (right.includes(action) && right.coversTable(target)) {
+        if (right.coversAllHomes()) {
+          return true;
+        }
+        hasAny = true;
+      }
+    }
+    Set<Region> homes = hasAny ? target.homes().get() : Set.of();
+    return !homes.isEmpty() && homes.stream().allMatch(home -> permitsAt(action, target, home));
+  }
+
+  /** Whether the caller may do this to at least a part of the target. */
+  public boolean permitsPartly(Action action, Target target) {
+    return permits(action, target)
+        || target.homes().get().stream().anyMatch(home -> permitsAt(action, target, home));
+  }
+
+  /** Whether the caller may know if the target's table exists, and see its definition. */
+  public boolean maySee(Target target) {
+    return rights.stream()
+        .filter(right -> right.coversTable(target))
+        .anyMatch(
+            right ->
+                Arrays.stream(Action.values())
+                    .anyMatch(action -> action != Action.AUDIT && right.includes(action)));
+  }
+
+  private boolean permitsAt(Action action, Target target, Region home) {
+    return rights.stream()
+        .anyMatch(
+            right -> right.includes(action) && right.coversTable(target) && right.coversHome(home));
+  }
+}

@@ -1,0 +1,33 @@
+package dev.isochrone.model.access;
+
+import dev.isochrone.model.Region;
+import dev.isochrone.model.table.DomainName;
+import dev.isochrone.model.table.TableName;
+import dev.isochrone.model.table.TableSpec;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+
+/**
+ * What a request concerns: rows of a table, a whole table, or the cluster.
+ *
+ * @param table empty for the cluster
+ * @param residency the table's domain; empty if it has none or does not exist
+ * @param homes every region that can be the home of a row in question; no region if they are
+ *     unknown. Computed only for grants with a condition on homes
+ */
+public record Target(
+    Optional<TableName> table, Optional<DomainName> residency, Supplier<Set<Region>> homes) {
+  /** Only grants without conditions on tables and rows cover the cluster. */
+  public static final Target CLUSTER = new Target(Optional.empty(), Optional.empty(), Set::of);
+
+  /** Rows of a table. */
+  public static Target of(TableSpec table, Supplier<Set<Region>> homes) {
+    return new Target(Optional.of(table.name()), table.placement().residency(), homes);
+  }
+
+  /** A table that does not exist. */
+  public static Target ofUnknown(TableName table) {
+    return new Target(Optional.of(table), Optional.empty(), Set::of);
+  }
+}
