@@ -114,10 +114,8 @@ final class ControllerReconciler {
     this.voters = peers.apply(config.voters());
     this.revertGuard = revertGuard;
     this.nodes = nodes;
-    this.regionMembers =
-        new DirectoryMembers("region", config.regionMembers(), config.ids(), config.lostAfter());
-    this.voterMembers =
-        new DirectoryMembers("global", config.voters(), config.ids(), config.lostAfter());
+    this.regionMembers = new DirectoryMembers("region", config.regionMembers(), config.ids());
+    this.voterMembers = new DirectoryMembers("global", config.voters(), config.ids());
     this.laterDisk = LaterDisk.of(config, disk.member(), peers);
     this.isFirstDisk = disk.member().equals(config.controller());
     this.copies = copies;
@@ -234,8 +232,8 @@ final class ControllerReconciler {
     if (regionDirectory.group().members().isEmpty()) {
       log(
           "Join",
-          "waits until the region's other controllers accept this disk. That takes a minute. If"
-              + " most of them are lost, see 'A lost disk' in docs/operating/regions.md");
+          "waits until the region's other controllers accept this disk. If most of them are lost,"
+              + " see 'A lost disk' in docs/operating/regions.md");
     }
   }
 

@@ -9,7 +9,6 @@ import dev.isochrone.model.NodeId;
 import dev.isochrone.model.Region;
 import dev.isochrone.region.RegionControllerConfig.ControllerEntry;
 import dev.isochrone.region.directory.DiskName;
-import java.time.Duration;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
@@ -29,7 +28,6 @@ final class DirectoryMembers {
 
   private final List<ControllerEntry> controllers;
   private final Collection<NodeId> allControllers;
-  private final Duration lostAfter;
   private final MemberMover mover;
   private volatile String lastLogged = "";
 
@@ -37,16 +35,11 @@ final class DirectoryMembers {
    * @param directory its name in log messages
    * @param controllers those that vote in the directory
    * @param allControllers all configured ones, which may have similar names
-   * @param lostAfter the silence after which a later disk replaces a member
    */
   DirectoryMembers(
-      String directory,
-      List<ControllerEntry> controllers,
-      Collection<NodeId> allControllers,
-      Duration lostAfter) {
+      String directory, List<ControllerEntry> controllers, Collection<NodeId> allControllers) {
     this.controllers = List.copyOf(controllers);
     this.allControllers = List.copyOf(allControllers);
-    this.lostAfter = lostAfter;
     this.mover =
         new MemberMover(
             // Ratis repeats what a member misses that has not opened the group yet.
@@ -73,14 +66,21 @@ final class DirectoryMembers {
               .filter(controller -> !isRemoved.test(controller.region()))
               .map(controller -> member(controller, members.get(), leader, disks))
               .toList();
-      if (!target.isEmpty()
-          && !members.get().equals(Set.copyOf(target.stream().map(Member::id).toList()))) {
+      // Also if the members are right: the mover notices a leader that sends nothing to one.
+      if (!target.isEmpty()) {
         boolean unused = mover.advance(group, target);
       }
     }
   }
 
-  /** The present member of a controller; its newest disk if the present one is lost. */
+  /**
+   * The present member of a controller; its newest disk if the present one does not answer.
+   *
+   * <p>The length of the silence does not matter. A later disk has waited for the earlier one
+   * before it got its name ({@link FirstStart}), and the earlier one may not return ({@link
+   * LaterDisk}). A leader also counts silence only from its election, so each election would
+   * restart a wait.
+   */
   private Member member(
       ControllerEntry controller,
       Set<MemberId> members,
@@ -89,10 +89,8 @@ final class DirectoryMembers {
     DiskName present =
         newest(controller, members.stream().map(member -> new NodeId(member.name())).toList());
     DiskName newest = newest(controller, disks);
-    Duration silent =
-        leader.unresponsive().getOrDefault(new MemberId(present.id().name()), Duration.ZERO);
-    boolean isAbsent = !members.contains(new MemberId(present.id().name()));
-    boolean isLost = isAbsent || silent.compareTo(lostAfter) >= 0;
+    MemberId id = new MemberId(present.id().name());
+    boolean isLost = !members.contains(id) || leader.unresponsive().containsKey(id);
     return member(controller, isLost && newest.number() > present.number() ? newest : present);
   }
 

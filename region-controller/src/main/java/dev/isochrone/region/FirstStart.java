@@ -94,8 +94,7 @@ record FirstStart(
       NodeId member = awaitFreeName();
       if (!member.equals(config.controller())) {
         LOG.warn(
-            "this disk is new, so it is the member {} of the directories. It replaces that of {}"
-                + " once the others have missed that for a minute",
+            "this disk is new, so it is the member {} of the directories. It replaces that of {}",
             member,
             config.controller());
       }

@@ -1,5 +1,6 @@
 package dev.isochrone.region;
 
+import dev.isochrone.consensus.Group;
 import dev.isochrone.consensus.Member;
 import dev.isochrone.consensus.MemberId;
 import dev.isochrone.consensus.ratis.RatisConfig;
@@ -304,15 +305,19 @@ public final class RegionController implements AutoCloseable {
 
   /** The number of directories whose Raft groups have this controller's disk as a member. */
   public int memberships() {
-    List<ReplicatedDirectory<?, ?>> directories = new ArrayList<>(List.of(regionDirectory));
-    controlPlane.votedDirectory().ifPresent(directories::add);
     return (int)
-        directories.stream()
-            .map(ReplicatedDirectory::group)
+        groups().stream()
             .filter(
                 group ->
                     group.members().stream().anyMatch(member -> member.id().equals(group.self())))
             .count();
+  }
+
+  /** The Raft group of the region directory, then that of the global one if this is a voter. */
+  List<Group<?>> groups() {
+    List<Group<?>> groups = new ArrayList<>(List.of(regionDirectory.group()));
+    controlPlane.votedDirectory().ifPresent(voted -> groups.add(voted.group()));
+    return groups;
   }
 
   /** Stops accepting calls, stops its Raft members and releases all resources. Blocks. */

@@ -222,8 +222,8 @@ public record RegionControllerConfig(
   }
 
   /**
-   * The time after which a later disk replaces that of a controller: a minute by default. One that
-   * only restarts keeps its place.
+   * How long an empty disk waits before it replaces that of a controller, which may only not be
+   * mounted: a minute by default.
    */
   public Duration lostAfter() {
     return group.electionTimeoutMax().multipliedBy(ELECTIONS_UNTIL_LOST);

@@ -5,7 +5,10 @@ import dev.isochrone.api.internal.v1.InitRequest;
 import dev.isochrone.api.internal.v1.MirrorAnswer;
 import dev.isochrone.api.internal.v1.MirrorRequest;
 import dev.isochrone.api.internal.v1.RegisterNodeRequest;
+import dev.isochrone.consensus.Group;
 import dev.isochrone.consensus.GroupConfig;
+import dev.isochrone.consensus.Member;
+import dev.isochrone.consensus.MemberId;
 import dev.isochrone.hlc.Ticker;
 import dev.isochrone.model.Endpoint;
 import dev.isochrone.model.FormatLevel;
@@ -47,6 +50,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
+import org.awaitility.core.ConditionTimeoutException;
 
 /** Runs controllers in this process on loopback and calls them. */
 final class Controllers implements AutoCloseable {
@@ -179,6 +183,39 @@ final class Controllers implements AutoCloseable {
       throw new IllegalStateException(id + " does not run");
     }
     return controller;
+  }
+
+  /** Waits until the controller is a member of both directories. A failure describes all groups. */
+  void awaitBothMemberships(String id, Duration deadline) {
+    try {
+      Awaitility.await().atMost(deadline).until(() -> running(id).memberships() == 2);
+    } catch (ConditionTimeoutException e) {
+      throw new AssertionError(
+          "%s is not a member of both directories; failures: %s%n%s"
+              .formatted(id, failures, describeGroups()),
+          e);
+    }
+  }
+
+  /** One line for each Raft member that runs, with the members that it knows and its role. */
+  private String describeGroups() {
+    StringBuilder text = new StringBuilder();
+    for (RegionController controller : running.values()) {
+      String directory = controller.region().name();
+      for (Group<?> member : controller.groups()) {
+        text.append(
+            "%s in %s: members %s%s, leader %s, %s%n"
+                .formatted(
+                    member.self(),
+                    directory,
+                    member.members().stream().map(Member::id).toList(),
+                    member.settledMembers().isPresent() ? "" : " (changing)",
+                    member.leader().map(MemberId::name).orElse("unknown"),
+                    member.status()));
+        directory = "global";
+      }
+    }
+    return text.toString();
   }
 
   Endpoint internal(String id) {

@@ -80,7 +80,7 @@ class FirstStartTest {
       controllers.start("eu-c0");
 
       assertThat(identity("eu-c0")).contains("controller.id=eu-c0-disk2");
-      await().atMost(DEADLINE).until(() -> controllers.running("eu-c0").memberships() == 2);
+      controllers.awaitBothMemberships("eu-c0", DEADLINE);
       controllers.stop("eu-c1");
       controllers.stop("us-c0");
       controllers.registerNodes(EU, 3); // Needs a majority of the region's controllers,

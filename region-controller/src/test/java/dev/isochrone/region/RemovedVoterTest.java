@@ -52,7 +52,7 @@ class RemovedVoterTest {
       controllers.loseDisk("w3");
       assertThat(controllers.startAsync("w3")).succeedsWithin(DEADLINE);
 
-      Awaitility.await().atMost(DEADLINE).until(() -> controllers.running("w3").memberships() == 2);
+      controllers.awaitBothMemberships("w3", DEADLINE);
       assertThat(controllers.failures).isEmpty();
     }
   }
