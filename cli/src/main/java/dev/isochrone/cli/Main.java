@@ -20,6 +20,7 @@ import dev.isochrone.cli.server.InitCommand;
 import dev.isochrone.cli.server.NodeCommand;
 import dev.isochrone.cli.shell.ShellCommand;
 import dev.isochrone.cli.status.StatusCommand;
+import dev.isochrone.cli.subject.SubjectCommand;
 import dev.isochrone.cli.table.ResidencyCommand;
 import dev.isochrone.cli.table.TableCommand;
 import dev.isochrone.cli.transfer.ExportCommand;
@@ -82,6 +83,7 @@ import picocli.CommandLine.Spec;
       UpgradeCommand.class,
       CertCommand.class,
       AuditCommand.class,
+      SubjectCommand.class,
       ImportCommand.class,
       ExportCommand.class,
       LocalCommand.class,

@@ -34,6 +34,7 @@ import dev.isochrone.region.grpc.FencingService;
 import dev.isochrone.region.grpc.GrpcDepartureCalls;
 import dev.isochrone.region.grpc.HomeDirectoryService;
 import dev.isochrone.region.grpc.NodeCopyReader;
+import dev.isochrone.region.grpc.SubjectDirectoryService;
 import dev.isochrone.region.metrics.ControllerMetrics;
 import dev.isochrone.region.store.ControllerDataDirectory;
 import dev.isochrone.region.store.DirectoryType;
@@ -184,6 +185,7 @@ public final class RegionController implements AutoCloseable {
                   new FencingService(
                       failovers, config.voters().stream().map(ControllerEntry::internal).toList()),
                   new AccessDirectoryService(controlPlane),
+                  new SubjectDirectoryService(controlPlane),
                   load.service(),
                   monitoring.servers()));
       cleanup.add(server);

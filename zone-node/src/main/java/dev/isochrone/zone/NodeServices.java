@@ -19,6 +19,8 @@ import dev.isochrone.server.diagnostics.DiagnosticText;
 import dev.isochrone.server.diagnostics.ServerDiagnostics;
 import dev.isochrone.server.diagnostics.ServersService;
 import dev.isochrone.server.metrics.CertificateMeter;
+import dev.isochrone.server.subject.SubjectKeyring;
+import dev.isochrone.server.subject.SubjectKeys;
 import dev.isochrone.wire.cluster.ForwardingGateway;
 import dev.isochrone.wire.grpc.Address;
 import dev.isochrone.wire.grpc.Channels;
@@ -32,6 +34,7 @@ import dev.isochrone.zone.gateway.Gateway;
 import dev.isochrone.zone.gateway.LeaderTransferHandler;
 import dev.isochrone.zone.gateway.LinkPauseHandler;
 import dev.isochrone.zone.gateway.LocalNode;
+import dev.isochrone.zone.gateway.RowSealer;
 import dev.isochrone.zone.grpc.ClocksService;
 import dev.isochrone.zone.grpc.ClusterService;
 import dev.isochrone.zone.grpc.ConflictsService;
@@ -86,6 +89,7 @@ record NodeServices(
     NodeMetrics metrics,
     ServersService diagnostics,
     AuditLog audit,
+    SubjectKeyring subjects,
     List<RpcServer> servers) {
 
   /** Resources that the node's services share; opened first and closed last. */
@@ -123,6 +127,7 @@ record NodeServices(
     streams.close();
     servers.forEach(RpcServer::close);
     diagnostics.close();
+    subjects.close();
     audit.close();
   }
 
@@ -146,20 +151,19 @@ record NodeServices(
     AuditLog audit = openAudit(params, clocks);
     cleanup.add(audit);
     HybridClock clock = clocks.clock();
-    LocalNode localNode = localNode(params);
+    SubjectKeyring subjects = SubjectServices.openKeyring(params);
+    cleanup.add(subjects);
+    LocalNode localNode = localNode(params, subjects);
     Gateway gateway = gateway(params, clocks, resources, replicas, localNode);
-    NodeStats stats = resources.stats();
-    OperationStreams.Context context = streamContext(params, clocks, gateway, stats);
+    OperationStreams.Context context = streamContext(params, clocks, gateway, resources.stats());
     OperationStreams streams = new OperationStreams(context);
     ComparisonServices comparisons =
         ComparisonServices.create(localNode, gateway, replicas, resources.channels(), params);
     cleanup.add(comparisons.threads());
     ClusterView view =
         clusterView(params, resources, localNode, gateway, replicas, comparisons.rounds());
-    ScanManager scans =
-        ScanManager.start(
-            new ScanManager.Context(localNode, gateway, replicas, clock, clocks.ticker()),
-            ScanLimits.DEFAULT);
+    var scanContext = new ScanManager.Context(localNode, gateway, replicas, clock, clocks.ticker());
+    ScanManager scans = ScanManager.start(scanContext, ScanLimits.DEFAULT);
     cleanup.add(scans);
     LongAdder clockRejections = new LongAdder();
     LastingStreams lasting =
@@ -170,7 +174,10 @@ record NodeServices(
             new TermsService(groupMembers(params, replicas)));
     NodeMetrics metrics =
         new NodeMetrics(
-            view::status, replicas::stats, stats, metricCounts(clockRejections, replicas));
+            view::status,
+            replicas::stats,
+            resources.stats(),
+            metricCounts(clockRejections, replicas));
     resources.tls().ifPresent(tls -> CertificateMeter.bind(metrics.registry(), tls));
     audit.bind(metrics.registry());
     ServersService diagnostics = diagnostics(params, view, metrics);
@@ -191,6 +198,7 @@ record NodeServices(
             view,
             diagnostics,
             audit,
+            subjects,
             comparisons);
     cleanup.add(client);
     return new NodeServices(
@@ -199,10 +207,11 @@ record NodeServices(
         lasting,
         streams,
         view,
-        stats,
+        resources.stats(),
         metrics,
         diagnostics,
         audit,
+        subjects,
         List.of(client, internal));
   }
 
@@ -217,13 +226,14 @@ record NodeServices(
         params.random());
   }
 
-  private static LocalNode localNode(Params params) {
+  private static LocalNode localNode(Params params, SubjectKeys subjects) {
     Supplier<Directory> directory = params.nodeContext().directory();
     RegionEntry region = params.region();
     return new LocalNode(
         params.nodeContext().self().id(),
         () -> directory.get().region(region.region()).orElse(region),
-        params.nodeContext().fence());
+        params.nodeContext().fence(),
+        new RowSealer(subjects));
   }
 
   private static GroupMembers groupMembers(Params params, ReplicaManager replicas) {
@@ -282,7 +292,8 @@ record NodeServices(
                 new DeparturesService(
                     params.region(), gateway, replicas, replicas::hasHandedOver, view),
                 new TrafficServices.ForControllers(params.region().region(), gateway, replicas),
-                new LeadersService(new LeaderTransferHandler(localNode(params), replicas)),
+                new LeadersService(
+                    new LeaderTransferHandler(localNode(params, SubjectKeys.NONE), replicas)),
                 comparisons.forNodes(),
                 lasting.replication(),
                 lasting.idle().forNodes(),
@@ -315,6 +326,7 @@ record NodeServices(
       ClusterView view,
       ServersService diagnostics,
       AuditLog audit,
+      SubjectKeyring subjects,
       ComparisonServices comparisons)
       throws IOException {
     Gateway gateway = context.gateway();
@@ -353,6 +365,7 @@ record NodeServices(
             new TrafficServices.ForClients(params.region().region(), gateway),
             diagnostics,
             new AuditService(audit),
+            SubjectServices.service(params, subjects),
             comparisons.forClients(),
             new LinksService(
                 new LinkPauseHandler(localNode, gateway, replicas, replicas::applyPauses))));

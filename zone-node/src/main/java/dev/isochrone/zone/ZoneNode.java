@@ -318,6 +318,7 @@ public final class ZoneNode implements AutoCloseable {
     services.servers().forEach(RpcServer::cancelAll);
     services.closeReaders(); // Engines can't close while there are snapshots.
     replicas.kill();
+    services.subjects().close();
     services.audit().kill();
     closeResources();
   }

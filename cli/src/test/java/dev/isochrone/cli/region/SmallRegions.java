@@ -36,6 +36,9 @@ import java.util.stream.Stream;
 
 /** A cluster in this process whose regions have one controller and one node with two partitions. */
 final class SmallRegions implements AutoCloseable {
+  /** A region of this name only votes. */
+  static final String WITNESS = "witness";
+
   private static final GroupConfig QUICK =
       new GroupConfig(
           Duration.ofMillis(400), Duration.ofMillis(800), Duration.ofSeconds(2), 1 << 20);
@@ -64,7 +67,11 @@ final class SmallRegions implements AutoCloseable {
   String describe(List<String> first, List<String> later) throws IOException {
     StringBuilder text = new StringBuilder("cluster: test\nregions:\n");
     for (String region : names) {
-      if (first.contains(region) || later.contains(region)) {
+      if (region.equals(WITNESS)) {
+        text.append(
+            "  %s: {witness: true, controllers: {%s-ctl: {internal: %s, raft: %s}}}\n"
+                .formatted(region, region, address(region, 10), address(region, 11)));
+      } else if (first.contains(region) || later.contains(region)) {
         text.append(
             """
               %s:
@@ -155,6 +162,12 @@ final class SmallRegions implements AutoCloseable {
   void stopNode(String region) {
     Optional.ofNullable(nodes.remove(region)).ifPresent(ZoneNode::kill);
     Optional.ofNullable(memberships.remove(region)).ifPresent(ClusterMembership::close);
+  }
+
+  /** Shuts nodes down cleanly. */
+  void closeNodes(String... regions) {
+    inParallel(
+        regions, region -> Optional.ofNullable(nodes.remove(region)).ifPresent(ZoneNode::close));
   }
 
   void stopController(String region) {

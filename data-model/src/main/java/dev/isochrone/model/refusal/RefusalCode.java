@@ -239,6 +239,11 @@ public enum RefusalCode {
       "No grant of the caller permits the request, or the caller may not know whether the table exists.",
       "Run `isochrone whoami` to see your grants; an administrator adds one with `isochrone grant`."),
 
+  SUBJECT_ERASED(
+      420,
+      NEVER,
+      "The row belongs to a subject that was erased, so it takes no new documents.",
+      "Use another value in the first key column; docs/operating/erasure.md has the reason."),
   OUTCOME_UNKNOWN(
       500,
       UNKNOWN,

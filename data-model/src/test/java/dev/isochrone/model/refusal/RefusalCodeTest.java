@@ -91,7 +91,8 @@ class RefusalCodeTest {
               NOT_RESIDENT,
               REGION_REMOVED,
               NOT_AUTHENTICATED,
-              NOT_PERMITTED ->
+              NOT_PERMITTED,
+              SUBJECT_ERASED ->
               false;
           case CONDITION_FAILED, UNREAD, OUTCOME_UNKNOWN, TOO_FEW_REGIONS -> false;
         };

@@ -8,6 +8,7 @@ import dev.isochrone.model.Region;
 import dev.isochrone.model.access.AccessChange;
 import dev.isochrone.model.home.MoveReason;
 import dev.isochrone.model.home.ScopePath;
+import dev.isochrone.model.subject.Subject;
 import dev.isochrone.model.table.Column;
 import dev.isochrone.model.table.DomainName;
 import dev.isochrone.model.table.LeasePolicy;
@@ -193,4 +194,13 @@ public sealed interface GlobalDirectoryCommand {
 
   /** Changes users, roles or grants. Controllers of the first release can't read it. */
   record ChangeAccess(AccessChange change) implements GlobalDirectoryCommand {}
+
+  /** A change of subjects. Controllers of the first release can't read it. */
+  sealed interface SubjectCommand extends GlobalDirectoryCommand {}
+
+  /** Adds a subject with its wrapped data key. */
+  record CreateSubject(Subject subject) implements SubjectCommand {}
+
+  /** Removes a subject's data key. */
+  record EraseSubject(String name) implements SubjectCommand {}
 }

@@ -7,6 +7,7 @@ import dev.isochrone.model.Region;
 import dev.isochrone.model.access.AccessPolicy;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.model.subject.Subjects;
 import dev.isochrone.model.table.DomainName;
 import dev.isochrone.model.table.LeasePolicy;
 import dev.isochrone.model.table.TableName;
@@ -50,7 +51,8 @@ public record GlobalDirectoryState(
     CopyPlan copyPlan,
     MovedHomes homes,
     LeasePolicy leases,
-    AccessPolicy access) {
+    AccessPolicy access,
+    Subjects subjects) {
 
   /** More than there are changes within seconds. */
   static final int SKIPPED_VERSIONS = 1_000;
@@ -75,7 +77,8 @@ public record GlobalDirectoryState(
           CopyPlan.NONE,
           MovedHomes.NONE,
           LeasePolicy.NONE,
-          AccessPolicy.NONE);
+          AccessPolicy.NONE,
+          Subjects.NONE);
 
   public GlobalDirectoryState {
     regions = Collections.unmodifiableSortedMap(new TreeMap<>(regions));
@@ -116,6 +119,8 @@ public record GlobalDirectoryState(
       return withLeases(leases.obeyed(enforce.version()));
     } else if (command instanceof GlobalDirectoryCommand.ChangeAccess change) {
       return new AccessChanges(this).apply(change.change());
+    } else if (command instanceof GlobalDirectoryCommand.SubjectCommand subject) {
+      return new SubjectChanges(this).apply(subject);
     } else if (command instanceof GlobalDirectoryCommand.AddRegion add) {
       return addRegion(add.spec());
     } else if (command instanceof GlobalDirectoryCommand.MoveControllers move) {

@@ -3,6 +3,7 @@ package dev.isochrone.region.directory;
 import dev.isochrone.model.NodeId;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.access.AccessPolicy;
+import dev.isochrone.model.subject.Subjects;
 import dev.isochrone.model.table.DomainName;
 import dev.isochrone.model.table.LeasePolicy;
 import dev.isochrone.model.table.TableName;
@@ -28,6 +29,7 @@ public final class GlobalStateBuilder {
   private MovedHomes homes;
   private LeasePolicy leases;
   private AccessPolicy access;
+  private Subjects subjects;
 
   GlobalStateBuilder(GlobalDirectoryState state) {
     version = state.version();
@@ -43,6 +45,7 @@ public final class GlobalStateBuilder {
     homes = state.homes();
     leases = state.leases();
     access = state.access();
+    subjects = state.subjects();
   }
 
   public GlobalStateBuilder version(long version) {
@@ -110,6 +113,11 @@ public final class GlobalStateBuilder {
     return this;
   }
 
+  public GlobalStateBuilder subjects(Subjects subjects) {
+    this.subjects = subjects;
+    return this;
+  }
+
   public GlobalDirectoryState build() {
     return new GlobalDirectoryState(
         version,
@@ -124,6 +132,7 @@ public final class GlobalStateBuilder {
         copyPlan,
         homes,
         leases,
-        access);
+        access,
+        subjects);
   }
 }

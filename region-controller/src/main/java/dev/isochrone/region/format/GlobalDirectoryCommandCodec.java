@@ -8,6 +8,7 @@ import dev.isochrone.model.bytes.ByteReader;
 import dev.isochrone.model.bytes.ByteWriter;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.bytes.FormatException;
+import dev.isochrone.model.subject.SubjectCodec;
 import dev.isochrone.model.table.DomainName;
 import dev.isochrone.placement.Directory;
 import dev.isochrone.region.directory.GlobalDirectoryCommand;
@@ -34,6 +35,8 @@ public final class GlobalDirectoryCommandCodec implements Codec<GlobalDirectoryC
   private static final int BEGIN_DEPARTURE = 15;
   private static final int END_DEPARTURES = 16;
   private static final int CHANGE_ACCESS = 40;
+  private static final int CREATE_SUBJECT = 50;
+  private static final int ERASE_SUBJECT = 51;
 
   @Override
   public Bytes encode(GlobalDirectoryCommand command) {
@@ -73,6 +76,10 @@ public final class GlobalDirectoryCommandCodec implements Codec<GlobalDirectoryC
       out.u8(LeaseCodecs.ENFORCE_LEASES).u32(enforce.version());
     } else if (command instanceof GlobalDirectoryCommand.ChangeAccess change) {
       out.u8(CHANGE_ACCESS).bytes(AccessCodec.encode(change.change()));
+    } else if (command instanceof GlobalDirectoryCommand.CreateSubject create) {
+      out.u8(CREATE_SUBJECT).bytes(SubjectCodec.encode(create.subject()));
+    } else if (command instanceof GlobalDirectoryCommand.EraseSubject erase) {
+      out.u8(ERASE_SUBJECT).string(erase.name());
     } else {
       ofTables(out, command);
     }
@@ -144,6 +151,9 @@ public final class GlobalDirectoryCommandCodec implements Codec<GlobalDirectoryC
           new GlobalDirectoryCommand.EnforceLeases(in.nonNegativeInt("lease policy"));
       case CHANGE_ACCESS ->
           new GlobalDirectoryCommand.ChangeAccess(AccessCodec.decodeChange(in.bytes()));
+      case CREATE_SUBJECT ->
+          new GlobalDirectoryCommand.CreateSubject(SubjectCodec.decode(in.bytes()));
+      case ERASE_SUBJECT -> new GlobalDirectoryCommand.EraseSubject(in.string());
       default ->
           throw new FormatException(
               FormatException.Problem.NEWER_FORMAT, "global command of kind " + kind);

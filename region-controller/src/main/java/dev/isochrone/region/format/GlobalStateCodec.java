@@ -10,6 +10,8 @@ import dev.isochrone.model.bytes.ByteReader;
 import dev.isochrone.model.bytes.ByteWriter;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.bytes.FormatException;
+import dev.isochrone.model.subject.SubjectCodec;
+import dev.isochrone.model.subject.Subjects;
 import dev.isochrone.model.table.LeasePolicy;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.CopyPlan;
@@ -56,6 +58,9 @@ public final class GlobalStateCodec implements Codec<GlobalDirectoryState> {
   /** Format with any lease policy, and an access policy that has changed. */
   private static final int WITH_ACCESS = 9;
 
+  /** Format with any access policy, and one subject or more. */
+  private static final int WITH_SUBJECTS = 10;
+
   @Override
   public Bytes encode(GlobalDirectoryState state) {
     int format = format(state);
@@ -94,6 +99,9 @@ public final class GlobalStateCodec implements Codec<GlobalDirectoryState> {
     if (format >= WITH_ACCESS) {
       out.bytes(AccessCodec.encode(state.access()));
     }
+    if (format >= WITH_SUBJECTS) {
+      out.bytes(SubjectCodec.encode(state.subjects()));
+    }
     if (format >= WITH_LATER_REGIONS) {
       CodecSupport.<RegionRecord>list(
           out, laterRegions(state), (to, region) -> to.origin(region.origin()));
@@ -106,6 +114,9 @@ public final class GlobalStateCodec implements Codec<GlobalDirectoryState> {
   }
 
   private static int format(GlobalDirectoryState state) {
+    if (!state.subjects().isEmpty()) {
+      return WITH_SUBJECTS;
+    }
     if (state.access().version() > 0) {
       return WITH_ACCESS;
     }
@@ -133,7 +144,7 @@ public final class GlobalStateCodec implements Codec<GlobalDirectoryState> {
   @Override
   public GlobalDirectoryState decode(Bytes bytes) throws FormatException {
     int first = bytes.isEmpty() ? PLAIN : bytes.at(0);
-    int format = first > PLAIN && first <= WITH_ACCESS ? first : PLAIN;
+    int format = first > PLAIN && first <= WITH_SUBJECTS ? first : PLAIN;
     return CodecSupport.decode(bytes, FORM, format, in -> state(in, format));
   }
 
@@ -160,7 +171,8 @@ public final class GlobalStateCodec implements Codec<GlobalDirectoryState> {
             format >= WITH_COPY_PLAN ? CopyPlanCodec.read(in) : CopyPlan.NONE,
             format >= WITH_HOMES ? HomeCodecs.homes(in) : MovedHomes.NONE,
             format >= WITH_LEASES ? LeaseCodecs.policy(in) : LeasePolicy.NONE,
-            format >= WITH_ACCESS ? AccessCodec.decodePolicy(in.bytes()) : AccessPolicy.NONE);
+            format >= WITH_ACCESS ? AccessCodec.decodePolicy(in.bytes()) : AccessPolicy.NONE,
+            format >= WITH_SUBJECTS ? SubjectCodec.decodeAll(in.bytes()) : Subjects.NONE);
     return format >= WITH_LATER_REGIONS ? withLaterRegions(state, in, format) : state;
   }
 

@@ -222,7 +222,8 @@ public final class DirectoriesWire {
                 view.globalVersion(),
                 view.regionVersion(),
                 fits ? states : FetchedDirectory.States.NONE,
-                view.global().access()));
+                view.global().access(),
+                view.global().subjects()));
   }
 
   private static FetchAnswer current(DirectoryView view, Region region) {

@@ -17,6 +17,7 @@ import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.model.document.ValueType;
 import dev.isochrone.model.key.KeyPart;
 import dev.isochrone.model.request.ReadLevel;
+import dev.isochrone.model.subject.Subjects;
 import dev.isochrone.model.table.Column;
 import dev.isochrone.model.table.ConflictPolicy;
 import dev.isochrone.model.table.Copies;
@@ -136,20 +137,13 @@ class DirectoryGoldenTest {
   }
 
   static GlobalDirectoryState changed(Map<Region, DepartureRecord> departures) {
-    return new GlobalDirectoryState(
-        12,
-        Optional.of(new Directory.Cluster(CLUSTER, "test")),
-        new TreeMap<>(),
-        new TreeMap<>(),
-        new TreeMap<>(),
-        new IdCounters(4, 9, List.of()),
-        new TreeMap<>(),
-        /* formatLevel= */ 2,
-        new DepartureRecords(new TreeMap<>(departures)),
-        CopyPlan.NONE,
-        MovedHomes.NONE,
-        LeasePolicy.NONE,
-        AccessPolicy.NONE);
+    return GlobalDirectoryState.EMPTY.toBuilder()
+        .version(12)
+        .cluster(Optional.of(new Directory.Cluster(CLUSTER, "test")))
+        .numbers(new IdCounters(4, 9, List.of()))
+        .formatLevel(2)
+        .departures(new DepartureRecords(new TreeMap<>(departures)))
+        .build();
   }
 
   @Test
@@ -344,7 +338,8 @@ class DirectoryGoldenTest {
         CopyPlan.NONE,
         MovedHomes.NONE,
         LeasePolicy.NONE,
-        AccessPolicy.NONE);
+        AccessPolicy.NONE,
+        Subjects.NONE);
   }
 
   static void requireGlobal(String name, GlobalDirectoryCommand command) throws Exception {

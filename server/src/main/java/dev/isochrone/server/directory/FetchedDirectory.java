@@ -3,6 +3,7 @@ package dev.isochrone.server.directory;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.access.AccessPolicy;
 import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.model.subject.Subjects;
 import dev.isochrone.placement.Directory;
 
 /**
@@ -20,7 +21,8 @@ public record FetchedDirectory(
     long globalVersion,
     long regionVersion,
     States states,
-    AccessPolicy access) {
+    AccessPolicy access,
+    Subjects subjects) {
   /** Encoded directories; empty in copies from the first release, and if they are very large. */
   public record States(Bytes global, Bytes region) {
     public static final States NONE = new States(Bytes.EMPTY, Bytes.EMPTY);
@@ -36,7 +38,14 @@ public record FetchedDirectory(
   /** A copy as the first release sends it. */
   public FetchedDirectory(
       Directory directory, Region region, long globalVersion, long regionVersion) {
-    this(directory, region, globalVersion, regionVersion, States.NONE, AccessPolicy.NONE);
+    this(
+        directory,
+        region,
+        globalVersion,
+        regionVersion,
+        States.NONE,
+        AccessPolicy.NONE,
+        Subjects.NONE);
   }
 
   /**

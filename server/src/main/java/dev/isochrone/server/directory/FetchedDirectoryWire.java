@@ -13,6 +13,8 @@ import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.model.subject.SubjectCodec;
+import dev.isochrone.model.subject.Subjects;
 import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.Move;
 import dev.isochrone.placement.NodeEntry;
@@ -43,6 +45,9 @@ public final class FetchedDirectoryWire {
             .setGlobalState(ByteString.copyFrom(copy.states().global().shared()));
     if (copy.access().version() > 0) {
       proto.setAccessPolicy(ByteString.copyFrom(AccessCodec.encode(copy.access()).shared()));
+    }
+    if (!copy.subjects().isEmpty()) {
+      proto.setSubjects(ByteString.copyFrom(SubjectCodec.encode(copy.subjects()).shared()));
     }
     copy.directory().region(copy.region()).stream()
         .flatMap(region -> region.nodes().values().stream())
@@ -84,6 +89,7 @@ public final class FetchedDirectoryWire {
     }
     Directory directory = DirectoryWire.fromProto(answer.getDirectory()).orThrow();
     AccessPolicy access = access(answer.getAccessPolicy());
+    Subjects subjects = subjects(answer.getSubjects());
     return FieldPath.of("raft")
         .construct(
             () ->
@@ -95,7 +101,8 @@ public final class FetchedDirectoryWire {
                     new FetchedDirectory.States(
                         Bytes.wrap(answer.getGlobalState().toByteArray()),
                         Bytes.wrap(answer.getRegionState().toByteArray())),
-                    access));
+                    access,
+                    subjects));
   }
 
   private static AccessPolicy access(ByteString bytes) throws RefusedException {
@@ -105,6 +112,17 @@ public final class FetchedDirectoryWire {
           : AccessCodec.decodePolicy(Bytes.wrap(bytes.toByteArray()));
     } catch (FormatException e) {
       throw FieldPath.of("access_policy")
+          .refused(RefusalCode.NEWER_FORMAT, String.valueOf(e.getMessage()));
+    }
+  }
+
+  private static Subjects subjects(ByteString bytes) throws RefusedException {
+    try {
+      return bytes.isEmpty()
+          ? Subjects.NONE
+          : SubjectCodec.decodeAll(Bytes.wrap(bytes.toByteArray()));
+    } catch (FormatException e) {
+      throw FieldPath.of("subjects")
           .refused(RefusalCode.NEWER_FORMAT, String.valueOf(e.getMessage()));
     }
   }

@@ -7,7 +7,6 @@ import dev.isochrone.model.Version;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.model.document.Document;
-import dev.isochrone.model.document.DocumentCodec;
 import dev.isochrone.model.key.KeyTuple;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
@@ -223,10 +222,7 @@ public final class ConflictView {
   private Conflict toConflict(ConflictRecord record) throws RefusedException {
     RowVersion loser = record.loser();
     try {
-      Optional<Document> document =
-          loser.tombstone()
-              ? Optional.empty()
-              : Optional.of(DocumentCodec.fromVerifiedRecord(loser.payload()));
+      Optional<Document> document = localNode.sealer().document(record.key(), loser);
       return new Conflict(
           ConflictPageToken.encode(record.id()),
           KeyTuple.decode(record.key().tuple()),

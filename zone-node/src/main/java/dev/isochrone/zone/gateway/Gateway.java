@@ -1,6 +1,5 @@
 package dev.isochrone.zone.gateway;
 
-import dev.isochrone.consensus.MemberId;
 import dev.isochrone.hlc.HybridClock;
 import dev.isochrone.hlc.Ticker;
 import dev.isochrone.hlc.TimeLimit;
@@ -55,6 +54,7 @@ public final class Gateway {
   private final FirstCopy firstCopy;
   private final LongSupplier sessionIds;
   private final RowLocator locator;
+  private final LocalRowReader rows;
   private final ReplicatedWrites writes;
   private final RegionReads regionReads;
   private final TrafficMeter traffic;
@@ -105,6 +105,7 @@ public final class Gateway {
     this.sessionIds = sessionIds;
     this.traffic = new TrafficMeter(clocks.ticker());
     this.locator = new RowLocator(localNode.region(), directory);
+    this.rows = new LocalRowReader(localNode.sealer());
     this.writes = new ReplicatedWrites(localNode.region().region(), directory);
     this.regionReads = new RegionReads(directory, locator, this::read, forwarder);
     this.replicaStaleness = new ReplicaStaleness(localNode, directory, clocks.clock());
@@ -262,9 +263,7 @@ public final class Gateway {
 
   /** The leader of a partition of this region, as far as this node knows. */
   public Optional<NodeEntry> leader(int partition) {
-    Optional<PartitionReplica> replica = replicas.find(partition);
-    Optional<MemberId> leader = replica.isPresent() ? replica.get().leader() : Optional.empty();
-    return leader.isPresent() ? regionNodes.find(leader.get()) : Optional.empty();
+    return replicas.find(partition).flatMap(PartitionReplica::leader).flatMap(regionNodes::find);
   }
 
   private CompletableFuture<Outcome<WriteAnswer>> writeOrForward(
@@ -309,7 +308,7 @@ public final class Gateway {
     }
     traffic.onWrite(row.table(), places, header.callerRegion());
     int homeVersion = isAtFormerHome ? FormerHomeWrites.HOME_VERSION : row.homeVersion();
-    return WriteCommandBuilder.build(row.table(), places, homeVersion, request)
+    return WriteCommandBuilder.build(row.table(), places, homeVersion, request, localNode.sealer())
         .fold(
             write -> writes.write(replica.get(), row, request.concern(), write, deadline),
             refused -> Gateway.<Version>completed(Outcome.refused(refused)))
@@ -322,9 +321,12 @@ public final class Gateway {
                             Outcome.done(
                                 new WriteAnswer(
                                     answers.header(row, header, Optional.of(version), FRESH))),
-                        refused ->
-                            Outcome.refused(
-                                isAtFormerHome ? FormerHomeWrites.verdict(refused) : refused)));
+                        refused -> Outcome.refused(forCaller(refused, isAtFormerHome))));
+  }
+
+  private Refusal forCaller(Refusal refusal, boolean isAtFormerHome) {
+    Refusal opened = localNode.sealer().openCurrentRow(refusal);
+    return isAtFormerHome ? FormerHomeWrites.verdict(opened) : opened;
   }
 
   /**
@@ -446,9 +448,7 @@ public final class Gateway {
     // reported.
     Optional<Duration> staleness = replicaStaleness.staleness(row, replica, confirmed);
     Outcome<LocalRowReader.RowContent> read =
-        isAtHome
-            ? LocalRowReader.readAtHome(row, replica)
-            : LocalRowReader.read(row.table(), row.place().key(), replica);
+        isAtHome ? rows.readAtHome(row, replica) : rows.read(row, replica);
     return read.map(
         content ->
             content.toAnswer(answers.header(row, request.header(), content.version(), staleness)));

@@ -9,7 +9,13 @@ import java.util.function.Supplier;
  *
  * @param currentRegion the region as the node knows it now
  */
-public record LocalNode(NodeId node, Supplier<RegionEntry> currentRegion, HomeFence fence) {
+public record LocalNode(
+    NodeId node, Supplier<RegionEntry> currentRegion, HomeFence fence, RowSealer sealer) {
+  /** A node that knows no subjects. */
+  public LocalNode(NodeId node, Supplier<RegionEntry> currentRegion, HomeFence fence) {
+    this(node, currentRegion, fence, RowSealer.NONE);
+  }
+
   /** A node that no failover concerns. */
   public LocalNode(NodeId node, Supplier<RegionEntry> currentRegion) {
     this(node, currentRegion, HomeFence.NONE);

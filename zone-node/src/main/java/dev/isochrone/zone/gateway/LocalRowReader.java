@@ -3,7 +3,6 @@ package dev.isochrone.zone.gateway;
 import dev.isochrone.model.Version;
 import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.model.document.Document;
-import dev.isochrone.model.document.DocumentCodec;
 import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
@@ -26,7 +25,11 @@ import java.util.Optional;
 
 /** Reads a row from a replica and decodes it for the client. */
 final class LocalRowReader {
-  private LocalRowReader() {}
+  private final RowSealer sealer;
+
+  LocalRowReader(RowSealer sealer) {
+    this.sealer = sealer;
+  }
 
   /**
    * The decoded content of a row.
@@ -50,7 +53,9 @@ final class LocalRowReader {
    * Reads the row as the replica has applied it; refused with {@code CORRUPT} if it can't be
    * decoded, or if the table was dropped.
    */
-  static Outcome<RowContent> read(TableSpec table, StoredKey key, PartitionReplica replica) {
+  Outcome<RowContent> read(LocatedRow row, PartitionReplica replica) {
+    TableSpec table = row.table();
+    StoredKey key = row.place().key();
     Optional<Refusal> refusal =
         DroppedTable.check(replica.metadata(), table.id())
             .or(() -> OwnSlots.checkCopied(replica, key));
@@ -60,7 +65,7 @@ final class LocalRowReader {
     try {
       RowContent content =
           table.placement().locality().isHomed()
-              ? homedContent(replica.readLocal(key).orThrow())
+              ? homedContent(key, replica.readLocal(key).orThrow())
               : multiMasterContent(key, replica.readSiblingsLocal(key).orThrow());
       return OwnSlots.check(replica.metadata(), key)
           .<Outcome<RowContent>>map(Outcome::refused)
@@ -78,8 +83,8 @@ final class LocalRowReader {
    * Reads for a strong read in the row's home, and refuses a version of a later home. A region that
    * was failed over can get such versions before its directory tells it.
    */
-  static Outcome<RowContent> readAtHome(LocatedRow row, PartitionReplica leader) {
-    Outcome<RowContent> read = read(row.table(), row.place().key(), leader);
+  Outcome<RowContent> readAtHome(LocatedRow row, PartitionReplica leader) {
+    Outcome<RowContent> read = read(row, leader);
     boolean hasMoved =
         read instanceof Outcome.Done<RowContent> done
             && done.value()
@@ -89,18 +94,19 @@ final class LocalRowReader {
     return hasMoved ? Outcome.refused(HomeRefusals.ROUTED_BEFORE_FREEZE) : read;
   }
 
-  private static RowContent homedContent(Optional<RowVersion> version) throws FormatException {
+  private RowContent homedContent(StoredKey key, Optional<RowVersion> version)
+      throws FormatException, RefusedException {
     return version.isEmpty()
         ? RowContent.NEVER_WRITTEN
         : new RowContent(
             Optional.of(version.get().version()),
-            document(version.get()),
+            sealer.document(key, version.get()),
             List.of(),
             Optional.empty());
   }
 
-  private static RowContent multiMasterContent(StoredKey key, Optional<SiblingSet> siblingSet)
-      throws FormatException {
+  private RowContent multiMasterContent(StoredKey key, Optional<SiblingSet> siblingSet)
+      throws FormatException, RefusedException {
     if (siblingSet.isEmpty()) {
       return RowContent.NEVER_WRITTEN;
     }
@@ -108,18 +114,12 @@ final class LocalRowReader {
     Optional<Version> newest = Optional.of(row.newest().version());
     Optional<ContextToken> context = Optional.of(ContextTokenCodec.encode(key, row.context()));
     if (row.isSingle()) {
-      return new RowContent(newest, document(row.newest()), List.of(), context);
+      return new RowContent(newest, sealer.document(key, row.newest()), List.of(), context);
     }
     List<Sibling> siblings = new ArrayList<>(row.versions().size());
     for (RowVersion version : row.versions().values()) {
-      siblings.add(new Sibling(version.version(), document(version)));
+      siblings.add(new Sibling(version.version(), sealer.document(key, version)));
     }
     return new RowContent(newest, Optional.empty(), siblings, context);
-  }
-
-  private static Optional<Document> document(RowVersion version) throws FormatException {
-    return version.tombstone()
-        ? Optional.empty()
-        : Optional.of(DocumentCodec.fromVerifiedRecord(version.payload()));
   }
 }

@@ -78,7 +78,11 @@ final class WriteCommandBuilder {
    * @param homeVersion that of the directory in which the places were found
    */
   static Outcome<Command.Write> build(
-      TableSpec table, List<RowPlace> places, int homeVersion, WriteRequest request) {
+      TableSpec table,
+      List<RowPlace> places,
+      int homeVersion,
+      WriteRequest request,
+      RowSealer sealer) {
     List<Mutation> mutations = new ArrayList<>(places.size());
     TableSpec.Versions versions = table.versions();
     for (int i = 0; i < places.size(); i++) {
@@ -86,6 +90,9 @@ final class WriteCommandBuilder {
       Optional<Bytes> document = Optional.empty();
       if (row.document().isPresent()) {
         Outcome<Bytes> encoded = encode(table, row.document().get());
+        if (encoded instanceof Outcome.Done<Bytes> plain) {
+          encoded = sealer.seal(places.get(i).key(), plain.value());
+        }
         if (encoded instanceof Outcome.Refused<Bytes> refused) {
           return Outcome.refused(withRowIndex(i, request, refused.refusal()));
         }
@@ -110,12 +117,13 @@ final class WriteCommandBuilder {
 
   /**
    * Adds the row's index to a refusal, if the write has several rows. Only for refusals without
-   * details such as an endpoint, which would be lost.
+   * details such as an endpoint, which would be lost; a retry delay is kept.
    */
   static Refusal withRowIndex(int i, WriteRequest request, Refusal refusal) {
     return request.rows().size() == 1
         ? refusal
-        : Refusal.of(refusal.code(), "row[" + i + "]: " + refusal.message());
+        : Refusal.later(
+            refusal.code(), "row[" + i + "]: " + refusal.message(), refusal.retryAfter());
   }
 
   private static Optional<Refusal> invalid(int i, String problem) {

@@ -1,6 +1,7 @@
 package dev.isochrone.zone.partition;
 
 import dev.isochrone.model.Version;
+import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.model.document.Document;
 import dev.isochrone.model.document.DocumentCodec;
@@ -9,6 +10,7 @@ import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.row.RecordCodec;
 import dev.isochrone.model.row.RowVersion;
+import dev.isochrone.model.subject.SealedPayload;
 import dev.isochrone.zone.store.record.Cursor;
 import dev.isochrone.zone.store.record.StoredRow;
 import java.util.Optional;
@@ -57,8 +59,14 @@ public sealed interface ApplyResult {
       }
       RowVersion row = RecordCodec.decode(key, newest.get().record());
       Optional<Document> document =
-          row.tombstone() ? Optional.empty() : Optional.of(DocumentCodec.decode(row.payload()));
+          row.tombstone() ? Optional.empty() : Optional.of(document(row.payload()));
       return new Refusal.CurrentRow(Optional.of(newest.get().version()), document);
+    }
+
+    private Document document(Bytes payload) throws FormatException {
+      return SealedPayload.isSealed(payload)
+          ? SealedPayload.carry(key, payload)
+          : DocumentCodec.decode(payload);
     }
   }
 

@@ -8,6 +8,7 @@ import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.row.RecordCodec;
 import dev.isochrone.model.row.RowVersion;
 import dev.isochrone.model.row.SiblingCodec;
@@ -19,6 +20,7 @@ import dev.isochrone.model.scan.ScanHeader;
 import dev.isochrone.model.scan.ScanPage;
 import dev.isochrone.model.scan.ScanRange;
 import dev.isochrone.placement.RangeLocation;
+import dev.isochrone.zone.gateway.RowSealer;
 import dev.isochrone.zone.store.kv.StoreException;
 import dev.isochrone.zone.store.memory.StoreSnapshot;
 import dev.isochrone.zone.store.record.KeyedRow;
@@ -84,7 +86,8 @@ public final class Scan implements AutoCloseable {
       ScanRange range,
       RangeLocation place,
       long rowsMax,
-      ScanLimits pageLimits) {}
+      ScanLimits pageLimits,
+      RowSealer sealer) {}
 
   /**
    * Starts with the given segment.
@@ -122,6 +125,9 @@ public final class Scan implements AutoCloseable {
     } catch (FormatException e) {
       isFinished = true;
       return Outcome.refused(corrupt());
+    } catch (RefusedException e) {
+      isFinished = true;
+      return Outcome.refused(e.refusal());
     } catch (StoreException exception) {
       isFinished = true;
       return Outcome.refused(refusal(exception));
@@ -162,7 +168,7 @@ public final class Scan implements AutoCloseable {
     return Optional.empty();
   }
 
-  private ScanPage<EncodedRow> readPage() throws FormatException {
+  private ScanPage<EncodedRow> readPage() throws FormatException, RefusedException {
     List<EncodedRow> page = new ArrayList<>();
     long bytes = 0;
     int examinedRows = 0;
@@ -215,41 +221,37 @@ public final class Scan implements AutoCloseable {
     return nextRow;
   }
 
-  private Optional<EncodedRow> encodeIfInRange(KeyedRow row) throws FormatException {
+  /** Empty if the row is outside the range, deleted or erased. */
+  private Optional<EncodedRow> encodeIfInRange(KeyedRow row)
+      throws FormatException, RefusedException {
     if (!params.place().contains(row.key())) {
       return Optional.empty();
     }
-    return params.isHomed() ? encodeHomed(row) : encodeMultiMaster(row);
+    return params.isHomed()
+        ? encode(row.key(), RecordCodec.decode(row.key(), row.row().record()))
+        : encode(row.key(), SiblingCodec.decode(row.key(), row.row().record()));
   }
 
-  private static Optional<EncodedRow> encodeHomed(KeyedRow row) throws FormatException {
-    RowVersion version = RecordCodec.decode(row.key(), row.row().record());
-    return version.tombstone() ? Optional.empty() : Optional.of(encode(row.key(), version));
-  }
-
-  private static Optional<EncodedRow> encodeMultiMaster(KeyedRow row) throws FormatException {
-    SiblingSet set = SiblingCodec.decode(row.key(), row.row().record());
-    if (set.isTombstone()) {
-      return Optional.empty();
+  private Optional<EncodedRow> encode(StoredKey key, SiblingSet set)
+      throws FormatException, RefusedException {
+    if (set.isSingle()) {
+      return encode(key, set.newest());
     }
-    RowVersion newest = set.newest();
-    return Optional.of(
-        set.isSingle()
-            ? encode(row.key(), newest)
-            : new EncodedRow(
-                row.key().tuple(),
-                Bytes.EMPTY,
-                newest.version(),
-                set.versions().values().stream().map(Scan::encode).toList()));
+    List<EncodedSibling> siblings = new ArrayList<>();
+    for (RowVersion version : set.versions().values()) {
+      siblings.add(new EncodedSibling(version.version(), params.sealer().open(key, version)));
+    }
+    return siblings.stream().allMatch(sibling -> sibling.document().isEmpty())
+        ? Optional.empty()
+        : Optional.of(new EncodedRow(key.tuple(), Bytes.EMPTY, set.newest().version(), siblings));
   }
 
-  private static EncodedRow encode(StoredKey key, RowVersion version) {
-    return new EncodedRow(key.tuple(), version.payload(), version.version());
-  }
-
-  private static EncodedSibling encode(RowVersion version) {
-    return new EncodedSibling(
-        version.version(), version.tombstone() ? Optional.empty() : Optional.of(version.payload()));
+  private Optional<EncodedRow> encode(StoredKey key, RowVersion version)
+      throws FormatException, RefusedException {
+    return params
+        .sealer()
+        .open(key, version)
+        .map(document -> new EncodedRow(key.tuple(), document, version.version()));
   }
 
   /** Converts a failed read of the store to a refusal that lets the client try another replica. */

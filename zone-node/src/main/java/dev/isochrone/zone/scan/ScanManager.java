@@ -201,7 +201,8 @@ public final class ScanManager implements AutoCloseable {
         request.range(),
         located.place(),
         request.limits().rows() == 0 ? Long.MAX_VALUE : request.limits().rows(),
-        limits.withPageRows(request.limits().pageRows()));
+        limits.withPageRows(request.limits().pageRows()),
+        context.localNode().sealer());
   }
 
   /** Runs a task that may block on a scan thread; false if the node is stopping. */

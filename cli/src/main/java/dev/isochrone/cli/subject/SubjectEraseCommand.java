@@ -1,0 +1,121 @@
+package dev.isochrone.cli.subject;
+
+import dev.isochrone.cli.CommandOutput;
+import dev.isochrone.cli.ConnectionOptions;
+import dev.isochrone.cli.ExitCode;
+import dev.isochrone.cli.InputException;
+import dev.isochrone.cli.OutputOptions;
+import dev.isochrone.client.IsochroneClient;
+import dev.isochrone.client.SubjectAdmin;
+import dev.isochrone.client.SubjectAdmin.KeyState;
+import dev.isochrone.client.SubjectAdmin.Status;
+import java.io.Console;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code isochrone subject erase}. */
+@Command(
+    name = "erase",
+    description = {
+      "Makes all nodes forget a subject's data key, so that its rows read as absent, and checks whether its wrapping key is gone. This cannot be undone.",
+      "Exit code 3: the erasure is not complete. Destroy the wrapping key, start the named nodes, and repeat the command."
+    },
+    mixinStandardHelpOptions = true,
+    footerHeading = "%nExample:%n",
+    footer = "  isochrone subject erase c42 --yes")
+final class SubjectEraseCommand implements Callable<Integer> {
+  @Parameters(paramLabel = "NAME", description = "The subject.")
+  private String name = "";
+
+  @Option(names = "--yes", description = "Do not ask for confirmation.")
+  private boolean yes;
+
+  @Mixin private ConnectionOptions connection = new ConnectionOptions(20);
+  @Mixin private OutputOptions output = new OutputOptions();
+
+  @Override
+  public Integer call() throws Exception {
+    if (!yes) {
+      confirm(System.console());
+    }
+    try (IsochroneClient client = connection.connect()) {
+      SubjectAdmin admin = new SubjectAdmin(client);
+      admin.erase(name);
+      NodeAnswers answers = new NodeAnswers(name, admin.await(name, Status::isErased));
+      print(answers);
+      return (answers.wrappingKey() == NodeAnswers.WrappingKeyState.GONE
+              ? ExitCode.DONE
+              : ExitCode.LATER)
+          .number();
+    }
+  }
+
+  private void confirm(@Nullable Console console) throws InputException {
+    if (console == null) {
+      throw new InputException(
+          "this makes the rows of "
+              + name
+              + " unreadable for good; without a terminal, confirm with --yes");
+    }
+    String typed =
+        console.readLine(
+            "This makes the rows of %s unreadable for good. To confirm, type its name: ", name);
+    if (typed == null || !typed.strip().equals(name)) {
+      throw new InputException("the name does not match; nothing was erased");
+    }
+  }
+
+  private void print(NodeAnswers answers) {
+    NodeAnswers.WrappingKeyState state = answers.wrappingKey();
+    String key =
+        answers.statuses().stream().map(Status::wrappingKey).findAny().orElse("the wrapping key");
+    List<String> unconfirmed = answers.nodesWithout(Status::isErased);
+    List<String> unsure =
+        answers
+            .nodesWithout(status -> !status.isErased() || status.key() != KeyState.UNAVAILABLE)
+            .stream()
+            .filter(node -> !unconfirmed.contains(node))
+            .toList();
+    int nodes = answers.answers().size();
+    CommandOutput result =
+        new CommandOutput()
+            .add("subject", "subject", name)
+            .text(
+                "data key",
+                "forgotten by " + (nodes - unconfirmed.size()) + " of " + nodes + " nodes");
+    unconfirmed.forEach(node -> result.text("not confirmed", node));
+    unsure.forEach(node -> result.text("can't tell", node));
+    result.text(
+        "wrapping key",
+        switch (state) {
+          case GONE -> "gone: no node finds " + key;
+          case EXISTS -> "still exists for " + answers.nodesWithWrappingKey();
+          case UNKNOWN -> "unknown: not every node has found it gone";
+        });
+    boolean isComplete = state == NodeAnswers.WrappingKeyState.GONE;
+    output.print(
+        result
+            .text(
+                "erasure",
+                isComplete
+                    ? "complete, unless copies of the wrapping key exist elsewhere"
+                    : "NOT complete: with "
+                        + key
+                        + ", old copies of the directory still open the rows")
+            .text(
+                "next",
+                isComplete
+                    ? "destroy the backups of the wrapping key"
+                    : "destroy that key, make all nodes answer, and repeat this command")
+            .json("complete", isComplete)
+            .json("wrapping_key", state.name().toLowerCase(Locale.ROOT))
+            .json("not_confirmed", unconfirmed)
+            .json("cannot_tell", unsure));
+  }
+}

@@ -1,0 +1,99 @@
+package dev.isochrone.cli.subject;
+
+import dev.isochrone.cli.CommandOutput;
+import dev.isochrone.cli.ConnectionOptions;
+import dev.isochrone.cli.ExitCode;
+import dev.isochrone.cli.OutputOptions;
+import dev.isochrone.cli.TableColumns;
+import dev.isochrone.client.IsochroneClient;
+import dev.isochrone.client.SubjectAdmin;
+import dev.isochrone.client.SubjectAdmin.Status;
+import dev.isochrone.model.NodeId;
+import dev.isochrone.model.refusal.Outcome;
+import dev.isochrone.placement.Directory;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+
+/** {@code isochrone subject list}. */
+@Command(
+    name = "list",
+    description = {
+      "Lists the subjects, and the nodes that lack their keys or have not heard of their erasure.",
+      "Exit code 3: there are such nodes, or some did not respond."
+    },
+    mixinStandardHelpOptions = true,
+    footerHeading = "%nExample:%n",
+    footer = "  isochrone subject list")
+final class SubjectListCommand implements Callable<Integer> {
+  private record Row(String name, String state, List<String> rows, String key) {}
+
+  private static final TableColumns<Row> COLUMNS =
+      new TableColumns<Row>()
+          .add("SUBJECT", "subject", Row::name)
+          .add("STATE", "state", Row::state)
+          .add("ROWS", "rows", Row::rows)
+          .add("WRAPPING KEY", "wrapping_key", Row::key);
+
+  @Mixin private ConnectionOptions connection = new ConnectionOptions();
+  @Mixin private OutputOptions output = new OutputOptions();
+
+  @Override
+  public Integer call() throws Exception {
+    try (IsochroneClient client = connection.connect()) {
+      SortedMap<NodeId, Outcome<List<Status>>> answers = new SubjectAdmin(client).list("");
+      if (answers.values().stream().noneMatch(answer -> answer instanceof Outcome.Done<?>)) {
+        var unused = answers.values().iterator().next().orThrow();
+      }
+      List<String> problems = new ArrayList<>();
+      SortedMap<NodeId, Outcome<List<Status>>> answered = new TreeMap<>();
+      SortedMap<String, Status> newest = new TreeMap<>();
+      answers.forEach(
+          (node, answer) -> {
+            if (answer instanceof Outcome.Done<List<Status>> done) {
+              answered.put(node, answer);
+              done.value()
+                  .forEach(
+                      status ->
+                          newest.merge(status.name(), status, (a, b) -> a.isErased() ? a : b));
+            } else if (answer instanceof Outcome.Refused<List<Status>> refused) {
+              problems.add(node + ": " + refused.refusal().message());
+            }
+          });
+      for (Status status : newest.values()) {
+        new NodeAnswers(status.name(), answered)
+            .nodesWithout(status.isErased() ? Status::isErased : NodeAnswers::isReady)
+            .forEach(node -> problems.add(status.name() + " on " + node));
+      }
+      CommandOutput result =
+          new CommandOutput()
+              .table(
+                  "subjects",
+                  COLUMNS,
+                  newest.values().stream().map(status -> row(status, client.directory())).toList());
+      problems.forEach(problem -> result.text("problem", problem));
+      output.print(result.json("problems", problems));
+      return (problems.isEmpty() ? ExitCode.DONE : ExitCode.LATER).number();
+    }
+  }
+
+  private static Row row(Status status, Directory directory) {
+    List<String> rows =
+        status.scopes().stream()
+            .map(
+                scope ->
+                    directory
+                            .table(scope.table())
+                            .map(table -> table.name().toString())
+                            .orElse("(dropped)")
+                        + (scope.selector().isEmpty() ? "" : "/(one value)"))
+            .toList();
+    // Only `subject erase` looks for the wrapping key, so this state must not claim more.
+    return new Row(
+        status.name(), status.isErased() ? "forgotten" : "active", rows, status.wrappingKey());
+  }
+}

@@ -1,0 +1,69 @@
+package dev.isochrone.model.subject;
+
+import dev.isochrone.model.bytes.ByteReader;
+import dev.isochrone.model.bytes.ByteWriter;
+import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.model.bytes.FormatException;
+import dev.isochrone.model.document.Document;
+import dev.isochrone.model.document.Value;
+import dev.isochrone.model.key.StoredKey;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * A row's document, encrypted with its subject's key: docs/formats.md, section 7. Its first byte is
+ * not that of a document, so no client can write one, and no code can mistake it for one.
+ */
+public record SealedPayload(long subject, Bytes ciphertext) {
+  /** The bytes that sealing adds: format, subject and the cipher's tag. */
+  public static final int OVERHEAD = 1 + 8 + 16;
+
+  private static final int FORMAT = 0x81;
+
+  /** No encoded document has a field without a name. */
+  private static final String CARRIED = "";
+
+  /** A sealed payload and the key of its row. */
+  public record OfRow(StoredKey key, Bytes payload) {}
+
+  public static boolean isSealed(Bytes payload) {
+    return !payload.isEmpty() && payload.at(0) == FORMAT;
+  }
+
+  public static SealedPayload decode(Bytes payload) throws FormatException {
+    ByteReader in = new ByteReader(payload);
+    if (in.u8() != FORMAT) {
+      throw FormatException.malformed("the payload is not sealed");
+    }
+    return new SealedPayload(in.u64(), in.rest());
+  }
+
+  public Bytes encode() {
+    return new ByteWriter(ciphertext.length() + OVERHEAD)
+        .u8(FORMAT)
+        .u64(subject)
+        .raw(ciphertext)
+        .toBytes();
+  }
+
+  /**
+   * Carries the row of a failed condition from apply, which has no keys, to the gateway. The result
+   * can't be encoded, so it never reaches a client.
+   */
+  public static Document carry(StoredKey key, Bytes payload) {
+    return Document.of(
+        Map.of(
+            CARRIED,
+            new Value.Listing(List.of(new Value.Binary(key.bytes()), new Value.Binary(payload)))));
+  }
+
+  /** What {@link #carry} put into this document; empty for a real document. */
+  public static Optional<OfRow> carriedBy(Document document) {
+    return document.fields().get(CARRIED) instanceof Value.Listing parts
+            && parts.values().get(0) instanceof Value.Binary key
+            && parts.values().get(1) instanceof Value.Binary payload
+        ? Optional.of(new OfRow(new StoredKey(key.value()), payload.value()))
+        : Optional.empty();
+  }
+}
