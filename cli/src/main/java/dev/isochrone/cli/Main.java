@@ -9,6 +9,7 @@ import dev.isochrone.cli.conflict.ConflictsCommand;
 import dev.isochrone.cli.debug.DebugCommand;
 import dev.isochrone.cli.debug.LogCommand;
 import dev.isochrone.cli.demo.DemoCommand;
+import dev.isochrone.cli.encryption.EncryptionCommand;
 import dev.isochrone.cli.home.HomeCommand;
 import dev.isochrone.cli.local.LocalCommand;
 import dev.isochrone.cli.partition.PartitionCommand;
@@ -81,6 +82,7 @@ import picocli.CommandLine.Spec;
       InitCommand.class,
       NodeCommand.class,
       UpgradeCommand.class,
+      EncryptionCommand.class,
       CertCommand.class,
       AuditCommand.class,
       SubjectCommand.class,

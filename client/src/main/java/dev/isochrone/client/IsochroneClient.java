@@ -264,6 +264,11 @@ public final class IsochroneClient implements AutoCloseable {
     return new Traffic(this);
   }
 
+  /** Manages the keys that encrypt the disks. */
+  public Encryption encryption() {
+    return new Encryption(this);
+  }
+
   /** Ends upgrades. */
   public Upgrades upgrades() {
     return new Upgrades(this);

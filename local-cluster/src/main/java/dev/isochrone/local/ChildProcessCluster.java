@@ -11,7 +11,13 @@ import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.NodeEntry;
 import dev.isochrone.placement.RegionEntry;
 import dev.isochrone.server.config.ClusterFile;
+import dev.isochrone.server.config.EncryptionPart;
 import dev.isochrone.server.config.YamlFile;
+import dev.isochrone.server.encryption.KeyServiceConfig;
+import dev.isochrone.server.encryption.RegionKeysFile;
+import dev.isochrone.server.encryption.WrappingKeyException;
+import dev.isochrone.server.encryption.WrappingKeyUri;
+import dev.isochrone.server.encryption.WrappingKeys;
 import dev.isochrone.wire.cluster.NodeStatus;
 import dev.isochrone.wire.grpc.Address;
 import dev.isochrone.zone.config.NodeFile;
@@ -92,6 +98,26 @@ public final class ChildProcessCluster implements AutoCloseable {
       processes.close();
       throw e;
     }
+  }
+
+  /**
+   * Lets the nodes of a region encrypt their disks, from their next start in this directory on.
+   * Does nothing if they already do.
+   */
+  public static void createKeys(Path dir, Region region) throws IOException {
+    Path keys = Files.createDirectories(dir).resolve(keysName(region));
+    if (!Files.exists(keys)) {
+      WrappingKeyUri key = WrappingKeys.createFile(dir.resolve(region + ".wrapping.key"));
+      try {
+        RegionKeysFile.create(keys, region, key, KeyServiceConfig.DEFAULT);
+      } catch (WrappingKeyException e) {
+        throw new IOException(e.getMessage(), e);
+      }
+    }
+  }
+
+  private static String keysName(Region region) {
+    return region + ".keys";
   }
 
   public Directory directory() {
@@ -227,8 +253,7 @@ public final class ChildProcessCluster implements AutoCloseable {
     Path dir = Files.createDirectories(config.dir().resolve(node.id().name()));
     Path file = dir.resolve("node.yaml");
     Address http = new Address(node.client().host(), node.client().port() + 3);
-    YamlFile.write(
-        file,
+    NodeFile settings =
         NodeFile.fixed(
                 node.id(),
                 regionOf(node.id()).region(),
@@ -236,7 +261,13 @@ public final class ChildProcessCluster implements AutoCloseable {
                 "../cluster.yaml",
                 commandLine.engine(),
                 new NodeFile.Http(http))
-            .with(certificates.map(localCertificates -> localCertificates.part(node.id().name()))));
+            .with(certificates.map(localCertificates -> localCertificates.part(node.id().name())));
+    String keys = keysName(regionOf(node.id()).region());
+    YamlFile.write(
+        file,
+        Files.exists(config.dir().resolve(keys))
+            ? settings.with(new EncryptionPart(null, null, "../" + keys, null))
+            : settings);
     running.put(
         node.id(),
         NodeProcess.launch(

@@ -254,6 +254,33 @@ public final class ControlledCluster implements AutoCloseable {
     inParallel(stops(region, ZoneNode::kill));
   }
 
+  /** Stops one node as a crash would. */
+  public synchronized void kill(NodeId node) {
+    stop(node, ZoneNode::kill);
+  }
+
+  /** Shuts one node down cleanly. */
+  public synchronized void stop(NodeId node) {
+    stop(node, ZoneNode::close);
+  }
+
+  /** Starts a stopped node again. */
+  public synchronized void start(Region region, NodeId node)
+      throws IOException, InterruptedException, RefusedException {
+    stop(node); // A start that failed leaves its membership.
+    startNode(region, Objects.requireNonNull(plan.region(region).orElseThrow().nodes().get(node)));
+  }
+
+  /** Returns a node, if it runs. */
+  public Optional<ZoneNode> node(NodeId id) {
+    return Optional.ofNullable(nodes.get(id));
+  }
+
+  private void stop(NodeId node, Consumer<ZoneNode> stop) {
+    Optional.ofNullable(memberships.remove(node)).ifPresent(ClusterMembership::close);
+    Optional.ofNullable(nodes.remove(node)).ifPresent(stop);
+  }
+
   @Override
   public synchronized void close() {
     List<Task> stops = new ArrayList<>();
@@ -270,11 +297,7 @@ public final class ControlledCluster implements AutoCloseable {
   private List<Task> stops(Region region, Consumer<ZoneNode> stop) {
     List<Task> stops = new ArrayList<>();
     for (NodeEntry node : nodesOf(region)) {
-      stops.add(
-          () -> {
-            Optional.ofNullable(memberships.remove(node.id())).ifPresent(ClusterMembership::close);
-            Optional.ofNullable(nodes.remove(node.id())).ifPresent(stop);
-          });
+      stops.add(() -> stop(node.id(), stop));
     }
     stops.add(
         () -> Optional.ofNullable(controllers.remove(region)).ifPresent(RegionController::close));

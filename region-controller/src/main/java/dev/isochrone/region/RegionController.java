@@ -33,6 +33,7 @@ import dev.isochrone.region.grpc.DirectoriesService;
 import dev.isochrone.region.grpc.FencingService;
 import dev.isochrone.region.grpc.GrpcDepartureCalls;
 import dev.isochrone.region.grpc.HomeDirectoryService;
+import dev.isochrone.region.grpc.KeyDirectoryService;
 import dev.isochrone.region.grpc.NodeCopyReader;
 import dev.isochrone.region.grpc.SubjectDirectoryService;
 import dev.isochrone.region.metrics.ControllerMetrics;
@@ -186,6 +187,7 @@ public final class RegionController implements AutoCloseable {
                       failovers, config.voters().stream().map(ControllerEntry::internal).toList()),
                   new AccessDirectoryService(controlPlane),
                   new SubjectDirectoryService(controlPlane),
+                  new KeyDirectoryService(controlPlane),
                   load.service(),
                   monitoring.servers()));
       cleanup.add(server);

@@ -9,9 +9,11 @@ import dev.isochrone.placement.RegionEntry;
 import dev.isochrone.server.directory.ControllerClient;
 import dev.isochrone.server.directory.ControllerHealthMonitor;
 import dev.isochrone.server.directory.FetchedDirectory;
+import dev.isochrone.server.encryption.EncryptionConfig;
 import dev.isochrone.zone.disk.DataDirectory;
 import dev.isochrone.zone.disk.DiskWatermarks;
 import dev.isochrone.zone.disk.OutboxLimits;
+import dev.isochrone.zone.encryption.NodeKeys;
 import dev.isochrone.zone.gateway.HomeFence;
 import dev.isochrone.zone.grpc.LogReporter;
 import java.io.IOException;
@@ -76,6 +78,19 @@ public record NodeContext(
   /** Calls the region's controllers; empty if the cluster has none. */
   Optional<ControllerClient> controllerClient() {
     return controllers.map(ControllerAccess::client);
+  }
+
+  /** Unwraps the region's keys. Blocks. */
+  NodeKeys openKeys(EncryptionConfig config) throws IOException {
+    if (controllers.isEmpty()) {
+      return NodeKeys.fixed(data, config);
+    }
+    ControllerAccess access = controllers.get();
+    return NodeKeys.follow(
+        data,
+        config,
+        () -> access.newestCopy().get().flatMap(FetchedDirectory::keys),
+        access.onChange());
   }
 
   HomeFence fence() {

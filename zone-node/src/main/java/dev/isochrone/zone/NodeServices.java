@@ -27,6 +27,7 @@ import dev.isochrone.wire.grpc.Channels;
 import dev.isochrone.wire.tls.Credentials;
 import dev.isochrone.zone.clocks.RemoteClockProber;
 import dev.isochrone.zone.comparison.ComparisonRounds;
+import dev.isochrone.zone.encryption.NodeKeys;
 import dev.isochrone.zone.gateway.ClusterView;
 import dev.isochrone.zone.gateway.ConflictSettler;
 import dev.isochrone.zone.gateway.ConflictView;
@@ -41,12 +42,15 @@ import dev.isochrone.zone.grpc.ConflictsService;
 import dev.isochrone.zone.grpc.DataService;
 import dev.isochrone.zone.grpc.DeparturesService;
 import dev.isochrone.zone.grpc.DirectoryCopyService;
+import dev.isochrone.zone.grpc.EncryptionService;
 import dev.isochrone.zone.grpc.FailoversService;
 import dev.isochrone.zone.grpc.FollowingService;
 import dev.isochrone.zone.grpc.ForwardingService;
 import dev.isochrone.zone.grpc.GroupMembers;
+import dev.isochrone.zone.grpc.GrpcKeyServers;
 import dev.isochrone.zone.grpc.GrpcRequestForwarder;
 import dev.isochrone.zone.grpc.HomesService;
+import dev.isochrone.zone.grpc.KeyHoldersService;
 import dev.isochrone.zone.grpc.LeadersService;
 import dev.isochrone.zone.grpc.LinksService;
 import dev.isochrone.zone.grpc.MemberRegistryService;
@@ -100,7 +104,8 @@ record NodeServices(
       RatisNode ratis,
       Optional<Credentials> tls,
       RemoteClockProber clockProber,
-      NodeStats stats) {}
+      NodeStats stats,
+      NodeKeys keys) {}
 
   /** Parameters of {@link NodeServices#listen}. */
   record Params(
@@ -294,6 +299,7 @@ record NodeServices(
                 new TrafficServices.ForControllers(params.region().region(), gateway, replicas),
                 new LeadersService(
                     new LeaderTransferHandler(localNode(params, SubjectKeys.NONE), replicas)),
+                new KeyHoldersService(cluster, self, resources.keys()),
                 comparisons.forNodes(),
                 lasting.replication(),
                 lasting.idle().forNodes(),
@@ -366,9 +372,22 @@ record NodeServices(
             diagnostics,
             new AuditService(audit),
             SubjectServices.service(params, subjects),
+            encryptionService(params, resources, localNode),
             comparisons.forClients(),
             new LinksService(
                 new LinkPauseHandler(localNode, gateway, replicas, replicas::applyPauses))));
+  }
+
+  private static EncryptionService encryptionService(
+      Params params, NodeResources resources, LocalNode localNode) {
+    NodeContext node = params.nodeContext();
+    return new EncryptionService(
+        resources.keys(),
+        new GrpcKeyServers(
+            node.directory().get().cluster().id(),
+            localNode::region,
+            resources.channels(),
+            node.controllerClient()));
   }
 
   private static SlowRequestLog slowRequestLog(Params params, Gateway.Clocks clocks) {

@@ -106,7 +106,8 @@ final class PartitionLogs {
             this::server,
             context.channels(),
             (position, content) ->
-                new FetchedStates(directory).save(position, arrival.measure(content)));
+                new FetchedStates(directory, context.node().replicaContext().keys())
+                    .save(position, arrival.measure(content)));
     StateTransfer states =
         member -> {
           try {

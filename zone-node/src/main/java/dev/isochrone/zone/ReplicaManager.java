@@ -247,6 +247,10 @@ final class ReplicaManager implements Gateway.Replicas {
             });
   }
 
+  ReplicaStores stores() {
+    return stores;
+  }
+
   /** The logs of this node's replicas. */
   PartitionLogs logs() {
     return logs;
@@ -444,7 +448,13 @@ final class ReplicaManager implements Gateway.Replicas {
   /** The replicas for the watchdog to monitor. */
   List<Watchdog.Target> watchdogTargets() {
     RegionEntry region = region();
+    boolean lacksKey = context.replicaContext().keys().isAwaited();
     return openReplicas.entrySet().stream()
+        // A restart brings a follower no key. A leader without it must make way, though.
+        .filter(
+            open ->
+                !lacksKey
+                    || open.getValue().replica().status().role() instanceof MemberStatus.Leader)
         // The others stop a member that has left its group.
         .filter(
             open ->

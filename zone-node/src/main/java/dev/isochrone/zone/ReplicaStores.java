@@ -1,16 +1,26 @@
 package dev.isochrone.zone;
 
 import dev.isochrone.consensus.StateSource;
+import dev.isochrone.consensus.ratis.LogRewrite;
+import dev.isochrone.consensus.shared.SharedEntryCodec;
+import dev.isochrone.model.bytes.FormatException;
+import dev.isochrone.server.encryption.DataKey;
+import dev.isochrone.server.encryption.Keyring;
+import dev.isochrone.zone.partition.LogEntryCodec;
 import dev.isochrone.zone.store.PartitionStore;
 import dev.isochrone.zone.store.checkpoint.BootId;
 import dev.isochrone.zone.store.checkpoint.CheckpointManager;
 import dev.isochrone.zone.store.checkpoint.FileOperations;
 import dev.isochrone.zone.store.checkpoint.ReplicaFiles;
+import dev.isochrone.zone.store.checkpoint.StoreRewrite;
+import dev.isochrone.zone.store.kv.EncryptedEngine;
 import dev.isochrone.zone.store.record.PartitionMetadata;
 import dev.isochrone.zone.store.transfer.FetchedStates;
 import dev.isochrone.zone.store.xodus.XodusEngines;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Optional;
 
@@ -23,7 +33,7 @@ record ReplicaStores(ReplicaManager.Context context) {
   PartitionStore open(int partition, Path replicaDirectory) throws IOException {
     PartitionStore store = openStore(partition, replicaDirectory);
     Optional<StateSource> interrupted =
-        new FetchedStates(replicaDirectory).findPending(store.checkpointed());
+        new FetchedStates(replicaDirectory, keys()).findPending(store.checkpointed());
     if (interrupted.isEmpty()) {
       return store;
     }
@@ -37,13 +47,44 @@ record ReplicaStores(ReplicaManager.Context context) {
     return openStore(partition, replicaDirectory);
   }
 
+  /** Encrypts all stores and logs with the primary key. No replica may be open. */
+  void rewrite() throws IOException {
+    DataKey key = keys().primary().orElseThrow();
+    for (int partition : context.data().partitions()) {
+      Path directory = context.data().partition(partition);
+      open(partition, directory).close(); // Installs or deletes fetched states.
+      StoreRewrite.run(files(directory), BootId.ofThisMachine());
+    }
+    LogRewrite.run(
+        context.data().raft(), entry -> SharedEntryCodec.map(entry, own -> encrypt(own, key)));
+  }
+
+  private byte[] encrypt(ByteBuffer entry, DataKey key) {
+    try {
+      return LogEntryCodec.encrypt(LogEntryCodec.decrypt(entry, keys()), key);
+    } catch (FormatException e) {
+      throw new UncheckedIOException(new IOException("could not decrypt a log entry", e));
+    }
+  }
+
+  private Keyring keys() {
+    return context.replicaContext().keys();
+  }
+
+  private ReplicaFiles files(Path replicaDirectory) {
+    ZoneNodeConfig.EngineConfig engine = context.config().engine();
+    return new ReplicaFiles(
+        replicaDirectory,
+        FileOperations.ofThisMachine(),
+        new EncryptedEngine.Opener(
+            new XodusEngines(engine.cacheBytes(), engine.allowRamDisk()), keys()));
+  }
+
   private PartitionStore openStore(int partition, Path replicaDirectory) throws IOException {
     ZoneNodeConfig config = context.config();
-    XodusEngines engines =
-        new XodusEngines(config.engine().cacheBytes(), config.engine().allowRamDisk());
     CheckpointManager checkpoints =
         CheckpointManager.open(
-            new ReplicaFiles(replicaDirectory, FileOperations.ofThisMachine(), engines),
+            files(replicaDirectory),
             new CheckpointManager.Config(
                 config.store().checkpointEveryBytes(), BootId.ofThisMachine()),
             context.onFailure());

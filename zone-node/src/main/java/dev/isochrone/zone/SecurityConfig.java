@@ -2,6 +2,7 @@ package dev.isochrone.zone;
 
 import dev.isochrone.server.access.OidcConfig;
 import dev.isochrone.server.audit.AuditConfig;
+import dev.isochrone.server.encryption.EncryptionConfig;
 import java.util.Optional;
 
 /**
@@ -9,7 +10,13 @@ import java.util.Optional;
  *
  * @param oidc the OpenID provider whose tokens the node accepts
  */
-public record SecurityConfig(Optional<OidcConfig> oidc, AuditConfig audit) {
+public record SecurityConfig(
+    Optional<OidcConfig> oidc, AuditConfig audit, EncryptionConfig encryption) {
   public static final SecurityConfig DEFAULT =
-      new SecurityConfig(Optional.empty(), AuditConfig.DEFAULT);
+      new SecurityConfig(Optional.empty(), AuditConfig.DEFAULT, EncryptionConfig.DEFAULT);
+
+  /** The same with other settings for encryption. */
+  public SecurityConfig with(EncryptionConfig encryption) {
+    return new SecurityConfig(oidc, audit, encryption);
+  }
 }

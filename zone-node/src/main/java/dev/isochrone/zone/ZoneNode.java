@@ -35,6 +35,7 @@ import dev.isochrone.zone.disk.DiskSpace;
 import dev.isochrone.zone.disk.DiskUsageMonitor;
 import dev.isochrone.zone.disk.RestartLimitException;
 import dev.isochrone.zone.disk.WatchdogExits;
+import dev.isochrone.zone.encryption.NodeKeys;
 import dev.isochrone.zone.gateway.Gateway;
 import dev.isochrone.zone.grpc.GrpcRemoteClocks;
 import dev.isochrone.zone.grpc.MoveCalls;
@@ -149,17 +150,13 @@ public final class ZoneNode implements AutoCloseable {
       HybridClock clock = resources.clockBound().clock();
       ResponseBatch responseBatch = new ResponseBatch();
       PartitionReplica.Context replicaContext =
-          new PartitionReplica.Context(clock, clocks.ticker(), responseBatch);
+          new PartitionReplica.Context(
+              clock, clocks.ticker(), responseBatch, resources.keys().keyring());
       ReplicaManager replicas =
           createReplicaManager(config, nodeContext, resources, replicaContext, onFailure);
       cleanup.add(replicas::close);
-      replicas.disk().check();
-      for (PartitionEntry partition : region.layout().partitions()) {
-        boolean isFirst = partition.id() == partition.log();
-        if (isFirst && region.hosts(partition.log()).contains(config.node())) {
-          replicas.open(partition.log());
-        }
-      }
+      cleanup.add(resources.keys()); // Closed first: a replica may be waiting for a key.
+      openReplicas(config, region, replicas, resources.keys());
       data.noteLogs();
       Watchdog watchdog =
           Watchdog.start(
@@ -197,6 +194,21 @@ public final class ZoneNode implements AutoCloseable {
       services.servers().forEach(RpcServer::announceServing);
       cleanup.release();
       return node;
+    }
+  }
+
+  private static void openReplicas(
+      ZoneNodeConfig config, RegionEntry region, ReplicaManager replicas, NodeKeys keys)
+      throws IOException {
+    if (config.security().encryption().rewritesAtStart()) {
+      keys.rewriteIfOld(replicas.stores()::rewrite);
+    }
+    replicas.disk().check();
+    for (PartitionEntry partition : region.layout().partitions()) {
+      boolean isFirst = partition.id() == partition.log();
+      if (isFirst && region.hosts(partition.log()).contains(config.node())) {
+        replicas.open(partition.log());
+      }
     }
   }
 
@@ -297,6 +309,7 @@ public final class ZoneNode implements AutoCloseable {
     watchdog.close(); // First, so that it does not report the replicas stopped below.
     mover.ifPresent(LogMover::close);
     services.close();
+    resources.keys().close();
     replicas.close();
     closeResources();
     try {
@@ -317,6 +330,7 @@ public final class ZoneNode implements AutoCloseable {
     mover.ifPresent(LogMover::close);
     services.servers().forEach(RpcServer::cancelAll);
     services.closeReaders(); // Engines can't close while there are snapshots.
+    resources.keys().close();
     replicas.kill();
     services.subjects().close();
     services.audit().kill();
@@ -402,6 +416,8 @@ public final class ZoneNode implements AutoCloseable {
   private static NodeServices.NodeResources openResources(
       ZoneNodeConfig config, NodeContext nodeContext, Clocks clocks, CloseOnFailure cleanup)
       throws IOException {
+    NodeKeys keys = nodeContext.openKeys(config.security().encryption());
+    cleanup.add(keys);
     SteadyClock steadyClock =
         new SteadyClock(clocks.physical(), clocks.ticker(), config.offsetMax());
     ClockBound bound =
@@ -436,7 +452,8 @@ public final class ZoneNode implements AutoCloseable {
         ratis,
         tls,
         clockProber(config, nodeContext, steadyClock, clocks.ticker(), channels),
-        NodeStats.of(clocks.ticker()));
+        NodeStats.of(clocks.ticker()),
+        keys);
   }
 
   private static RemoteClockProber clockProber(

@@ -24,6 +24,7 @@ import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.request.Consistency;
 import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.NodeEntry;
+import dev.isochrone.server.encryption.Keyring;
 import dev.isochrone.zone.ZoneNodeConfig;
 import dev.isochrone.zone.store.StoreConfig;
 import dev.isochrone.zone.store.record.PartitionMetadata;
@@ -169,7 +170,8 @@ class LongOutageTest {
     Path replica = dir.resolve(follower.name()).resolve("partition-0");
     try (StateSource state = cluster.replica(cluster.leader(EU_WEST)).export();
         InputStream content = state.open();
-        StateSource saved = new FetchedStates(replica).save(state.position(), content)) {
+        StateSource saved =
+            new FetchedStates(replica, Keyring.of()).save(state.position(), content)) {
       assertThat(saved.position()).isEqualTo(state.position());
     }
 

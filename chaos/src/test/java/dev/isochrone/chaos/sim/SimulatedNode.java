@@ -6,6 +6,7 @@ import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.hlc.HybridClock;
 import dev.isochrone.model.Endpoint;
 import dev.isochrone.model.NodeId;
+import dev.isochrone.server.encryption.Keyring;
 import dev.isochrone.zone.partition.PartitionReplica;
 import dev.isochrone.zone.partition.ResponseBatch;
 import java.io.IOException;
@@ -92,7 +93,8 @@ final class SimulatedNode {
     bound = openBound();
     responseBatch = new ResponseBatch();
     PartitionReplica.Context clocks =
-        new PartitionReplica.Context(bound.clock(), cluster.scheduler()::nanos, responseBatch);
+        new PartitionReplica.Context(
+            bound.clock(), cluster.scheduler()::nanos, responseBatch, Keyring.of());
     replicas.forEach(simulatedReplica -> simulatedReplica.open(clocks));
     region.sharedLog().ifPresent(log -> log.start(id));
     repeat(TICK_MILLIS, current, () -> replicas.forEach(SimulatedReplica::tick));

@@ -39,9 +39,13 @@ public final class BenchCluster implements AutoCloseable {
    *
    * @param dir directory for their data; empty for a temporary one, which {@link #close} removes
    */
-  static BenchCluster start(Optional<Path> dir, int partitions, List<String> jvmOptions)
+  static BenchCluster start(
+      Optional<Path> dir, int partitions, List<String> jvmOptions, boolean isEncrypted)
       throws IOException, InterruptedException {
     Path data = dir.isPresent() ? dir.get() : Files.createTempDirectory("isochrone-bench-");
+    if (isEncrypted) {
+      ChildProcessCluster.createKeys(data, BenchTable.HOME);
+    }
     ChildProcessCluster processes =
         ChildProcessCluster.start(
             BenchTable.cluster(data, partitions),

@@ -45,7 +45,14 @@ import picocli.CommandLine.Spec;
     })
 public final class BenchCommand implements Callable<Integer> {
   private static final Set<String> QUICK_OPTIONS =
-      Set.of("--quick", "--baseline", "--local-processes", "--dir", "--node-jvm", "--output");
+      Set.of(
+          "--quick",
+          "--baseline",
+          "--local-processes",
+          "--dir",
+          "--node-jvm",
+          "--encrypt",
+          "--output");
 
   @Mixin private EndpointOptions endpoints = new EndpointOptions();
 
@@ -86,6 +93,11 @@ public final class BenchCommand implements Callable<Integer> {
           "With --local-processes: an additional JVM option for each node; {node} is replaced"
               + " by the node's name. Can be repeated.")
   private List<String> nodeJvm = List.of();
+
+  @Option(
+      names = "--encrypt",
+      description = "With --local-processes or --quick: encrypt the nodes' disks.")
+  private boolean encrypt;
 
   @Option(
       names = "--partitions",
@@ -246,6 +258,8 @@ public final class BenchCommand implements Callable<Integer> {
       return measureQuickly();
     } else if (baseline.isPresent()) {
       throw new InputException("--baseline is for --quick; add that option");
+    } else if (encrypt && !localProcesses) {
+      throw new InputException("--encrypt is for --local-processes; add that option");
     }
     if (partitions < 1 || partitions > LayoutPlanner.PARTITIONS_MAX) {
       throw new InputException(
@@ -275,7 +289,7 @@ public final class BenchCommand implements Callable<Integer> {
               + " measures puts at a fixed rate: set --rate, and omit --workload");
     }
     if (localProcesses) {
-      try (BenchCluster cluster = BenchCluster.start(dir, partitions, nodeJvm)) {
+      try (BenchCluster cluster = BenchCluster.start(dir, partitions, nodeJvm, encrypt)) {
         measure(plan, requestOptions, cluster.client());
       }
     } else {
@@ -291,7 +305,7 @@ public final class BenchCommand implements Callable<Integer> {
       }
     }
     Baseline earlier = baseline.isPresent() ? Baseline.read(baseline.get()) : Baseline.stored();
-    try (BenchCluster cluster = BenchCluster.start(dir, /* partitions= */ 1, nodeJvm)) {
+    try (BenchCluster cluster = BenchCluster.start(dir, /* partitions= */ 1, nodeJvm, encrypt)) {
       output.print(QuickBench.toOutput(QuickBench.run(cluster.client()), earlier));
     }
     return ExitCode.DONE.number();

@@ -64,7 +64,8 @@ public final class TrainCommand implements Callable<Integer> {
       trainServers();
     } else {
       try (BenchCluster cluster =
-          BenchCluster.start(Optional.of(dir), /* partitions= */ 1, List.of())) {
+          BenchCluster.start(
+              Optional.of(dir), /* partitions= */ 1, List.of(), /* isEncrypted= */ false)) {
         runAll(SHORT_COMMANDS, cluster.client().endpoints().get(0).toString());
       }
     }

@@ -5,6 +5,9 @@ import dev.isochrone.cli.ExitCode;
 import dev.isochrone.cli.InputException;
 import dev.isochrone.cli.OutputOptions;
 import dev.isochrone.cli.TableColumns;
+import dev.isochrone.server.config.EnvironmentOverrides;
+import dev.isochrone.server.encryption.EncryptionConfig;
+import dev.isochrone.zone.config.NodeFile;
 import dev.isochrone.zone.disk.DataDirectory;
 import dev.isochrone.zone.offline.LoggedEntry;
 import dev.isochrone.zone.offline.OfflineReplica;
@@ -74,6 +77,13 @@ final class OfflineLogCommand implements Callable<Integer> {
       description = "Maximum number of entries (default: ${DEFAULT-VALUE}).")
   private int limit;
 
+  @Option(
+      names = "--config",
+      paramLabel = "FILE",
+      description =
+          "The node's configuration, if its settings are needed to unwrap the disk's keys.")
+  private @Nullable Path config;
+
   @Mixin private OutputOptions output = new OutputOptions();
 
   @Override
@@ -81,7 +91,15 @@ final class OfflineLogCommand implements Callable<Integer> {
     if (limit < 1) {
       throw new InputException("--limit " + limit + ": must be at least 1");
     }
-    OfflineReplica replica = selectReplica(OfflineReplica.of(DataDirectory.openOffline(dir)));
+    EncryptionConfig encryption =
+        config == null
+            ? EncryptionConfig.DEFAULT
+            : NodeFile.read(config, EnvironmentOverrides.of(System.getenv()))
+                .config()
+                .security()
+                .encryption();
+    OfflineReplica replica =
+        selectReplica(OfflineReplica.of(DataDirectory.openOffline(dir), encryption));
     try {
       print(replica, replica.log(from).limit(limit + 1L).toList());
     } catch (UncheckedIOException e) {

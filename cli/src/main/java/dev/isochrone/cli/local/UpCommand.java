@@ -3,6 +3,7 @@ package dev.isochrone.cli.local;
 import dev.isochrone.cli.ExitCode;
 import dev.isochrone.cli.InputException;
 import dev.isochrone.cli.OutputOptions;
+import dev.isochrone.client.IsochroneClient;
 import dev.isochrone.local.deployment.FreeLoopbackRange;
 import dev.isochrone.local.deployment.LocalDeployment;
 import dev.isochrone.local.deployment.LocalDeploymentFile;
@@ -10,13 +11,18 @@ import dev.isochrone.local.deployment.LocalDeploymentFile.NodePart;
 import dev.isochrone.local.proxy.ToxiproxyProgram;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.Zone;
+import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.server.encryption.WrappingKeyUri;
+import dev.isochrone.server.encryption.WrappingKeys;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
@@ -78,6 +84,11 @@ final class UpCommand implements Callable<Integer> {
   private boolean tls;
 
   @Option(
+      names = "--encrypt",
+      description = "Encrypt the disks from now on; the wrapping key is DIR/wrapping.key.")
+  private boolean encrypt;
+
+  @Option(
       names = "--proxies",
       description =
           "Put a Toxiproxy proxy between the servers of a new cluster, so that drills can cut"
@@ -115,6 +126,9 @@ final class UpCommand implements Callable<Integer> {
           err.println("waiting for " + waitedFor);
           err.flush();
         });
+    if (encrypt) {
+      enableEncryption(deployment);
+    }
     boolean all = ServerTable.print(deployment, output);
     Path environment = EnvironmentFile.write(localClusterOption.dir(), deployment);
     err.println("\nNext:");
@@ -124,6 +138,20 @@ final class UpCommand implements Callable<Integer> {
             + "   # tells commands where the cluster is");
     err.println("  isochrone status");
     return (all ? ExitCode.DONE : ExitCode.LATER).number();
+  }
+
+  private static void enableEncryption(LocalDeployment deployment)
+      throws IOException, RefusedException {
+    Path file = deployment.directory().resolve("wrapping.key");
+    WrappingKeyUri key =
+        Files.exists(file) ? new WrappingKeyUri.File(file) : WrappingKeys.createFile(file);
+    try (IsochroneClient client = IsochroneClient.connect(deployment.clientConfig())) {
+      for (Region region : client.directory().regions().keySet()) {
+        if (client.encryption().status(region).primary() == 0) {
+          var unused = client.encryption().enable(region, key.toString(), Set.of());
+        }
+      }
+    }
   }
 
   private LocalDeployment openExisting() throws IOException, InputException, InterruptedException {

@@ -124,6 +124,21 @@ record LogSegmentReader(Path path, long from, OptionalLong to) {
   }
 
   /**
+   * Like {@link #entries}, but fails for a damaged or incomplete last entry, too. Only a start can
+   * tell whether that may be dropped.
+   */
+  List<LogEntryProto> soundEntries() throws IOException {
+    ReadResult result = read();
+    if (result.error().isPresent()) {
+      throw new IOException(
+          path + " has a damaged entry; start the node once without rewriting, and stop it cleanly",
+          result.error().get());
+    }
+    checkComplete(result.entries());
+    return result.entries();
+  }
+
+  /**
    * Removes an incomplete entry at the end, whose write was interrupted by the end of the process
    * or machine. Ratis would take the preallocated zeros for a part of the entry, consider it
    * damaged and reject the log. Removing it is safe, because an entry is acknowledged only when it

@@ -20,7 +20,7 @@ import java.util.stream.Stream;
  * that it does not need.
  */
 final class LogShelf {
-  private static final String PREFIX = "shelved_";
+  static final String PREFIX = "shelved_";
 
   /** Deleting a segment takes milliseconds. */
   private static final int DELETIONS_AT_ONCE_MAX = 8;

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.TreeSet;
+import java.util.function.Function;
 
 /**
  * Encodes the entries of a shared log: docs/formats.md, section 8.1. An entry has one section for
@@ -85,6 +86,24 @@ public final class SharedEntryCodec {
       numbers.add(Short.toUnsignedInt(in.getShort()));
     }
     return Optional.of(new Leaving(log, numbers));
+  }
+
+  /** Replaces the entry of each state machine in an entry of any log, shared or not. */
+  public static byte[] map(ByteBuffer entry, Function<ByteBuffer, byte[]> replacement) {
+    if (!isShared(entry)) {
+      return replacement.apply(entry);
+    }
+    List<Section> sections = new ArrayList<>();
+    int size = HEADER_BYTES;
+    for (Section section : decode(entry)) {
+      ByteBuffer bytes =
+          section.isEntry() ? ByteBuffer.wrap(replacement.apply(section.bytes())) : section.bytes();
+      sections.add(new Section(section.number(), bytes));
+      size += SECTION_HEADER_BYTES + bytes.remaining();
+    }
+    byte[] mapped = new byte[size];
+    encode(sections, mapped);
+    return mapped;
   }
 
   /** Whether the entry belongs to a shared log. */

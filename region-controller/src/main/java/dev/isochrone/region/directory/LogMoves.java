@@ -159,6 +159,7 @@ final class LogMoves {
         logs,
         moves,
         state.leaving(),
-        state.former());
+        state.former(),
+        state.keys());
   }
 }

@@ -99,7 +99,8 @@ public final class PartitionMerges {
         state.logs(),
         PartitionSplits.inPlace(version, target, id),
         state.leaving(),
-        state.former());
+        state.former(),
+        state.keys());
   }
 
   /** Ascending, with adjacent ranges joined. */

@@ -3,6 +3,7 @@ package dev.isochrone.region.directory;
 import dev.isochrone.consensus.LogPosition;
 import dev.isochrone.model.NodeId;
 import dev.isochrone.placement.PartitionEntry;
+import dev.isochrone.server.encryption.RegionKeys;
 import java.util.Collections;
 import java.util.List;
 import java.util.SortedMap;
@@ -115,4 +116,10 @@ public sealed interface RegionDirectoryCommand {
    * @param copy the newest one that a node has
    */
   record Restore(RegionDirectoryState copy) implements RegionDirectoryCommand {}
+
+  /**
+   * Replaces the region's keys. Refused unless they follow the present ones. Controllers of the
+   * first release can't read this command.
+   */
+  record SetKeys(RegionKeys keys) implements RegionDirectoryCommand {}
 }

@@ -10,6 +10,7 @@ import dev.isochrone.placement.Move;
 import dev.isochrone.placement.NodeEntry;
 import dev.isochrone.placement.PartitionEntry;
 import dev.isochrone.placement.RegionEntry;
+import dev.isochrone.server.encryption.RegionKeys;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
@@ -35,6 +36,7 @@ import java.util.stream.Collectors;
  * @param leaving the nodes that shall store nothing, because an operator takes them away
  * @param former the removed nodes. Another disk must never get such a name, because a paused leader
  *     may still count its votes as those of the former node
+ * @param keys the wrapped keys that encrypt the nodes' disks
  */
 public record RegionDirectoryState(
     long version,
@@ -44,7 +46,8 @@ public record RegionDirectoryState(
     SortedMap<NodeId, SortedMap<Integer, LogPosition>> logs,
     SortedMap<Integer, Move> moves,
     SortedSet<NodeId> leaving,
-    SortedMap<NodeId, InstanceId> former) {
+    SortedMap<NodeId, InstanceId> former,
+    Optional<RegionKeys> keys) {
 
   /** The state before the first command. */
   public static final RegionDirectoryState EMPTY =
@@ -56,7 +59,8 @@ public record RegionDirectoryState(
           new TreeMap<>(),
           new TreeMap<>(),
           new TreeSet<>(),
-          new TreeMap<>());
+          new TreeMap<>(),
+          Optional.empty());
 
   public RegionDirectoryState {
     nodes = Collections.unmodifiableSortedMap(new TreeMap<>(nodes));
@@ -98,8 +102,29 @@ public record RegionDirectoryState(
       return remove(remove.node());
     } else if (command instanceof RegionDirectoryCommand.SetLeaving set) {
       return CommandResult.done(setLeaving(set.node(), set.isLeaving()));
+    } else if (command instanceof RegionDirectoryCommand.SetKeys set) {
+      return setKeys(set.keys());
     }
     throw new AssertionError(command);
+  }
+
+  private CommandResult<RegionDirectoryState> setKeys(RegionKeys next) {
+    if (keys.equals(Optional.of(next))) {
+      return CommandResult.done(this);
+    }
+    return next.follows(keys)
+        ? CommandResult.done(
+            new RegionDirectoryState(
+                version + 1,
+                binding,
+                nodes,
+                layout,
+                logs,
+                moves,
+                leaving,
+                former,
+                Optional.of(next)))
+        : refused(RefusalCode.NOT_READY, "the region's keys have changed meanwhile; try again");
   }
 
   /** A copy with a version that no node has yet, although one may be missing now. */
@@ -112,7 +137,8 @@ public record RegionDirectoryState(
         logs,
         moves,
         leaving,
-        former);
+        former,
+        keys);
   }
 
   /** The region with Raft endpoints, for its own nodes; empty before its partitions are placed. */
@@ -146,7 +172,7 @@ public record RegionDirectoryState(
     if (binding.isEmpty()) {
       return CommandResult.done(
           new RegionDirectoryState(
-              1, Optional.of(requested), nodes, layout, logs, moves, leaving, former));
+              1, Optional.of(requested), nodes, layout, logs, moves, leaving, former, keys));
     }
     return binding.get().equals(requested)
         ? CommandResult.done(this)
@@ -201,7 +227,8 @@ public record RegionDirectoryState(
     SortedMap<NodeId, InstanceId> absent = new TreeMap<>(former);
     absent.remove(id);
     return CommandResult.done(
-        new RegionDirectoryState(version + 1, binding, next, layout, logs, moves, leaving, absent));
+        new RegionDirectoryState(
+            version + 1, binding, next, layout, logs, moves, leaving, absent, keys));
   }
 
   /** The disk that this name belongs to for good; empty if the name is free. */
@@ -236,7 +263,7 @@ public record RegionDirectoryState(
     staying.remove(node);
     return CommandResult.done(
         new RegionDirectoryState(
-            version + 1, binding, left, layout, known, moves, staying, absent));
+            version + 1, binding, left, layout, known, moves, staying, absent, keys));
   }
 
   private RegionDirectoryState setLeaving(NodeId node, boolean isLeaving) {
@@ -245,7 +272,8 @@ public record RegionDirectoryState(
     }
     SortedSet<NodeId> next = new TreeSet<>(leaving);
     boolean unused = isLeaving ? next.add(node) : next.remove(node);
-    return new RegionDirectoryState(version + 1, binding, nodes, layout, logs, moves, next, former);
+    return new RegionDirectoryState(
+        version + 1, binding, nodes, layout, logs, moves, next, former, keys);
   }
 
   boolean holdsReplicas(NodeId node) {
@@ -282,7 +310,15 @@ public record RegionDirectoryState(
       Layout placed = new Layout(1, partitions);
       return CommandResult.done(
           new RegionDirectoryState(
-              version + 1, binding, nodes, Optional.of(placed), logs, moves, leaving, former));
+              version + 1,
+              binding,
+              nodes,
+              Optional.of(placed),
+              logs,
+              moves,
+              leaving,
+              former,
+              keys));
     } catch (IllegalArgumentException e) {
       return refused(RefusalCode.INVALID_REQUEST, String.valueOf(e.getMessage()));
     }
@@ -325,7 +361,8 @@ public record RegionDirectoryState(
     }
     return next.equals(logs)
         ? this
-        : new RegionDirectoryState(version, binding, nodes, layout, next, moves, leaving, former);
+        : new RegionDirectoryState(
+            version, binding, nodes, layout, next, moves, leaving, former, keys);
   }
 
   private static LogPosition position(

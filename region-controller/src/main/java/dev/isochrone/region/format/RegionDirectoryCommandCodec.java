@@ -12,6 +12,7 @@ import dev.isochrone.region.directory.InstanceId;
 import dev.isochrone.region.directory.RegionBinding;
 import dev.isochrone.region.directory.RegionDirectoryCommand;
 import dev.isochrone.region.directory.RegisteredNode;
+import dev.isochrone.server.encryption.RegionKeys;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -35,6 +36,7 @@ public final class RegionDirectoryCommandCodec implements Codec<RegionDirectoryC
   private static final int DIVIDE_LOG = 10;
   private static final int SPLIT_PARTITION = 11;
   private static final int MERGE_PARTITION = 12;
+  private static final int SET_KEYS = 13;
 
   /** In the number of a log that moves. */
   private static final int FOR_MERGE = 1 << 30;
@@ -67,6 +69,8 @@ public final class RegionDirectoryCommandCodec implements Codec<RegionDirectoryC
       out.u8(SET_LEAVING).string(set.node().name()).u8(set.isLeaving() ? 1 : 0);
     } else if (command instanceof RegionDirectoryCommand.Restore restore) {
       out.u8(RESTORE).bytes(new RegionStateCodec().encode(restore.copy()));
+    } else if (command instanceof RegionDirectoryCommand.SetKeys set) {
+      out.u8(SET_KEYS).bytes(set.keys().encode());
     } else {
       throw new AssertionError(command);
     }
@@ -105,6 +109,7 @@ public final class RegionDirectoryCommandCodec implements Codec<RegionDirectoryC
       case SET_LEAVING ->
           new RegionDirectoryCommand.SetLeaving(new NodeId(in.string()), CodecSupport.flag(in));
       case RESTORE -> new RegionDirectoryCommand.Restore(new RegionStateCodec().decode(in.bytes()));
+      case SET_KEYS -> new RegionDirectoryCommand.SetKeys(RegionKeys.decode(in.bytes()));
       default ->
           throw new FormatException(
               FormatException.Problem.NEWER_FORMAT, "region command of kind " + kind);

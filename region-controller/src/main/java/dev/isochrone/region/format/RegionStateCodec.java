@@ -8,7 +8,9 @@ import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.region.directory.InstanceId;
 import dev.isochrone.region.directory.RegionDirectoryState;
 import dev.isochrone.region.directory.RegisteredNode;
+import dev.isochrone.server.encryption.RegionKeys;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -29,6 +31,9 @@ public final class RegionStateCodec implements Codec<RegionDirectoryState> {
   /** Format with at least one node that leaves or was removed. */
   private static final int WITH_FORMER = 4;
 
+  /** Format with keys. */
+  private static final int WITH_KEYS = 5;
+
   @Override
   public Bytes encode(RegionDirectoryState state) {
     int format = format(state);
@@ -42,7 +47,7 @@ public final class RegionStateCodec implements Codec<RegionDirectoryState> {
     if (format >= WITH_MOVES) {
       RegionDirectoryCommandCodec.moves(out, state.moves());
     }
-    if (format == WITH_FORMER) {
+    if (format >= WITH_FORMER) {
       RegionDirectoryCommandCodec.nodes(out, state.leaving());
       CodecSupport.list(
           out,
@@ -52,11 +57,14 @@ public final class RegionStateCodec implements Codec<RegionDirectoryState> {
             CodecSupport.id(to, node.getValue().hex());
           });
     }
+    state.keys().ifPresent(keys -> out.bytes(keys.encode()));
     return out.toBytes();
   }
 
   private static int format(RegionDirectoryState state) {
-    if (!state.former().isEmpty() || !state.leaving().isEmpty()) {
+    if (state.keys().isPresent()) {
+      return WITH_KEYS;
+    } else if (!state.former().isEmpty() || !state.leaving().isEmpty()) {
       return WITH_FORMER;
     } else if (!state.moves().isEmpty()) {
       return WITH_MOVES;
@@ -67,7 +75,7 @@ public final class RegionStateCodec implements Codec<RegionDirectoryState> {
   @Override
   public RegionDirectoryState decode(Bytes bytes) throws FormatException {
     int first = bytes.isEmpty() ? PLAIN : bytes.at(0);
-    int format = first >= WITH_LOGS && first <= WITH_FORMER ? first : PLAIN;
+    int format = first >= WITH_LOGS && first <= WITH_KEYS ? first : PLAIN;
     return CodecSupport.decode(bytes, FORM, format, in -> state(in, format));
   }
 
@@ -81,10 +89,11 @@ public final class RegionStateCodec implements Codec<RegionDirectoryState> {
             CodecSupport.optional(in, TopologyCodecs::layout),
             format == PLAIN ? new TreeMap<>() : RegionDirectoryCommandCodec.logs(in),
             format >= WITH_MOVES ? RegionDirectoryCommandCodec.moves(in) : new TreeMap<>(),
-            format == WITH_FORMER
+            format >= WITH_FORMER
                 ? new TreeSet<>(RegionDirectoryCommandCodec.nodes(in))
                 : new TreeSet<>(),
-            format == WITH_FORMER ? former(in) : new TreeMap<>());
+            format >= WITH_FORMER ? former(in) : new TreeMap<>(),
+            format == WITH_KEYS ? Optional.of(RegionKeys.decode(in.bytes())) : Optional.empty());
     if (format != format(state)) {
       throw FormatException.malformed(FORM + " lacks what its format requires");
     }

@@ -223,7 +223,8 @@ public final class DirectoriesWire {
                 view.regionVersion(),
                 fits ? states : FetchedDirectory.States.NONE,
                 view.global().access(),
-                view.global().subjects()));
+                view.global().subjects(),
+                view.region().keys()));
   }
 
   private static FetchAnswer current(DirectoryView view, Region region) {

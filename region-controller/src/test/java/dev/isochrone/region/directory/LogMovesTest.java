@@ -84,7 +84,8 @@ class LogMovesTest {
             new TreeMap<>(Map.of(B, new TreeMap<>())),
             placed.moves(),
             placed.leaving(),
-            placed.former());
+            placed.former(),
+            Optional.empty());
 
     CommandResult<RegionDirectoryState> result = old.apply(new StartMove(0, List.of(B, C, D)));
 

@@ -5,6 +5,8 @@ import dev.isochrone.model.access.AccessPolicy;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.subject.Subjects;
 import dev.isochrone.placement.Directory;
+import dev.isochrone.server.encryption.RegionKeys;
+import java.util.Optional;
 
 /**
  * A cluster directory as a controller returned it, with its two versions.
@@ -14,6 +16,7 @@ import dev.isochrone.placement.Directory;
  * @param regionVersion version of the region directory it is based on
  * @param states both directories as controllers store them, which can restore them
  * @param access the users, roles and grants; only servers get them
+ * @param keys the region's wrapped keys; empty if it has none
  */
 public record FetchedDirectory(
     Directory directory,
@@ -22,7 +25,8 @@ public record FetchedDirectory(
     long regionVersion,
     States states,
     AccessPolicy access,
-    Subjects subjects) {
+    Subjects subjects,
+    Optional<RegionKeys> keys) {
   /** Encoded directories; empty in copies from the first release, and if they are very large. */
   public record States(Bytes global, Bytes region) {
     public static final States NONE = new States(Bytes.EMPTY, Bytes.EMPTY);
@@ -45,7 +49,8 @@ public record FetchedDirectory(
         regionVersion,
         States.NONE,
         AccessPolicy.NONE,
-        Subjects.NONE);
+        Subjects.NONE,
+        Optional.empty());
   }
 
   /**

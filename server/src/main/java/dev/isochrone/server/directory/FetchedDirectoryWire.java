@@ -11,6 +11,7 @@ import dev.isochrone.model.access.AccessPolicy;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.model.refusal.Outcome;
+import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.subject.SubjectCodec;
@@ -19,6 +20,7 @@ import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.Move;
 import dev.isochrone.placement.NodeEntry;
 import dev.isochrone.placement.RegionEntry;
+import dev.isochrone.server.encryption.RegionKeys;
 import dev.isochrone.wire.EndpointWire;
 import dev.isochrone.wire.FieldPath;
 import dev.isochrone.wire.cluster.DirectoryWire;
@@ -67,6 +69,7 @@ public final class FetchedDirectoryWire {
                                 .setVersion(move.version())
                                 .addAllTo(move.to().stream().map(NodeId::name).toList())
                                 .addAllHost(move.hosts().stream().map(NodeId::name).toList())));
+    copy.keys().ifPresent(keys -> proto.setRegionKeys(ByteString.copyFrom(keys.encode().shared())));
     return proto.build();
   }
 
@@ -90,6 +93,10 @@ public final class FetchedDirectoryWire {
     Directory directory = DirectoryWire.fromProto(answer.getDirectory()).orThrow();
     AccessPolicy access = access(answer.getAccessPolicy());
     Subjects subjects = subjects(answer.getSubjects());
+    Optional<RegionKeys> keys =
+        answer.getRegionKeys().isEmpty()
+            ? Optional.empty()
+            : Optional.of(keys(answer.getRegionKeys()));
     return FieldPath.of("raft")
         .construct(
             () ->
@@ -102,7 +109,8 @@ public final class FetchedDirectoryWire {
                         Bytes.wrap(answer.getGlobalState().toByteArray()),
                         Bytes.wrap(answer.getRegionState().toByteArray())),
                     access,
-                    subjects));
+                    subjects,
+                    keys));
   }
 
   private static AccessPolicy access(ByteString bytes) throws RefusedException {
@@ -124,6 +132,15 @@ public final class FetchedDirectoryWire {
     } catch (FormatException e) {
       throw FieldPath.of("subjects")
           .refused(RefusalCode.NEWER_FORMAT, String.valueOf(e.getMessage()));
+    }
+  }
+
+  /** Reads keys that a message has in their stored form. */
+  public static RegionKeys keys(ByteString encoded) throws RefusedException {
+    try {
+      return RegionKeys.decode(Bytes.wrap(encoded.toByteArray()));
+    } catch (FormatException e) {
+      throw Refusal.of(RefusalCode.INVALID_REQUEST, "keys: " + e.getMessage()).asException();
     }
   }
 

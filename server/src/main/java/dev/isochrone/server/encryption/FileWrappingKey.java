@@ -1,13 +1,7 @@
 package dev.isochrone.server.encryption;
 
-import com.google.crypto.tink.AccessesPartialKey;
 import com.google.crypto.tink.Aead;
 import com.google.crypto.tink.InsecureSecretKeyAccess;
-import com.google.crypto.tink.KeysetHandle;
-import com.google.crypto.tink.RegistryConfiguration;
-import com.google.crypto.tink.aead.AeadConfig;
-import com.google.crypto.tink.aead.AesGcmKey;
-import com.google.crypto.tink.aead.AesGcmParameters;
 import com.google.crypto.tink.util.SecretBytes;
 import dev.isochrone.server.encryption.WrappingKeyException.Kind;
 import java.io.IOException;
@@ -26,7 +20,6 @@ import java.util.Objects;
 /** A key of AES-256-GCM in a file, as {@code openssl rand -base64 32} writes it. */
 final class FileWrappingKey implements WrappingKey {
 
-  private static final int KEY_BYTES = 32;
   private static final int FILE_BYTES_MAX = 256;
 
   private final WrappingKeyUri.File uri;
@@ -36,7 +29,8 @@ final class FileWrappingKey implements WrappingKey {
   }
 
   static void create(Path file) throws IOException {
-    byte[] key = SecretBytes.randomBytes(KEY_BYTES).toByteArray(InsecureSecretKeyAccess.get());
+    byte[] key =
+        SecretBytes.randomBytes(AesGcm.KEY_BYTES).toByteArray(InsecureSecretKeyAccess.get());
     Files.createFile(
         file, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
     Files.writeString(
@@ -71,7 +65,7 @@ final class FileWrappingKey implements WrappingKey {
   private Aead read() throws WrappingKeyException {
     try (InputStream in = Files.newInputStream(uri.path())) {
       String text = new String(in.readNBytes(FILE_BYTES_MAX), StandardCharsets.US_ASCII);
-      return aead(Base64.getDecoder().decode(text.strip()));
+      return AesGcm.of(Base64.getDecoder().decode(text.strip()));
     } catch (NoSuchFileException e) {
       Path directory = uri.path().getParent();
       throw directory != null && Files.isDirectory(directory)
@@ -82,27 +76,7 @@ final class FileWrappingKey implements WrappingKey {
     } catch (IllegalArgumentException | GeneralSecurityException e) {
       // The file may be half written, so this does not prove that the key is another one.
       throw new WrappingKeyException(
-          Kind.UNAVAILABLE, uri, "the file does not hold " + KEY_BYTES + " bytes in base64");
+          Kind.UNAVAILABLE, uri, "the file does not hold " + AesGcm.KEY_BYTES + " bytes in base64");
     }
-  }
-
-  @AccessesPartialKey
-  private static Aead aead(byte[] bytes) throws GeneralSecurityException {
-    AeadConfig.register();
-    AesGcmKey key =
-        AesGcmKey.builder()
-            .setParameters(
-                AesGcmParameters.builder()
-                    .setKeySizeBytes(KEY_BYTES)
-                    .setIvSizeBytes(12)
-                    .setTagSizeBytes(16)
-                    .setVariant(AesGcmParameters.Variant.NO_PREFIX)
-                    .build())
-            .setKeyBytes(SecretBytes.copyFrom(bytes, InsecureSecretKeyAccess.get()))
-            .build();
-    return KeysetHandle.newBuilder()
-        .addEntry(KeysetHandle.importKey(key).withFixedId(1).makePrimary())
-        .build()
-        .getPrimitive(RegistryConfiguration.get(), Aead.class);
   }
 }

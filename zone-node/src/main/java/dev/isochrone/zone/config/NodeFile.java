@@ -13,6 +13,7 @@ import dev.isochrone.placement.NodeEntry;
 import dev.isochrone.server.config.ByteSize;
 import dev.isochrone.server.config.ClusterFile;
 import dev.isochrone.server.config.ConfigException;
+import dev.isochrone.server.config.EncryptionPart;
 import dev.isochrone.server.config.EnvironmentOverrides;
 import dev.isochrone.server.config.LogPart;
 import dev.isochrone.server.config.TlsPart;
@@ -348,6 +349,10 @@ public record NodeFile(
 
   /** The same file with other TLS settings. */
   public NodeFile with(Optional<TlsPart> tlsPart) {
+    return with(tlsPart, security);
+  }
+
+  private NodeFile with(Optional<TlsPart> tlsPart, @Nullable Security security) {
     return new NodeFile(
         node,
         region,
@@ -367,6 +372,11 @@ public record NodeFile(
         slowRequest,
         tlsPart.orElse(null),
         security);
+  }
+
+  /** The same file with these settings as its only ones for security. */
+  public NodeFile with(EncryptionPart encryption) {
+    return with(Optional.ofNullable(tls), new Security(null, null, encryption));
   }
 
   /** Reads a node's file, and the cluster file that it may name. */

@@ -9,6 +9,7 @@ import dev.isochrone.server.disk.MemberDisks;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -205,5 +206,17 @@ public final class DataDirectory {
   /** The directory of this node's replica of a partition. */
   public Path partition(int partition) {
     return root.resolve("partition-" + partition);
+  }
+
+  /** The partitions that have a directory, ascending. */
+  public List<Integer> partitions() throws IOException {
+    try (Stream<Path> files = Files.list(root)) {
+      return files
+          .map(file -> file.getFileName().toString())
+          .filter(name -> name.matches("partition-\\d{1,9}"))
+          .map(name -> Integer.valueOf(name.substring(name.indexOf('-') + 1)))
+          .sorted()
+          .toList();
+    }
   }
 }

@@ -5,6 +5,7 @@ import dev.isochrone.consensus.ratis.OfflineLog;
 import dev.isochrone.consensus.shared.SharedEntryCodec;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.bytes.FormatException;
+import dev.isochrone.server.encryption.Keyring;
 import dev.isochrone.zone.partition.LogEntry;
 import dev.isochrone.zone.partition.LogEntryCodec;
 import dev.isochrone.zone.store.record.Digest;
@@ -16,32 +17,31 @@ import java.util.stream.Stream;
 /**
  * An entry of a partition's log with its position.
  *
- * @param length the size of its encoded form
- * @param digest a hash of its encoded form
+ * @param length the size of its encoded form, in plaintext
+ * @param digest a hash of that form
  */
 public record LoggedEntry(LogPosition position, LogEntry entry, int length, Digest digest) {
   /** The entries of all partitions in an entry of the log. */
-  static Stream<LoggedEntry> all(OfflineLog.Entry logged) {
+  static Stream<LoggedEntry> all(OfflineLog.Entry logged, Keyring keys) {
     return SharedEntryCodec.isShared(logged.bytes())
         ? SharedEntryCodec.decode(logged.bytes()).stream()
             .filter(SharedEntryCodec.Section::isEntry)
-            .map(section -> of(logged.position(), section.bytes()))
-        : Stream.of(of(logged.position(), logged.bytes()));
+            .map(section -> of(logged.position(), section.bytes(), keys))
+        : Stream.of(of(logged.position(), logged.bytes(), keys));
   }
 
   /** The entry of one partition, if an entry of the log has one. */
-  static Stream<LoggedEntry> of(OfflineLog.Entry logged, int partition) {
+  static Stream<LoggedEntry> of(OfflineLog.Entry logged, int partition, Keyring keys) {
     return SharedEntryCodec.isShared(logged.bytes())
         ? SharedEntryCodec.decode(logged.bytes()).stream()
             .filter(section -> section.number() == partition)
-            .map(section -> of(logged.position(), section.bytes()))
-        : all(logged);
+            .map(section -> of(logged.position(), section.bytes(), keys))
+        : all(logged, keys);
   }
 
-  private static LoggedEntry of(LogPosition position, ByteBuffer encoded) {
-    byte[] bytes = new byte[encoded.remaining()];
-    encoded.duplicate().get(bytes);
+  private static LoggedEntry of(LogPosition position, ByteBuffer encoded, Keyring keys) {
     try {
+      byte[] bytes = LogEntryCodec.decrypt(encoded.duplicate(), keys);
       LogEntry entry = LogEntryCodec.decode(ByteBuffer.wrap(bytes));
       Digest digest = Digest.of(Bytes.EMPTY, Bytes.wrap(bytes));
       return new LoggedEntry(position, entry, bytes.length, digest);

@@ -5,8 +5,11 @@ import dev.isochrone.consensus.ratis.OfflineLog;
 import dev.isochrone.consensus.shared.SharedEntryCodec;
 import dev.isochrone.model.row.OriginPartition;
 import dev.isochrone.server.directory.DirectoryCache;
+import dev.isochrone.server.encryption.EncryptionConfig;
+import dev.isochrone.server.encryption.Keyring;
 import dev.isochrone.zone.disk.DataDirectory;
 import dev.isochrone.zone.disk.LogGroup;
+import dev.isochrone.zone.encryption.NodeKeys;
 import dev.isochrone.zone.partition.Command;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -26,11 +29,13 @@ public final class OfflineReplica {
   private final OriginPartition self;
   private final OfflineLog log;
   private final Path directory;
+  private final Keyring keys;
 
-  private OfflineReplica(OriginPartition self, OfflineLog log, Path directory) {
+  private OfflineReplica(OriginPartition self, OfflineLog log, Path directory, Keyring keys) {
     this.self = self;
     this.log = log;
     this.directory = directory;
+    this.keys = keys;
   }
 
   /**
@@ -40,17 +45,24 @@ public final class OfflineReplica {
    * @throws IOException the node has no logs, or one is damaged
    */
   public static List<OfflineReplica> of(DataDirectory node) throws IOException {
+    return of(node, EncryptionConfig.DEFAULT);
+  }
+
+  /** The same for a node whose settings are needed to unwrap its keys. */
+  public static List<OfflineReplica> of(DataDirectory node, EncryptionConfig encryption)
+      throws IOException {
+    Keyring keys = NodeKeys.readOffline(node, encryption);
     List<OfflineReplica> replicas = new ArrayList<>();
     List<OriginPartition> noted = notedPartitions(node);
     for (OfflineLog log : OfflineLog.list(node.raft())) {
       // A log lacks its first commands if it was purged, or began with a fetched state.
-      Set<OriginPartition> candidates = partitions(log);
+      Set<OriginPartition> candidates = partitions(log, keys);
       candidates.addAll(noted);
       for (OriginPartition self : candidates) {
         // A divided log still has the entries of partitions that have left it, or this node.
         Path files = node.partition(self.partition());
         if (isFollowing(node, self, log) && Files.exists(files)) {
-          replicas.add(new OfflineReplica(self, log, files));
+          replicas.add(new OfflineReplica(self, log, files, keys));
         }
       }
     }
@@ -84,7 +96,7 @@ public final class OfflineReplica {
    * Reads the identities of the partitions from their first commands. Those of a shared log are all
    * near its beginning, so damage further on does not hide them.
    */
-  private static Set<OriginPartition> partitions(OfflineLog log) throws IOException {
+  private static Set<OriginPartition> partitions(OfflineLog log, Keyring keys) throws IOException {
     Set<OriginPartition> found = new TreeSet<>();
     try (Stream<OfflineLog.Entry> entries = log.entries(0)) {
       Iterator<OfflineLog.Entry> all = entries.iterator();
@@ -92,7 +104,7 @@ public final class OfflineReplica {
       while (all.hasNext() && (isShared || found.isEmpty())) {
         OfflineLog.Entry next = all.next();
         isShared = SharedEntryCodec.isShared(next.bytes());
-        LoggedEntry.all(next)
+        LoggedEntry.all(next, keys)
             .flatMap(logged -> logged.entry().commands().stream())
             .flatMap(command -> command instanceof Command.Init init ? Stream.of(init) : null)
             .forEach(init -> found.add(init.identity().self()));
@@ -116,7 +128,7 @@ public final class OfflineReplica {
    * @throws UncheckedIOException from the stream: the log is damaged
    */
   public Stream<LoggedEntry> log(long from) throws IOException {
-    return log.entries(from).flatMap(logged -> LoggedEntry.of(logged, self.partition()));
+    return log.entries(from).flatMap(logged -> LoggedEntry.of(logged, self.partition(), keys));
   }
 
   /**
@@ -135,6 +147,6 @@ public final class OfflineReplica {
    *     closed
    */
   public OfflineState state(Path scratch) throws IOException {
-    return OfflineState.of(directory, scratch);
+    return OfflineState.of(directory, scratch, keys);
   }
 }

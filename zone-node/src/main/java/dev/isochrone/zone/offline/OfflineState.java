@@ -3,6 +3,7 @@ package dev.isochrone.zone.offline;
 import dev.isochrone.consensus.LogPosition;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.key.StoredKeyRange;
+import dev.isochrone.server.encryption.Keyring;
 import dev.isochrone.zone.partition.PartitionState;
 import dev.isochrone.zone.store.PartitionStore;
 import dev.isochrone.zone.store.RecoveryPoints;
@@ -11,6 +12,7 @@ import dev.isochrone.zone.store.checkpoint.BootId;
 import dev.isochrone.zone.store.checkpoint.CheckpointManager;
 import dev.isochrone.zone.store.checkpoint.FileOperations;
 import dev.isochrone.zone.store.checkpoint.ReplicaFiles;
+import dev.isochrone.zone.store.kv.EncryptedEngine;
 import dev.isochrone.zone.store.kv.StoreException;
 import dev.isochrone.zone.store.memory.StoreSnapshot;
 import dev.isochrone.zone.store.record.KeyedRow;
@@ -52,12 +54,12 @@ public final class OfflineState implements AutoCloseable {
     this.state = new PartitionState(store);
   }
 
-  static OfflineState of(Path replica, Path scratch) throws IOException {
+  static OfflineState of(Path replica, Path scratch, Keyring keys) throws IOException {
     Path copy = Files.createTempDirectory(scratch, replica.getFileName() + "-");
     copy(replica, copy);
     CheckpointManager files =
         CheckpointManager.open(
-            new ReplicaFiles(copy, DISK, ENGINES),
+            new ReplicaFiles(copy, DISK, new EncryptedEngine.Opener(ENGINES, keys)),
             new CheckpointManager.Config(Long.MAX_VALUE, BootId.ofThisMachine()),
             OfflineState::ignoreFailure);
     try {

@@ -48,6 +48,20 @@ public record LogEntry(HlcTimestamp at, HlcTimestamp closed, List<Command> comma
         || commands.stream().anyMatch(Command.FreezeHomes.class::isInstance);
   }
 
+  /** False if the entry certainly has no row, as those of a cluster that was never written to. */
+  boolean mayHaveRows() {
+    return !commands.stream()
+        .allMatch(
+            command ->
+                command instanceof Command.Init
+                    || command instanceof Command.Rule
+                    || command instanceof Command.PeerAcked
+                    || command instanceof Command.KeepUndecided
+                    || command instanceof Command.FreezeHomes
+                    || (command instanceof Command.Remote remote
+                        && remote.batch().changes().isEmpty()));
+  }
+
   boolean hasWrites() {
     return hasWrites(commands);
   }

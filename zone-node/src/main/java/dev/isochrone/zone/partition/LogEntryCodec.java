@@ -6,9 +6,13 @@ import dev.isochrone.model.bytes.ByteWriter;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.model.bytes.FormatException.Problem;
+import dev.isochrone.server.encryption.DataKey;
+import dev.isochrone.server.encryption.Keyring;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 
 /** Encodes log entries: docs/formats.md, section 8. */
 public final class LogEntryCodec {
@@ -16,11 +20,18 @@ public final class LogEntryCodec {
   private static final int AT_OFFSET = 1;
   private static final int CLOSED_OFFSET = 9;
 
-  /** Format, two timestamps, and four bytes reserved for a seal. */
+  private static final int KEY_OFFSET = 17;
+
+  /** No store has the number 0, so an entry can't pass for a stored value. */
+  private static final byte[] ASSOCIATED_DATA = {0};
+
+  /** Format, two timestamps, and the number of a key. */
   private static final int FIXED_BYTES = 1 + 8 + 8 + 4;
 
   /** The maximum size of an entry without its commands. */
-  public static final int OVERHEAD_BYTES = 32;
+  public static final int OVERHEAD_BYTES = 64;
+
+  private static final Keyring NO_KEYS = Keyring.of();
 
   private LogEntryCodec() {}
 
@@ -41,17 +52,54 @@ public final class LogEntryCodec {
     ByteBuffer.wrap(entry).putLong(AT_OFFSET, at.packed()).putLong(CLOSED_OFFSET, closed.packed());
   }
 
-  /** Decodes an entry. */
-  public static LogEntry decode(ByteBuffer entry) throws FormatException {
+  /** Encrypts the commands of a plain entry. Its timestamps stay readable, and can still be set. */
+  public static byte[] encrypt(byte[] entry, DataKey key) {
+    if (entry.length == FIXED_BYTES + 1) {
+      return entry; // It has no commands.
+    }
+    byte[] commands = Arrays.copyOfRange(entry, FIXED_BYTES, entry.length);
+    byte[] encrypted = key.encrypt(commands, ASSOCIATED_DATA, KEY_OFFSET);
+    System.arraycopy(entry, 0, encrypted, 0, KEY_OFFSET);
+    return encrypted;
+  }
+
+  /** The number of the key that encrypts an entry, or {@link Keyring#PLAIN}. */
+  public static int keyOf(ByteBuffer entry) {
+    return entry.remaining() < FIXED_BYTES || entry.get(entry.position()) != FORMAT
+        ? Keyring.PLAIN
+        : entry.getInt(entry.position() + KEY_OFFSET);
+  }
+
+  /** Returns the plain form of an entry. Waits for its key if the keyring may still get it. */
+  public static byte[] decrypt(ByteBuffer entry, Keyring keys) throws FormatException {
+    int id = keyOf(entry);
     byte[] bytes = new byte[entry.remaining()];
     entry.get(bytes);
+    if (id == Keyring.PLAIN) {
+      return bytes;
+    }
+    Optional<DataKey> key = keys.await(id);
+    if (key.isEmpty()) {
+      throw new FormatException(Problem.NEWER_FORMAT, "log entry under the missing key " + id);
+    }
+    byte[] commands = key.get().decrypt(bytes, ASSOCIATED_DATA, KEY_OFFSET);
+    ByteBuffer plain = ByteBuffer.allocate(FIXED_BYTES + commands.length);
+    return plain.put(bytes, 0, KEY_OFFSET).putInt(Keyring.PLAIN).put(commands).array();
+  }
+
+  /** Decodes a plain entry. */
+  public static LogEntry decode(ByteBuffer entry) throws FormatException {
+    return decode(entry, NO_KEYS);
+  }
+
+  /** Decodes an entry; see {@link #decrypt}. */
+  public static LogEntry decode(ByteBuffer entry, Keyring keys) throws FormatException {
+    byte[] bytes = decrypt(entry, keys);
     ByteReader in = new ByteReader(bytes, 0, bytes.length);
     in.checkFormat(FORMAT, "log entry");
     HlcTimestamp at = in.hlc();
     HlcTimestamp closed = in.hlc();
-    if (in.u32() != 0) {
-      throw new FormatException(Problem.NEWER_FORMAT, "sealed log entry");
-    }
+    int unusedKey = in.u32();
     int count = in.count(2);
     List<Command> commands = new ArrayList<>(count);
     for (int i = 0; i < count; i++) {

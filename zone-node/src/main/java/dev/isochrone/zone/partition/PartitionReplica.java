@@ -27,6 +27,7 @@ import dev.isochrone.model.row.ConflictId;
 import dev.isochrone.model.row.ConflictRecord;
 import dev.isochrone.model.row.RowVersion;
 import dev.isochrone.model.row.SiblingSet;
+import dev.isochrone.server.encryption.Keyring;
 import dev.isochrone.zone.store.CacheCounts;
 import dev.isochrone.zone.store.PartitionStore;
 import dev.isochrone.zone.store.record.Cursor;
@@ -69,12 +70,9 @@ public final class PartitionReplica implements AutoCloseable {
     <P extends Proposal> Group<P> join(ReplicatedStateMachine<P> state) throws IOException;
   }
 
-  /**
-   * Clock, ticker and response batch that all replicas of a node share.
-   *
-   * @param responseBatch batches the responses to the writes of one log entry
-   */
-  public record Context(HybridClock clock, Ticker ticker, ResponseBatch responseBatch) {}
+  /** What all replicas of a node share. The batch collects the responses of one log entry. */
+  public record Context(
+      HybridClock clock, Ticker ticker, ResponseBatch responseBatch, Keyring keys) {}
 
   private final PartitionStore store;
   private final RecordReader records;
@@ -100,7 +98,10 @@ public final class PartitionReplica implements AutoCloseable {
     this.preambleProgress = new LogPreamble.Progress(preamble);
     this.diskFull = diskFull;
     this.commit =
-        new GroupCommit(GroupCommit.Limits.DEFAULT, group::propose, context.responseBatch());
+        new GroupCommit(
+            GroupCommit.Limits.DEFAULT,
+            batch -> group.propose(batch.encrypt(context.keys())),
+            context.responseBatch());
   }
 
   /** The Raft member id of a node; the same in all its partitions. */

@@ -8,6 +8,7 @@ import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.hlc.HybridClock;
 import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.replication.OutboxWatermark;
+import dev.isochrone.server.encryption.Keyring;
 import dev.isochrone.zone.store.PartitionStore;
 import dev.isochrone.zone.store.record.PartitionMetadata;
 import java.io.IOException;
@@ -89,7 +90,11 @@ final class PartitionStateMachine implements ReplicatedStateMachine<ProposalBatc
     OutboxWatermark before = state.metadata().time().announced();
     store.addLoggedBytes(entry.remaining());
     bytesSinceApplied = 0;
+    int key = LogEntryCodec.keyOf(entry);
     LogEntry decoded = batch == null ? decode(entry) : batch.logEntry();
+    if (key != Keyring.PLAIN || decoded.mayHaveRows()) {
+      context.keys().noteUse(key);
+    }
     List<ApplyResult> results = state.apply(position, decoded);
     store.conflicts().counters().endEntry(/* proposedHere= */ batch != null);
     PartitionMetadata.Time time = state.metadata().time();
@@ -196,9 +201,9 @@ final class PartitionStateMachine implements ReplicatedStateMachine<ProposalBatc
    * Decodes an entry of this replica's log. This or an older release wrote it, so a replica that
    * can't read it must stop.
    */
-  private static LogEntry decode(ByteBuffer entry) {
+  private LogEntry decode(ByteBuffer entry) {
     try {
-      return LogEntryCodec.decode(entry);
+      return LogEntryCodec.decode(entry, context.keys());
     } catch (FormatException e) {
       throw new IllegalStateException("cannot decode an entry of this replica's log", e);
     }

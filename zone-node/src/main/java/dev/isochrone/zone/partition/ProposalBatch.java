@@ -4,6 +4,7 @@ import dev.isochrone.consensus.Proposal;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.hlc.TimeLimit;
 import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.server.encryption.Keyring;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -17,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 final class ProposalBatch implements Proposal {
   private final List<Pending> pending;
   private final List<Command> commands;
-  private final byte[] entry;
+  private byte[] entry;
   private @Nullable LogEntry logEntry;
 
   /**
@@ -52,6 +53,12 @@ final class ProposalBatch implements Proposal {
   @Override
   public byte[] entry() {
     return entry;
+  }
+
+  /** Encrypts the entry if there is a primary key. Called once, before the batch is proposed. */
+  ProposalBatch encrypt(Keyring keys) {
+    keys.primary().ifPresent(key -> entry = LogEntryCodec.encrypt(entry, key));
+    return this;
   }
 
   /** See {@link LogEntry#isAnnounced()}. */

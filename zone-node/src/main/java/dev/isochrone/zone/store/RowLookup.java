@@ -42,7 +42,7 @@ record RowLookup(ReadSource source, RowCache cache) {
     try (KvSnapshot snapshot = source.engineSnapshot()) {
       Optional<KvEntry> entry =
           snapshot
-              .firstAtOrAfter(ColumnFamily.ROWS, key.bytes())
+              .firstWithPrefix(ColumnFamily.ROWS, key.bytes())
               .filter(candidate -> RowKey.belongsTo(key, candidate.key()));
       if (entry.isEmpty()) {
         return Optional.empty();

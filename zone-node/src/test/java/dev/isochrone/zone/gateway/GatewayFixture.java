@@ -37,6 +37,7 @@ import dev.isochrone.placement.CopyPlan;
 import dev.isochrone.placement.Departure;
 import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.RegionEntry;
+import dev.isochrone.server.encryption.Keyring;
 import dev.isochrone.zone.SingleMemberGroup;
 import dev.isochrone.zone.TwoRegions;
 import dev.isochrone.zone.partition.PartitionReplica;
@@ -47,7 +48,6 @@ import dev.isochrone.zone.store.PartitionStore;
 import dev.isochrone.zone.store.StoreConfig;
 import dev.isochrone.zone.store.kv.MemoryEngine;
 import java.io.IOException;
-import java.lang.annotation.Target;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -275,7 +275,7 @@ final class GatewayFixture implements AutoCloseable {
             });
     return TwoRegions.replica(
         store,
-        new PartitionReplica.Context(clock, () -> 0, responseBatch),
+        new PartitionReplica.Context(clock, () -> 0, responseBatch, Keyring.of()),
         group,
         () -> isDiskFull);
   }

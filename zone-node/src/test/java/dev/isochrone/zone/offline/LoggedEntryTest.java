@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.isochrone.consensus.LogPosition;
 import dev.isochrone.consensus.ratis.OfflineLog;
+import dev.isochrone.server.encryption.Keyring;
 import java.nio.ByteBuffer;
 import java.util.HexFormat;
 import org.junit.jupiter.api.Test;
@@ -16,7 +17,7 @@ class LoggedEntryTest {
     OfflineLog.Entry logged =
         new OfflineLog.Entry(new LogPosition(4, 371), ByteBuffer.wrap(leaving));
 
-    assertThat(LoggedEntry.all(logged)).isEmpty();
-    assertThat(LoggedEntry.of(logged, 2)).isEmpty();
+    assertThat(LoggedEntry.all(logged, Keyring.of())).isEmpty();
+    assertThat(LoggedEntry.of(logged, 2, Keyring.of())).isEmpty();
   }
 }

@@ -36,6 +36,7 @@ import dev.isochrone.model.row.RowVersion;
 import dev.isochrone.model.table.Partitioning;
 import dev.isochrone.model.table.TableLocality;
 import dev.isochrone.placement.SlotRange;
+import dev.isochrone.server.encryption.Keyring;
 import dev.isochrone.testing.TestPorts;
 import dev.isochrone.zone.disk.DataDirectory;
 import dev.isochrone.zone.partition.Command;
@@ -203,7 +204,8 @@ class OfflineReplicaTest {
         new PartitionReplica.Context(
             HybridClock.unbounded(PhysicalClock.system(), HybridClock.OFFSET_MAX),
             Ticker.system(),
-            new ResponseBatch()),
+            new ResponseBatch(),
+            Keyring.of()),
         new LogPreamble(
             new PartitionIdentity(SELF, 1, List.of(SlotRange.ALL)), List.of(), List.of(rule)),
         groupFactory(server, self),

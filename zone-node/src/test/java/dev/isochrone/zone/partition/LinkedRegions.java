@@ -24,6 +24,7 @@ import dev.isochrone.replication.Outbox;
 import dev.isochrone.replication.OutboxSlice;
 import dev.isochrone.replication.SenderEvent;
 import dev.isochrone.replication.driver.RegionInbox;
+import dev.isochrone.server.encryption.Keyring;
 import dev.isochrone.zone.SingleMemberGroup;
 import dev.isochrone.zone.store.record.Cursor;
 import dev.isochrone.zone.store.record.PartitionIdentity;
@@ -137,7 +138,7 @@ final class LinkedRegions {
     PartitionReplica replica =
         PartitionReplica.open(
             Stores.inMemory(),
-            new PartitionReplica.Context(clock, () -> 0, new ResponseBatch()),
+            new PartitionReplica.Context(clock, () -> 0, new ResponseBatch(), Keyring.of()),
             new LogPreamble(
                 new PartitionIdentity(new OriginPartition(self, 0), 1, List.of(SlotRange.ALL)),
                 List.of(others),

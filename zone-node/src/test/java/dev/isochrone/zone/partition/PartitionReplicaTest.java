@@ -35,6 +35,7 @@ import dev.isochrone.model.table.Partitioning;
 import dev.isochrone.model.table.TableLocality;
 import dev.isochrone.placement.Departure;
 import dev.isochrone.placement.SlotRange;
+import dev.isochrone.server.encryption.Keyring;
 import dev.isochrone.zone.SingleMemberGroup;
 import dev.isochrone.zone.store.PartitionStore;
 import dev.isochrone.zone.store.RecoveryPoints;
@@ -419,7 +420,7 @@ class PartitionReplicaTest {
     ActiveRule rule = new ActiveRule(1, 1, 1, TableLocality.REGIONAL_BY_ROW, Partitioning.HASH, 1);
     return PartitionReplica.open(
         store,
-        new PartitionReplica.Context(clock, () -> 0, new ResponseBatch()),
+        new PartitionReplica.Context(clock, () -> 0, new ResponseBatch(), Keyring.of()),
         new LogPreamble(
             new PartitionIdentity(new OriginPartition(LOCAL, 0), 1, List.of(SlotRange.ALL)),
             List.of(REMOTE),

@@ -23,6 +23,7 @@ import dev.isochrone.model.row.Freeze;
 import dev.isochrone.model.row.OriginPartition;
 import dev.isochrone.model.row.RowVersion;
 import dev.isochrone.model.table.ConflictPolicy;
+import dev.isochrone.server.encryption.Keyring;
 import dev.isochrone.zone.SingleMemberGroup;
 import dev.isochrone.zone.retention.PartitionProgress;
 import dev.isochrone.zone.retention.PartitionSweeper;
@@ -82,7 +83,7 @@ class PartitionSweeperTest {
     replica =
         PartitionReplica.open(
             store,
-            new PartitionReplica.Context(clock, () -> 0, new ResponseBatch()),
+            new PartitionReplica.Context(clock, () -> 0, new ResponseBatch(), Keyring.of()),
             new LogPreamble(Entries.IDENTITY, List.of(PEER), RULES),
             new PartitionReplica.GroupFactory() {
               @Override

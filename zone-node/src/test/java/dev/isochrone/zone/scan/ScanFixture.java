@@ -35,6 +35,7 @@ import dev.isochrone.placement.Layout;
 import dev.isochrone.placement.Placement;
 import dev.isochrone.placement.RegionEntry;
 import dev.isochrone.placement.SlotRange;
+import dev.isochrone.server.encryption.Keyring;
 import dev.isochrone.wire.ScanWire;
 import dev.isochrone.zone.SingleMemberGroup;
 import dev.isochrone.zone.TwoRegions;
@@ -159,7 +160,10 @@ final class ScanFixture implements AutoCloseable {
             });
     PartitionReplica replica =
         TwoRegions.replica(
-            rows, new PartitionReplica.Context(clock, () -> 0, burst), group, () -> false);
+            rows,
+            new PartitionReplica.Context(clock, () -> 0, burst, Keyring.of()),
+            group,
+            () -> false);
     replica.tick(); // Writes the preamble to the log.
     return replica;
   }

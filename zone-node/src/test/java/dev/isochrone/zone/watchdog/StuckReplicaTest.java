@@ -21,6 +21,7 @@ import dev.isochrone.hlc.Ticker;
 import dev.isochrone.model.Origin;
 import dev.isochrone.model.row.OriginPartition;
 import dev.isochrone.placement.SlotRange;
+import dev.isochrone.server.encryption.Keyring;
 import dev.isochrone.testing.TestPorts;
 import dev.isochrone.zone.partition.LogPreamble;
 import dev.isochrone.zone.partition.PartitionReplica;
@@ -166,7 +167,8 @@ class StuckReplicaTest {
               new PartitionReplica.Context(
                   HybridClock.unbounded(PhysicalClock.system(), HybridClock.OFFSET_MAX),
                   Ticker.system(),
-                  new ResponseBatch()),
+                  new ResponseBatch(),
+                  Keyring.of()),
               preamble(),
               groupFactory(members),
               () -> false,

@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
@@ -113,6 +114,21 @@ final class CheckpointFiles {
     Path target = directory.resolve(NEW);
     disk.makeDirectory(target);
     engine.withFrozenFiles((closed, growing) -> copyFiles(closed, growing, target));
+    finish(target, position);
+  }
+
+  /** Like {@link #copy}, but the files are those of a new engine, to which the writer writes. */
+  void build(LogPosition position, Consumer<KvEngine> writer) throws IOException {
+    deleteIncomplete();
+    Path target = directory.resolve(NEW);
+    disk.makeDirectory(target);
+    try (KvEngine engine = engines.open(target)) {
+      writer.accept(engine);
+    }
+    finish(target, position);
+  }
+
+  private void finish(Path target, LogPosition position) throws IOException {
     disk.write(
         target.resolve(CheckpointManifest.NAME),
         new CheckpointManifest(position, fileLengths(target)).encode());
@@ -124,9 +140,25 @@ final class CheckpointFiles {
     return verify(directory.resolve(NEW), shouldContinue);
   }
 
+  /** Like {@link #publish}, also if there is a checkpoint at the same position. */
+  void replaceAll(CheckpointManifest verified) throws IOException {
+    Path name = name(verified.position().index());
+    if (Files.exists(name)) { // It stays valid under a lower name, until the new one is durable.
+      disk.delete(name(0));
+      disk.move(name, name(0));
+      disk.sync(directory);
+    }
+    publish(verified);
+    disk.sync(directory);
+  }
+
+  private Path name(long index) {
+    return directory.resolve("%020d".formatted(index));
+  }
+
   /** Publishes the result of {@link #copy} and deletes the older checkpoints. */
   void publish(CheckpointManifest verified) throws IOException {
-    Path name = directory.resolve("%020d".formatted(verified.position().index()));
+    Path name = name(verified.position().index());
     List<Path> older = newestFirst();
     if (older.contains(name)) {
       throw new IOException("a checkpoint at " + verified.position() + " already exists");

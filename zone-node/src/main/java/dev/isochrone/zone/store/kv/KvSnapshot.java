@@ -14,6 +14,11 @@ public interface KvSnapshot extends AutoCloseable {
   /** The entry with the smallest key at or above {@code key}, compared as unsigned bytes. */
   Optional<KvEntry> firstAtOrAfter(ColumnFamily family, Bytes key);
 
+  /** The entry with the smallest key that begins with these bytes. */
+  default Optional<KvEntry> firstWithPrefix(ColumnFamily family, Bytes prefix) {
+    return firstAtOrAfter(family, prefix).filter(entry -> entry.key().startsWith(prefix));
+  }
+
   /**
    * All entries from {@code key} on, ascending; {@link Bytes#EMPTY} is below every key. The
    * iterator reads lazily and is valid only until the snapshot is closed.

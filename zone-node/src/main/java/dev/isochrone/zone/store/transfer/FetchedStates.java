@@ -2,6 +2,7 @@ package dev.isochrone.zone.store.transfer;
 
 import dev.isochrone.consensus.LogPosition;
 import dev.isochrone.consensus.StateSource;
+import dev.isochrone.server.encryption.Keyring;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.channels.FileChannel;
@@ -27,14 +28,16 @@ public final class FetchedStates {
   private static final String PART = "state.part";
 
   private final Path directory;
+  private final StateFileCipher cipher;
 
   /**
    * Opens the fetched states in a replica's directory.
    *
    * @param directory must exist; docs/formats.md, section 12, lists the files
    */
-  public FetchedStates(Path directory) {
+  public FetchedStates(Path directory, Keyring keys) {
     this.directory = directory;
+    this.cipher = new StateFileCipher(keys);
   }
 
   /**
@@ -47,14 +50,14 @@ public final class FetchedStates {
   public StateSource save(LogPosition position, InputStream content) throws IOException {
     Path part = directory.resolve(PART);
     try {
-      Files.copy(content, part, StandardCopyOption.REPLACE_EXISTING);
+      cipher.write(part, content);
       verify(part);
       sync(part);
       Path complete = directory.resolve("state-" + position.term() + "-" + position.index());
       Files.move(part, complete, StandardCopyOption.ATOMIC_MOVE);
       deleteOthers(complete);
       sync(directory);
-      return new SavedState(position, complete);
+      return new SavedState(position, complete, cipher);
     } finally {
       Files.deleteIfExists(part);
     }
@@ -86,7 +89,7 @@ public final class FetchedStates {
             new LogPosition(Long.parseLong(name.group(1)), Long.parseLong(name.group(2)));
         boolean newest = pending.isEmpty() || position.isAfter(pending.get().position());
         if (position.isAfter(checkpointed) && newest) {
-          pending = Optional.of(new SavedState(position, file));
+          pending = Optional.of(new SavedState(position, file, cipher));
         } else {
           Files.delete(file);
         }
@@ -101,8 +104,8 @@ public final class FetchedStates {
     }
   }
 
-  private static void verify(Path file) throws IOException {
-    try (InputStream in = Files.newInputStream(file)) {
+  private void verify(Path file) throws IOException {
+    try (InputStream in = cipher.open(file)) {
       StateReader reader = new StateReader(in);
       while (reader.next().isPresent()) {
         // The reader verifies each entry and, at the end, the whole stream.
@@ -116,10 +119,11 @@ public final class FetchedStates {
     }
   }
 
-  private record SavedState(LogPosition position, Path file) implements StateSource {
+  private record SavedState(LogPosition position, Path file, StateFileCipher cipher)
+      implements StateSource {
     @Override
     public InputStream open() throws IOException {
-      return Files.newInputStream(file);
+      return cipher.open(file);
     }
 
     @Override

@@ -1,0 +1,30 @@
+package dev.isochrone.cli.encryption;
+
+import dev.isochrone.cli.InputException;
+import dev.isochrone.server.encryption.WrappingKeyUri;
+import java.nio.file.Path;
+import picocli.CommandLine.Option;
+
+/** The option that names a wrapping key. */
+final class KeyOption {
+  @Option(
+      names = "--key",
+      required = true,
+      paramLabel = "URI",
+      description = {
+        "The wrapping key: file:PATH, vault:MOUNT/KEY or aws-kms://ARN.",
+        "Each node uses it by itself, so a file must be at this path on all of them."
+      })
+  private String text = "";
+
+  /** A relative path is relative to the working directory. */
+  WrappingKeyUri uri() throws InputException {
+    try {
+      return text.startsWith("file:")
+          ? new WrappingKeyUri.File(Path.of(text.substring("file:".length())).toAbsolutePath())
+          : WrappingKeyUri.parse(text);
+    } catch (IllegalArgumentException e) {
+      throw new InputException("--key: " + e.getMessage());
+    }
+  }
+}

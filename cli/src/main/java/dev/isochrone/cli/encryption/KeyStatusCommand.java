@@ -1,0 +1,30 @@
+package dev.isochrone.cli.encryption;
+
+import dev.isochrone.cli.ExitCode;
+import dev.isochrone.client.Encryption;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+
+/** {@code isochrone encryption status}. */
+@Command(
+    name = "status",
+    description = {
+      "Shows the keys of each region, and whether a node's disk may have plaintext or old keys.",
+      "Exit code 3: a node does not answer or lacks the newest keys."
+    },
+    mixinStandardHelpOptions = true,
+    footerHeading = "%nExample:%n",
+    footer = {"  isochrone encryption status"})
+final class KeyStatusCommand implements Callable<Integer> {
+  @Mixin private EachRegion regions = new EachRegion();
+
+  @Override
+  public Integer call() throws Exception {
+    boolean hasProblem =
+        regions.run(Encryption::status).stream()
+            .flatMap(region -> region.nodes().stream())
+            .anyMatch(node -> !node.isAnswering() || !node.problem().isEmpty());
+    return (hasProblem ? ExitCode.LATER : ExitCode.DONE).number();
+  }
+}

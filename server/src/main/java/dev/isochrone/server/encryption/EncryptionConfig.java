@@ -1,0 +1,16 @@
+package dev.isochrone.server.encryption;
+
+import java.nio.file.Path;
+import java.util.Optional;
+
+/**
+ * A node's settings for encryption at rest.
+ *
+ * @param keysFile the region's wrapped keys, in a cluster without controllers
+ * @param rewritesAtStart whether a start first encrypts the whole disk with the primary key
+ */
+public record EncryptionConfig(
+    KeyServiceConfig services, Optional<Path> keysFile, boolean rewritesAtStart) {
+  public static final EncryptionConfig DEFAULT =
+      new EncryptionConfig(KeyServiceConfig.DEFAULT, Optional.empty(), false);
+}

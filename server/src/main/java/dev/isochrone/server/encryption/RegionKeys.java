@@ -1,0 +1,113 @@
+package dev.isochrone.server.encryption;
+
+import dev.isochrone.model.bytes.ByteReader;
+import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.model.bytes.ChecksummedFormat;
+import dev.isochrone.model.bytes.FormatException;
+import java.util.Collections;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * The keys of a region as its directory stores them: wrapped. docs/formats.md, section 23.1.
+ *
+ * @param version counts their changes from 1
+ * @param wrapped by number; the numbers have no gaps, and are never reused
+ * @param primary the key that encrypts new bytes; {@link Keyring#PLAIN} before the first one does
+ */
+public record RegionKeys(
+    long version, WrappingKeyUri wrappingKey, SortedMap<Integer, Bytes> wrapped, int primary) {
+
+  /** A start unwraps each key with a call of its own. */
+  public static final int KEYS_MAX = 100;
+
+  private static final ChecksummedFormat FORMAT = new ChecksummedFormat("keys of a region", 1);
+
+  public RegionKeys {
+    wrapped = Collections.unmodifiableSortedMap(new TreeMap<>(wrapped));
+    if (version < 1
+        || wrapped.isEmpty()
+        || wrapped.size() > KEYS_MAX
+        || wrapped.firstKey() < 1
+        || wrapped.lastKey() - wrapped.firstKey() != wrapped.size() - 1
+        || (primary != Keyring.PLAIN && !wrapped.containsKey(primary))) {
+      throw new IllegalArgumentException(
+          "invalid keys %s with primary %d in version %d"
+              .formatted(wrapped.keySet(), primary, version));
+    }
+  }
+
+  /** Returns the first version: key 1, which is not primary yet. */
+  public static RegionKeys first(WrappingKeyUri wrappingKey, Bytes key) {
+    return new RegionKeys(1, wrappingKey, new TreeMap<>(Map.of(1, key)), Keyring.PLAIN);
+  }
+
+  /** Returns the number of the newest key. */
+  public int last() {
+    return wrapped.lastKey();
+  }
+
+  /** Returns the next version, with one more key. */
+  public RegionKeys adding(Bytes key) {
+    SortedMap<Integer, Bytes> more = new TreeMap<>(wrapped);
+    more.put(last() + 1, key);
+    return new RegionKeys(version + 1, wrappingKey, more, primary);
+  }
+
+  /** Returns the next version, with another primary key. */
+  public RegionKeys activating(int key) {
+    return new RegionKeys(version + 1, wrappingKey, wrapped, key);
+  }
+
+  /** Returns the next version, without the keys before this one. */
+  public RegionKeys retiringBefore(int key) {
+    return new RegionKeys(version + 1, wrappingKey, wrapped.tailMap(key), primary);
+  }
+
+  /** Whether this is the next version, and has every key with which nodes may be writing. */
+  public boolean follows(Optional<RegionKeys> former) {
+    return former
+        .map(
+            keys ->
+                version == keys.version + 1
+                    && primary >= keys.primary
+                    && last() >= keys.last()
+                    && wrapped.firstKey() <= Math.max(1, keys.primary))
+        .orElse(version == 1);
+  }
+
+  public Bytes encode() {
+    return FORMAT.encode(
+        out -> {
+          out.u64(version).string(wrappingKey.toString()).u32(primary);
+          out.u32(wrapped.firstKey()).varint(wrapped.size());
+          wrapped.values().forEach(out::bytes);
+        });
+  }
+
+  public static RegionKeys decode(Bytes bytes) throws FormatException {
+    ByteReader in = FORMAT.decode(bytes);
+    long version = in.nonNegativeLong("version");
+    String wrappingKey = in.string();
+    int primary = in.nonNegativeInt("primary key");
+    int first = in.nonNegativeInt("first key");
+    SortedMap<Integer, Bytes> wrapped = new TreeMap<>();
+    int count = in.count(1);
+    for (int i = 0; i < count; i++) {
+      wrapped.put(first + i, in.bytes());
+    }
+    in.checkEnd(FORMAT.name());
+    try {
+      RegionKeys keys =
+          new RegionKeys(version, WrappingKeyUri.parse(wrappingKey), wrapped, primary);
+      if (keys.wrappingKey.toString().equals(wrappingKey)) {
+        return keys;
+      }
+      throw FormatException.malformed("the wrapping key's URI is not in its normal form");
+    } catch (IllegalArgumentException e) {
+      throw FormatException.malformed(String.valueOf(e.getMessage()));
+    }
+  }
+}

@@ -1,0 +1,121 @@
+package dev.isochrone.zone.encryption;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import dev.isochrone.model.bytes.ByteReader;
+import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.model.bytes.ChecksummedFormat;
+import dev.isochrone.model.bytes.FormatException;
+import dev.isochrone.server.disk.DurableFile;
+import dev.isochrone.server.encryption.DataKey;
+import dev.isochrone.server.encryption.Keyring;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+
+/**
+ * Notes which keys a disk needs: docs/formats.md, section 23.5. The file exists from the moment at
+ * which the node first has a primary key. Thread-safe.
+ */
+final class DiskKeys {
+  private static final ChecksummedFormat FORMAT = new ChecksummedFormat("keys of a disk", 1);
+  private static final byte[] NOTHING = {};
+  private static final int UNUSED = Integer.MAX_VALUE;
+
+  private final Path file;
+  private volatile int oldest;
+
+  /** An empty text under the primary key, by which the key is recognised. */
+  @GuardedBy("this") private Bytes sample;
+
+  private DiskKeys(Path file, int oldest, Bytes sample) {
+    this.file = file;
+    this.oldest = oldest;
+    this.sample = sample;
+  }
+
+  /**
+   * Reads the note of a data directory.
+   *
+   * @param hasData whether the node has run before; without a note, it then wrote plaintext
+   */
+  static DiskKeys open(Path root, boolean hasData) throws IOException {
+    Path file = root.resolve("keys-in-use");
+    if (!Files.exists(file)) {
+      return new DiskKeys(file, hasData ? Keyring.PLAIN : UNUSED, Bytes.EMPTY);
+    }
+    try {
+      ByteReader in = FORMAT.decode(Bytes.wrap(Files.readAllBytes(file)));
+      DiskKeys keys = new DiskKeys(file, in.nonNegativeInt("oldest key"), in.bytes());
+      in.checkEnd(FORMAT.name());
+      return keys;
+    } catch (FormatException e) {
+      throw new IOException(
+          file + " is damaged; delete it. The disk then counts as one with plaintext", e);
+    }
+  }
+
+  /** The disk may have bytes under this key and all later ones. */
+  int oldest() {
+    return oldest == UNUSED ? Keyring.PLAIN : oldest;
+  }
+
+  /** Fails unless these are the keys with which the disk was encrypted. */
+  synchronized void check(Map<Integer, DataKey> keys) throws IOException {
+    if (sample.isEmpty()) {
+      return;
+    }
+    try {
+      DataKey newest = require(keys, DataKey.idOf(sample.shared(), 0));
+      byte[] unused = newest.decrypt(sample.shared(), NOTHING, 0);
+    } catch (FormatException e) {
+      throw new IOException(
+          file.getParent() + " was encrypted with other keys than those that its region has now",
+          e);
+    }
+    if (oldest != Keyring.PLAIN) {
+      DataKey unused = require(keys, oldest);
+    }
+  }
+
+  private DataKey require(Map<Integer, DataKey> keys, int id) throws IOException {
+    DataKey key = keys.get(id);
+    if (key == null) {
+      throw new IOException(
+          "%s is encrypted with key %d, but its region has the keys %s"
+              .formatted(file.getParent(), id, keys.keySet()));
+    }
+    return key;
+  }
+
+  /** Must precede the first write with a new primary key. */
+  synchronized void onPrimary(DataKey key) throws IOException {
+    sample = Bytes.wrap(key.encrypt(NOTHING, NOTHING, 0));
+    set(Math.min(oldest, key.id()));
+  }
+
+  /** See {@link Keyring#noteUse}. */
+  void onUse(int key) {
+    if (key < oldest) {
+      lower(key);
+    }
+  }
+
+  private synchronized void lower(int key) {
+    try {
+      set(Math.min(oldest, key));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /** Notes that the disk has nothing older than this key. */
+  synchronized void set(int key) throws IOException {
+    Bytes known = sample;
+    if (!known.isEmpty()) {
+      DurableFile.replace(file, FORMAT.encode(out -> out.u32(key).bytes(known)).shared());
+    }
+    oldest = key;
+  }
+}

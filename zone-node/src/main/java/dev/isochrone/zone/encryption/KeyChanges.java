@@ -1,0 +1,182 @@
+package dev.isochrone.zone.encryption;
+
+import dev.isochrone.model.NodeId;
+import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.model.refusal.Outcome;
+import dev.isochrone.model.refusal.Refusal;
+import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.server.encryption.DataKey;
+import dev.isochrone.server.encryption.RegionKeys;
+import dev.isochrone.server.encryption.WrappingKeyUri;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+
+/**
+ * Changes the keys of this node's region. Each change first asks all nodes, so that none gets keys
+ * that it can't unwrap, meets a key that it lacks, or loses one that it needs. The controllers then
+ * store it, unless another change came first. Thread-safe; never blocks.
+ *
+ * <p>Changes return the version of the keys that has them.
+ */
+public record KeyChanges(NodeKeys own, Servers servers) {
+  private static final Duration RETRY_AFTER = Duration.ofMillis(200);
+
+  /** The servers of the region. */
+  public interface Servers {
+    /** Asks all nodes for their states, after they have tried these keys. */
+    CompletableFuture<SortedMap<NodeId, Outcome<KeyState>>> survey(Optional<RegionKeys> trial);
+
+    /** Lets the controllers store the next version. */
+    CompletableFuture<Outcome<Long>> store(RegionKeys keys);
+  }
+
+  /**
+   * Creates a key that is not primary yet.
+   *
+   * @param without nodes that need not answer
+   */
+  public CompletableFuture<Outcome<Long>> add(
+      int id, Optional<WrappingKeyUri> uri, Set<String> without) {
+    Optional<RegionKeys> now = own.newest();
+    Optional<WrappingKeyUri> wrappingKey = now.map(RegionKeys::wrappingKey).or(() -> uri);
+    int last = now.map(RegionKeys::last).orElse(0);
+    if (wrappingKey.isEmpty() || id < 1) {
+      return invalid("the first key needs a wrapping key and the number 1");
+    } else if (uri.isPresent() && !uri.equals(wrappingKey)) {
+      return invalid(
+          "the region's keys are wrapped by %s; 'isochrone encryption rewrap' changes that"
+              .formatted(wrappingKey.get()));
+    } else if (id <= last) {
+      return unchanged(now.orElseThrow());
+    } else if (id > last + 1) {
+      return refused(notReady("the region's last key is " + last + ", as far as this node knows"));
+    } else if (now.isPresent() && now.get().wrapped().size() == RegionKeys.KEYS_MAX) {
+      return invalid("the region has too many keys; see 'isochrone encryption retire'");
+    }
+    return then(
+        own.wrap(List.of(DataKey.generate(id)), wrappingKey.get()),
+        wrapped -> {
+          Bytes key = wrapped.values().iterator().next();
+          return store(
+              now.map(keys -> keys.adding(key))
+                  .orElseGet(() -> RegionKeys.first(wrappingKey.get(), key)),
+              without);
+        });
+  }
+
+  /** Makes a key primary. */
+  public CompletableFuture<Outcome<Long>> activate(int id, Set<String> without) {
+    Optional<RegionKeys> now = own.newest().filter(keys -> keys.last() >= id);
+    if (now.isEmpty()) {
+      return refused(notReady("the region has no key " + id + ", as far as this node knows"));
+    }
+    return id <= now.get().primary()
+        ? unchanged(now.get())
+        : store(now.get().activating(id), without);
+  }
+
+  /** Wraps the keys that this node has in memory, so the former wrapping key is not needed. */
+  public CompletableFuture<Outcome<Long>> rewrap(WrappingKeyUri uri, Set<String> without) {
+    return withKeys(
+        now -> {
+          List<DataKey> keys =
+              now.wrapped().keySet().stream()
+                  .flatMap(id -> own.keyring().find(id).stream())
+                  .toList();
+          if (keys.size() < now.wrapped().size()) {
+            return refused(notReady("this node has not unwrapped all keys of its region"));
+          }
+          return then(
+              own.wrap(keys, uri),
+              wrapped ->
+                  store(new RegionKeys(now.version() + 1, uri, wrapped, now.primary()), without));
+        });
+  }
+
+  /** Removes the keys that are older than all that any node's disk may need. */
+  public CompletableFuture<Outcome<Long>> retire() {
+    return withKeys(
+        now ->
+            then(
+                survey(Optional.empty(), now.version(), Set.of()),
+                states -> {
+                  int needed =
+                      states.stream().mapToInt(KeyState::oldest).reduce(now.primary(), Math::min);
+                  return needed <= now.wrapped().firstKey()
+                      ? unchanged(now)
+                      : servers.store(now.retiringBefore(needed));
+                }));
+  }
+
+  private CompletableFuture<Outcome<Long>> withKeys(
+      Function<RegionKeys, CompletableFuture<Outcome<Long>>> change) {
+    return own.newest()
+        .map(change)
+        .orElseGet(
+            () -> refused(notReady("the region has no keys; see 'isochrone encryption enable'")));
+  }
+
+  private CompletableFuture<Outcome<Long>> store(RegionKeys next, Set<String> without) {
+    return then(
+        survey(Optional.of(next), next.version() - 1, without), states -> servers.store(next));
+  }
+
+  /** Refused unless all nodes have this version and no problem. */
+  private CompletableFuture<Outcome<List<KeyState>>> survey(
+      Optional<RegionKeys> trial, long version, Set<String> without) {
+    return servers
+        .survey(trial)
+        .thenApply(
+            nodes -> {
+              List<KeyState> states = new ArrayList<>();
+              List<String> problems = new ArrayList<>();
+              nodes.forEach(
+                  (node, answer) -> {
+                    var unused = answer.map(states::add);
+                    String problem =
+                        answer.fold(
+                            state -> problem(state, version),
+                            refusal -> "it does not answer: " + refusal.message());
+                    if (!problem.isEmpty() && !without.contains(node.name())) {
+                      problems.add("node " + node + ": " + problem);
+                    }
+                  });
+              return problems.isEmpty()
+                  ? Outcome.done(states)
+                  : Outcome.refused(notReady(String.join("; ", problems)));
+            });
+  }
+
+  private static String problem(KeyState state, long version) {
+    return state.problem().isEmpty() && state.version() != version
+        ? "it has version " + state.version() + " of the keys, not " + version
+        : state.problem();
+  }
+
+  private static <T> CompletableFuture<Outcome<Long>> then(
+      CompletableFuture<Outcome<T>> first, Function<T, CompletableFuture<Outcome<Long>>> next) {
+    return first.thenCompose(outcome -> outcome.fold(next, KeyChanges::refused));
+  }
+
+  private static CompletableFuture<Outcome<Long>> unchanged(RegionKeys keys) {
+    return CompletableFuture.completedFuture(Outcome.done(keys.version()));
+  }
+
+  private static CompletableFuture<Outcome<Long>> invalid(String message) {
+    return refused(Refusal.of(RefusalCode.INVALID_REQUEST, message));
+  }
+
+  private static CompletableFuture<Outcome<Long>> refused(Refusal refusal) {
+    return CompletableFuture.completedFuture(Outcome.refused(refusal));
+  }
+
+  static Refusal notReady(String message) {
+    return Refusal.later(RefusalCode.NOT_READY, message, RETRY_AFTER);
+  }
+}

@@ -1,0 +1,14 @@
+package dev.isochrone.zone.encryption;
+
+import dev.isochrone.server.encryption.Keyring;
+
+/**
+ * Which keys a node has and needs.
+ *
+ * @param version of the keys that it has stored and unwrapped; 0 if it has none
+ * @param primary the key with which it writes, or {@link Keyring#PLAIN}
+ * @param oldest its disk may have bytes under this key and later ones; {@link Keyring#PLAIN}: also
+ *     rows in plaintext
+ * @param problem why it lacks newer keys; empty if nothing failed
+ */
+public record KeyState(long version, int primary, int oldest, String problem) {}

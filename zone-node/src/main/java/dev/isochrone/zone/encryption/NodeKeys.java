@@ -1,0 +1,323 @@
+package dev.isochrone.zone.encryption;
+
+import com.google.common.util.concurrent.Uninterruptibles;
+import dev.isochrone.model.FormatLevel;
+import dev.isochrone.model.Region;
+import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.model.refusal.Outcome;
+import dev.isochrone.server.directory.DirectoryCache;
+import dev.isochrone.server.directory.FetchedDirectory;
+import dev.isochrone.server.encryption.DataKey;
+import dev.isochrone.server.encryption.EncryptionConfig;
+import dev.isochrone.server.encryption.KeyServiceConfig;
+import dev.isochrone.server.encryption.Keyring;
+import dev.isochrone.server.encryption.RegionKeys;
+import dev.isochrone.server.encryption.RegionKeysFile;
+import dev.isochrone.server.encryption.WrappingKey;
+import dev.isochrone.server.encryption.WrappingKeyException;
+import dev.isochrone.server.encryption.WrappingKeyUri;
+import dev.isochrone.server.encryption.WrappingKeys;
+import dev.isochrone.zone.disk.DataDirectory;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Unwraps the region's keys for a node: at its start, and whenever they change. Calls of key
+ * services run on one thread of its own. Thread-safe.
+ */
+public final class NodeKeys implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(NodeKeys.class);
+  private static final Duration RETRY_INTERVAL = Duration.ofSeconds(5);
+
+  /** How long a failing start waits for a newer directory, which may name another wrapping key. */
+  private static final Duration DIRECTORY_WAIT = Duration.ofSeconds(3);
+
+  private static final int OPEN_WRAPPING_KEYS_MAX = 8;
+
+  private final Region region;
+  private final KeyServiceConfig services;
+  private final Supplier<Optional<RegionKeys>> source;
+  private final DiskKeys disk;
+  private final Keyring keyring;
+  private final Map<WrappingKeyUri, WrappingKey> wrappingKeys = new ConcurrentHashMap<>();
+  private final ScheduledThreadPoolExecutor thread;
+  private volatile Optional<RegionKeys> loaded = Optional.empty();
+  private volatile String problem = "";
+
+  private NodeKeys(
+      DataDirectory data, KeyServiceConfig services, Supplier<Optional<RegionKeys>> source)
+      throws IOException {
+    this.region = data.region();
+    this.services = services;
+    this.source = source;
+    this.disk = DiskKeys.open(data.root(), data.hasLogs());
+    this.keyring = new Keyring(disk::onUse);
+    this.thread =
+        new ScheduledThreadPoolExecutor(
+            1,
+            task -> {
+              Thread worker = new Thread(task, "keys-" + data.node());
+              worker.setDaemon(true);
+              return worker;
+            });
+  }
+
+  /**
+   * Unwraps the keys of a node with controllers, and follows their changes.
+   *
+   * @param source the keys in the node's saved directory
+   * @param onChange takes a task to run after each newer directory
+   * @throws IOException the keys can't be unwrapped, or are not those of the disk
+   */
+  public static NodeKeys follow(
+      DataDirectory data,
+      EncryptionConfig config,
+      Supplier<Optional<RegionKeys>> source,
+      Consumer<Runnable> onChange)
+      throws IOException {
+    if (config.keysFile().isPresent()) {
+      throw new IOException(
+          "'security.encryption.region-keys' is for clusters without controllers; remove it, and"
+              + " run 'isochrone encryption enable'");
+    }
+    NodeKeys keys = new NodeKeys(data, config.services(), source);
+    Optional<RegionKeys> saved = source.get();
+    CountDownLatch changed = new CountDownLatch(1);
+    onChange.accept(
+        () -> {
+          if (!source.get().equals(saved)) {
+            changed.countDown();
+          }
+        });
+    try {
+      keys.load();
+    } catch (IOException e) {
+      if (!Uninterruptibles.awaitUninterruptibly(changed, DIRECTORY_WAIT)) {
+        throw refusedStart(e);
+      }
+      keys.loadAtStart();
+    }
+    onChange.accept(keys::refreshSoon);
+    var unused =
+        keys.thread.scheduleWithFixedDelay(
+            keys::refresh, 0, RETRY_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
+    return keys;
+  }
+
+  /** Unwraps the keys of a node without controllers. They never change. */
+  public static NodeKeys fixed(DataDirectory data, EncryptionConfig config) throws IOException {
+    Optional<RegionKeys> stored = readFile(config);
+    NodeKeys keys = new NodeKeys(data, config.services(), () -> stored);
+    keys.loadAtStart();
+    keys.keyring.endWaiting();
+    if (stored.isPresent()) { // The first release would take the stores for damaged ones.
+      data.raiseFormatLevel(FormatLevel.FIRST + 1);
+    }
+    return keys;
+  }
+
+  /** Unwraps the keys of a node that is not running. Changes no file. */
+  public static Keyring readOffline(DataDirectory data, EncryptionConfig config)
+      throws IOException {
+    Optional<RegionKeys> stored =
+        config.keysFile().isPresent()
+            ? readFile(config)
+            : DirectoryCache.readSaved(data.fetchedDirectoryFile()).flatMap(FetchedDirectory::keys);
+    try (NodeKeys keys = new NodeKeys(data, config.services(), () -> stored)) {
+      SortedMap<Integer, DataKey> unwrapped = keys.unwrap(stored);
+      keys.disk.check(unwrapped);
+      return Keyring.of(unwrapped.values().toArray(DataKey[]::new));
+    } catch (IOException e) {
+      throw new IOException("reading " + data.root() + " needs its keys: " + e.getMessage(), e);
+    }
+  }
+
+  private static Optional<RegionKeys> readFile(EncryptionConfig config) throws IOException {
+    return config.keysFile().isPresent()
+        ? Optional.of(RegionKeysFile.read(config.keysFile().get()))
+        : Optional.empty();
+  }
+
+  private void loadAtStart() throws IOException {
+    try {
+      load();
+    } catch (IOException e) {
+      throw refusedStart(e);
+    }
+  }
+
+  private static IOException refusedStart(IOException cause) {
+    return new IOException(
+        "the node does not start without the keys of its disk, and has changed no data: "
+            + cause.getMessage(),
+        cause);
+  }
+
+  private void load() throws IOException {
+    Optional<RegionKeys> keys = source.get();
+    SortedMap<Integer, DataKey> unwrapped = unwrap(keys);
+    unwrapped.values().forEach(keyring::add);
+    if (loaded.isEmpty()) {
+      disk.check(unwrapped);
+    }
+    DataKey primary = unwrapped.get(keys.map(RegionKeys::primary).orElse(Keyring.PLAIN));
+    if (primary != null && primary.id() > keyring.primaryId()) {
+      disk.onPrimary(primary);
+      keyring.setPrimary(primary);
+      LOG.info("this node encrypts with key {} of region {}", primary.id(), region);
+    }
+    loaded = keys;
+  }
+
+  private SortedMap<Integer, DataKey> unwrap(Optional<RegionKeys> keys) throws IOException {
+    SortedMap<Integer, DataKey> unwrapped = new TreeMap<>();
+    if (keys.isPresent()) {
+      for (Map.Entry<Integer, Bytes> key : keys.get().wrapped().entrySet()) {
+        unwrapped.put(key.getKey(), unwrap(keys.get().wrappingKey(), key.getKey(), key.getValue()));
+      }
+    }
+    return unwrapped;
+  }
+
+  private DataKey unwrap(WrappingKeyUri uri, int id, Bytes wrapped) throws IOException {
+    Optional<DataKey> known = keyring.find(id);
+    boolean isUnchanged =
+        loaded
+            .filter(
+                keys ->
+                    keys.wrappingKey().equals(uri)
+                        && Objects.equals(wrapped, keys.wrapped().get(id)))
+            .isPresent();
+    if (isUnchanged && known.isPresent()) {
+      return known.get();
+    }
+    try {
+      DataKey key = DataKey.unwrap(id, wrapped, wrappingKey(uri), region);
+      if (known.isPresent() && !known.get().isSameAs(key)) {
+        throw new IOException("key " + id + " is not the one that this node has under that number");
+      }
+      return known.orElse(key);
+    } catch (WrappingKeyException e) {
+      throw new IOException(e.getMessage(), e);
+    }
+  }
+
+  private WrappingKey wrappingKey(WrappingKeyUri uri) {
+    if (wrappingKeys.size() > OPEN_WRAPPING_KEYS_MAX) {
+      wrappingKeys.clear();
+    }
+    return wrappingKeys.computeIfAbsent(uri, key -> WrappingKeys.open(key, services));
+  }
+
+  private void refreshSoon() {
+    try {
+      if (problem.isEmpty()) { // Otherwise calls of a slow service would queue up.
+        thread.execute(this::refresh);
+      }
+    } catch (RejectedExecutionException e) {
+      // Closed meanwhile.
+    }
+  }
+
+  private void refresh() {
+    try {
+      if (!source.get().equals(loaded)) {
+        load();
+      }
+      problem = "";
+    } catch (IOException | RuntimeException e) {
+      String message = String.valueOf(e.getMessage());
+      if (!message.equals(problem)) {
+        LOG.warn("this node lacks the newest keys of its region, and keeps trying: {}", message);
+      }
+      problem = message;
+    }
+  }
+
+  public Keyring keyring() {
+    return keyring;
+  }
+
+  /** The newest keys that this node has received, unwrapped or not. */
+  public Optional<RegionKeys> newest() {
+    return source.get();
+  }
+
+  public KeyState state() {
+    long version = loaded.map(RegionKeys::version).orElse(0L); // First: it changes last.
+    return new KeyState(version, keyring.primaryId(), disk.oldest(), problem);
+  }
+
+  /** Returns the state, with the problem that these keys would cause. Keeps none of them. */
+  public CompletableFuture<KeyState> tryOut(RegionKeys keys) {
+    return CompletableFuture.supplyAsync(
+        () -> {
+          KeyState state = state();
+          try {
+            var unused = unwrap(Optional.of(keys));
+            return state;
+          } catch (IOException e) {
+            return new KeyState(
+                state.version(), state.primary(), state.oldest(), String.valueOf(e.getMessage()));
+          }
+        },
+        thread);
+  }
+
+  /** Wraps keys, by their numbers. */
+  CompletableFuture<Outcome<SortedMap<Integer, Bytes>>> wrap(
+      List<DataKey> keys, WrappingKeyUri uri) {
+    return CompletableFuture.supplyAsync(
+        () -> {
+          SortedMap<Integer, Bytes> wrapped = new TreeMap<>();
+          try {
+            for (DataKey key : keys) {
+              wrapped.put(key.id(), key.wrap(wrappingKey(uri), region));
+            }
+            return Outcome.done(wrapped);
+          } catch (WrappingKeyException e) {
+            return Outcome.refused(KeyChanges.notReady(String.valueOf(e.getMessage())));
+          }
+        },
+        thread);
+  }
+
+  /** Encrypts a whole disk with the primary key. */
+  public interface Rewrite {
+    void run() throws IOException;
+  }
+
+  /** Runs the rewrite if the disk may have plaintext or older keys. No replica may be open. */
+  public void rewriteIfOld(Rewrite rewrite) throws IOException {
+    int primary = keyring.primaryId();
+    if (disk.oldest() < primary) {
+      LOG.info("rewriting this node's stores and logs with key {}", primary);
+      rewrite.run();
+      disk.set(primary);
+      LOG.info("this node's disk has nothing older than key {}", primary);
+    }
+  }
+
+  /** Also releases replicas that wait for a key. */
+  @Override
+  public void close() {
+    thread.shutdownNow();
+    keyring.endWaiting();
+  }
+}

@@ -1,0 +1,74 @@
+package dev.isochrone.zone.store.checkpoint;
+
+import dev.isochrone.consensus.LogPosition;
+import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.zone.store.kv.ColumnFamily;
+import dev.isochrone.zone.store.kv.FileEngine;
+import dev.isochrone.zone.store.kv.KvBatch;
+import dev.isochrone.zone.store.kv.KvChange;
+import dev.isochrone.zone.store.kv.KvEngine;
+import dev.isochrone.zone.store.kv.KvEntry;
+import dev.isochrone.zone.store.kv.KvSnapshot;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+
+/**
+ * Replaces all files of a closed replica by new ones with the same content, so that no byte stays
+ * of what the engine wrote before. It needs room for a second copy of the store.
+ *
+ * <p>The content is copied into a new checkpoint, from which the store is then restored. A crash at
+ * any point leaves a state from which {@link StoreRecovery} recovers.
+ */
+public final class StoreRewrite {
+  /** The size of one transaction. */
+  private static final int CHUNK_BYTES = 4 << 20;
+
+  private StoreRewrite() {}
+
+  /** Rewrites the store and its checkpoint. Takes the replica's lock. */
+  public static void run(ReplicaFiles replica, BootId boot) throws IOException {
+    FileOperations disk = replica.disk();
+    CheckpointFiles checkpoints = new CheckpointFiles(replica);
+    ReplicaLock lock = ReplicaLock.acquire(replica.lock());
+    try (lock) {
+      StoreRecovery.RecoveredStore store = StoreRecovery.open(replica, boot);
+      LogPosition position = store.metadata().applied();
+      try (FileEngine engine = store.engine()) {
+        if (position.isAfter(LogPosition.START)) {
+          checkpoints.build(position, target -> copy(engine, target));
+          checkpoints.replaceAll(checkpoints.verifyCopy(() -> true));
+        }
+      }
+      disk.delete(replica.shutdownMarker());
+      disk.sync(replica.root());
+      disk.delete(replica.liveStore());
+      disk.delete(replica.untrustedStore());
+      if (position.isAfter(LogPosition.START)) {
+        checkpoints.restore(checkpoints.newestFirst().get(0), replica.liveStore());
+        disk.replace(
+            replica.shutdownMarker(),
+            new ShutdownMarker(ShutdownMarker.State.CLOSED, boot.get()).encode());
+      }
+      disk.sync(replica.root());
+    }
+  }
+
+  private static void copy(KvEngine from, KvEngine to) {
+    try (KvSnapshot snapshot = from.snapshot()) {
+      for (ColumnFamily family : ColumnFamily.values()) {
+        Iterator<KvEntry> entries = snapshot.from(family, Bytes.EMPTY);
+        while (entries.hasNext()) {
+          List<KvChange> chunk = new ArrayList<>();
+          for (long bytes = 0; bytes < CHUNK_BYTES && entries.hasNext(); ) {
+            KvEntry entry = entries.next();
+            chunk.add(new KvChange.Put(family, entry.key(), entry.value()));
+            bytes += entry.key().length() + entry.value().length();
+          }
+          to.write(KvBatch.of(chunk));
+        }
+      }
+    }
+  }
+}

@@ -1,0 +1,167 @@
+package dev.isochrone.zone.store.kv;
+
+import com.google.common.collect.Iterators;
+import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.model.bytes.FormatException;
+import dev.isochrone.server.encryption.DataKey;
+import dev.isochrone.server.encryption.Keyring;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Encrypts the values of another engine with the primary key: docs/formats.md, section 23.3. Keys
+ * stay readable, because the engine orders them. Reads values under any key, and plaintext.
+ */
+public final class EncryptedEngine implements FileEngine {
+  /** The first byte of an encrypted value. That of a plain one is its format, 1. */
+  private static final byte ENCRYPTED = (byte) 0x80;
+
+  private static final Set<ColumnFamily> WITH_ROWS =
+      EnumSet.of(ColumnFamily.ROWS, ColumnFamily.OUTBOX, ColumnFamily.CONFLICTS);
+
+  private final KvEngine engine;
+  private final Keyring keys;
+
+  public EncryptedEngine(KvEngine engine, Keyring keys) {
+    this.engine = engine;
+    this.keys = keys;
+  }
+
+  /** Opens engines that encrypt. */
+  public record Opener(EngineOpener plain, Keyring keys) implements EngineOpener {
+    @Override
+    public FileEngine open(Path directory) {
+      return new EncryptedEngine(plain.open(directory), keys);
+    }
+
+    @Override
+    public KvEngine openReadOnly(Path directory) {
+      return new EncryptedEngine(plain.openReadOnly(directory), keys);
+    }
+  }
+
+  @Override
+  public KvSnapshot snapshot() {
+    return new Snapshot(engine.snapshot());
+  }
+
+  @Override
+  public void write(KvBatch batch) {
+    write(batch, () -> {});
+  }
+
+  @Override
+  public void write(KvBatch batch, Runnable afterChange) {
+    Optional<DataKey> key = keys.primary();
+    if (key.isEmpty() && batch.changes().stream().anyMatch(EncryptedEngine::hasRow)) {
+      keys.noteUse(Keyring.PLAIN);
+    }
+    engine.write(key.isEmpty() ? batch : encrypt(batch, key.get()), afterChange);
+  }
+
+  private static boolean hasRow(KvChange change) {
+    return WITH_ROWS.contains(change.family());
+  }
+
+  private static KvBatch encrypt(KvBatch batch, DataKey key) {
+    List<KvChange> changes = new ArrayList<>(batch.changes().size());
+    for (KvChange change : batch.changes()) {
+      changes.add(change instanceof KvChange.Put put ? encrypt(put, key) : change);
+    }
+    return new KvBatch(batch.emptied(), changes);
+  }
+
+  private static KvChange encrypt(KvChange.Put put, DataKey key) {
+    byte[] value = key.encrypt(put.value().shared(), place(put.family(), put.key()), 1);
+    value[0] = ENCRYPTED;
+    return new KvChange.Put(put.family(), put.key(), Bytes.wrap(value));
+  }
+
+  private Bytes decrypt(ColumnFamily family, Bytes key, Bytes value) {
+    byte[] stored = value.shared();
+    if (stored.length == 0 || stored[0] != ENCRYPTED) {
+      return value;
+    }
+    try {
+      int id = DataKey.idOf(stored, 1);
+      Optional<DataKey> dataKey = keys.find(id);
+      if (dataKey.isEmpty()) { // Not DAMAGED: a recovery would replace the store.
+        throw new StoreException(
+            StoreException.Problem.SETTING,
+            "store " + family.storeName() + " is encrypted with key " + id + ", which is missing");
+      }
+      return Bytes.wrap(dataKey.get().decrypt(stored, place(family, key), 1));
+    } catch (FormatException e) {
+      throw StoreException.damaged(family, e);
+    }
+  }
+
+  /** The associated data: a value can't be moved to another key. */
+  private static byte[] place(ColumnFamily family, Bytes key) {
+    byte[] place = new byte[1 + key.length()];
+    place[0] = (byte) family.number();
+    System.arraycopy(key.shared(), 0, place, 1, key.length());
+    return place;
+  }
+
+  @Override
+  public void withFrozenFiles(FilesCopy copier) throws IOException {
+    if (!(engine instanceof FileEngine files)) {
+      throw new IllegalStateException("the engine has no files");
+    }
+    files.withFrozenFiles(copier);
+  }
+
+  @Override
+  public long storedBytes() {
+    return engine.storedBytes();
+  }
+
+  @Override
+  public void close() {
+    engine.close();
+  }
+
+  private final class Snapshot implements KvSnapshot {
+    private final KvSnapshot stored;
+
+    Snapshot(KvSnapshot stored) {
+      this.stored = stored;
+    }
+
+    @Override
+    public Optional<Bytes> get(ColumnFamily family, Bytes key) {
+      return stored.get(family, key).map(value -> decrypt(family, key, value));
+    }
+
+    @Override
+    public Optional<KvEntry> firstAtOrAfter(ColumnFamily family, Bytes key) {
+      return stored.firstAtOrAfter(family, key).map(entry -> decrypted(family, entry));
+    }
+
+    @Override
+    public Optional<KvEntry> firstWithPrefix(ColumnFamily family, Bytes prefix) {
+      return stored.firstWithPrefix(family, prefix).map(entry -> decrypted(family, entry));
+    }
+
+    @Override
+    public Iterator<KvEntry> from(ColumnFamily family, Bytes key) {
+      return Iterators.transform(stored.from(family, key), entry -> decrypted(family, entry));
+    }
+
+    private KvEntry decrypted(ColumnFamily family, KvEntry entry) {
+      return new KvEntry(entry.key(), decrypt(family, entry.key(), entry.value()));
+    }
+
+    @Override
+    public void close() {
+      stored.close();
+    }
+  }
+}

@@ -1,0 +1,147 @@
+package dev.isochrone.zone.encryption;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.isochrone.model.NodeId;
+import dev.isochrone.model.Region;
+import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.model.refusal.Outcome;
+import dev.isochrone.model.refusal.Refusal;
+import dev.isochrone.server.encryption.EncryptionConfig;
+import dev.isochrone.server.encryption.KeyServiceConfig;
+import dev.isochrone.server.encryption.Keyring;
+import dev.isochrone.server.encryption.RegionKeys;
+import dev.isochrone.server.encryption.RegionKeysFile;
+import dev.isochrone.server.encryption.WrappingKeyUri;
+import dev.isochrone.server.encryption.WrappingKeys;
+import dev.isochrone.zone.disk.DataDirectory;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Starts without controllers, and changes of keys with fakes of the other servers. */
+class NodeKeysTest {
+  private static final Region REGION = new Region("eu-west");
+  private static final NodeId OTHER = new NodeId("other");
+
+  @TempDir Path directory;
+  private volatile Optional<RegionKeys> stored = Optional.empty();
+
+  @Test
+  void diskKeys_goldenFile_namesItsKey() throws Exception {
+    Files.write(directory.resolve("keys-in-use"), GoldenKeys.read("keys-in-use-1"));
+    DiskKeys disk = DiskKeys.open(directory, /* hasData= */ true);
+
+    disk.check(Map.of(2, GoldenKeys.key(directory)));
+    assertThat(disk.oldest()).isEqualTo(2);
+  }
+
+  @Test
+  void fixed_missingOrOtherRegionKeys_refusesTheStart() throws Exception {
+    WrappingKeyUri wrapping = WrappingKeys.createFile(directory.resolve("wrapping"));
+    EncryptionConfig own = regionKeys("own", wrapping);
+    NodeKeys.fixed(data(), own).close();
+
+    assertThatThrownBy(() -> NodeKeys.fixed(data(), EncryptionConfig.DEFAULT))
+        .hasMessageContaining("is encrypted with key 1");
+    assertThatThrownBy(() -> NodeKeys.fixed(data(), regionKeys("other", wrapping)))
+        .hasMessageContaining("was encrypted with other keys");
+    NodeKeys.fixed(data(), own).close();
+  }
+
+  @Test
+  void state_olderEntryArrives_isRememberedAfterARestart() throws Exception {
+    EncryptionConfig config = regionKeys("own", WrappingKeys.createFile(directory.resolve("w")));
+    try (NodeKeys keys = NodeKeys.fixed(data(), config)) {
+      assertThat(keys.state().oldest()).isEqualTo(1);
+      keys.keyring().noteUse(Keyring.PLAIN);
+    }
+
+    try (NodeKeys keys = NodeKeys.fixed(data(), config)) {
+      assertThat(keys.state().oldest()).isEqualTo(Keyring.PLAIN);
+    }
+  }
+
+  @Test
+  void changes_waitForAllNodesExceptThoseNamed() throws Exception {
+    Optional<WrappingKeyUri> uri = Optional.of(WrappingKeys.createFile(directory.resolve("w")));
+    try (NodeKeys keys = follow()) {
+      KeyChanges cannotUnwrap = changes(keys, new KeyState(0, 0, 0, "no such file"));
+      KeyChanges lacksKey = changes(keys, new KeyState(0, 0, 0, ""));
+
+      assertThat(refusal(cannotUnwrap.add(1, uri, Set.of()))).contains("no such file");
+      assertThat(stored).isEmpty();
+      assertThat(lacksKey.add(1, uri, Set.of()).join()).isEqualTo(Outcome.done(1L));
+      assertThat(lacksKey.add(1, uri, Set.of()).join()).isEqualTo(Outcome.done(1L));
+      assertThat(refusal(lacksKey.activate(1, Set.of()))).contains("has version 0");
+      assertThat(lacksKey.activate(1, Set.of(OTHER.name())).join()).isEqualTo(Outcome.done(2L));
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0, 1", "1, 1", "2, 2", "3, 3"})
+  void retire_keepsWhatADiskMayNeed(int oldest, int first) throws Exception {
+    try (NodeKeys keys = follow()) {
+      Bytes key = Bytes.wrap(new byte[1]);
+      RegionKeys three =
+          RegionKeys.first(new WrappingKeyUri.File(directory.resolve("w")), key)
+              .adding(key)
+              .adding(key)
+              .activating(3);
+      stored = Optional.of(three);
+
+      var unused = changes(keys, new KeyState(three.version(), 3, oldest, "")).retire().join();
+
+      assertThat(stored.orElseThrow().wrapped().firstKey()).isEqualTo(first);
+    }
+  }
+
+  private static String refusal(CompletableFuture<Outcome<Long>> change) {
+    return change.join().fold(version -> "", Refusal::message);
+  }
+
+  private NodeKeys follow() throws IOException {
+    return NodeKeys.follow(data(), EncryptionConfig.DEFAULT, () -> stored, task -> {});
+  }
+
+  private KeyChanges changes(NodeKeys own, KeyState other) {
+    return new KeyChanges(
+        own,
+        new KeyChanges.Servers() {
+          @Override
+          public CompletableFuture<SortedMap<NodeId, Outcome<KeyState>>> survey(
+              Optional<RegionKeys> trial) {
+            return CompletableFuture.completedFuture(
+                new TreeMap<>(Map.of(OTHER, Outcome.done(other))));
+          }
+
+          @Override
+          public CompletableFuture<Outcome<Long>> store(RegionKeys keys) {
+            assertThat(keys.follows(stored)).isTrue();
+            stored = Optional.of(keys);
+            return CompletableFuture.completedFuture(Outcome.done(keys.version()));
+          }
+        });
+  }
+
+  private EncryptionConfig regionKeys(String name, WrappingKeyUri wrapping) throws Exception {
+    Path file = directory.resolve(name);
+    RegionKeysFile.create(file, REGION, wrapping, KeyServiceConfig.DEFAULT);
+    return new EncryptionConfig(KeyServiceConfig.DEFAULT, Optional.of(file), false);
+  }
+
+  private DataDirectory data() throws IOException {
+    return DataDirectory.open(directory.resolve("data"), new NodeId("self"), REGION);
+  }
+}

@@ -1,0 +1,41 @@
+package dev.isochrone.zone.store.checkpoint;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.isochrone.zone.store.record.PartitionMetadata;
+import dev.isochrone.zone.store.xodus.XodusConfig;
+import dev.isochrone.zone.store.xodus.XodusEngines;
+import java.io.IOException;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+class StoreRewriteTest extends CheckpointedReplica {
+  private static final int ROWS = 20;
+
+  /** The log before the checkpoint may be purged, so some copy must survive every step. */
+  @Tag("ci")
+  @Test
+  void run_powerLossAtAnyStep_keepsTheContent() throws IOException {
+    boolean hasStopped = true;
+    for (int step = 0; hasStopped; step++) {
+      root = directory.resolve("step-" + step);
+      metadata = PartitionMetadata.EMPTY;
+      boot = "before";
+      CheckpointManager checkpoints = open();
+      checkpoint(checkpoints, ROWS);
+      stop(checkpoints);
+      StoppingDisk disk = new StoppingDisk(step);
+      try {
+        StoreRewrite.run(
+            new ReplicaFiles(root, disk, new XodusEngines(XodusConfig.CACHE_BYTES_MIN, true)),
+            () -> boot);
+      } catch (StoppingDisk.Stopped e) {
+        // The power is gone.
+      }
+      hasStopped = disk.hasStopped();
+      boot = "after";
+
+      assertThat(reopenedAt()).as("step %d", step).isEqualTo(ROWS);
+    }
+  }
+}
