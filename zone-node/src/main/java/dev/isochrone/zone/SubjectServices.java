@@ -6,6 +6,8 @@ import dev.isochrone.model.subject.Subjects;
 import dev.isochrone.placement.Directory;
 import dev.isochrone.server.directory.FetchedDirectory;
 import dev.isochrone.server.encryption.KeyServiceConfig;
+import dev.isochrone.server.encryption.RegionKeys;
+import dev.isochrone.server.encryption.WrappingKeyUri;
 import dev.isochrone.server.encryption.WrappingKeys;
 import dev.isochrone.server.subject.SubjectKeyring;
 import dev.isochrone.zone.grpc.SubjectsService;
@@ -21,7 +23,7 @@ final class SubjectServices {
     NodeContext node = params.nodeContext();
     Supplier<Optional<FetchedDirectory>> newest =
         node.controllers().map(NodeContext.ControllerAccess::newestCopy).orElse(Optional::empty);
-    KeyServiceConfig services = KeyServiceConfig.DEFAULT;
+    KeyServiceConfig services = params.config().security().encryption().services();
     SubjectKeyring keyring =
         new SubjectKeyring(
             () -> {
@@ -37,7 +39,14 @@ final class SubjectServices {
 
   static SubjectsService service(NodeServices.Params params, SubjectKeyring keyring) {
     NodeContext node = params.nodeContext();
-    return new SubjectsService(node.directory(), node.controllerClient(), keyring, params.random());
+    Supplier<Optional<WrappingKeyUri>> regionKey =
+        () ->
+            node.controllers()
+                .flatMap(access -> access.newestCopy().get())
+                .flatMap(FetchedDirectory::keys)
+                .map(RegionKeys::wrappingKey);
+    return new SubjectsService(
+        node.directory(), node.controllerClient(), keyring, regionKey, params.random());
   }
 
   private static boolean mayHold(Directory directory, Region region, Subject subject) {

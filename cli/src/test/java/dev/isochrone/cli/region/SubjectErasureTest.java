@@ -96,11 +96,7 @@ class SubjectErasureTest {
 
   private void createSubjects() throws IOException {
     eventually(
-        () ->
-            done(
-                run(
-                    EU,
-                    "table create orders --key customer:string,id:int64 --partition-key-columns 1 --pinned eu-west")));
+        () -> done(run(EU, "table create orders --key customer:string,id:int64 --pinned eu-west")));
     done(
         run(
             EU,

@@ -41,10 +41,13 @@ import java.util.function.Supplier;
  */
 public final class SubjectsService extends SubjectsGrpc.SubjectsImplBase {
   private static final int WAITING_MAX = 16;
+  private static final String PROTECTS_REGION =
+      "this wrapping key protects a whole region, which its destruction would erase; a subject needs its own";
 
   private final Supplier<Directory> directory;
   private final Optional<ControllerClient> controllers;
   private final SubjectKeyring keyring;
+  private final Supplier<Optional<WrappingKeyUri>> regionKey;
   private final LongSupplier random;
   private final ThreadPoolExecutor executor =
       new ThreadPoolExecutor(
@@ -63,15 +66,18 @@ public final class SubjectsService extends SubjectsGrpc.SubjectsImplBase {
    * Creates the service.
    *
    * @param controllers empty if the cluster's directory is fixed
+   * @param regionKey the wrapping key of this node's region, if it is encrypted
    */
   public SubjectsService(
       Supplier<Directory> directory,
       Optional<ControllerClient> controllers,
       SubjectKeyring keyring,
+      Supplier<Optional<WrappingKeyUri>> regionKey,
       LongSupplier random) {
     this.directory = directory;
     this.controllers = controllers;
     this.keyring = keyring;
+    this.regionKey = regionKey;
     this.random = random;
   }
 
@@ -126,6 +132,9 @@ public final class SubjectsService extends SubjectsGrpc.SubjectsImplBase {
                   .toList(),
               WrappingKeyUri.parse(request.getWrappingKey()).toString(),
               Bytes.EMPTY);
+      if (usesRegionKey(subject)) {
+        return refused(Refusal.of(RefusalCode.INVALID_REQUEST, PROTECTS_REGION));
+      }
       Bytes created = SubjectCodec.encode(keyring.withNewKey(subject));
       return change(ChangeSubjectRequest.newBuilder().setCreate(ProtoBytes.toProto(created)));
     } catch (IllegalArgumentException e) {
@@ -170,13 +179,19 @@ public final class SubjectsService extends SubjectsGrpc.SubjectsImplBase {
                       .addScopeBuilder()
                       .setTableId(scope.table())
                       .setSelector(ProtoBytes.toProto(scope.selector())));
-      if (!subject.isErased()) {
+      if (usesRegionKey(subject)) { // The node that created it only knew its own region's key.
+        status.setKeyState(KeyState.UNAVAILABLE).setProblem(PROTECTS_REGION);
+      } else if (!subject.isErased()) {
         describeDataKey(subject, status);
       } else if (!name.isEmpty()) {
         describeWrappingKey(subject, status);
       }
     }
     return answer.build();
+  }
+
+  private boolean usesRegionKey(Subject subject) {
+    return regionKey.get().filter(key -> key.toString().equals(subject.wrappingKey())).isPresent();
   }
 
   private void describeDataKey(Subject subject, SubjectStatus.Builder status) {
