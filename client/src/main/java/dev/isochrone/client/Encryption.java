@@ -1,6 +1,5 @@
 package dev.isochrone.client;
 
-import com.google.common.util.concurrent.Uninterruptibles;
 import dev.isochrone.api.v1.ActivateKeyRequest;
 import dev.isochrone.api.v1.AddKeyRequest;
 import dev.isochrone.api.v1.EncryptionGrpc;
@@ -25,6 +24,8 @@ import java.time.Duration;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Manages the keys that encrypt the disks of each region, for operators. Changes return once all
@@ -52,12 +53,13 @@ public final class Encryption {
    * @param wrappingKey {@code file:/PATH}, {@code vault:MOUNT/KEY} or {@code aws-kms://ARN}
    */
   public EncryptionStatus enable(Region region, String wrappingKey, Set<String> without)
-      throws RefusedException {
+      throws RefusedException, InterruptedException {
     return introduce(ask(region), 1, wrappingKey, without);
   }
 
   /** Gives the region a new primary key, or ends a rotation that was interrupted. */
-  public EncryptionStatus rotate(Region region, Set<String> without) throws RefusedException {
+  public EncryptionStatus rotate(Region region, Set<String> without)
+      throws RefusedException, InterruptedException {
     Answer now = ask(region);
     if (now.status().keys().isEmpty()) {
       throw Refusal.of(
@@ -69,7 +71,7 @@ public final class Encryption {
   }
 
   private EncryptionStatus introduce(Answer now, int key, String wrappingKey, Set<String> without)
-      throws RefusedException {
+      throws RefusedException, InterruptedException {
     Answer added =
         change(
             now,
@@ -90,7 +92,7 @@ public final class Encryption {
 
   /** Wraps the region's keys with another wrapping key. No data is rewritten. */
   public EncryptionStatus rewrap(Region region, String wrappingKey, Set<String> without)
-      throws RefusedException {
+      throws RefusedException, InterruptedException {
     return change(
             ask(region),
             EncryptionGrpc.getRewrapKeysMethod(),
@@ -103,7 +105,7 @@ public final class Encryption {
   }
 
   /** Removes the old keys that no disk of the region needs. All nodes must answer. */
-  public EncryptionStatus retire(Region region) throws RefusedException {
+  public EncryptionStatus retire(Region region) throws RefusedException, InterruptedException {
     return change(
             ask(region),
             EncryptionGrpc.getRetireKeysMethod(),
@@ -117,7 +119,7 @@ public final class Encryption {
 
   private <Q> Answer change(
       Answer before, MethodDescriptor<Q, KeyChangeAnswer> method, Q request, Set<String> without)
-      throws RefusedException {
+      throws RefusedException, InterruptedException {
     long version = call(before.node(), method, request).getVersion();
     TimeLimit deadline = client.newDeadline();
     while (true) {
@@ -136,7 +138,7 @@ public final class Encryption {
                 POLL_INTERVAL)
             .asException();
       }
-      Uninterruptibles.sleepUninterruptibly(POLL_INTERVAL);
+      boolean unused = new CountDownLatch(1).await(POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
     }
   }
 

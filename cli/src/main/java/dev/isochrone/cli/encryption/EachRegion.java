@@ -43,7 +43,8 @@ final class EachRegion {
   private List<String> regions = List.of();
 
   interface Call {
-    EncryptionStatus run(Encryption encryption, Region region) throws RefusedException;
+    EncryptionStatus run(Encryption encryption, Region region)
+        throws RefusedException, InterruptedException;
   }
 
   /** Returns the keys of the regions after the call. Ends at the first refusal. */

@@ -141,7 +141,7 @@ final class UpCommand implements Callable<Integer> {
   }
 
   private static void enableEncryption(LocalDeployment deployment)
-      throws IOException, RefusedException {
+      throws IOException, RefusedException, InterruptedException {
     Path file = deployment.directory().resolve("wrapping.key");
     WrappingKeyUri key =
         Files.exists(file) ? new WrappingKeyUri.File(file) : WrappingKeys.createFile(file);

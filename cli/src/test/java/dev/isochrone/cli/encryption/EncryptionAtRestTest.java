@@ -197,8 +197,8 @@ class EncryptionAtRestTest {
   private void rewrapInVault() throws Exception {
     vault.createTransitKey("disks");
     awaitAllAnswer();
+    Files.delete(keyFile()); // Running nodes can replace a lost key.
     underLoad(after, "encryption", "rewrap", "--key", "vault:transit/disks");
-    Files.delete(keyFile());
   }
 
   private void rewriteAndRetire() throws Exception {

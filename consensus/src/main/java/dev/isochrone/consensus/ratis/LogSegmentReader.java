@@ -130,9 +130,7 @@ record LogSegmentReader(Path path, long from, OptionalLong to) {
   List<LogEntryProto> soundEntries() throws IOException {
     ReadResult result = read();
     if (result.error().isPresent()) {
-      throw new IOException(
-          path + " has a damaged entry; start the node once without rewriting, and stop it cleanly",
-          result.error().get());
+      throw new IOException(path + " has an incomplete or damaged entry", result.error().get());
     }
     checkComplete(result.entries());
     return result.entries();

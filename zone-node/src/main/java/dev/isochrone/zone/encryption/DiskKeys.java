@@ -83,8 +83,13 @@ final class DiskKeys {
     DataKey key = keys.get(id);
     if (key == null) {
       throw new IOException(
-          "%s is encrypted with key %d, but its region has the keys %s"
-              .formatted(file.getParent(), id, keys.keySet()));
+          "%s is encrypted with key %d, but %s"
+              .formatted(
+                  file.getParent(),
+                  id,
+                  keys.isEmpty()
+                      ? "neither its directory nor 'security.encryption.region-keys' has keys"
+                      : "its region has the keys " + keys.keySet()));
     }
     return key;
   }

@@ -18,11 +18,11 @@ import dev.isochrone.server.encryption.WrappingKeyException;
 import dev.isochrone.server.encryption.WrappingKeyUri;
 import dev.isochrone.server.encryption.WrappingKeys;
 import dev.isochrone.zone.disk.DataDirectory;
+import dev.isochrone.zone.store.kv.StoreException;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -185,6 +185,10 @@ public final class NodeKeys implements AutoCloseable {
     loaded = keys;
   }
 
+  /**
+   * Unwraps all keys, also those that the node has. If the wrapping key was replaced under its
+   * name, a new key would otherwise leave a set that neither of the two can unwrap.
+   */
   private SortedMap<Integer, DataKey> unwrap(Optional<RegionKeys> keys) throws IOException {
     SortedMap<Integer, DataKey> unwrapped = new TreeMap<>();
     if (keys.isPresent()) {
@@ -197,16 +201,6 @@ public final class NodeKeys implements AutoCloseable {
 
   private DataKey unwrap(WrappingKeyUri uri, int id, Bytes wrapped) throws IOException {
     Optional<DataKey> known = keyring.find(id);
-    boolean isUnchanged =
-        loaded
-            .filter(
-                keys ->
-                    keys.wrappingKey().equals(uri)
-                        && Objects.equals(wrapped, keys.wrapped().get(id)))
-            .isPresent();
-    if (isUnchanged && known.isPresent()) {
-      return known.get();
-    }
     try {
       DataKey key = DataKey.unwrap(id, wrapped, wrappingKey(uri), region);
       if (known.isPresent() && !known.get().isSameAs(key)) {
@@ -303,12 +297,21 @@ public final class NodeKeys implements AutoCloseable {
     void run() throws IOException;
   }
 
-  /** Runs the rewrite if the disk may have plaintext or older keys. No replica may be open. */
+  /**
+   * Runs the rewrite if the disk may have plaintext or older keys. No replica may be open. A
+   * failure leaves the disk usable, like a crash, so it is only logged.
+   */
   public void rewriteIfOld(Rewrite rewrite) throws IOException {
     int primary = keyring.primaryId();
     if (disk.oldest() < primary) {
       LOG.info("rewriting this node's stores and logs with key {}", primary);
-      rewrite.run();
+      try {
+        rewrite.run();
+      } catch (IOException | StoreException e) {
+        LOG.error(
+            "the rewrite failed, so this disk keeps its old bytes; the next start tries again", e);
+        return;
+      }
       disk.set(primary);
       LOG.info("this node's disk has nothing older than key {}", primary);
     }

@@ -8,11 +8,13 @@ import dev.isochrone.model.Region;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
+import dev.isochrone.server.encryption.DataKey;
 import dev.isochrone.server.encryption.EncryptionConfig;
 import dev.isochrone.server.encryption.KeyServiceConfig;
 import dev.isochrone.server.encryption.Keyring;
 import dev.isochrone.server.encryption.RegionKeys;
 import dev.isochrone.server.encryption.RegionKeysFile;
+import dev.isochrone.server.encryption.WrappingKey;
 import dev.isochrone.server.encryption.WrappingKeyUri;
 import dev.isochrone.server.encryption.WrappingKeys;
 import dev.isochrone.zone.disk.DataDirectory;
@@ -86,6 +88,39 @@ class NodeKeysTest {
       assertThat(lacksKey.add(1, uri, Set.of()).join()).isEqualTo(Outcome.done(1L));
       assertThat(refusal(lacksKey.activate(1, Set.of()))).contains("has version 0");
       assertThat(lacksKey.activate(1, Set.of(OTHER.name())).join()).isEqualTo(Outcome.done(2L));
+    }
+  }
+
+  @Test
+  void tryOut_wrappingKeyWasReplaced_isAProblem() throws Exception {
+    Path file = directory.resolve("wrapping");
+    stored =
+        Optional.of(
+            RegionKeysFile.read(
+                regionKeys("own", WrappingKeys.createFile(file)).keysFile().orElseThrow()));
+    try (NodeKeys keys = follow()) {
+      Files.delete(file);
+      WrappingKey other =
+          WrappingKeys.open(WrappingKeys.createFile(file), KeyServiceConfig.DEFAULT);
+      RegionKeys mixed = stored.orElseThrow().adding(DataKey.generate(2).wrap(other, REGION));
+
+      assertThat(keys.tryOut(mixed).join().problem()).contains("is the wrong key");
+    }
+  }
+
+  @Test
+  void rewriteIfOld_fails_keepsTheOldKeyOnRecord() throws Exception {
+    EncryptionConfig config = regionKeys("own", WrappingKeys.createFile(directory.resolve("w")));
+    try (NodeKeys keys = NodeKeys.fixed(data(), config)) {
+      keys.keyring().noteUse(Keyring.PLAIN);
+
+      keys.rewriteIfOld(
+          () -> {
+            throw new IOException("the disk is full");
+          });
+      assertThat(keys.state().oldest()).isEqualTo(Keyring.PLAIN);
+      keys.rewriteIfOld(() -> {});
+      assertThat(keys.state().oldest()).isEqualTo(1);
     }
   }
 
