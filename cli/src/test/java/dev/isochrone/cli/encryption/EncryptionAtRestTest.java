@@ -69,7 +69,7 @@ class EncryptionAtRestTest {
   private static final NodeId LAGGING = new NodeId("eu-west-c");
   private static final Duration PATIENCE = Duration.ofMinutes(3);
 
-  /** Flushes, makes checkpoints and purges all the time. */
+  /** Flushes, makes checkpoints and purges all the time. The other region keeps its whole log. */
   private static final StoreConfig STORE =
       new StoreConfig(1 << 20, 64 << 20, Duration.ofMillis(500), 0, 256 << 10);
 
@@ -142,7 +142,7 @@ class EncryptionAtRestTest {
 
   private void searchFindsPlaintext() throws Exception {
     List<String> places = List.of("/raft/", "/store/", "/checkpoints/0");
-    for (NodeId node : nodes()) {
+    for (NodeId node : plan.region(EU).orElseThrow().nodes().keySet()) {
       writeUntil(
           before, () -> places.stream().allMatch(before.findIn(data(node)).toString()::contains));
     }
@@ -204,6 +204,7 @@ class EncryptionAtRestTest {
   private void rewriteAndRetire() throws Exception {
     run("encryption", "retire");
     assertThat(client.encryption().status(EU).keys()).containsExactly(1, 2, 3);
+    assertThat(before.findIn(data(new NodeId("us-east-a")).resolve("raft"))).isNotEmpty();
     rewritesAtStart = true;
     for (RegionEntry region : plan.regions().values()) {
       for (NodeId node : region.nodes().keySet()) {
@@ -298,12 +299,6 @@ class EncryptionAtRestTest {
     return client.table("rows");
   }
 
-  private List<NodeId> nodes() {
-    return plan.regions().values().stream()
-        .flatMap(region -> region.nodes().keySet().stream())
-        .toList();
-  }
-
   private Path data(NodeId node) {
     return servers.resolve(node.name());
   }
@@ -348,7 +343,7 @@ class EncryptionAtRestTest {
           node.offsetMax(),
           node.intervals(),
           GROUP,
-          STORE,
+          node.region().equals(EU) ? STORE : StoreConfig.DEFAULT,
           node.engine(),
           node.disk(),
           node.retention(),
