@@ -1,5 +1,6 @@
 package dev.isochrone.cli;
 
+import dev.isochrone.cli.certificate.TlsOptions;
 import dev.isochrone.client.ClientConfig;
 import dev.isochrone.client.IsochroneClient;
 import dev.isochrone.model.Region;
@@ -71,6 +72,11 @@ public final class ConnectionOptions {
             .clientConfig()
             .withTimeout(Duration.ofSeconds(timeoutSeconds))
             .withRegion(region));
+  }
+
+  /** The options for TLS, for calls that don't use a client. */
+  public TlsOptions tls() {
+    return endpoints.tls();
   }
 
   private Region parseRegion() throws InputException {

@@ -9,11 +9,15 @@ import dev.isochrone.model.refusal.RefusedException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** The --endpoints option and its defaults, with the options for TLS and the directory cache. */
+/**
+ * The --endpoints option and its defaults, with the options for credentials and the directory
+ * cache.
+ */
 public final class EndpointOptions {
   @Option(
       names = "--endpoints",
@@ -40,6 +44,14 @@ public final class EndpointOptions {
 
   @Mixin private TlsOptions tls = new TlsOptions();
 
+  @Option(
+      names = "--token-file",
+      paramLabel = "FILE",
+      defaultValue = "${env:ISOCHRONE_TOKEN_FILE:-}",
+      description =
+          "The file with the caller's token (default: ISOCHRONE_TOKEN_FILE, else the one that 'isochrone login' wrote, if any).")
+  private String tokenFile = "";
+
   /**
    * Connects a client.
    *
@@ -65,6 +77,28 @@ public final class EndpointOptions {
 
   /** Returns a client configuration with these endpoints and options. */
   public ClientConfig clientConfig() throws InputException {
+    Optional<String> token = tokenFile().read();
+    return token.isEmpty()
+        ? tls.applyTo(withoutCredentials())
+        : loginConfig().withToken(token::get);
+  }
+
+  /** The same without a token, for a caller that need not have a certificate. */
+  public ClientConfig loginConfig() throws InputException {
+    return tls.applyWithOptionalCertificate(withoutCredentials());
+  }
+
+  public TokenFile tokenFile() throws InputException {
+    return tokenFile.isEmpty()
+        ? TokenFile.ofEndpoint(withoutCredentials().endpoints().get(0))
+        : new TokenFile(Path.of(tokenFile), /* isNamed= */ true);
+  }
+
+  TlsOptions tls() {
+    return tls;
+  }
+
+  private ClientConfig withoutCredentials() throws InputException {
     ClientConfig config;
     try {
       config = ClientConfig.forEndpoints(endpoints.toArray(String[]::new));
@@ -73,7 +107,6 @@ public final class EndpointOptions {
           "--endpoints " + String.join(",", endpoints) + ": not HOST:PORT, such as 127.0.0.1:7400");
     }
     String cache = remember == null ? directoryCache : remember;
-    return tls.applyTo(
-        cache.isEmpty() ? config : config.withDirectoryCache(Path.of(cache).toAbsolutePath()));
+    return cache.isEmpty() ? config : config.withDirectoryCache(Path.of(cache).toAbsolutePath());
   }
 }

@@ -1,5 +1,13 @@
 package dev.isochrone.cli;
 
+import dev.isochrone.cli.access.AuthCommand;
+import dev.isochrone.cli.access.GrantCommand;
+import dev.isochrone.cli.access.LoginCommand;
+import dev.isochrone.cli.access.LogoutCommand;
+import dev.isochrone.cli.access.RevokeCommand;
+import dev.isochrone.cli.access.RoleCommand;
+import dev.isochrone.cli.access.UserCommand;
+import dev.isochrone.cli.access.WhoAmICommand;
 import dev.isochrone.cli.audit.AuditCommand;
 import dev.isochrone.cli.bench.BenchCommand;
 import dev.isochrone.cli.bench.TrainCommand;
@@ -84,6 +92,14 @@ import picocli.CommandLine.Spec;
       UpgradeCommand.class,
       EncryptionCommand.class,
       CertCommand.class,
+      AuthCommand.class,
+      UserCommand.class,
+      RoleCommand.class,
+      GrantCommand.class,
+      RevokeCommand.class,
+      LoginCommand.class,
+      LogoutCommand.class,
+      WhoAmICommand.class,
       AuditCommand.class,
       SubjectCommand.class,
       ImportCommand.class,

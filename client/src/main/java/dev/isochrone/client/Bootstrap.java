@@ -12,8 +12,6 @@ import dev.isochrone.placement.Directory;
 import dev.isochrone.wire.cluster.ClusterDescription;
 import dev.isochrone.wire.grpc.Address;
 import dev.isochrone.wire.grpc.Channels;
-import dev.isochrone.wire.tls.Credentials;
-import dev.isochrone.wire.tls.TlsFileException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -122,14 +120,5 @@ final class Bootstrap {
     return Refusal.of(
             RefusalCode.INVALID_REQUEST, "the server's description of the cluster has no directory")
         .asException();
-  }
-
-  /** Opens the files for TLS; empty without it. */
-  static Optional<Credentials> credentials(ClientConfig config) throws RefusedException {
-    try {
-      return Credentials.openIfAny(config.tls());
-    } catch (TlsFileException e) {
-      throw Refusal.of(RefusalCode.NOT_TRUSTED, String.valueOf(e.getMessage())).asException();
-    }
   }
 }

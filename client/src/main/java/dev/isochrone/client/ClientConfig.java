@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * Configures how a client finds its cluster, and its limits.
@@ -26,6 +27,8 @@ import java.util.Optional;
  *     empty: plaintext
  * @param memory the file that keeps the newest directory, so that a later run finds the cluster
  *     even if no endpoint answers; empty: no file
+ * @param authority the authorities of servers, for a client that uses TLS without a certificate
+ * @param signIn the client's token or password; empty: its certificate identifies it
  */
 public record ClientConfig(
     List<Address> endpoints,
@@ -34,7 +37,9 @@ public record ClientConfig(
     int inFlightMax,
     boolean sessions,
     Optional<TlsConfig> tls,
-    Optional<Path> memory) {
+    Optional<Path> memory,
+    Optional<Path> authority,
+    Optional<SignIn> signIn) {
 
   public ClientConfig {
     endpoints = List.copyOf(endpoints);
@@ -47,6 +52,27 @@ public record ClientConfig(
     if (inFlightMax < 1) {
       throw new IllegalArgumentException("inFlightMax must be at least 1: " + inFlightMax);
     }
+  }
+
+  /** A configuration without a token or password. */
+  public ClientConfig(
+      List<Address> endpoints,
+      Optional<Region> region,
+      Duration timeout,
+      int inFlightMax,
+      boolean sessions,
+      Optional<TlsConfig> tls,
+      Optional<Path> memory) {
+    this(
+        endpoints,
+        region,
+        timeout,
+        inFlightMax,
+        sessions,
+        tls,
+        memory,
+        Optional.empty(),
+        Optional.empty());
   }
 
   /**
@@ -69,17 +95,27 @@ public record ClientConfig(
   /** Returns a copy for a caller in this region. */
   public ClientConfig withRegion(Region callerRegion) {
     return new ClientConfig(
-        endpoints, Optional.of(callerRegion), timeout, inFlightMax, sessions, tls, memory);
+        endpoints,
+        Optional.of(callerRegion),
+        timeout,
+        inFlightMax,
+        sessions,
+        tls,
+        memory,
+        authority,
+        signIn);
   }
 
   /** Returns a copy with this timeout for each request. */
   public ClientConfig withTimeout(Duration requestTimeout) {
-    return new ClientConfig(endpoints, region, requestTimeout, inFlightMax, sessions, tls, memory);
+    return new ClientConfig(
+        endpoints, region, requestTimeout, inFlightMax, sessions, tls, memory, authority, signIn);
   }
 
   /** Returns a copy with this maximum number of requests in progress. */
   public ClientConfig withMaxInFlight(int maximum) {
-    return new ClientConfig(endpoints, region, timeout, maximum, sessions, tls, memory);
+    return new ClientConfig(
+        endpoints, region, timeout, maximum, sessions, tls, memory, authority, signIn);
   }
 
   /**
@@ -87,13 +123,75 @@ public record ClientConfig(
    */
   public ClientConfig withoutSessions() {
     return new ClientConfig(
-        endpoints, region, timeout, inFlightMax, /* sessions= */ false, tls, memory);
+        endpoints,
+        region,
+        timeout,
+        inFlightMax,
+        /* sessions= */ false,
+        tls,
+        memory,
+        authority,
+        signIn);
   }
 
   /** Returns a copy that connects over TLS. */
   public ClientConfig withTls(TlsConfig tlsFiles) {
     return new ClientConfig(
-        endpoints, region, timeout, inFlightMax, sessions, Optional.of(tlsFiles), memory);
+        endpoints,
+        region,
+        timeout,
+        inFlightMax,
+        sessions,
+        Optional.of(tlsFiles),
+        memory,
+        authority,
+        signIn);
+  }
+
+  /**
+   * Returns a copy that connects over TLS without a client certificate, which a cluster accepts
+   * once its access control is on. It needs a token or a password.
+   *
+   * @param serverAuthorities a PEM file
+   */
+  public ClientConfig withTlsAuthority(Path serverAuthorities) {
+    return new ClientConfig(
+        endpoints,
+        region,
+        timeout,
+        inFlightMax,
+        sessions,
+        Optional.empty(),
+        memory,
+        Optional.of(serverAuthorities),
+        signIn);
+  }
+
+  /**
+   * Returns a copy that identifies itself by a token, of a login or of an OpenID provider.
+   *
+   * @param token supplies the current token; called for each message, so it must not block
+   */
+  public ClientConfig withToken(Supplier<String> token) {
+    return withSignIn(new SignIn.Token(token));
+  }
+
+  /** Returns a copy that logs in when it connects, and again before its token expires. */
+  public ClientConfig withPassword(String user, String password) {
+    return withSignIn(new SignIn.Password(user, password));
+  }
+
+  private ClientConfig withSignIn(SignIn other) {
+    return new ClientConfig(
+        endpoints,
+        region,
+        timeout,
+        inFlightMax,
+        sessions,
+        tls,
+        memory,
+        authority,
+        Optional.of(other));
   }
 
   /**
@@ -103,7 +201,15 @@ public record ClientConfig(
    */
   public ClientConfig withDirectoryCache(Path file) {
     return new ClientConfig(
-        endpoints, region, timeout, inFlightMax, sessions, tls, Optional.of(file));
+        endpoints,
+        region,
+        timeout,
+        inFlightMax,
+        sessions,
+        tls,
+        Optional.of(file),
+        authority,
+        signIn);
   }
 
   /**

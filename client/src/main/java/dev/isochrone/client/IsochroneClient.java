@@ -31,7 +31,6 @@ import dev.isochrone.wire.cluster.RowLocationQuery;
 import dev.isochrone.wire.cluster.StatusWire;
 import dev.isochrone.wire.cluster.Whereabouts;
 import dev.isochrone.wire.grpc.Address;
-import dev.isochrone.wire.grpc.ChannelConfig;
 import dev.isochrone.wire.grpc.Channels;
 import io.grpc.MethodDescriptor;
 import java.time.Duration;
@@ -82,9 +81,11 @@ public final class IsochroneClient implements AutoCloseable {
    */
   public static IsochroneClient connect(ClientConfig config) throws RefusedException {
     Ticker ticker = Ticker.system();
-    Channels channels = Channels.open(ChannelConfig.DEFAULT, ticker, Bootstrap.credentials(config));
+    ClientChannels opened = ClientChannels.open(config, ticker);
+    Channels channels = opened.channels();
     try {
       ClientDirectoryCache directories = new Bootstrap(config, channels, ticker).findCluster();
+      opened.keepLoggedIn(directories::servers);
       return new IsochroneClient(
           config, channels, Dispatcher.start(config, channels, directories, ticker));
     } catch (RefusedException | RuntimeException e) {
@@ -109,7 +110,7 @@ public final class IsochroneClient implements AutoCloseable {
    * Returns a table by {@code namespace.table}, or by its name alone in the namespace {@code
    * default}.
    *
-   * @throws RefusedException {@code NO_SUCH_TABLE}
+   * @throws RefusedException {@code NO_SUCH_TABLE}, or {@code NOT_PERMITTED} without a grant for it
    */
   public Table table(String name) throws RefusedException {
     TableName parsed;
@@ -149,7 +150,10 @@ public final class IsochroneClient implements AutoCloseable {
       table = directory().table(name);
     }
     if (table.isEmpty()) {
-      throw Route.noSuchTable(directory(), name).asException();
+      throw access()
+          .checkVisible(name)
+          .orElseGet(() -> Route.noSuchTable(directory(), name))
+          .asException();
     }
     return table.get();
   }
@@ -267,6 +271,11 @@ public final class IsochroneClient implements AutoCloseable {
   /** Manages the keys that encrypt the disks. */
   public Encryption encryption() {
     return new Encryption(this);
+  }
+
+  /** Manages users, roles and grants. */
+  public Access access() {
+    return new Access(this);
   }
 
   /** Ends upgrades. */

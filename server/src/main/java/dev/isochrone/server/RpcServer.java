@@ -70,6 +70,13 @@ public final class RpcServer implements AutoCloseable {
    */
   public static RpcServer listen(ListenConfig config, List<BindableService> services)
       throws CannotListenException {
+    return listen(config, services, Optional.empty());
+  }
+
+  /** The same with a guard, which sees all calls, including those of health and reflection. */
+  public static RpcServer listen(
+      ListenConfig config, List<BindableService> services, Optional<CallGuard> guard)
+      throws CannotListenException {
     InetSocketAddress address = config.socketAddress();
     Limits limits = config.limits();
     ScheduledThreadPoolExecutor deadlines =
@@ -77,13 +84,20 @@ public final class RpcServer implements AutoCloseable {
     deadlines.setRemoveOnCancelPolicy(
         true); // Otherwise every finished call would stay queued until its deadline.
     MessageSizeInterceptor sizeInterceptor = new MessageSizeInterceptor(limits.messageBytesMax());
-    NettyServerBuilder builder =
-        applyLimits(limits, NettyServerBuilder.forAddress(address))
-            .directExecutor()
-            .intercept(new DefaultDeadlineInterceptor(limits.deadlineDefault(), deadlines))
-            .addStreamTracerFactory(sizeInterceptor)
-            .intercept(sizeInterceptor); // The last interceptor runs first.
-    Optional<TlsServerSockets> sockets = config.tls().map(TlsServerSockets::open);
+    NettyServerBuilder builder = applyLimits(limits, NettyServerBuilder.forAddress(address));
+    guard.ifPresent(builder::intercept);
+    builder
+        .directExecutor()
+        .intercept(new DefaultDeadlineInterceptor(limits.deadlineDefault(), deadlines))
+        .addStreamTracerFactory(sizeInterceptor)
+        .intercept(sizeInterceptor); // The last interceptor runs first.
+    Optional<TlsServerSockets> sockets =
+        config
+            .tls()
+            .map(
+                tls ->
+                    TlsServerSockets.open(
+                        tls, () -> guard.isPresent() && guard.get().acceptsTokens()));
     sockets.ifPresent(opened -> opened.configure(builder));
     List<String> names = new ArrayList<>();
     for (BindableService service : services) {

@@ -25,6 +25,7 @@ import io.grpc.netty.shaded.io.netty.util.ReferenceCountUtil;
 import io.grpc.netty.shaded.io.netty.util.concurrent.DefaultThreadFactory;
 import java.net.InetSocketAddress;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -53,18 +54,27 @@ public final class TlsServerSockets implements AutoCloseable {
   private static final long LOOP_END_MILLIS = 1_000;
 
   private final ListenConfig.Tls tls;
+  private final BooleanSupplier isCertificateOptional;
   private final EventLoopGroup loops;
   private final RejectedCallerLog rejectedCallers = new RejectedCallerLog(Ticker.system());
 
-  private TlsServerSockets(ListenConfig.Tls tls, EventLoopGroup loops) {
+  private TlsServerSockets(
+      ListenConfig.Tls tls, BooleanSupplier isCertificateOptional, EventLoopGroup loops) {
     this.tls = tls;
+    this.isCertificateOptional = isCertificateOptional;
     this.loops = loops;
   }
 
-  /** Creates the event loops, one thread per core as in gRPC. Threads start on first use. */
-  public static TlsServerSockets open(ListenConfig.Tls tls) {
+  /**
+   * Creates the event loops, one thread per core as in gRPC. Threads start on first use.
+   *
+   * @param isCertificateOptional asked before each handshake. A certificate that a caller shows
+   *     must be valid in any case
+   */
+  public static TlsServerSockets open(ListenConfig.Tls tls, BooleanSupplier isCertificateOptional) {
     return new TlsServerSockets(
         tls,
+        isCertificateOptional,
         new MultiThreadIoEventLoopGroup(
             Runtime.getRuntime().availableProcessors(),
             new DefaultThreadFactory("isochrone-tls", /* daemon= */ true),
@@ -138,6 +148,9 @@ public final class TlsServerSockets implements AutoCloseable {
     private void awaitHandshake(ChannelHandlerContext context, @Nullable SslHandler handshake) {
       if (handshake == null) {
         throw new IllegalStateException("gRPC did not set up TLS before the first bytes");
+      }
+      if (isCertificateOptional.getAsBoolean()) {
+        handshake.engine().setWantClientAuth(true);
       }
       var unused =
           handshake

@@ -1,6 +1,7 @@
 package dev.isochrone.zone;
 
 import dev.isochrone.model.FormatLevel;
+import dev.isochrone.model.access.AccessPolicy;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.Directory;
@@ -91,6 +92,13 @@ public record NodeContext(
         config,
         () -> access.newestCopy().get().flatMap(FetchedDirectory::keys),
         access.onChange());
+  }
+
+  /** The users, roles and grants that this node knows. */
+  AccessPolicy accessPolicy() {
+    Optional<FetchedDirectory> copy =
+        controllers.isPresent() ? controllers.get().newestCopy().get() : Optional.empty();
+    return copy.isPresent() ? copy.get().access() : AccessPolicy.NONE;
   }
 
   HomeFence fence() {

@@ -13,7 +13,6 @@ import dev.isochrone.replication.grpc.ReplicationService;
 import dev.isochrone.server.CloseOnFailure;
 import dev.isochrone.server.ListenConfig;
 import dev.isochrone.server.RpcServer;
-import dev.isochrone.server.audit.AuditLog;
 import dev.isochrone.server.audit.AuditService;
 import dev.isochrone.server.diagnostics.DiagnosticText;
 import dev.isochrone.server.diagnostics.ServerDiagnostics;
@@ -36,6 +35,8 @@ import dev.isochrone.zone.gateway.LeaderTransferHandler;
 import dev.isochrone.zone.gateway.LinkPauseHandler;
 import dev.isochrone.zone.gateway.LocalNode;
 import dev.isochrone.zone.gateway.RowSealer;
+import dev.isochrone.zone.grpc.AccessInterceptor;
+import dev.isochrone.zone.grpc.AccessService;
 import dev.isochrone.zone.grpc.ClocksService;
 import dev.isochrone.zone.grpc.ClusterService;
 import dev.isochrone.zone.grpc.ConflictsService;
@@ -92,8 +93,7 @@ record NodeServices(
     NodeStats stats,
     NodeMetrics metrics,
     ServersService diagnostics,
-    AuditLog audit,
-    SubjectKeyring subjects,
+    NodeSecurity security,
     List<RpcServer> servers) {
 
   /** Resources that the node's services share; opened first and closed last. */
@@ -132,8 +132,7 @@ record NodeServices(
     streams.close();
     servers.forEach(RpcServer::close);
     diagnostics.close();
-    subjects.close();
-    audit.close();
+    security.close();
   }
 
   /** Ends everything that reads from a snapshot of a store. */
@@ -153,12 +152,10 @@ record NodeServices(
       ReplicaManager replicas,
       CloseOnFailure cleanup)
       throws IOException {
-    AuditLog audit = openAudit(params, clocks);
-    cleanup.add(audit);
+    NodeSecurity security = NodeSecurity.open(params, clocks.ticker());
+    cleanup.add(security);
     HybridClock clock = clocks.clock();
-    SubjectKeyring subjects = SubjectServices.openKeyring(params);
-    cleanup.add(subjects);
-    LocalNode localNode = localNode(params, subjects);
+    LocalNode localNode = localNode(params, security.subjects());
     Gateway gateway = gateway(params, clocks, resources, replicas, localNode);
     OperationStreams.Context context = streamContext(params, clocks, gateway, resources.stats());
     OperationStreams streams = new OperationStreams(context);
@@ -184,7 +181,7 @@ record NodeServices(
             resources.stats(),
             metricCounts(clockRejections, replicas));
     resources.tls().ifPresent(tls -> CertificateMeter.bind(metrics.registry(), tls));
-    audit.bind(metrics.registry());
+    security.audit().bind(metrics.registry());
     ServersService diagnostics = diagnostics(params, view, metrics);
     cleanup.add(diagnostics);
     RpcServer internal =
@@ -202,8 +199,7 @@ record NodeServices(
             scans,
             view,
             diagnostics,
-            audit,
-            subjects,
+            security,
             comparisons);
     cleanup.add(client);
     return new NodeServices(
@@ -215,20 +211,8 @@ record NodeServices(
         resources.stats(),
         metrics,
         diagnostics,
-        audit,
-        subjects,
+        security,
         List.of(client, internal));
-  }
-
-  private static AuditLog openAudit(Params params, Gateway.Clocks clocks) throws IOException {
-    ZoneNodeConfig config = params.config();
-    return AuditLog.open(
-        params.nodeContext().data().root(),
-        new AuditLog.Owner(config.node().name(), config.region().name()),
-        config.security().audit(),
-        params.physicalClock(),
-        clocks.ticker(),
-        params.random());
   }
 
   private static LocalNode localNode(Params params, SubjectKeys subjects) {
@@ -331,8 +315,7 @@ record NodeServices(
       ScanManager scans,
       ClusterView view,
       ServersService diagnostics,
-      AuditLog audit,
-      SubjectKeyring subjects,
+      NodeSecurity security,
       ComparisonServices comparisons)
       throws IOException {
     Gateway gateway = context.gateway();
@@ -370,12 +353,15 @@ record NodeServices(
                 gateway.directory().cluster().id(), params.nodeContext().controllerClient()),
             new TrafficServices.ForClients(params.region().region(), gateway),
             diagnostics,
-            new AuditService(audit),
-            SubjectServices.service(params, subjects),
-            encryptionService(params, resources, localNode),
+            new AuditService(security.audit()),
+            new AccessService(
+                security.access(), gateway::directory, params.nodeContext().controllerClient()),
+SubjectServices.service(params, security.subjects()),
+encryptionService(params, resources, localNode),
             comparisons.forClients(),
             new LinksService(
-                new LinkPauseHandler(localNode, gateway, replicas, replicas::applyPauses))));
+                new LinkPauseHandler(localNode, gateway, replicas, replicas::applyPauses))),
+        Optional.of(new AccessInterceptor(security.access(), gateway::directory)));
   }
 
   private static EncryptionService encryptionService(

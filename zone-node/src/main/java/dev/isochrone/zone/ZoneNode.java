@@ -21,6 +21,7 @@ import dev.isochrone.server.CallerCertificatePolicy;
 import dev.isochrone.server.CloseOnFailure;
 import dev.isochrone.server.ListenConfig;
 import dev.isochrone.server.RpcServer;
+import dev.isochrone.server.access.AccessControl;
 import dev.isochrone.wire.cluster.NodeStatus;
 import dev.isochrone.wire.grpc.Address;
 import dev.isochrone.wire.grpc.ChannelConfig;
@@ -295,6 +296,11 @@ public final class ZoneNode implements AutoCloseable {
     return services.metrics();
   }
 
+  /** Checks the callers of this node. */
+  public AccessControl access() {
+    return services.security().access();
+  }
+
   /** This node's replica of a partition; for tests. */
   public Optional<PartitionReplica> replica(int partition) {
     return replicas.find(partition);
@@ -332,8 +338,7 @@ public final class ZoneNode implements AutoCloseable {
     services.closeReaders(); // Engines can't close while there are snapshots.
     resources.keys().close();
     replicas.kill();
-    services.subjects().close();
-    services.audit().kill();
+    services.security().kill();
     closeResources();
   }
 

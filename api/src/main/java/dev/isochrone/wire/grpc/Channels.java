@@ -2,6 +2,7 @@ package dev.isochrone.wire.grpc;
 
 import dev.isochrone.hlc.Ticker;
 import dev.isochrone.model.Endpoint;
+import dev.isochrone.wire.access.BearerToken;
 import dev.isochrone.wire.tls.Credentials;
 import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
@@ -23,6 +24,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 
 /**
  * Holds one gRPC channel per server and opens it on first use. Calls complete on the channels'
@@ -41,12 +43,15 @@ public final class Channels implements AutoCloseable {
   private final ChannelConfig config;
   private final Ticker ticker;
   private final Optional<SslContext> tls;
+  private final Supplier<String> token;
   private final EventLoopGroup eventLoop;
   private final ConcurrentHashMap<Address, CachedChannel> cachedChannels =
       new ConcurrentHashMap<>();
   private final AtomicBoolean closed = new AtomicBoolean();
 
-  private Channels(ChannelConfig config, Ticker ticker, Optional<SslContext> tls) {
+  private Channels(
+      ChannelConfig config, Ticker ticker, Optional<SslContext> tls, Supplier<String> token) {
+    this.token = token;
     this.config = config;
     this.ticker = ticker;
     this.tls = tls;
@@ -72,7 +77,23 @@ public final class Channels implements AutoCloseable {
    */
   public static Channels open(
       ChannelConfig config, Ticker ticker, Optional<Credentials> credentials) {
-    return new Channels(config, ticker, credentials.map(TlsContexts::forClient));
+    return open(config, ticker, credentials.map(TlsContexts::forClient), () -> "");
+  }
+
+  /**
+   * Creates the channels of a client.
+   *
+   * @param tls empty: plaintext
+   * @param token supplies the token of each call, or empty text; must not block
+   */
+  public static Channels open(
+      ChannelConfig config, Ticker ticker, Optional<SslContext> tls, Supplier<String> token) {
+    return new Channels(config, ticker, tls, token);
+  }
+
+  /** The caller's current token; empty text if it has none. */
+  String token() {
+    return token.get();
   }
 
   public ManagedChannel to(Endpoint endpoint) {
@@ -131,6 +152,7 @@ public final class Channels implements AutoCloseable {
             .eventLoopGroup(eventLoop)
             .channelType(Epoll.isAvailable() ? EpollSocketChannel.class : NioSocketChannel.class)
             .executor(this::runOnEventLoop)
+            .intercept(BearerToken.interceptor(token))
             .disableRetry()
             .disableServiceConfigLookUp()
             .maxInboundMessageSize(config.messageBytesMax())

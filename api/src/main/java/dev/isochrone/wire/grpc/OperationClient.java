@@ -259,6 +259,9 @@ public final class OperationClient<Q> {
     private boolean isConnected;
     private boolean isOpened;
 
+    /** The token that the server has, or an older one. */
+    private String token = channels.token();
+
     void open() {
       call.start(this, new Metadata());
       call.request(Integer.MAX_VALUE); // The operations in flight bound the number of answers.
@@ -299,6 +302,11 @@ public final class OperationClient<Q> {
           bytes += operation.getSerializedSize();
         }
         if (message.getOperationCount() > 0) {
+          String current = channels.token();
+          if (!current.equals(token)) {
+            token = current;
+            message.setToken(current);
+          }
           call.sendMessage(
               isOpened ? protocol.next().apply(message) : protocol.first().apply(message));
           isOpened = true;

@@ -1,14 +1,16 @@
 package dev.isochrone.wire.grpc;
 
 import dev.isochrone.wire.tls.Credentials;
+import dev.isochrone.wire.tls.TlsFileException;
 import io.grpc.netty.shaded.io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.shaded.io.netty.handler.ssl.ClientAuth;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslContextBuilder;
+import java.nio.file.Path;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.TrustManager;
 
-/** Creates TLS contexts for gRPC: only TLS 1.3, and both sides present a certificate. */
+/** Creates TLS contexts for gRPC: only TLS 1.3. */
 public final class TlsContexts {
   private static final String VERSION = "TLSv1.3";
 
@@ -23,7 +25,17 @@ public final class TlsContexts {
   }
 
   /**
-   * Creates the context of a server.
+   * Creates the context of a caller that has no certificate, and trusts servers of these
+   * authorities.
+   */
+  public static SslContext forClient(Path authorities) throws TlsFileException {
+    return build(
+        GrpcSslContexts.configure(SslContextBuilder.forClient())
+            .trustManager(Credentials.trustIn(authorities)));
+  }
+
+  /**
+   * Creates the context of a server, which requires a certificate from its callers.
    *
    * @param callers decides which client certificates to accept
    */

@@ -1,5 +1,6 @@
 package dev.isochrone.wire.tls;
 
+import java.nio.file.Path;
 import java.security.cert.CertificateException;
 import java.time.Instant;
 import java.util.List;
@@ -43,6 +44,11 @@ public final class Credentials {
   /** Reads the files if TLS is configured. */
   public static Optional<Credentials> openIfAny(Optional<TlsConfig> files) throws TlsFileException {
     return files.isPresent() ? Optional.of(open(files.get())) : Optional.empty();
+  }
+
+  /** Decides which servers a caller without a certificate trusts. */
+  public static X509ExtendedTrustManager trustIn(Path authorities) throws TlsFileException {
+    return ReloadingTrustManager.open(authorities);
   }
 
   /** Presents this side's certificate. */

@@ -1,6 +1,7 @@
 package dev.isochrone.cli.certificate;
 
 import dev.isochrone.cli.InputException;
+import dev.isochrone.model.Region;
 import dev.isochrone.server.certificate.Authority.Validity;
 import dev.isochrone.server.certificate.CertificateFiles;
 import dev.isochrone.server.certificate.Subject;
@@ -8,7 +9,9 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -40,6 +43,12 @@ final class ClientCertificateCommand implements Callable<Integer> {
   private String name = "";
 
   @Option(
+      names = "--region",
+      paramLabel = "REGION",
+      description = "The client's region, for grants with 'caller in' (default: none).")
+  private @Nullable String region;
+
+  @Option(
       names = "--days",
       paramLabel = "DAYS",
       defaultValue = "365",
@@ -58,7 +67,9 @@ final class ClientCertificateCommand implements Callable<Integer> {
                   name,
                   authorities
                       .authority(CertificateFiles.CLIENTS)
-                      .issue(Subject.client(name), validity),
+                      .issue(
+                          Subject.client(name, Optional.ofNullable(region).map(Region::new)),
+                          validity),
                   Map.of(CertificateFiles.NODES, authorities.certificate(CertificateFiles.NODES)));
     } catch (IllegalArgumentException e) {
       throw new InputException("isochrone cert client: " + e.getMessage());

@@ -11,7 +11,9 @@ import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Option;
 
-/** Options that make a command use TLS. Either all three are given or none. */
+/**
+ * Options that make a command use TLS. A caller with a token or password needs only the authority.
+ */
 public final class TlsOptions {
   @Option(
       names = "--tls-ca",
@@ -46,6 +48,13 @@ public final class TlsOptions {
     return client.withTls(files.get());
   }
 
+  /** The same for a caller with a token or password. */
+  public ClientConfig applyWithOptionalCertificate(ClientConfig client) throws InputException {
+    return !ca.isEmpty() && cert.isEmpty() && key.isEmpty()
+        ? client.withTlsAuthority(Path.of(ca))
+        : applyTo(client);
+  }
+
   /** Returns credentials for calls that don't use a client; empty without TLS. */
   public Optional<Credentials> credentials() throws InputException {
     Optional<TlsConfig> files = files();
@@ -71,7 +80,11 @@ public final class TlsOptions {
       return Optional.empty();
     }
     throw new InputException(
-        "TLS requires --tls-ca, --tls-cert and --tls-key; missing: " + String.join(", ", missing));
+        "TLS requires --tls-ca, --tls-cert and --tls-key; missing: "
+            + String.join(", ", missing)
+            + (ca.isEmpty() || missing.size() < 2
+                ? ""
+                : ". Without a certificate, run 'isochrone login' first"));
   }
 
   private static void addIfMissing(String value, String option, List<String> missing) {

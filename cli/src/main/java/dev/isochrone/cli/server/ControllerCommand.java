@@ -69,7 +69,7 @@ public final class ControllerCommand implements Callable<Integer> {
       if (settings.http().isPresent()) {
         ControllerMetrics metrics = controller.metrics();
         shutdown.add(JvmMeters.bind(metrics.registry())::close);
-        pages.serve(settings.http().get(), metrics::metrics, metrics::ready);
+        pages.serve(settings.http().get(), metrics::metrics, metrics::ready, Optional.empty());
       }
       PrintWriter out = spec.commandLine().getOut();
       out.println(

@@ -2,6 +2,7 @@ package dev.isochrone.cli.server;
 
 import dev.isochrone.server.CannotListenException;
 import dev.isochrone.server.ListenConfig;
+import dev.isochrone.server.access.AccessControl;
 import dev.isochrone.server.http.HttpEndpoint;
 import dev.isochrone.server.http.HttpPage;
 import dev.isochrone.wire.grpc.Address;
@@ -14,8 +15,12 @@ import java.util.Set;
 
 /** Serves the metrics and health pages of a server process over HTTP. */
 record HttpPages(Optional<TlsConfig> tls, ShutdownSequence shutdown) {
-  /** Starts to serve the pages; they are closed with the process. */
-  void serve(Address address, HttpPage metrics, HttpPage ready)
+  /**
+   * Starts to serve the pages; they are closed with the process.
+   *
+   * @param access empty if any client certificate may read the metrics
+   */
+  void serve(Address address, HttpPage metrics, HttpPage ready, Optional<AccessControl> access)
       throws CannotListenException, TlsFileException {
     ListenConfig loopback = ListenConfig.loopback(address.port());
     shutdown.add(
@@ -30,7 +35,8 @@ record HttpPages(Optional<TlsConfig> tls, ShutdownSequence shutdown) {
                     ready,
                     "/healthz",
                     () -> HttpPage.Content.ok("alive")),
-                Set.of("/healthz", "/readyz"))
+                Set.of("/healthz", "/readyz"),
+                access)
             ::close);
   }
 

@@ -88,7 +88,8 @@ public final class NodeCommand implements Callable<Integer> {
       if (settings.http().isPresent()) {
         NodeMetrics metrics = node.metrics();
         shutdown.add(JvmMeters.bind(metrics.registry())::close);
-        pages.serve(settings.http().get(), metrics::metrics, metrics::ready);
+        pages.serve(
+            settings.http().get(), metrics::metrics, metrics::ready, Optional.of(node.access()));
       }
       announce(settings, nodeContext, pages);
       return lifetime.awaitEnd("node", spec.commandLine().getErr());

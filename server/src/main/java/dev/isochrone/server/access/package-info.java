@@ -1,4 +1,7 @@
-/** Identifies callers by certificate, password or token. */
+/**
+ * Identifies callers by certificate, password or token, and checks their requests against the
+ * grants.
+ */
 @NullMarked
 package dev.isochrone.server.access;
 

@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
  *
  * @param name the common name
  * @param hosts names and addresses under which a node is called
- * @param region the region of a node, stored as the URI {@code isochrone://region/NAME}
+ * @param region the region of a node or client, stored as the URI {@code isochrone://region/NAME}
  */
 public record Subject(Purpose purpose, String name, List<String> hosts, Optional<Region> region) {
   private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9 ._@-]{0,62}");
@@ -52,7 +52,12 @@ public record Subject(Purpose purpose, String name, List<String> hosts, Optional
   }
 
   public static Subject client(String name) {
-    return new Subject(Purpose.CLIENT, name, List.of(), Optional.empty());
+    return client(name, Optional.empty());
+  }
+
+  /** A client whose region counts for grants with a condition on the caller. */
+  public static Subject client(String name, Optional<Region> region) {
+    return new Subject(Purpose.CLIENT, name, List.of(), region);
   }
 
   static Subject authority(String name) {

@@ -6,13 +6,17 @@ import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsExchange;
 import com.sun.net.httpserver.HttpsParameters;
 import com.sun.net.httpserver.HttpsServer;
+import dev.isochrone.model.access.Action;
 import dev.isochrone.server.CallerCertificatePolicy;
 import dev.isochrone.server.CannotListenException;
 import dev.isochrone.server.ListenConfig;
+import dev.isochrone.server.access.AccessControl;
+import dev.isochrone.server.access.Demand;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -64,6 +68,16 @@ public final class HttpEndpoint implements AutoCloseable {
   public static HttpEndpoint listen(
       ListenConfig config, Map<String, HttpPage> pages, Set<String> open)
       throws CannotListenException {
+    return listen(config, pages, open, Optional.empty());
+  }
+
+  /** The same on a node, where pages that are not open need the action {@code monitor}. */
+  public static HttpEndpoint listen(
+      ListenConfig config,
+      Map<String, HttpPage> pages,
+      Set<String> open,
+      Optional<AccessControl> access)
+      throws CannotListenException {
     InetSocketAddress address = config.socketAddress();
     HttpServer server;
     try {
@@ -87,7 +101,10 @@ public final class HttpEndpoint implements AutoCloseable {
         "/",
         exchange -> {
           boolean isAllowed =
-              open.contains(exchange.getRequestURI().getPath()) || isTrusted(exchange);
+              open.contains(exchange.getRequestURI().getPath())
+                  || access
+                      .map(control -> isPermitted(exchange, control))
+                      .orElseGet(() -> isTrusted(exchange));
           answer(exchange, isAllowed, pages);
         });
     server.start();
@@ -119,6 +136,16 @@ public final class HttpEndpoint implements AutoCloseable {
   public void close() {
     server.stop(/* delay= */ 0);
     threads.shutdownNow();
+  }
+
+  private static boolean isPermitted(HttpExchange exchange, AccessControl access) {
+    return access
+        .callerOf(
+            exchange.getRemoteAddress(),
+            exchange instanceof HttpsExchange secured ? secured.getSSLSession() : null,
+            exchange.getRequestHeaders().getFirst("Authorization"))
+        .admit("HTTP/GET", Demand.toInspect(Action.MONITOR))
+        .isEmpty();
   }
 
   private static boolean isTrusted(HttpExchange exchange) {

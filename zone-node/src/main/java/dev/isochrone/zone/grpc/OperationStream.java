@@ -25,6 +25,7 @@ import io.grpc.stub.ServerCallStreamObserver;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
@@ -44,6 +45,10 @@ final class OperationStream {
   private static final int UNANSWERED_MAX = 16_384;
 
   private final OperationStreams.Context context;
+
+  /** Empty for another gateway, which has checked its own caller. */
+  private final Optional<OperationGuard> guard;
+
   private final ServerCallStreamObserver<OperationAnswers> caller;
   private final Consumer<OperationStream> onEnd;
   private final Object lock = new Object();
@@ -71,11 +76,13 @@ final class OperationStream {
 
   OperationStream(
       OperationStreams.Context context,
+      Optional<OperationGuard> guard,
       ServerCallStreamObserver<OperationAnswers> caller,
       SlowOperationBuffer slowOperations,
       RequestStats stats,
       Consumer<OperationStream> onEnd) {
     this.context = context;
+    this.guard = guard;
     this.stats = new MessageStats(stats);
     this.slowOperations = slowOperations;
     this.caller = caller;
@@ -121,6 +128,7 @@ final class OperationStream {
       }
       header = ((Outcome.Done<StreamHeader>) parsed).value();
     }
+    guard.ifPresent(present -> present.onMessage(message));
     long arrivalNanos = context.ticker().nanos(); // Read once for all operations.
     boolean isAccepted;
     synchronized (lock) {
@@ -152,6 +160,12 @@ final class OperationStream {
     List<Operation> reads = new ArrayList<>();
     List<Gateway.PendingRead> pendingReads = new ArrayList<>();
     for (Operation operation : operations) {
+      Optional<Refusal> refusal =
+          guard.isPresent() ? guard.get().admit(operation) : Optional.empty();
+      if (refusal.isPresent()) {
+        addRefusal(operation, refusal.get(), arrivalNanos);
+        continue;
+      }
       switch (operation.getOperationCase()) {
         case PUT ->
             write(

@@ -14,6 +14,7 @@ import dev.isochrone.zone.stats.RequestStats;
 import dev.isochrone.zone.stats.SlowRequestLog;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
@@ -95,6 +96,8 @@ public final class OperationStreams implements AutoCloseable {
     OperationStream stream =
         new OperationStream(
             context,
+            Optional.ofNullable(AccessInterceptor.CALLER.get())
+                .map(known -> new OperationGuard(known, context.gateway()::directory)),
             (ServerCallStreamObserver<OperationAnswers>) caller,
             new SlowOperationBuffer(context.slowRequestLog(), context.gateway(), forwarded),
             stats,

@@ -1,0 +1,49 @@
+package dev.isochrone.cli.access;
+
+import dev.isochrone.cli.CommandOutput;
+import dev.isochrone.cli.EndpointOptions;
+import dev.isochrone.cli.ExitCode;
+import dev.isochrone.cli.OutputOptions;
+import dev.isochrone.client.Access;
+import dev.isochrone.client.ClientConfig;
+import dev.isochrone.server.config.DurationText;
+import dev.isochrone.wire.access.IssuedToken;
+import java.nio.file.Path;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+
+/** {@code isochrone login}. */
+@Command(
+    name = "login",
+    description =
+        "Exchanges a password for a token, and keeps it for later commands with the same first endpoint.",
+    mixinStandardHelpOptions = true,
+    footerHeading = "%nExample:%n",
+    footer = {
+      "  isochrone login alice",
+      "  isochrone login shop --password-file shop.password --token-file shop.token"
+    })
+public final class LoginCommand implements Callable<Integer> {
+  @Parameters(paramLabel = "USER", description = "The user's name.")
+  private String name = "";
+
+  @Mixin private PasswordInput password = new PasswordInput();
+  @Mixin private EndpointOptions endpoints = new EndpointOptions();
+  @Mixin private OutputOptions output = new OutputOptions();
+
+  @Override
+  public Integer call() throws Exception {
+    ClientConfig config = endpoints.loginConfig();
+    IssuedToken token = Access.login(config, name, password.read());
+    Path file = endpoints.tokenFile().write(token.text());
+    output.print(
+        new CommandOutput()
+            .add("user", "user", name)
+            .text("valid for", DurationText.of(token.validFor()))
+            .json("valid_millis", token.validFor().toMillis())
+            .add("token in", "token_file", file));
+    return ExitCode.DONE.number();
+  }
+}

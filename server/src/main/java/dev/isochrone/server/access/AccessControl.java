@@ -1,0 +1,149 @@
+package dev.isochrone.server.access;
+
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
+import dev.isochrone.hlc.PhysicalClock;
+import dev.isochrone.hlc.Ticker;
+import dev.isochrone.model.ClusterId;
+import dev.isochrone.model.access.AccessPolicy;
+import dev.isochrone.model.access.Identity;
+import dev.isochrone.model.access.Rights;
+import dev.isochrone.model.refusal.Outcome;
+import dev.isochrone.server.audit.AuditTrail;
+import dev.isochrone.wire.access.BearerToken;
+import java.io.IOException;
+import java.lang.ref.WeakReference;
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
+import java.nio.file.Path;
+import java.security.cert.X509Certificate;
+import java.util.Optional;
+import java.util.function.Supplier;
+import javax.net.ssl.SSLPeerUnverifiedException;
+import javax.net.ssl.SSLSession;
+import org.jspecify.annotations.Nullable;
+
+/** Identifies the callers of one node, and holds what their checks share. Thread-safe. */
+public final class AccessControl implements AutoCloseable {
+  private static final String SAVED_KEYS = "oidc-keys";
+  private static final int CACHED_RIGHTS_MAX = 2_000;
+
+  private final Context context;
+  private final Optional<ProviderKeys> providerKeys;
+  private final TokenVerifier tokens;
+  private final Logins logins;
+  private final Usage usage;
+  private final Cache<SSLSession, Optional<Identity>> certificates =
+      Caffeine.newBuilder().weakKeys().executor(Runnable::run).build();
+  private final Cache<Identity, CachedRights> rights =
+      Caffeine.newBuilder().maximumSize(CACHED_RIGHTS_MAX).executor(Runnable::run).build();
+
+  /** An idle caller must not keep an old policy in memory. */
+  private record CachedRights(WeakReference<AccessPolicy> policy, Rights rights) {}
+
+  /**
+   * The parts of a node that access control uses.
+   *
+   * @param policy supplies the node's current policy; called for each request
+   */
+  public record Context(
+      ClusterId cluster,
+      Supplier<AccessPolicy> policy,
+      AuditTrail audit,
+      PhysicalClock clock,
+      Ticker ticker) {}
+
+  private AccessControl(Context context, Optional<ProviderTokens> provider) {
+    UserTokens users = new UserTokens(context.cluster());
+    this.context = context;
+    this.providerKeys = provider.map(ProviderTokens::keys);
+    this.tokens = new TokenVerifier(users, provider, context.ticker());
+    this.logins = new Logins(users, context);
+    this.usage = new Usage(context.ticker());
+  }
+
+  /**
+   * Starts to identify callers.
+   *
+   * @param dataDir keeps the provider's keys
+   * @throws IOException the provider's keys are in a file that can't be used
+   */
+  public static AccessControl open(Context context, Optional<OidcConfig> oidc, Path dataDir)
+      throws IOException {
+    if (oidc.isEmpty()) {
+      return new AccessControl(context, Optional.empty());
+    }
+    ProviderKeys keys =
+        ProviderKeys.open(oidc.get().keys(), dataDir.resolve(SAVED_KEYS), context.ticker());
+    return new AccessControl(context, Optional.of(new ProviderTokens(oidc.get(), keys)));
+  }
+
+  /**
+   * Returns the caller of a call.
+   *
+   * @param session null without TLS
+   * @param authorization the header of that name; null if there is none
+   */
+  public Caller callerOf(
+      @Nullable SocketAddress peer, @Nullable SSLSession session, @Nullable String authorization) {
+    String address =
+        peer instanceof InetSocketAddress inet
+            ? inet.getAddress().getHostAddress()
+            : String.valueOf(peer);
+    Optional<Identity> certificate =
+        session == null ? Optional.empty() : certificates.get(session, AccessControl::identity);
+    return new Caller(
+        this,
+        new Caller.Connection(address, session != null, certificate),
+        BearerToken.of(authorization));
+  }
+
+  public AccessPolicy policy() {
+    return context.policy().get();
+  }
+
+  public AuditTrail audit() {
+    return context.audit();
+  }
+
+  public Logins logins() {
+    return logins;
+  }
+
+  public Usage usage() {
+    return usage;
+  }
+
+  long nowMillis() {
+    return context.clock().millis();
+  }
+
+  Outcome<Proof> verify(String token, AccessPolicy policy) {
+    return tokens.verify(token, policy, nowMillis());
+  }
+
+  @SuppressWarnings("ReferenceEquality") // Comparing the contents would cost more than it saves.
+  Rights rightsOf(Identity caller, AccessPolicy policy) {
+    CachedRights cached = rights.getIfPresent(caller);
+    if (cached == null || cached.policy().get() != policy) {
+      cached = new CachedRights(new WeakReference<>(policy), policy.rightsOf(caller));
+      rights.put(caller, cached);
+    }
+    return cached.rights();
+  }
+
+  private static Optional<Identity> identity(SSLSession session) {
+    try {
+      return Optional.of(
+          CertificateIdentity.of((X509Certificate) session.getPeerCertificates()[0]));
+    } catch (SSLPeerUnverifiedException e) {
+      return Optional.empty();
+    }
+  }
+
+  @Override
+  public void close() {
+    logins.close();
+    providerKeys.ifPresent(ProviderKeys::close);
+  }
+}

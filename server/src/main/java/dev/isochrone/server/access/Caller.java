@@ -1,0 +1,220 @@
+package dev.isochrone.server.access;
+
+import dev.isochrone.model.access.AccessPolicy;
+import dev.isochrone.model.access.Action;
+import dev.isochrone.model.access.Identity;
+import dev.isochrone.model.access.Rights;
+import dev.isochrone.model.refusal.Refusal;
+import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.server.audit.AuditEvent;
+import dev.isochrone.server.audit.AuditLevel;
+import dev.isochrone.server.audit.AuditTrail;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The caller of one call or stream. Each check uses the node's current policy and time, so a
+ * revoked grant or an expired token also stops a stream that is open. Used by one thread at a time;
+ * never blocks.
+ */
+public final class Caller {
+  /** A refused token is verified again after this time; the provider's keys may have arrived. */
+  private static final long RETRY_MILLIS = 1_000;
+
+  private static final Refusal NO_CREDENTIALS =
+      Refusal.of(
+          RefusalCode.NOT_AUTHENTICATED, "this cluster requires a token or a client certificate");
+
+  private static final Refusal NO_CERTIFICATE =
+      Refusal.of(
+          RefusalCode.NOT_TRUSTED,
+          "access control is off, so this cluster requires a client certificate");
+
+  private static final Refusal AUDIT_IS_BEHIND =
+      Refusal.later(
+          RefusalCode.OVERLOADED,
+          "this node can't write its audit log now; see its log and its disk",
+          Duration.ofMillis(100));
+
+  private final AccessControl control;
+  private final Connection connection;
+  private String token;
+  private volatile @Nullable Standing standing;
+
+  /**
+   * The connection of a caller.
+   *
+   * @param certificate empty if the caller showed none
+   */
+  record Connection(String address, boolean hasTls, Optional<Identity> certificate) {}
+
+  /**
+   * What the caller is under one policy, up to some time.
+   *
+   * @param identity empty if the caller has no valid credentials
+   * @param rights empty while access control is off, and if the caller has no valid credentials
+   * @param refusal the answer to all its requests, if it may not call at all
+   */
+  private record Standing(
+      AccessPolicy policy,
+      long untilMillis,
+      Optional<Identity> identity,
+      Optional<Rights> rights,
+      Optional<Refusal> refusal) {}
+
+  Caller(AccessControl control, Connection connection, String token) {
+    this.control = control;
+    this.connection = connection;
+    this.token = token;
+  }
+
+  /** Continues with another token; empty text for none. */
+  public void replaceToken(String next) {
+    token = next;
+    standing = null;
+  }
+
+  /** The caller's IP address. */
+  public String address() {
+    return connection.address();
+  }
+
+  /** Empty if the caller has no valid credentials. */
+  public Optional<Identity> identity() {
+    return standing().identity();
+  }
+
+  /** Refuses a caller whose credentials are missing or invalid, and records that. */
+  public Optional<Refusal> authenticate(String call) {
+    return standing().refusal().map(refusal -> recorded(call, Demand.KNOWN_CALLER, refusal));
+  }
+
+  /**
+   * Refuses a request that the caller may not make, and records the request in the audit log. A
+   * permitted request of the level {@link AuditLevel#ADMIN} is left to the caller of this method,
+   * which must wait for the disk.
+   */
+  public Optional<Refusal> admit(String call, Demand demand) {
+    Standing now = standing();
+    if (now.refusal().isPresent()) {
+      return Optional.of(recorded(call, demand, now.refusal().get()));
+    } else if (now.rights().isEmpty()) {
+      control.usage().add(now.identity(), demand);
+    } else if (!demand.isMetBy(now.rights().get())) {
+      return Optional.of(recorded(call, demand, notPermitted(call, demand)));
+    }
+    AuditTrail audit = control.audit();
+    boolean isRecordedHere = demand.level() != AuditLevel.ADMIN && audit.records(demand.level());
+    return isRecordedHere && !audit.tryAppend(event(call, demand, AuditEvent.STARTED))
+        ? Optional.of(AUDIT_IS_BEHIND)
+        : Optional.empty();
+  }
+
+  /** Whether the caller may make such a request. Records nothing. */
+  public boolean meets(Demand demand) {
+    Standing now = standing();
+    return now.refusal().isEmpty() && now.rights().stream().allMatch(demand::isMetBy);
+  }
+
+  /** Describes a request of this caller for the audit log. */
+  public AuditEvent event(String call, Demand demand, String result) {
+    return new AuditEvent(
+        name(),
+        address(),
+        call,
+        demand.target().table(),
+        demand.keys().get(),
+        demand.detail(),
+        result);
+  }
+
+  private String name() {
+    return identity().map(identity -> identity.principal().toString()).orElse("");
+  }
+
+  private Refusal recorded(String call, Demand demand, Refusal refusal) {
+    control.audit().appendRefusal(event(call, demand, refusal.code().name()));
+    return refusal;
+  }
+
+  /** Names nothing of the target, so that the text is the same whether or not it exists. */
+  private Refusal notPermitted(String call, Demand demand) {
+    String actions =
+        demand.actions().stream()
+            .sorted()
+            .map(Action::toString)
+            .collect(Collectors.joining(" and "));
+    return Refusal.of(
+        RefusalCode.NOT_PERMITTED,
+        actions.isEmpty()
+            ? name() + " has no grant for a table of this name"
+            : name() + " has no grant of the action " + actions + " that covers this " + call);
+  }
+
+  @SuppressWarnings("ReferenceEquality") // Comparing the contents would cost more than it saves.
+  private Standing standing() {
+    AccessPolicy policy = control.policy();
+    Standing last = standing;
+    if (last == null
+        || last.policy() != policy
+        || (!token.isEmpty() && control.nowMillis() >= last.untilMillis())) {
+      last = token.isEmpty() ? byCertificate(policy, Long.MAX_VALUE) : byToken(policy);
+      standing = last;
+    }
+    return last;
+  }
+
+  private Standing byToken(AccessPolicy policy) {
+    long retryMillis = control.nowMillis() + RETRY_MILLIS;
+    return control
+        .verify(token, policy)
+        .fold(
+            proof ->
+                known(
+                    policy,
+                    Math.min(
+                        proof.expiresMillis(),
+                        control.nowMillis() + TokenVerifier.CACHED_FOR.toMillis()),
+                    Optional.of(withRegion(proof.identity()))),
+            refusal ->
+                policy.isEnabled()
+                    ? refused(policy, retryMillis, refusal)
+                    : byCertificate(policy, retryMillis));
+  }
+
+  private Identity withRegion(Identity ofToken) {
+    return new Identity(
+        ofToken.principal(),
+        ofToken.groups(),
+        ofToken.region().or(() -> connection.certificate().flatMap(Identity::region)));
+  }
+
+  private Standing byCertificate(AccessPolicy policy, long untilMillis) {
+    return policy.isEnabled() && connection.certificate().isEmpty()
+        ? refused(policy, untilMillis, NO_CREDENTIALS)
+        : known(policy, untilMillis, connection.certificate());
+  }
+
+  private Standing known(AccessPolicy policy, long untilMillis, Optional<Identity> identity) {
+    if (policy.isEnabled()) {
+      return new Standing(
+          policy,
+          untilMillis,
+          identity,
+          Optional.of(control.rightsOf(identity.orElseThrow(), policy)),
+          Optional.empty());
+    }
+    // Such a connection was opened while access control was on. Its token must not give it all
+    // rights now.
+    return connection.hasTls() && connection.certificate().isEmpty()
+        ? refused(policy, untilMillis, NO_CERTIFICATE)
+        : new Standing(policy, untilMillis, identity, Optional.empty(), Optional.empty());
+  }
+
+  private static Standing refused(AccessPolicy policy, long untilMillis, Refusal refusal) {
+    return new Standing(
+        policy, untilMillis, Optional.empty(), Optional.empty(), Optional.of(refusal));
+  }
+}

@@ -1,0 +1,69 @@
+package dev.isochrone.server.access;
+
+import dev.isochrone.model.access.Action;
+import dev.isochrone.model.access.Rights;
+import dev.isochrone.model.access.Target;
+import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.server.audit.AuditLevel;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * What one request needs from its caller, and how it appears in the audit log.
+ *
+ * @param actions all must be permitted on the target. Without any, the caller must be known, and
+ *     must be allowed to see the target's table if it has one
+ * @param level the lowest level of the audit log that records the request if it is permitted
+ * @param keys the encoded keys of its rows; computed only for the audit log
+ * @param detail see {@link AuditEvent}
+ */
+public record Demand(
+    Set<Action> actions,
+    Target target,
+    AuditLevel level,
+    Supplier<List<Bytes>> keys,
+    String detail) {
+  /** Any caller with valid credentials. */
+  public static final Demand KNOWN_CALLER =
+      new Demand(Set.of(), Target.CLUSTER, AuditLevel.ALL, List::of, "");
+
+  /** A request that changes nothing. */
+  public static Demand toInspect(Action action) {
+    return new Demand(Set.of(action), Target.CLUSTER, AuditLevel.ALL, List::of, "");
+  }
+
+  /** A change of the cluster. The parts of the detail are joined by blanks. */
+  public static Demand toChange(Action action, Object... detail) {
+    return new Demand(
+        Set.of(action),
+        Target.CLUSTER,
+        AuditLevel.ADMIN,
+        List::of,
+        Stream.of(detail)
+            .map(Object::toString)
+            .filter(part -> !part.isEmpty())
+            .collect(Collectors.joining(" ")));
+  }
+
+  /** The same for a table or some of its rows. */
+  public Demand on(Target other) {
+    return new Demand(actions, other, level, keys, detail);
+  }
+
+  /** The same with the keys of its rows. */
+  public Demand withKeys(Supplier<List<Bytes>> others) {
+    return new Demand(actions, target, level, others, detail);
+  }
+
+  boolean isMetBy(Rights rights) {
+    for (Action action : actions) {
+      if (!rights.permits(action, target)) {
+        return false;
+      }
+    }
+    return !actions.isEmpty() || target.table().isEmpty() || rights.maySee(target);
+  }
+}

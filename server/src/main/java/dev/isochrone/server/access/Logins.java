@@ -1,0 +1,207 @@
+package dev.isochrone.server.access;
+
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
+import com.google.crypto.tink.subtle.Ed25519Sign;
+import dev.isochrone.model.access.AccessChange;
+import dev.isochrone.model.access.PasswordKey;
+import dev.isochrone.model.access.Principal;
+import dev.isochrone.model.refusal.Outcome;
+import dev.isochrone.model.refusal.Refusal;
+import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.server.audit.AuditEvent;
+import dev.isochrone.wire.access.IssuedToken;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiFunction;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+
+/**
+ * Checks and hashes passwords on one thread, so that logins can't take more than one core and the
+ * memory of one hash. Thread-safe; never blocks.
+ */
+public final class Logins implements AutoCloseable {
+  /** The name of a login in the audit log. */
+  private static final String CALL = "Access/Login";
+
+  private static final int WAITING_MAX = 64;
+
+  /** Wrong passwords from one address within a minute: for one user, and for all together. */
+  private static final int FAILURES_PER_USER_MAX = 5;
+
+  private static final int FAILURES_PER_ADDRESS_MAX = 30;
+  private static final int COUNTERS_MAX = 100_000;
+
+  private static final Refusal WRONG =
+      Refusal.of(RefusalCode.NOT_AUTHENTICATED, "the user or the password is wrong");
+  private static final Refusal TOO_MANY_FAILURES =
+      Refusal.later(
+          RefusalCode.OVERLOADED,
+          "too many wrong passwords from this address; wait a minute",
+          Duration.ofSeconds(10));
+  private static final Refusal BUSY =
+      Refusal.later(
+          RefusalCode.OVERLOADED,
+          "too many logins are waiting at this node",
+          Duration.ofSeconds(1));
+  private static final Refusal NOT_RECORDED =
+      Refusal.later(
+          RefusalCode.DISK_FULL, "this node can't write its audit log", Duration.ofSeconds(1));
+
+  private final UserTokens tokens;
+  private final AccessControl.Context context;
+  private final Cache<Guesser, AtomicInteger> failures;
+  private final ThreadPoolExecutor thread =
+      new ThreadPoolExecutor(
+          1,
+          1,
+          0,
+          TimeUnit.SECONDS,
+          new ArrayBlockingQueue<>(WAITING_MAX),
+          task -> {
+            Thread worker = new Thread(task, "logins");
+            worker.setDaemon(true);
+            return worker;
+          });
+
+  /**
+   * A source of wrong passwords. A limit on the user alone would let any caller lock the user out.
+   *
+   * @param user empty for all users
+   */
+  private record Guesser(String address, Optional<Principal> user) {}
+
+  Logins(UserTokens tokens, AccessControl.Context context) {
+    this.tokens = tokens;
+    this.context = context;
+    this.failures =
+        Caffeine.newBuilder()
+            .maximumSize(COUNTERS_MAX)
+            .expireAfterWrite(Duration.ofMinutes(1))
+            .ticker(context.ticker()::nanos)
+            .executor(Runnable::run)
+            .build();
+  }
+
+  /** Exchanges a password for a token, and records the attempt in the audit log. */
+  public CompletableFuture<Outcome<IssuedToken>> login(
+      String user, String password, String address) {
+    // An unknown name may be a password that was typed into the wrong field.
+    String recordedName = context.policy().get().users().containsKey(user) ? user : "";
+    AuditEvent event =
+        new AuditEvent(
+            recordedName, address, CALL, Optional.empty(), List.of(), "", AuditEvent.DONE);
+    return withPassword(
+            user,
+            password,
+            address,
+            (key, pair) -> tokens.issue(user, pair, context.clock().millis()))
+        .thenCompose(
+            outcome ->
+                outcome.fold(
+                    token ->
+                        context
+                            .audit()
+                            .appendDurably(event)
+                            .thenApply(
+                                isRecorded ->
+                                    isRecorded
+                                        ? Outcome.done(new IssuedToken(token, UserTokens.LIFETIME))
+                                        : Outcome.<IssuedToken>refused(NOT_RECORDED)),
+                    refusal -> {
+                      context.audit().appendRefusal(event.withResult(refusal.code().name()));
+                      return refused(refusal);
+                    }));
+  }
+
+  /** Returns the key of a new password. */
+  public CompletableFuture<Outcome<PasswordKey>> newKey(String password) {
+    return Passwords.checkLength(password)
+        .map(Logins::<PasswordKey>refused)
+        .orElseGet(() -> compute(() -> Outcome.done(Passwords.newKey(password))));
+  }
+
+  /** Returns the change that replaces a user's password, if the old one is right. */
+  public CompletableFuture<Outcome<AccessChange>> replacePassword(
+      String user, String oldPassword, String newPassword, String address) {
+    return Passwords.checkLength(newPassword)
+        .map(Logins::<AccessChange>refused)
+        .orElseGet(
+            () ->
+                withPassword(
+                    user,
+                    oldPassword,
+                    address,
+                    (key, pair) ->
+                        new AccessChange.SetPassword(
+                            user, Passwords.newKey(newPassword), Optional.of(key))));
+  }
+
+  private <T> CompletableFuture<Outcome<T>> withPassword(
+      String user,
+      String password,
+      String address,
+      BiFunction<PasswordKey, Ed25519Sign.KeyPair, T> then) {
+    Optional<Principal> name = Principal.ifValid(Principal.Kind.LOCAL, user);
+    if (name.isEmpty() || Passwords.checkLength(password).isPresent()) {
+      return refused(WRONG);
+    }
+    Guesser ofUser = new Guesser(address, name);
+    Guesser ofAddress = new Guesser(address, Optional.empty());
+    BooleanSupplier isBlocked =
+        () ->
+            failures(ofUser) >= FAILURES_PER_USER_MAX
+                || failures(ofAddress) >= FAILURES_PER_ADDRESS_MAX;
+    if (isBlocked.getAsBoolean()) {
+      return refused(TOO_MANY_FAILURES);
+    }
+    return compute(
+        () -> {
+          if (isBlocked.getAsBoolean()) { // Attempts that were ahead in the queue have failed.
+            return Outcome.refused(TOO_MANY_FAILURES);
+          }
+          PasswordKey key = context.policy().get().users().getOrDefault(user, Passwords.NONE);
+          Optional<Ed25519Sign.KeyPair> pair = Passwords.open(key, password);
+          if (pair.isEmpty()) {
+            countFailure(ofUser);
+            countFailure(ofAddress);
+            return Outcome.refused(WRONG);
+          }
+          return Outcome.done(then.apply(key, pair.get()));
+        });
+  }
+
+  private int failures(Guesser guesser) {
+    AtomicInteger count = failures.getIfPresent(guesser);
+    return count == null ? 0 : count.get();
+  }
+
+  private void countFailure(Guesser guesser) {
+    failures.get(guesser, first -> new AtomicInteger()).incrementAndGet();
+  }
+
+  private <T> CompletableFuture<Outcome<T>> compute(Supplier<Outcome<T>> task) {
+    try {
+      return CompletableFuture.supplyAsync(task, thread);
+    } catch (RejectedExecutionException e) {
+      return refused(BUSY);
+    }
+  }
+
+  private static <T> CompletableFuture<Outcome<T>> refused(Refusal refusal) {
+    return CompletableFuture.completedFuture(Outcome.refused(refusal));
+  }
+
+  @Override
+  public void close() {
+    thread.shutdownNow();
+  }
+}
