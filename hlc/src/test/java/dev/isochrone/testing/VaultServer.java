@@ -114,10 +114,16 @@ public final class VaultServer implements AutoCloseable {
   /** Calls {@code /v1/PATH} as root and returns the body. The call must succeed. */
   public String call(String method, String path, String json)
       throws IOException, InterruptedException {
+    return callAs(ROOT_TOKEN, method, path, json);
+  }
+
+  /** The same with another token of Vault. */
+  public String callAs(String token, String method, String path, String json)
+      throws IOException, InterruptedException {
     HttpResponse<String> response =
         http.send(
             HttpRequest.newBuilder(address.resolve("/v1/" + path))
-                .header("X-Vault-Token", ROOT_TOKEN)
+                .header("X-Vault-Token", token)
                 .method(method, HttpRequest.BodyPublishers.ofString(json))
                 .build(),
             HttpResponse.BodyHandlers.ofString());

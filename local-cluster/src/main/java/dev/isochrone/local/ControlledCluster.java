@@ -20,6 +20,8 @@ import dev.isochrone.server.directory.ControllerClient;
 import dev.isochrone.wire.grpc.Address;
 import dev.isochrone.wire.grpc.ChannelConfig;
 import dev.isochrone.wire.grpc.Channels;
+import dev.isochrone.wire.tls.Credentials;
+import dev.isochrone.wire.tls.TlsConfig;
 import dev.isochrone.zone.ClusterMembership;
 import dev.isochrone.zone.NodeContext;
 import dev.isochrone.zone.ZoneNode;
@@ -47,12 +49,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Runs nodes and one controller for each region in this JVM. Unlike that of an {@link
- * InProcessCluster}, its directory can change, so homes can move. It has no TLS, and callers create
- * the tables. Controllers have the ports after those of the nodes.
+ * InProcessCluster}, its directory can change, so homes can move. Callers create the tables.
+ * Controllers have the ports after those of the nodes.
  *
  * <p>Not thread-safe, but {@link #close} may be called at any time, and waits for a start.
  */
@@ -70,6 +73,7 @@ public final class ControlledCluster implements AutoCloseable {
   private final InProcessClusterConfig config;
   private final Directory plan;
   private final FoundingFile founding;
+  private volatile Optional<LocalCertificates> certificates = Optional.empty();
   private final InProcessCluster.NodeOverrides overrides;
   private final BiConsumer<NodeId, Throwable> onFailure;
   private final Map<Region, RegionController> controllers = new ConcurrentHashMap<>();
@@ -136,6 +140,12 @@ public final class ControlledCluster implements AutoCloseable {
    */
   public synchronized void start(Collection<Region> regions)
       throws IOException, InterruptedException {
+    if (config.tls()) {
+      certificates =
+          Optional.of(
+              LocalCertificates.in(
+                  config.dir(), config.name(), holders(), config.clocks().physical()));
+    }
     List<Task> starts = new ArrayList<>();
     regions.forEach(region -> starts.add(() -> startController(region)));
     starts.add(this::create);
@@ -147,16 +157,45 @@ public final class ControlledCluster implements AutoCloseable {
     inParallel(starts);
   }
 
+  /** Starts a stopped region of an existing cluster, without waiting for the other regions. */
+  public synchronized void restart(Region region) throws IOException, InterruptedException {
+    startController(region);
+    inParallel(nodesOf(region).stream().<Task>map(node -> () -> startNode(region, node)).toList());
+  }
+
+  /** The certificates of a cluster with TLS, once it has started. */
+  public Optional<LocalCertificates> certificates() {
+    return certificates;
+  }
+
+  private List<LocalCertificates.Holder> holders() {
+    return plan.regions().values().stream()
+        .flatMap(
+            region ->
+                Stream.concat(
+                        Stream.of(controllerOf(region.region())), region.nodes().keySet().stream())
+                    .map(
+                        server ->
+                            new LocalCertificates.Holder(
+                                server.name(), region.region(), List.of(LOOPBACK))))
+        .toList();
+  }
+
+  private Optional<TlsConfig> tlsOf(NodeId server) {
+    return certificates.map(files -> files.ofServer(server.name()));
+  }
+
   private void startController(Region region) throws IOException {
     NodeId id = controllerOf(region);
     RegionControllerConfig controller =
         new RegionControllerConfig(
-            id,
-            config.dir().resolve(id.name()),
-            config.name(),
-            founding.controllerEntries(),
-            QUICK_ELECTIONS,
-            RETRY_INTERVAL);
+                id,
+                config.dir().resolve(id.name()),
+                config.name(),
+                founding.controllerEntries(),
+                QUICK_ELECTIONS,
+                RETRY_INTERVAL)
+            .withTls(tlsOf(id));
     controllers.put(
         region,
         RegionController.start(
@@ -164,10 +203,11 @@ public final class ControlledCluster implements AutoCloseable {
   }
 
   /** Does nothing if the cluster exists. */
-  private void create() throws InterruptedException, RefusedException {
+  private void create() throws IOException, InterruptedException, RefusedException {
+    Optional<Credentials> tls =
+        Credentials.openIfAny(tlsOf(controllerOf(plan.regions().firstKey())));
     TimeLimit deadline = TimeLimit.in(START_MAX, config.clocks().ticker());
-    try (Channels channels =
-        Channels.open(ChannelConfig.DEFAULT, config.clocks().ticker(), Optional.empty())) {
+    try (Channels channels = Channels.open(ChannelConfig.DEFAULT, config.clocks().ticker(), tls)) {
       ClusterInitializer initializer =
           new ClusterInitializer(
               new ControllerClient(channels, addresses(plan.regions().keySet())));
@@ -192,12 +232,13 @@ public final class ControlledCluster implements AutoCloseable {
   private void startNode(Region region, NodeEntry self)
       throws IOException, InterruptedException, RefusedException {
     NodeId id = self.id();
-    ZoneNodeConfig node = overrides.settings(InProcessCluster.settings(config, id, region));
+    ZoneNodeConfig node =
+        overrides.settings(InProcessCluster.settings(config, id, region).with(tlsOf(id)));
     DataDirectory data = DataDirectory.open(node.dataDir(), id, region);
     ClusterMembership membership =
         ClusterMembership.open(
             data,
-            new ClusterMembership.Self(region, self, Optional.empty()),
+            new ClusterMembership.Self(region, self, Credentials.openIfAny(node.tls())),
             addresses(List.of(region)),
             config.clocks().ticker(),
             fault -> onFailure.accept(id, fault));
@@ -239,6 +280,11 @@ public final class ControlledCluster implements AutoCloseable {
       }
       return last.changed();
     }
+  }
+
+  /** A running node. */
+  public Optional<ZoneNode> node(NodeId id) {
+    return Optional.ofNullable(nodes.get(id));
   }
 
   /** Returns whether every partition of every region has a running leader that accepts writes. */

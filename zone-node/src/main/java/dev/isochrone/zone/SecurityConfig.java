@@ -19,4 +19,9 @@ public record SecurityConfig(
   public SecurityConfig with(EncryptionConfig encryption) {
     return new SecurityConfig(oidc, audit, encryption);
   }
+
+  /** The same with an OpenID provider. */
+  public SecurityConfig with(OidcConfig provider) {
+    return new SecurityConfig(Optional.of(provider), audit, encryption);
+  }
 }

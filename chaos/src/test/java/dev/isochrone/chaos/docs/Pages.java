@@ -10,7 +10,7 @@ import java.util.Objects;
 import java.util.stream.Stream;
 
 /** The user documentation: README.md and the pages in docs/ and docs/operating/. */
-final class Pages {
+public final class Pages {
   private Pages() {}
 
   /** Returns all pages sorted by name, the README first. */
@@ -35,7 +35,7 @@ final class Pages {
   }
 
   /** Returns the root of the repository, which is the directory above this module. */
-  static Path repository() {
+  public static Path repository() {
     Path at = Path.of(System.getProperty("basedir", "")).toAbsolutePath();
     return Files.exists(at.resolve("docs"))
         ? at

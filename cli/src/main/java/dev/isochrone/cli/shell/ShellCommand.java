@@ -55,7 +55,7 @@ public final class ShellCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InputException {
-    ClientConfig unused = endpoints.clientConfig(); // Refuses invalid options at once.
+    ClientConfig unused = endpoints.loginConfig(); // Refuses invalid options at once.
     CommandLine command = spec.commandLine();
     Map<String, String> defaults = new HashMap<>();
     for (OptionSpec option : command.getParseResult().matchedOptionsSet()) {

@@ -1,0 +1,262 @@
+package dev.isochrone.chaos.access;
+
+import static dev.isochrone.chaos.access.SecuredCluster.DEADLINE;
+import static dev.isochrone.chaos.access.SecuredCluster.EU;
+import static dev.isochrone.chaos.access.SecuredCluster.LOCAL;
+import static dev.isochrone.chaos.access.SecuredCluster.US;
+import static dev.isochrone.chaos.access.SecuredCluster.refusalOf;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.isochrone.api.v1.DataGrpc;
+import dev.isochrone.cli.ExitCode;
+import dev.isochrone.client.Access;
+import dev.isochrone.client.IsochroneClient;
+import dev.isochrone.client.Table;
+import dev.isochrone.model.Region;
+import dev.isochrone.model.document.Document;
+import dev.isochrone.model.document.Value;
+import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.model.request.Condition;
+import dev.isochrone.model.request.KeyForm;
+import dev.isochrone.model.request.RequestHeader;
+import dev.isochrone.model.request.RowWrite;
+import dev.isochrone.model.request.WriteRequest;
+import dev.isochrone.model.table.TableName;
+import dev.isochrone.wire.RequestWire;
+import dev.isochrone.wire.grpc.Channels;
+import dev.isochrone.wire.tls.TlsConfig;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Conditions of grants, and changes of them while clients run. */
+@Tag("ci")
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class GrantsTest {
+  private static final Document ROW = Document.of(Map.of("name", new Value.Text("Lyon")));
+  private static final String PASSWORD = "correct horse battery";
+
+  private Path dir;
+  private SecuredCluster cluster;
+
+  @BeforeAll
+  void start(@TempDir Path scratch) throws Exception {
+    dir = scratch;
+    cluster = new SecuredCluster(dir.resolve("cluster"), security -> security);
+    cluster.createOrders();
+    Files.writeString(dir.resolve("password"), PASSWORD + "\r\n");
+    cluster.administer(
+        "residency create eu --regions eu-west", "grant admin to cert:local", "auth enable");
+  }
+
+  @AfterAll
+  void stop() {
+    cluster.close();
+  }
+
+  @Test
+  void enable_callerWouldLoseRights_showsThemAndChangesNothing() throws Exception {
+    cluster.administer("auth disable");
+    try (IsochroneClient old = connect("old", Optional.empty())) {
+      old.table("orders").put("FR/1", ROW);
+      cluster.administer(
+          "grant reader on orders to cert:old", "grant writer where home in eu to cert:old");
+      old.table("orders").put("US/1", ROW);
+
+      SecuredCluster.Result preview = cluster.runAs(LOCAL, "auth enable");
+
+      assertThat(preview.exit()).isEqualTo(ExitCode.LATER.number());
+      assertThat(preview.output()).containsPattern("cert:old +write +default.orders +some homes");
+      assertThat(cluster.runAs("old", "auth enable --yes").output())
+          .contains("lock you out", "grant admin to cert:old");
+      old.table("orders").put("US/1", ROW);
+      cluster.administer("auth enable --yes");
+      old.table("orders").put("FR/1", ROW);
+      assertThat(refusalOf(() -> old.table("orders").put("US/1", ROW)))
+          .contains(RefusalCode.NOT_PERMITTED);
+    } finally {
+      cluster.administer("auth enable --yes");
+    }
+  }
+
+  @Test
+  void homeCondition_ofOwnRole_limitsRowsAndScans_andFollowsMoves() throws Exception {
+    cluster.administer(
+        "role create shop",
+        "grant writer on orders where home in eu to shop",
+        "grant shop to cert:shop");
+    try (IsochroneClient shop = connect("shop", Optional.empty())) {
+      Table orders = shop.table("orders");
+      orders.put("FR/1", ROW);
+
+      assertThat(orders.get("FR/1").isFound()).isTrue();
+      assertThat(refusalOf(() -> orders.get("US/1"))).contains(RefusalCode.NOT_PERMITTED);
+      assertThat(refusalOf(() -> orders.delete("US/404"))).contains(RefusalCode.NOT_PERMITTED);
+      assertThat(cluster.runAs("shop", "scan orders FR").output()).contains("Lyon");
+      assertThat(cluster.runAs("shop", "scan orders US").output()).contains("NOT_PERMITTED");
+      assertThat(cluster.runAs("shop", "scan orders").output()).contains("NOT_PERMITTED");
+
+      cluster.administer("home move orders FR --to us-east");
+      await()
+          .atMost(DEADLINE)
+          .until(
+              () ->
+                  refusalOf(() -> orders.get("FR/1"))
+                      .equals(Optional.of(RefusalCode.NOT_PERMITTED)));
+    } finally {
+      cluster.administer("home move orders FR --to eu-west");
+    }
+  }
+
+  @Test
+  void forwardedRequests_andBatches_areCheckedAtTheFirstNode() throws Exception {
+    cluster.administer("grant writer where action in write and home in us-east to cert:sensor");
+    try (Channels channels =
+        cluster.channels(Optional.of(cluster.issue("sensor", Optional.empty())), "")) {
+      DataGrpc.DataBlockingStub data =
+          DataGrpc.newBlockingStub(channels.to(cluster.node(EU).client()));
+      RequestHeader header =
+          new RequestHeader("test", Optional.empty(), /* noForward= */ false, Optional.empty());
+      Function<List<RowWrite>, Callable<?>> write =
+          rows ->
+              () ->
+                  data.write(
+                      RequestWire.toWrite(new WriteRequest(header, TableName.parse("orders"), rows))
+                          .orThrow());
+      RowWrite put = RowWrite.put(new KeyForm.Text("US/7"), ROW);
+
+      assertThat(refusalOf(write.apply(List.of(put, RowWrite.delete(new KeyForm.Text("US/8"))))))
+          .contains(RefusalCode.NOT_PERMITTED);
+      assertThat(refusalOf(write.apply(List.of(put.onlyIf(Condition.Absent.ABSENT)))))
+          .contains(RefusalCode.NOT_PERMITTED);
+      assertThat(refusalOf(write.apply(List.of(put, RowWrite.put(new KeyForm.Text("FR/7"), ROW)))))
+          .contains(RefusalCode.NOT_PERMITTED);
+      assertThat(cluster.runAs(LOCAL, "get orders US/7").exit())
+          .isEqualTo(ExitCode.NEGATIVE.number());
+      await().atMost(DEADLINE).until(() -> refusalOf(write.apply(List.of(put))).isEmpty());
+    }
+  }
+
+  @Test
+  void callerCondition_trustsTheCertificate_notTheRequest() throws Exception {
+    cluster.administer(
+        "grant reader where caller in eu to cert:paris",
+        "grant reader where caller in eu to cert:boston");
+    TlsConfig unused = cluster.issue("paris", Optional.of(EU));
+    unused = cluster.issue("boston", Optional.of(US));
+
+    assertThat(cluster.runAs("paris", "scan orders US --region us-east").exit()).isZero();
+    assertThat(cluster.runAs("boston", "scan orders US --region eu-west").output())
+        .contains("NOT_PERMITTED");
+  }
+
+  @Test
+  void openStream_obeysRevocation_newPassword_andNewToken() throws Exception {
+    cluster.administer(
+        "user create alice --password-file " + dir.resolve("password"), "grant reader to alice");
+    AtomicReference<String> token =
+        new AtomicReference<>(Access.login(cluster.config(EU), "alice", PASSWORD).text());
+    try (IsochroneClient alice =
+        IsochroneClient.connect(cluster.config(EU).withToken(token::get))) {
+      Callable<?> get = () -> alice.table("orders").get("US/1");
+      assertThat(refusalOf(get)).isEmpty();
+
+      cluster.administer("revoke reader from alice");
+      assertThat(refusalOf(get)).contains(RefusalCode.NOT_PERMITTED);
+      cluster.administer("grant reader to alice");
+      assertThat(
+              refusalOf(
+                  () -> alice.access().changePassword("not the old password", "another password")))
+          .contains(RefusalCode.NOT_AUTHENTICATED);
+      assertThat(
+              alice
+                  .access()
+                  .awaitNodes(alice.access().changePassword(PASSWORD, "another password")))
+          .isEmpty();
+      assertThat(refusalOf(get)).contains(RefusalCode.NOT_AUTHENTICATED);
+      token.set(Access.login(cluster.config(US), "alice", "another password").text());
+      assertThat(refusalOf(get)).isEmpty();
+    }
+  }
+
+  @Test
+  void login_keepsAPrivateToken_untilLogout() throws Exception {
+    Path file = dir.resolve("tokens/bob");
+    String token = " --token-file " + file;
+    String password = " --password-file " + dir.resolve("password");
+    cluster.administer("user create bob" + password);
+
+    assertThat(cluster.run("login bob" + password + token).exit()).isZero();
+
+    assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
+        .isEqualTo("rw-------");
+    assertThat(cluster.run("whoami" + token).output()).containsPattern("principal +bob");
+    assertThat(cluster.run("logout" + token).exit()).isZero();
+    assertThat(cluster.run("whoami" + token).output()).contains("isochrone login");
+  }
+
+  @Test
+  void lostAdministrator_serverCertificateTurnsAccessControlOff() throws Exception {
+    assertThat(cluster.runAs(LOCAL, "revoke admin from cert:local").output())
+        .contains("needs an administrator");
+    String disable = "auth disable --controller " + cluster.controller();
+    assertThat(cluster.runAs(LOCAL, disable).output()).contains("NOT_TRUSTED");
+
+    await().atMost(DEADLINE).until(() -> cluster.runAs("eu-west-a", disable).exit() == 0);
+
+    await().atMost(DEADLINE).until(() -> cluster.administer("whoami").contains("off"));
+    assertThat(refusalOf(() -> IsochroneClient.connect(cluster.config(EU))))
+        .contains(RefusalCode.NOT_TRUSTED);
+    cluster.administer("auth enable --yes");
+  }
+
+  @Test
+  void auditLog_hasChangesAndRefusals_withoutKeys() throws Exception {
+    TlsConfig unused = cluster.issue("mallory", Optional.empty());
+    cluster.administer("grant reader on orders to cert:mallory");
+    assertThat(cluster.runAs("mallory", "table drop orders --yes").output())
+        .contains("NOT_PERMITTED");
+    assertThat(
+            cluster.runAs("mallory", "put orders FR/918273645 {\"v\":\"hidden-value\"}").output())
+        .contains("NOT_PERMITTED");
+
+    await().atMost(DEADLINE).until(() -> cluster.administer("audit export").contains("Data/Put"));
+
+    List<String> records =
+        cluster
+            .administer("audit export")
+            .lines()
+            .filter(line -> line.contains("mallory"))
+            .toList();
+    assertThat(records)
+        .satisfiesExactly(
+            record ->
+                assertThat(record).contains("cert:local", "Access/Grant", "started", "127.0.0.1"),
+            record -> assertThat(record).contains("cert:local", "Access/Grant", "done"),
+            record ->
+                assertThat(record).contains("Tables/DropTable", "default.orders", "NOT_PERMITTED"),
+            record ->
+                assertThat(record)
+                    .contains("Data/Put", "NOT_PERMITTED")
+                    .doesNotContain("918273645", "hidden-value"));
+    cluster.administer("audit verify");
+  }
+
+  private IsochroneClient connect(String name, Optional<Region> region) throws Exception {
+    TlsConfig unused = cluster.issue(name, region);
+    return cluster.connect(name);
+  }
+}

@@ -1,0 +1,203 @@
+package dev.isochrone.chaos.access;
+
+import static dev.isochrone.chaos.access.SecuredCluster.EU;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.isochrone.chaos.docs.Pages;
+import dev.isochrone.cli.ExitCode;
+import dev.isochrone.model.access.BuiltInRole;
+import dev.isochrone.model.refusal.Refusal;
+import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.wire.grpc.Channels;
+import dev.isochrone.zone.grpc.Permissions;
+import io.grpc.Channel;
+import io.grpc.MethodDescriptor;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Makes every call and runs every command with every role, and compares the result with
+ * docs/permissions.md. The page is the expectation: review each change of it.
+ */
+@Tag("ci")
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class PermissionsTest {
+  private static final String NO_GRANTS = "none";
+  private static final List<String> ROLES =
+      List.of(NO_GRANTS, "reader", "writer", "schema", "operator", "admin");
+  private static final String TABLES_BEGIN = "## Calls\n";
+
+  private Path dir;
+  private SecuredCluster cluster;
+  private final Map<String, Channels> channels = new HashMap<>();
+  private SortedMap<String, MethodDescriptor<?, ?>> methods;
+
+  @BeforeAll
+  void start(@TempDir Path scratch) throws Exception {
+    dir = scratch;
+    cluster = new SecuredCluster(dir.resolve("cluster"), security -> security);
+    Files.writeString(dir.resolve("password"), "correct horse battery");
+    Files.writeString(dir.resolve("rows.jsonl"), "{\"country\":\"FR\",\"id\":3}\n");
+    cluster.createOrders();
+    cluster.administer(
+        "residency create eu --regions eu-west",
+        "table create notes --key id:int64 --locality multi-master --policy lww",
+        "table create secrets --key id:int64 --pinned eu-west --residency eu",
+        "user create alice --password-file " + dir.resolve("password"),
+        "grant admin to cert:local",
+        "grant admin on notes to cert:scoped");
+    for (String role : Stream.concat(ROLES.stream(), Stream.of("scoped")).toList()) {
+      channels.put(role, cluster.channels(Optional.of(cluster.issue(role, Optional.empty())), ""));
+      if (BuiltInRole.named(role).isPresent()) {
+        cluster.administer("grant " + role + " to cert:" + role);
+      }
+    }
+    cluster.administer("auth enable");
+    methods = Rpcs.servedBy(node("admin"));
+  }
+
+  @AfterAll
+  void stop() {
+    channels.values().forEach(Channels::close);
+    cluster.close();
+  }
+
+  @Test
+  void everyMethod_hasADeclaredPermission() {
+    assertThat(Permissions.methods()).containsExactlyInAnyOrderElementsOf(methods.keySet());
+  }
+
+  @Test
+  void everyCommand_hasASample() {
+    assertThat(SampleCommands.callingCluster())
+        .filteredOn(command -> !SampleCommands.WITHOUT_SAMPLE.contains(command))
+        .containsExactlyInAnyOrderElementsOf(SampleCommands.in(dir).keySet());
+  }
+
+  @Test
+  void page_showsWhatEachRoleMayDo() throws Exception {
+    StringBuilder tables = new StringBuilder(TABLES_BEGIN).append(header("gRPC method"));
+    for (MethodDescriptor<?, ?> method : methods.values()) {
+      List<Boolean> passed = new ArrayList<>();
+      for (String role : ROLES) {
+        passed.add(
+            Rpcs.call(node(role), method, "orders")
+                .filter(PermissionsTest::isNotPermitted)
+                .isEmpty());
+      }
+      tables.append(row(method.getFullMethodName().replace("isochrone.v1.", ""), passed));
+    }
+    tables.append("\n## Commands\n").append(header("command"));
+    SampleCommands.in(dir)
+        .forEach(
+            (command, line) ->
+                tables.append(
+                    row(command, ROLES.stream().map(role -> passes(role, line)).toList())));
+
+    Path root = Pages.repository();
+    String page = Files.readString(root.resolve("docs/permissions.md"));
+    Path observed =
+        Files.writeString(
+            root.resolve("chaos/target/permissions.md"),
+            page.substring(0, page.indexOf(TABLES_BEGIN)) + tables);
+    assertThat(observed)
+        .as("if the difference is intended, copy chaos/target/permissions.md to docs")
+        .hasSameTextualContentAs(root.resolve("docs/permissions.md"));
+  }
+
+  @Test
+  void refusal_isTheSameWhetherOrNotAHiddenTableExists() throws Exception {
+    for (MethodDescriptor<?, ?> method : methods.values()) {
+      assertThat(Rpcs.call(node("scoped"), method, "secrets"))
+          .as(method.getFullMethodName())
+          .isEqualTo(Rpcs.call(node("scoped"), method, "missing"));
+    }
+    for (String line : SampleCommands.in(dir).values()) {
+      if (line.contains(" orders")) {
+        SecuredCluster.Result hidden = cluster.runAs("scoped", line);
+        assertThat(hidden)
+            .as(line)
+            .isEqualTo(cluster.runAs("scoped", line.replace(" orders", " missing")));
+        assertThat(hidden.output()).as(line).contains("NOT_PERMITTED");
+      }
+    }
+    assertThat(cluster.runAs("scoped", "table list").output())
+        .contains("notes")
+        .doesNotContain("orders", "secrets");
+  }
+
+  @Test
+  void everyMethod_refusesMissingAndForgedTokens() throws Exception {
+    for (String token : List.of("", "e30.e30.e30")) {
+      try (Channels stranger = cluster.channels(Optional.empty(), token)) {
+        for (MethodDescriptor<?, ?> method : methods.values()) {
+          assertThat(
+                  Rpcs.call(stranger.to(cluster.node(EU).client()), method, "orders")
+                      .map(Refusal::code))
+              .as(method.getFullMethodName())
+              .contains(RefusalCode.NOT_AUTHENTICATED);
+        }
+      }
+    }
+  }
+
+  /** A command that passes may still be refused for its arguments, but must not fail otherwise. */
+  private boolean passes(String role, String line) {
+    SecuredCluster.Result result = cluster.runAs(role, line);
+    boolean isRefused = result.output().contains("NOT_PERMITTED");
+    if (isRefused) {
+      assertThat(result.exit())
+          .as("%s as %s: %s", line, role, result.output())
+          .isEqualTo(ExitCode.INPUT.number());
+    } else {
+      assertThat(result.output())
+          .as("%s as %s", line, role)
+          .doesNotContain("Usage:", "internal error", "no grant");
+    }
+    if (line.equals("auth disable") && !isRefused) {
+      cluster.administer("auth enable --yes");
+    }
+    return !isRefused;
+  }
+
+  private Channel node(String role) {
+    return Objects.requireNonNull(channels.get(role)).to(cluster.node(EU).client());
+  }
+
+  private static boolean isNotPermitted(Refusal refusal) {
+    return refusal.code() == RefusalCode.NOT_PERMITTED;
+  }
+
+  private static String header(String first) {
+    return "\n| "
+        + first
+        + " | "
+        + String.join(" | ", ROLES)
+        + " |\n"
+        + "|---".repeat(ROLES.size() + 1)
+        + "|\n";
+  }
+
+  private static String row(String name, List<Boolean> passed) {
+    return "| `"
+        + name
+        + "` | "
+        + passed.stream().map(has -> has ? "yes" : "-").collect(Collectors.joining(" | "))
+        + " |\n";
+  }
+}

@@ -1,0 +1,114 @@
+package dev.isochrone.chaos.access;
+
+import dev.isochrone.cli.Main;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import picocli.CommandLine;
+
+/**
+ * Arguments for every command that calls a cluster. None of them removes what another one needs.
+ */
+final class SampleCommands {
+  /** {@code DIR} is a directory with the files {@code password} and {@code rows.jsonl}. */
+  private static final String SAMPLES =
+      """
+      put: orders FR/1 {}
+      get: orders FR/1
+      delete: orders FR/2
+      scan: orders
+      where: orders FR/1
+      import: orders DIR/rows.jsonl
+      export: orders DIR/export.jsonl --force
+      conflicts list: notes
+      conflicts show: notes AQ
+      conflicts replay: notes AQ
+      conflicts drop: notes AQ
+      table create: orders --key id:int64 --pinned eu-west
+      table list:
+      table describe: orders
+      table alter: orders --follow-users off
+      table drop: missing --yes
+      residency create: eu --regions eu-west
+      residency list:
+      residency drop: eu
+      region list:
+      region remove: us-east --dry-run
+      region forget: us-east --lost --dry-run
+      region failover: us-east --dry-run
+      region failback: us-east --dry-run
+      region leases: --off
+      home move: orders FR --to us-east --dry-run
+      home list:
+      home history:
+      home candidates:
+      status:
+      hot:
+      leader transfer: --region eu-west --partition 0 --to eu-west-a
+      partition list: eu-west
+      partition split: eu-west 0 --dry-run
+      partition merge: eu-west 0 --dry-run
+      log level: eu-west-a warn
+      debug collect: --out DIR/collected.zip
+      replication status:
+      replication pause: --from us-east --to eu-west
+      replication resume: --from us-east --to eu-west
+      replication accept-loss: --from eu-west
+      verify: --regions --from eu-west
+      node list:
+      node replace: eu-west-a --dry-run
+      node drain: eu-west-a --dry-run
+      node remove: eu-west-a
+      upgrade finalize: --dry-run
+      auth status:
+      auth enable: --dry-run
+      auth disable:
+      user create: alice --password-file DIR/password
+      user list:
+      user drop: missing
+      user password: missing --password-file DIR/password
+      role create: shop
+      role list:
+      role drop: missing
+      grant: reader to cert:unused
+      revoke: reader from cert:unused
+      login: alice --password-file DIR/password --token-file DIR/token
+      whoami:
+      audit export: --out DIR/audit.jsonl
+      audit verify:
+      """;
+
+  /** These only run other commands or calls, or don't call the cluster. */
+  static final Set<String> WITHOUT_SAMPLE = Set.of("bench", "logout", "shell");
+
+  private SampleCommands() {}
+
+  /** The complete command lines by command. */
+  static SortedMap<String, String> in(Path dir) {
+    SortedMap<String, String> lines = new TreeMap<>();
+    SAMPLES
+        .lines()
+        .forEach(
+            sample ->
+                lines.put(
+                    sample.substring(0, sample.indexOf(':')),
+                    sample.replaceFirst(":", "").replace("DIR", dir.toString())));
+    return lines;
+  }
+
+  /** The names of all commands that have the option {@code --endpoints}. */
+  static List<String> callingCluster() {
+    return names("", new CommandLine(new Main())).toList();
+  }
+
+  private static Stream<String> names(String name, CommandLine command) {
+    return Stream.concat(
+        Stream.of(name).filter(any -> command.getCommandSpec().findOption("--endpoints") != null),
+        command.getSubcommands().values().stream()
+            .distinct()
+            .flatMap(below -> names((name + " " + below.getCommandName()).strip(), below)));
+  }
+}
