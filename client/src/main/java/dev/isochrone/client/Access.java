@@ -34,6 +34,7 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -49,6 +50,8 @@ import java.util.function.Function;
  */
 public final class Access {
   private static final long POLL_MILLIS = 50;
+  private static final Set<RefusalCode> DENIALS =
+      Set.of(RefusalCode.NOT_AUTHENTICATED, RefusalCode.NOT_PERMITTED);
 
   private final IsochroneClient client;
 
@@ -74,6 +77,26 @@ public final class Access {
         ClientChannels.open(config.withPassword(user, password), Ticker.system());
     opened.channels().close();
     return opened.issued();
+  }
+
+  /**
+   * Checks the answers of a call that went to several nodes, such as {@link
+   * IsochroneClient#status}.
+   *
+   * @throws RefusedException no node has answered, and one refused the caller's credentials or
+   *     rights
+   */
+  public static void requirePermitted(Collection<? extends Outcome<?>> answers)
+      throws RefusedException {
+    if (answers.stream().anyMatch(Outcome.Done.class::isInstance)) {
+      return;
+    }
+    for (Outcome<?> answer : answers) {
+      if (answer instanceof Outcome.Refused<?> refused
+          && DENIALS.contains(refused.refusal().code())) {
+        throw refused.refusal().asException();
+      }
+    }
   }
 
   /** Returns what a node knows about this client. */
@@ -242,7 +265,7 @@ public final class Access {
   private <Q> Change change(
       MethodDescriptor<Q, PolicyChanged> method, Q request, boolean endsOwnAccess)
       throws RefusedException {
-    return client.askAnyNode(
+    return client.askOneNode(
         method,
         request,
         changed -> Outcome.done(new Change(changed.getPolicyVersion(), endsOwnAccess)));

@@ -15,9 +15,13 @@ import io.grpc.StatusRuntimeException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
-/** Sends an idempotent request to one server after another until one answers. Not thread-safe. */
+/**
+ * Sends a request to one server after another until one answers. The request must be idempotent,
+ * except for {@link #sendOnce}. Not thread-safe.
+ */
 final class FailoverCall<Q, A, V> {
   /**
    * Maximum time for one server while there are others to try. Connecting around the world takes
@@ -32,6 +36,7 @@ final class FailoverCall<Q, A, V> {
   private final Function<A, Outcome<V>> parser;
   private final TimeLimit deadline;
   private final CompletableFuture<V> result = new CompletableFuture<>();
+  private boolean isRepeatable = true;
 
   FailoverCall(
       Channels channels,
@@ -65,6 +70,15 @@ final class FailoverCall<Q, A, V> {
     return result;
   }
 
+  /**
+   * Like {@link #send(List)}, but tries the next server only if the request had no effect at the
+   * last one. Otherwise it fails with {@code OUTCOME_UNKNOWN}.
+   */
+  CompletableFuture<V> sendOnce(List<Address> servers) {
+    isRepeatable = false;
+    return send(servers);
+  }
+
   private void send(List<Address> servers, int next, Refusal lastRefusal) {
     Duration remaining = deadline.remaining();
     if (next == servers.size() || remaining.isNegative() || remaining.isZero()) {
@@ -73,10 +87,20 @@ final class FailoverCall<Q, A, V> {
     }
     boolean isLast = next == servers.size() - 1;
     Duration timeout =
-        isLast || remaining.compareTo(ATTEMPT_TIMEOUT_MAX) < 0 ? remaining : ATTEMPT_TIMEOUT_MAX;
+        isLast || !isRepeatable || remaining.compareTo(ATTEMPT_TIMEOUT_MAX) < 0
+            ? remaining
+            : ATTEMPT_TIMEOUT_MAX;
     try {
-      UnaryCall.send(
-          channels.to(servers.get(next)), method, request, timeout, reply(servers, next));
+      UnaryCall<Q, A> call =
+          UnaryCall.send(
+              channels.to(servers.get(next)), method, request, timeout, reply(servers, next));
+      if (!isRepeatable && !isLast) {
+        var unused =
+            channels
+                .eventLoop()
+                .schedule(
+                    call::cancelUnlessSent, ATTEMPT_TIMEOUT_MAX.toMillis(), TimeUnit.MILLISECONDS);
+      }
     } catch (RuntimeException e) {
       // The channels were closed; the caller must still get a result.
       result.completeExceptionally(e);
@@ -97,7 +121,8 @@ final class FailoverCall<Q, A, V> {
 
       @Override
       public void onFailure(StatusRuntimeException failure, SendState sendState) {
-        Refusal refusal = GrpcRefusals.ofRead(failure);
+        Refusal refusal =
+            isRepeatable ? GrpcRefusals.ofRead(failure) : GrpcRefusals.ofWrite(failure, sendState);
         if (refusal.kind() == RefusalKind.LATER || refusal.kind() == RefusalKind.ELSEWHERE) {
           send(servers, index + 1, withServer(servers.get(index), refusal));
         } else if (GrpcRefusals.isUnimplemented(failure)) {

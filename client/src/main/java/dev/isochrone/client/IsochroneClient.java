@@ -176,6 +176,14 @@ public final class IsochroneClient implements AutoCloseable {
             .send(dispatcher.directories().servers()));
   }
 
+  /** The same for a request that must not be repeated once a node may have it. */
+  <Q, A, V> V askOneNode(MethodDescriptor<Q, A> method, Q request, Function<A, Outcome<V>> parser)
+      throws RefusedException {
+    return join(
+        failoverCall(method, request, parser, newDeadline())
+            .sendOnce(dispatcher.directories().servers()));
+  }
+
   /**
    * Fetches the directories of these nodes in parallel, and keeps the newest. The result lacks
    * nodes that did not answer.

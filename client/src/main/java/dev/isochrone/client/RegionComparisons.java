@@ -79,8 +79,10 @@ public final class RegionComparisons {
   /**
    * Compares all rows of a partition with their copies in another region. Blocks as long as that
    * takes: seconds for a million rows.
+   *
+   * @throws RefusedException the caller lacks the action {@code operate}
    */
-  public Result compare(RegionEntry home, int partition, Region copy) {
+  public Result compare(RegionEntry home, int partition, Region copy) throws RefusedException {
     List<RowDifference> differences = new ArrayList<>();
     long rows = 0;
     Bytes page = Bytes.EMPTY;
@@ -103,6 +105,7 @@ public final class RegionComparisons {
         why = done.value().starved();
         state = why.isEmpty() ? State.MATCH : State.STARVED;
       } else if (answer instanceof Outcome.Refused<ComparedRows> refused) {
+        Access.requirePermitted(List.of(refused));
         page = Bytes.EMPTY;
         why = refused.refusal().code() + ": " + refused.refusal().message();
         state = State.UNKNOWN;

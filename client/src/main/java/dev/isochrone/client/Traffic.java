@@ -57,6 +57,7 @@ public final class Traffic {
                 .send(List.of(Address.of(node.client()))));
       }
     }
+    Access.requirePermitted(pending.values().stream().map(IsochroneClient::outcome).toList());
     return regions.stream().map(entry -> collect(entry, pending)).toList();
   }
 

@@ -282,11 +282,6 @@ public final class ControlledCluster implements AutoCloseable {
     }
   }
 
-  /** A running node. */
-  public Optional<ZoneNode> node(NodeId id) {
-    return Optional.ofNullable(nodes.get(id));
-  }
-
   /** Returns whether every partition of every region has a running leader that accepts writes. */
   public boolean hasLeaders() {
     return plan.regions().values().stream()

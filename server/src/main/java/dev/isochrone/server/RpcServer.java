@@ -97,7 +97,7 @@ public final class RpcServer implements AutoCloseable {
             .map(
                 tls ->
                     TlsServerSockets.open(
-                        tls, () -> guard.isPresent() && guard.get().acceptsTokens()));
+                        tls, () -> guard.isPresent() && guard.get().isCertificateOptional()));
     sockets.ifPresent(opened -> opened.configure(builder));
     List<String> names = new ArrayList<>();
     for (BindableService service : services) {

@@ -1,14 +1,17 @@
 package dev.isochrone.zone;
 
-import dev.isochrone.server.subject.SubjectKeyring;
 import dev.isochrone.hlc.Ticker;
 import dev.isochrone.server.CloseOnFailure;
 import dev.isochrone.server.access.AccessControl;
 import dev.isochrone.server.audit.AuditLog;
+import dev.isochrone.server.subject.SubjectKeyring;
 import java.io.IOException;
 
-/** A node's audit log, access control and subject keys, which the servers use until they are closed. */
-record NodeSecurity(AuditLog audit, AccessControl access, SubjectKeyring subjects) implements AutoCloseable {
+/**
+ * A node's audit log, access control and subject keys, which the servers use until they are closed.
+ */
+record NodeSecurity(AuditLog audit, AccessControl access, SubjectKeyring subjects)
+    implements AutoCloseable {
   static NodeSecurity open(NodeServices.Params params, Ticker ticker) throws IOException {
     ZoneNodeConfig config = params.config();
     NodeContext node = params.nodeContext();

@@ -18,7 +18,6 @@ import dev.isochrone.server.diagnostics.DiagnosticText;
 import dev.isochrone.server.diagnostics.ServerDiagnostics;
 import dev.isochrone.server.diagnostics.ServersService;
 import dev.isochrone.server.metrics.CertificateMeter;
-import dev.isochrone.server.subject.SubjectKeyring;
 import dev.isochrone.server.subject.SubjectKeys;
 import dev.isochrone.wire.cluster.ForwardingGateway;
 import dev.isochrone.wire.grpc.Address;
@@ -356,8 +355,8 @@ record NodeServices(
             new AuditService(security.audit()),
             new AccessService(
                 security.access(), gateway::directory, params.nodeContext().controllerClient()),
-SubjectServices.service(params, security.subjects()),
-encryptionService(params, resources, localNode),
+            SubjectServices.service(params, security.subjects()),
+            encryptionService(params, resources, localNode),
             comparisons.forClients(),
             new LinksService(
                 new LinkPauseHandler(localNode, gateway, replicas, replicas::applyPauses))),

@@ -343,6 +343,12 @@ public final class OperationClient<Q> {
           status.isOk()
               ? Status.UNAVAILABLE.withDescription("the server ended the stream")
               : status;
+      if (status.getCode() == Status.Code.UNAUTHENTICATED) {
+        // A server ends a stream like this only before it has read any operation.
+        unanswered.takeAll(pending -> true).forEach(p -> p.fail(status, trailers, SendState.SENT));
+        failAllUnsent(status, trailers);
+        return;
+      }
       // The refusal in the trailers is about the stream. A sent operation may have been executed
       // before that, so it must not be reported as refused.
       unanswered.takeAll(pending -> true).forEach(p -> p.fail(cause, null, SendState.SENT));

@@ -1,5 +1,7 @@
 package dev.isochrone.wire.inside;
 
+import java.util.List;
+
 /**
  * A request to set a log level.
  *
@@ -12,6 +14,8 @@ public record LogOrder(String server, String logger, LogLevel level) {
   public static final String OURS = "dev.isochrone";
 
   private static final int CHARS_MAX = 200;
+  private static final List<String> VERBOSE_LOGGERS =
+      List.of(OURS, "org.apache.ratis", "jetbrains.exodus");
 
   public LogOrder {
     if (logger.length() > CHARS_MAX || !logger.matches("[A-Za-z0-9_.$]+")) {
@@ -20,6 +24,15 @@ public record LogOrder(String server, String logger, LogLevel level) {
               + CHARS_MAX
               + " characters");
     }
+  }
+
+  /**
+   * Whether this logger may write messages below the level info. Those of gRPC, Netty and other
+   * libraries for calls contain headers and messages, and so tokens, passwords and rows.
+   */
+  public static boolean mayBeVerbose(String logger) {
+    return VERBOSE_LOGGERS.stream().anyMatch(allowed -> (logger + ".").startsWith(allowed + "."))
+        && !logger.startsWith("org.apache.ratis.thirdparty");
   }
 
   /**

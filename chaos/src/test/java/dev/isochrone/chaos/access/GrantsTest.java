@@ -19,6 +19,7 @@ import dev.isochrone.model.document.Value;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.request.Condition;
 import dev.isochrone.model.request.KeyForm;
+import dev.isochrone.model.request.ReadAnswer;
 import dev.isochrone.model.request.RequestHeader;
 import dev.isochrone.model.request.RowWrite;
 import dev.isochrone.model.request.WriteRequest;
@@ -26,6 +27,7 @@ import dev.isochrone.model.table.TableName;
 import dev.isochrone.wire.RequestWire;
 import dev.isochrone.wire.grpc.Channels;
 import dev.isochrone.wire.tls.TlsConfig;
+import dev.isochrone.wire.traffic.KeyTraffic;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -35,6 +37,7 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -189,6 +192,36 @@ class GrantsTest {
       assertThat(refusalOf(get)).contains(RefusalCode.NOT_AUTHENTICATED);
       token.set(Access.login(cluster.config(US), "alice", "another password").text());
       assertThat(refusalOf(get)).isEmpty();
+    }
+  }
+
+  @Test
+  void hot_showsKeysOnlyToCallersThatMayReadThem() throws Exception {
+    cluster.administer("grant operator to cert:watcher");
+    try (IsochroneClient watcher = connect("watcher", Optional.empty());
+        IsochroneClient reader = cluster.connect(LOCAL)) {
+      Function<IsochroneClient, Callable<List<KeyTraffic>>> keys =
+          client ->
+              () ->
+                  client.traffic().hot(Optional.empty(), Optional.of(US)).stream()
+                      .flatMap(
+                          region ->
+                              Stream.concat(
+                                  region.rows().stream(),
+                                  region.partitions().stream()
+                                      .flatMap(partition -> partition.busiestKey().stream())))
+                      .toList();
+      await()
+          .atMost(DEADLINE)
+          .until(
+              () -> {
+                for (int i = 0; i < 100; i++) {
+                  ReadAnswer unused = reader.table("orders").get("US/1");
+                }
+                return keys.apply(reader).call().size() >= 2;
+              });
+
+      assertThat(keys.apply(watcher).call()).isEmpty();
     }
   }
 

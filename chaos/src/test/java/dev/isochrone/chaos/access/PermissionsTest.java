@@ -23,6 +23,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -44,6 +45,7 @@ class PermissionsTest {
 
   private Path dir;
   private SecuredCluster cluster;
+  private final SoftAssertions softly = new SoftAssertions();
   private final Map<String, Channels> channels = new HashMap<>();
   private SortedMap<String, MethodDescriptor<?, ?>> methods;
 
@@ -115,6 +117,7 @@ class PermissionsTest {
         Files.writeString(
             root.resolve("chaos/target/permissions.md"),
             page.substring(0, page.indexOf(TABLES_BEGIN)) + tables);
+    softly.assertAll();
     assertThat(observed)
         .as("if the difference is intended, copy chaos/target/permissions.md to docs")
         .hasSameTextualContentAs(root.resolve("docs/permissions.md"));
@@ -161,11 +164,13 @@ class PermissionsTest {
     SecuredCluster.Result result = cluster.runAs(role, line);
     boolean isRefused = result.output().contains("NOT_PERMITTED");
     if (isRefused) {
-      assertThat(result.exit())
+      softly
+          .assertThat(result.exit())
           .as("%s as %s: %s", line, role, result.output())
           .isEqualTo(ExitCode.INPUT.number());
     } else {
-      assertThat(result.output())
+      softly
+          .assertThat(result.output())
           .as("%s as %s", line, role)
           .doesNotContain("Usage:", "internal error", "no grant");
     }

@@ -79,6 +79,14 @@ final class SampleCommands {
       whoami:
       audit export: --out DIR/audit.jsonl
       audit verify:
+      encryption status:
+      encryption enable: --key file:DIR/missing.key
+      encryption rotate:
+      encryption rewrap: --key file:DIR/missing.key
+      encryption retire:
+      subject list:
+      subject create: c42 --rows orders/DE --key file:DIR/missing.key
+      subject erase: c42 --yes
       """;
 
   /** These only run other commands or calls, or don't call the cluster. */

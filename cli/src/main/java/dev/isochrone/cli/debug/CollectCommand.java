@@ -7,6 +7,7 @@ import dev.isochrone.cli.InputException;
 import dev.isochrone.cli.OutputOptions;
 import dev.isochrone.cli.status.Diagnosis;
 import dev.isochrone.cli.status.StatusResponses;
+import dev.isochrone.client.Access;
 import dev.isochrone.client.IsochroneClient;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.wire.inside.Collected;
@@ -56,6 +57,7 @@ final class CollectCommand implements Callable<Integer> {
   public Integer call() throws Exception {
     try (IsochroneClient client = connection.connect()) {
       SortedMap<String, Outcome<Collected>> collected = client.diagnostics().collect();
+      Access.requirePermitted(collected.values());
       SortedMap<String, String> files =
           DiagnosticsArchive.files(collected, Diagnosis.of(StatusResponses.request(client)));
       write(files);

@@ -131,7 +131,7 @@ final class DemoTour {
   private static Map<Region, SortedMap<Region, Long>> copies(IsochroneClient client) {
     TableName table = DemoTable.cities().name();
     SortedMap<Region, SortedMap<Region, Long>> copies = new TreeMap<>();
-    for (ReplicaReport leader : StatusResponses.request(client).leaders()) {
+    for (ReplicaReport leader : StatusResponses.requestIfPermitted(client).leaders()) {
       SortedMap<Region, Long> byHome =
           copies.computeIfAbsent(leader.node().region(), region -> new TreeMap<>());
       leader.replica().rows().stream()

@@ -129,7 +129,7 @@ final class MoveRunner {
   private static void showArrivals(
       IsochroneClient client, Region region, List<ReplicaMove> moves, PrintWriter progress)
       throws RefusedException {
-    StatusResponses responses = StatusResponses.request(client);
+    StatusResponses responses = StatusResponses.requestIfPermitted(client);
     for (ReplicaMove move : moves) {
       SortedSet<NodeId> joining = new TreeSet<>(move.to());
       joining.removeAll(move.from());

@@ -6,15 +6,19 @@ import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.encoder.JsonEncoder;
 import ch.qos.logback.classic.encoder.PatternLayoutEncoder;
 import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.classic.turbo.TurboFilter;
 import ch.qos.logback.core.ConsoleAppender;
 import ch.qos.logback.core.encoder.Encoder;
 import ch.qos.logback.core.encoder.EncoderBase;
+import ch.qos.logback.core.spi.FilterReply;
 import dev.isochrone.server.diagnostics.LogConfig;
 import dev.isochrone.server.diagnostics.LogControl;
 import dev.isochrone.wire.inside.LogLevel;
 import dev.isochrone.wire.inside.LogOrder;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
+import org.slf4j.Marker;
 
 /** The log of a server process, on standard error. The only class that uses Logback's API. */
 final class ServerLog implements LogControl {
@@ -46,9 +50,28 @@ final class ServerLog implements LogControl {
     root.addAppender(recent);
     // Ratis logs a warning for every election and every server that closes.
     loggers.getLogger("org.apache.ratis").setLevel(Level.OFF);
+    loggers.addTurboFilter(new QuietLibraries());
     ServerLog log = new ServerLog(loggers, recent);
     LogLevel unused = log.setLevel(LogOrder.OURS, config.level());
     return log;
+  }
+
+  /** Enforces {@link LogOrder#mayBeVerbose}, also for loggers that inherit their level. */
+  private static final class QuietLibraries extends TurboFilter {
+    @Override
+    public FilterReply decide(
+        @Nullable Marker marker,
+        Logger logger,
+        Level level,
+        @Nullable String format,
+        Object @Nullable [] arguments,
+        @Nullable Throwable cause) {
+      boolean isVerbose =
+          !level.isGreaterOrEqual(Level.INFO) && level.isGreaterOrEqual(logger.getEffectiveLevel());
+      return isVerbose && !LogOrder.mayBeVerbose(logger.getName())
+          ? FilterReply.DENY
+          : FilterReply.NEUTRAL;
+    }
   }
 
   private static Encoder<ILoggingEvent> encoder(LogConfig.Format format, LoggerContext loggers) {

@@ -1,9 +1,11 @@
 package dev.isochrone.cli.status;
 
+import dev.isochrone.client.Access;
 import dev.isochrone.client.IsochroneClient;
 import dev.isochrone.model.NodeId;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.refusal.Outcome;
+import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.RegionEntry;
 import dev.isochrone.wire.cluster.NodeStatus;
@@ -20,8 +22,19 @@ import java.util.TreeMap;
 /** The status responses of all nodes, or why a node did not respond. */
 public record StatusResponses(Directory directory, SortedMap<NodeId, Outcome<NodeStatus>> byNode) {
 
-  /** Requests the status of all nodes. */
-  public static StatusResponses request(IsochroneClient client) {
+  /**
+   * Requests the status of all nodes.
+   *
+   * @throws RefusedException the caller lacks the action {@code monitor}
+   */
+  public static StatusResponses request(IsochroneClient client) throws RefusedException {
+    StatusResponses responses = requestIfPermitted(client);
+    Access.requirePermitted(responses.byNode().values());
+    return responses;
+  }
+
+  /** The same for a command that can do without; a node's refusal counts as no response. */
+  public static StatusResponses requestIfPermitted(IsochroneClient client) {
     return new StatusResponses(client.directory(), client.status());
   }
 

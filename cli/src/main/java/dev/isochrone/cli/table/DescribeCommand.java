@@ -72,7 +72,7 @@ final class DescribeCommand implements Callable<Integer> {
   }
 
   private static CommandOutput output(IsochroneClient client, TableSpec table) {
-    StatusResponses responses = StatusResponses.request(client);
+    StatusResponses responses = StatusResponses.requestIfPermitted(client);
     return TablePrinter.output(client.directory(), table, RowCounts.of(responses));
   }
 }

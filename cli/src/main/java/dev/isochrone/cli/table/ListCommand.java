@@ -29,7 +29,7 @@ final class ListCommand implements Callable<Integer> {
   @Override
   public Integer call() throws Exception {
     try (IsochroneClient client = connection.connect()) {
-      RowCounts live = RowCounts.of(StatusResponses.request(client));
+      RowCounts live = RowCounts.of(StatusResponses.requestIfPermitted(client));
       output.print(
           new CommandOutput().table("tables", columns(live), client.directory().tables().values()));
     }

@@ -54,7 +54,7 @@ public final class Caller {
    * What the caller is under one policy, up to some time.
    *
    * @param identity empty if the caller has no valid credentials
-   * @param rights empty while access control is off, and if the caller has no valid credentials
+   * @param rights empty while access control is off; only meaningful without a refusal
    * @param refusal the answer to all its requests, if it may not call at all
    */
   private record Standing(
@@ -172,7 +172,7 @@ public final class Caller {
         .verify(token, policy)
         .fold(
             proof ->
-                known(
+                standingOf(
                     policy,
                     Math.min(
                         proof.expiresMillis(),
@@ -194,10 +194,10 @@ public final class Caller {
   private Standing byCertificate(AccessPolicy policy, long untilMillis) {
     return policy.isEnabled() && connection.certificate().isEmpty()
         ? refused(policy, untilMillis, NO_CREDENTIALS)
-        : known(policy, untilMillis, connection.certificate());
+        : standingOf(policy, untilMillis, connection.certificate());
   }
 
-  private Standing known(AccessPolicy policy, long untilMillis, Optional<Identity> identity) {
+  private Standing standingOf(AccessPolicy policy, long untilMillis, Optional<Identity> identity) {
     if (policy.isEnabled()) {
       return new Standing(
           policy,

@@ -30,6 +30,11 @@ public record Demand(
   public static final Demand KNOWN_CALLER =
       new Demand(Set.of(), Target.CLUSTER, AuditLevel.ALL, List::of, "");
 
+  /** A request that shows only that a table exists, or its definition. */
+  public static Demand toSee(Target table) {
+    return KNOWN_CALLER.on(table);
+  }
+
   /** A request that changes nothing. */
   public static Demand toInspect(Action action) {
     return new Demand(Set.of(action), Target.CLUSTER, AuditLevel.ALL, List::of, "");

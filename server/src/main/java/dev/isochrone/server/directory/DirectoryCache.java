@@ -162,6 +162,9 @@ public final class DirectoryCache implements AutoCloseable {
       file.save(copy);
     } catch (IOException e) {
       LOG.warn("could not save the newer cluster directory; keeping the current one", e);
+      newest =
+          current.map(
+              kept -> kept.with(copy.access())); // A full disk must not keep a revoked right.
       return;
     }
     newest = Optional.of(copy);

@@ -53,6 +53,12 @@ public record FetchedDirectory(
         Optional.empty());
   }
 
+  /** The same versions with another policy. */
+  FetchedDirectory with(AccessPolicy other) {
+    return new FetchedDirectory(
+        directory, region, globalVersion, regionVersion, states, other, subjects, keys);
+  }
+
   /**
    * Whether this directory is newer in one version and not older in the other. Directories of two
    * controllers may each be newer in one version. Then neither replaces the other, and the caller

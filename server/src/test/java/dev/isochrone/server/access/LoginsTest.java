@@ -2,7 +2,6 @@ package dev.isochrone.server.access;
 
 import static dev.isochrone.server.access.AccessFixture.PASSWORD;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.isochrone.model.access.PasswordKey;
 import dev.isochrone.model.bytes.Bytes;
@@ -72,9 +71,10 @@ class LoginsTest {
 
   @Test
   void newKey_shortPassword_isRefused() {
-    String answer = node.control.logins().newKey("eleven char").join().fold(key -> "key", Refusal::message);
+    String answer =
+        node.control.logins().newKey("eleven char").join().fold(key -> "key", Refusal::message);
 
-assertThat(answer).contains("12 to 256");
+    assertThat(answer).contains("12 to 256");
   }
 
   private String login(String user, String password, String address) {

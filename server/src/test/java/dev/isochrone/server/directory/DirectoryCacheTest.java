@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.isochrone.model.ClusterId;
+import dev.isochrone.model.access.AccessPolicy;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
@@ -19,6 +20,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.random.RandomGenerator;
@@ -163,6 +166,23 @@ class DirectoryCacheTest {
         DirectoryCache.open(file, controllers, Duration.ofMillis(1), fetchedDirectory -> {})) {
       await().atMost(DEADLINE).until(() -> controllers.asked.size() > 2);
       assertThat(cache.newest()).isEmpty();
+    }
+  }
+
+  @Test
+  void unsavedDirectory_stillChangesTheAccessPolicy() throws IOException {
+    Path file = Files.createDirectory(dir.resolve("disk")).resolve("directory");
+    new FetchedDirectoryFile(file).save(copy(1, 1));
+    AccessPolicy enabled =
+        new AccessPolicy(1, true, new TreeMap<>(), new TreeSet<>(), new TreeSet<>());
+    CompletableFuture<Outcome<Optional<FetchedDirectory>>> answer = new CompletableFuture<>();
+    try (DirectoryCache cache =
+        DirectoryCache.open(file, known -> answer, Duration.ofMillis(1), any -> {})) {
+      Files.move(dir.resolve("disk"), dir.resolve("gone"));
+
+      answer.complete(Outcome.done(Optional.of(copy(2, 1).with(enabled))));
+
+      await().atMost(DEADLINE).until(cache::newest, Optional.of(copy(1, 1).with(enabled))::equals);
     }
   }
 

@@ -30,7 +30,7 @@ public final class AccessInterceptor implements CallGuard {
   }
 
   @Override
-  public boolean acceptsTokens() {
+  public boolean isCertificateOptional() {
     return control.policy().isEnabled();
   }
 
@@ -44,7 +44,7 @@ public final class AccessInterceptor implements CallGuard {
             headers.get(BearerToken.HEADER));
     Context context = Context.current().withValue(CALLER, caller);
     Permission permission = Permissions.of(call.getMethodDescriptor());
-    if (permission instanceof Permission.Open || permission instanceof Permission.EachOperation) {
+    if (permission instanceof Permission.Open) {
       return Contexts.interceptCall(context, call, headers, next);
     }
     String name = shortName(call.getMethodDescriptor());
@@ -52,7 +52,7 @@ public final class AccessInterceptor implements CallGuard {
     if (refusal.isPresent()) {
       GuardedCall.refuse(call, refusal.get());
       return new ServerCall.Listener<>() {};
-    } else if (permission instanceof Permission.KnownCaller) {
+    } else if (!(permission instanceof Permission.OfRequest)) {
       return Contexts.interceptCall(context, call, headers, next);
     }
     @SuppressWarnings("unchecked") // Permissions declares it with the types of this method.

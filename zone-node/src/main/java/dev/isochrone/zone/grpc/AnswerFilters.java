@@ -11,6 +11,7 @@ import dev.isochrone.server.access.Demand;
 import dev.isochrone.server.audit.AuditLevel;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /** Removes what a caller may not see from answers that every caller, or every monitor, gets. */
@@ -18,14 +19,14 @@ final class AnswerFilters {
   private AnswerFilters() {}
 
   /** Keeps the tables for which the caller has any grant. */
-  static DescribeAnswer describe(DescribeAnswer answer, Caller caller, RowDemands tables) {
+  static DescribeAnswer describe(DescribeAnswer answer, Caller caller, RowDemands demands) {
     Directory all = answer.getDirectory();
     List<Table> visible =
         all.getTableList().stream()
             .filter(
                 table ->
                     caller.meets(
-                        Demand.KNOWN_CALLER.on(tables.table(table.getName(), table.getId()))))
+                        Demand.toSee(demands.tableIfCurrent(table.getName(), table.getId()))))
             .toList();
     if (visible.size() == all.getTableCount()) {
       return answer;
@@ -50,12 +51,18 @@ final class AnswerFilters {
   }
 
   /** Keeps the keys of tables that the caller may read. */
-  static HotAnswer hot(HotAnswer answer, Caller caller, RowDemands tables) {
-    List<KeyTraffic> readable =
-        answer.getRowList().stream()
-            .filter(
-                row -> caller.meets(tables.allRows(row.getTable(), AuditLevel.ALL, Action.READ)))
-            .toList();
-    return answer.toBuilder().clearRow().addAllRow(readable).build();
+  static HotAnswer hot(HotAnswer answer, Caller caller, RowDemands demands) {
+    Predicate<KeyTraffic> isReadable =
+        key -> caller.meets(demands.allRows(key.getTable(), AuditLevel.ALL, Action.READ));
+    HotAnswer.Builder visible =
+        answer.toBuilder()
+            .clearRow()
+            .addAllRow(answer.getRowList().stream().filter(isReadable).toList());
+    for (var partition : visible.getPartitionBuilderList()) {
+      if (!isReadable.test(partition.getBusiestKey())) {
+        partition.clearBusiestKey();
+      }
+    }
+    return visible.build();
   }
 }

@@ -21,6 +21,8 @@ import io.grpc.StatusRuntimeException;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -41,6 +43,9 @@ final class GuardedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
           RefusalCode.DISK_FULL,
           "this node can't write its audit log, so it starts no change",
           Duration.ofSeconds(1));
+
+  /** How long a result, or the start of a rescue, waits for a disk that may hang. */
+  private static final long RECORD_MILLIS_MAX = 500;
 
   private final Check<Q, A> check;
   private final AuditTrail audit;
@@ -97,10 +102,17 @@ final class GuardedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
                 .code()
                 .name();
     var unused =
-        audit.appendDurably(change.withResult(result)).thenRun(() -> super.close(status, trailers));
+        recordIfPossible(change.withResult(result)).thenRun(() -> super.close(status, trailers));
   }
 
-  /** Synchronized, because the audit log's thread delivers the half-close of a change. */
+  private CompletableFuture<Boolean> recordIfPossible(AuditEvent event) {
+    return audit
+        .appendDurably(event)
+        .copy()
+        .completeOnTimeout(false, RECORD_MILLIS_MAX, TimeUnit.MILLISECONDS);
+  }
+
+  /** Synchronized, because another thread delivers the half-close of a change. */
   private final class RequestListener extends ServerCall.Listener<Q> {
     private final ServerCall.Listener<Q> service;
 
@@ -134,17 +146,18 @@ final class GuardedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
         end(refusal.get());
       } else if (demand.level() == AuditLevel.ADMIN) {
         AuditEvent event = check.caller().event(check.name(), demand, AuditEvent.STARTED);
-        var unused =
-            audit
-                .appendDurably(event)
-                .thenAccept(isRecorded -> onRecorded(event, isRecorded, received));
+        CompletableFuture<Boolean> mayStart =
+            Permissions.isRescue(getMethodDescriptor())
+                ? recordIfPossible(event).thenApply(isRecorded -> true)
+                : audit.appendDurably(event);
+        var unused = mayStart.thenAccept(may -> startChange(event, may, received));
       } else {
         serve(received);
       }
     }
 
-    private synchronized void onRecorded(AuditEvent event, boolean isRecorded, Q received) {
-      if (!isRecorded) {
+    private synchronized void startChange(AuditEvent event, boolean mayStart, Q received) {
+      if (!mayStart) {
         end(NOT_RECORDED);
       } else if (isEnded) {
         var unused = audit.appendDurably(event.withResult(RefusalCode.DEADLINE_PASSED.name()));

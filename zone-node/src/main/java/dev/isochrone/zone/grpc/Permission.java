@@ -12,7 +12,9 @@ sealed interface Permission {
   /** Any caller with valid credentials. For streams that show nothing of the cluster. */
   record KnownCaller() implements Permission {}
 
-  /** A stream whose operations are checked one by one, by {@link OperationGuard}. */
+  /**
+   * A stream of a known caller, whose operations are checked one by one, by {@link OperationGuard}.
+   */
   record EachOperation() implements Permission {}
 
   /**
@@ -26,6 +28,6 @@ sealed interface Permission {
 
   /** Removes parts of an answer. */
   interface Filter<A> {
-    A apply(A answer, Caller caller, RowDemands tables);
+    A apply(A answer, Caller caller, RowDemands demands);
   }
 }

@@ -16,6 +16,7 @@ import dev.isochrone.api.v1.ClusterGrpc;
 import dev.isochrone.api.v1.ComparisonsGrpc;
 import dev.isochrone.api.v1.ConflictsGrpc;
 import dev.isochrone.api.v1.DataGrpc;
+import dev.isochrone.api.v1.EncryptionGrpc;
 import dev.isochrone.api.v1.FailoversGrpc;
 import dev.isochrone.api.v1.FollowingGrpc;
 import dev.isochrone.api.v1.HomesGrpc;
@@ -24,6 +25,7 @@ import dev.isochrone.api.v1.LinksGrpc;
 import dev.isochrone.api.v1.NodesGrpc;
 import dev.isochrone.api.v1.RegionsGrpc;
 import dev.isochrone.api.v1.ServersGrpc;
+import dev.isochrone.api.v1.SubjectsGrpc;
 import dev.isochrone.api.v1.TablesGrpc;
 import dev.isochrone.api.v1.TrafficGrpc;
 import dev.isochrone.api.v1.UpgradesGrpc;
@@ -52,6 +54,16 @@ public final class Permissions {
 
   private static final Map<String, Permission> BY_METHOD = new Permissions().declareAll();
 
+  /**
+   * The changes that rescue a node whose disk fails. No other node can serve them, so they don't
+   * depend on the audit log.
+   */
+  private static final Set<MethodDescriptor<?, ?>> RESCUES =
+      Set.of(
+          LeadersGrpc.getTransferMethod(),
+          ServersGrpc.getCollectMethod(),
+          ServersGrpc.getSetLogLevelMethod());
+
   private final Map<String, Permission> declared = new HashMap<>();
 
   private Permissions() {}
@@ -65,6 +77,11 @@ public final class Permissions {
     return BY_METHOD.getOrDefault(method.getFullMethodName(), UNDECLARED);
   }
 
+  static boolean isRescue(MethodDescriptor<?, ?> method) {
+    return RESCUES.stream()
+        .anyMatch(rescue -> rescue.getFullMethodName().equals(method.getFullMethodName()));
+  }
+
   private Map<String, Permission> declareAll() {
     declareRows();
     declareSchema();
@@ -72,43 +89,45 @@ public final class Permissions {
     declareOperations();
     declareRegions();
     declareAccess();
+    declareKeys();
     return Map.copyOf(declared);
   }
 
   private void declareRows() {
     declared.put(DataGrpc.getConverseMethod().getFullMethodName(), new Permission.EachOperation());
     needs(DataGrpc.getOpenSessionMethod(), Demand.KNOWN_CALLER);
-    onTable(DataGrpc.getGetMethod(), RowDemands::get);
-    onTable(DataGrpc.getScanMethod(), RowDemands::scan);
-    onTable(DataGrpc.getPutMethod(), RowDemands::put);
-    onTable(DataGrpc.getMergeMethod(), RowDemands::merge);
-    onTable(DataGrpc.getDeleteMethod(), RowDemands::delete);
-    onTable(DataGrpc.getWriteMethod(), RowDemands::write);
-    onTable(
+    declare(DataGrpc.getGetMethod(), RowDemands::get);
+    declare(DataGrpc.getScanMethod(), RowDemands::scan);
+    declare(DataGrpc.getPutMethod(), RowDemands::put);
+    declare(DataGrpc.getMergeMethod(), RowDemands::merge);
+    declare(DataGrpc.getDeleteMethod(), RowDemands::delete);
+    declare(DataGrpc.getWriteMethod(), RowDemands::write);
+    declare(
         ConflictsGrpc.getListMethod(),
         (rows, q) -> rows.allRows(q.getTable(), AuditLevel.ALL, READ));
-    onTable(
+    declare(
         ConflictsGrpc.getShowMethod(),
         (rows, q) -> rows.allRows(q.getTable(), AuditLevel.ALL, READ));
-    onTable(
+    declare(
         ConflictsGrpc.getSettleMethod(),
         (rows, q) -> rows.allRows(q.getTable(), AuditLevel.ADMIN, READ, WRITE, DELETE));
-    onTable(ClusterGrpc.getWhereMethod(), (rows, q) -> rows.toSee(q.getTable()));
+    declare(ClusterGrpc.getWhereMethod(), (rows, q) -> rows.toSee(q.getTable()));
     filtered(ClusterGrpc.getDescribeMethod(), Demand.KNOWN_CALLER, AnswerFilters::describe);
   }
 
   private void declareSchema() {
-    onTable(
+    declare(
         TablesGrpc.getCreateTableMethod(),
         (rows, q) -> toChange(SCHEMA).on(rows.newTable(q.getTable())));
-    onTable(
+    declare(
         TablesGrpc.getAddColumnMethod(),
         (rows, q) ->
-            toChange(SCHEMA, q.getColumn().getName()).on(rows.table(q.getTable(), q.getTableId())));
-    onTable(
+            toChange(SCHEMA, q.getColumn().getName())
+                .on(rows.tableIfCurrent(q.getTable(), q.getTableId())));
+    declare(
         TablesGrpc.getDropTableMethod(),
-        (rows, q) -> toChange(SCHEMA).on(rows.table(q.getTable(), q.getTableId())));
-    onTable(
+        (rows, q) -> toChange(SCHEMA).on(rows.tableIfCurrent(q.getTable(), q.getTableId())));
+    declare(
         FollowingGrpc.getSetFollowUsersMethod(),
         (rows, q) -> toChange(SCHEMA, q.getFollowUsers().getMode()).on(rows.table(q.getTableId())));
     needs(
@@ -207,7 +226,7 @@ public final class Permissions {
             q.hasSettings()
                 ? toChange(OPERATE, "lease of", q.getSettings().getLengthMillis(), "ms")
                 : toInspect(MONITOR));
-    onTable(
+    declare(
         HomesGrpc.getMoveHomeMethod(),
         (rows, q) ->
             toChange(OPERATE, q.getRuleHome(), "to", q.getTo(), dryRun(q.getDryRun()))
@@ -237,6 +256,17 @@ public final class Permissions {
     needs(AuditGrpc.getReadAuditMethod(), toInspect(Action.AUDIT));
   }
 
+  private void declareKeys() {
+    needs(EncryptionGrpc.getGetKeysMethod(), toInspect(ADMIN));
+    needs(EncryptionGrpc.getAddKeyMethod(), q -> toChange(ADMIN, "key", q.getKey()));
+    needs(EncryptionGrpc.getActivateKeyMethod(), q -> toChange(ADMIN, "key", q.getKey()));
+    needs(EncryptionGrpc.getRewrapKeysMethod(), toChange(ADMIN));
+    needs(EncryptionGrpc.getRetireKeysMethod(), toChange(ADMIN));
+    needs(SubjectsGrpc.getListSubjectsMethod(), toInspect(ADMIN));
+    needs(SubjectsGrpc.getCreateSubjectMethod(), q -> toChange(ADMIN, q.getName()));
+    needs(SubjectsGrpc.getEraseSubjectMethod(), q -> toChange(ADMIN, q.getName()));
+  }
+
   private static String dryRun(boolean isDryRun) {
     return flag(isDryRun, "dry-run");
   }
@@ -246,14 +276,14 @@ public final class Permissions {
   }
 
   private <Q> void needs(MethodDescriptor<Q, ?> method, Demand demand) {
-    onTable(method, (rows, request) -> demand);
+    declare(method, (rows, request) -> demand);
   }
 
   private <Q> void needs(MethodDescriptor<Q, ?> method, Function<Q, Demand> demand) {
-    onTable(method, (rows, request) -> demand.apply(request));
+    declare(method, (rows, request) -> demand.apply(request));
   }
 
-  private <Q> void onTable(
+  private <Q> void declare(
       MethodDescriptor<Q, ?> method, BiFunction<RowDemands, Q, Demand> demand) {
     declared.put(
         method.getFullMethodName(),

@@ -115,7 +115,7 @@ record RowDemands(Directory directory) {
 
   /** A request that only shows that a table exists, and where its rows belong. */
   Demand toSee(String table) {
-    return Demand.KNOWN_CALLER.on(table(table));
+    return Demand.toSee(table(table));
   }
 
   /** All rows of the table with this name. */
@@ -129,9 +129,10 @@ record RowDemands(Directory directory) {
   }
 
   /**
-   * The same for a request that also names the id. This node may know an older table of that name.
+   * All rows of the table with this name and id. If this node knows another table of that name, the
+   * table is unknown, because its residency and homes may differ.
    */
-  Target table(String name, int id) {
+  Target tableIfCurrent(String name, int id) {
     Optional<TableName> parsed = name(name);
     boolean isOther =
         parsed.flatMap(directory::table).filter(table -> table.id() != id).isPresent();

@@ -7,6 +7,7 @@ import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.model.request.Condition;
 import dev.isochrone.model.request.SessionSequence;
 import dev.isochrone.model.row.ChangeBatch;
 import dev.isochrone.model.row.Freeze;
@@ -239,8 +240,11 @@ public final class PartitionState {
       if (cached instanceof CachedResult.Written written) {
         return new ApplyResult.Written(written.version());
       } else if (cached instanceof CachedResult.ConditionFailed conditionFailed) {
-        return conditionFailed.mutation() < write.mutations().size()
-            ? rows.conditionStillFailed(write, conditionFailed.mutation())
+        // Fingerprints can be made to collide, and only a write with a condition may see the row.
+        int failed = conditionFailed.mutation();
+        return failed < write.mutations().size()
+                && write.mutations().get(failed).condition() != Condition.None.NONE
+            ? rows.conditionStillFailed(write, failed)
             : refused(
                 RefusalCode.SEQUENCE_REUSED, "the session used this sequence for another request");
       }

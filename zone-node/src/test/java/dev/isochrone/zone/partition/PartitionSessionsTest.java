@@ -104,6 +104,26 @@ class PartitionSessionsTest {
     replica.store.close();
   }
 
+  /** A caller that may only write must not get the row that a failed condition shows. */
+  @Test
+  void retry_withoutConditionButWithForgedFingerprint_showsNoRow() {
+    Replica replica = new Replica();
+    SessionSequence sequence = new SessionSequence(5, Entries.at(1), 1, 1);
+    Command.Write failing = Entries.write(sequence, Entries.putIf(1, 9, Condition.Absent.ABSENT));
+    Command.Write forged = Entries.write(sequence, FingerprintForgery.forge(Entries.put(2, 2), WriteFingerprint.of(failing)));
+    assertThat(WriteFingerprint.of(forged)).isEqualTo(WriteFingerprint.of(failing));
+    List<LogEntry> log =
+        List.of(
+            Entries.entry(1, Entries.INIT, Entries.RULE),
+            Entries.entry(10, Entries.write(Entries.put(1, 1), Entries.put(2, 2)), failing),
+            Entries.entry(20, forged));
+    replica.apply(log, 0);
+    replica.apply(log, 1);
+
+    assertThat(replica.apply(log, 2)).containsExactly(PartitionModel.Result.refused(RefusalCode.SEQUENCE_REUSED));
+    replica.store.close();
+  }
+
   @Test
   void retry_afterTemporaryRefusal_isApplied() {
     Replica replica = new Replica();
