@@ -129,7 +129,8 @@ final class VerifyCommand implements Callable<Integer> {
     }
   }
 
-  private List<Result> compare(Directory directory, RegionComparisons comparisons) {
+  private List<Result> compare(Directory directory, RegionComparisons comparisons)
+      throws RefusedException {
     List<Result> results = new ArrayList<>();
     for (RegionEntry home : directory.regions().values()) {
       for (PartitionEntry partition : home.layout().partitions()) {

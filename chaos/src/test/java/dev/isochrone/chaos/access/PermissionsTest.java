@@ -1,5 +1,7 @@
 package dev.isochrone.chaos.access;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
+import static org.awaitility.Awaitility.await;
 import static dev.isochrone.chaos.access.SecuredCluster.EU;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -45,6 +47,7 @@ class PermissionsTest {
 
   private Path dir;
   private SecuredCluster cluster;
+  private List<String> conflicts;
   private final SoftAssertions softly = new SoftAssertions();
   private final Map<String, Channels> channels = new HashMap<>();
   private SortedMap<String, MethodDescriptor<?, ?>> methods;
@@ -65,12 +68,26 @@ class PermissionsTest {
         "grant admin on notes to cert:scoped");
     for (String role : Stream.concat(ROLES.stream(), Stream.of("scoped")).toList()) {
       channels.put(role, cluster.channels(Optional.of(cluster.issue(role, Optional.empty())), ""));
+      cluster.administer("table create old_" + role + " --key id:int64 --pinned eu-west");
       if (BuiltInRole.named(role).isPresent()) {
         cluster.administer("grant " + role + " to cert:" + role);
       }
     }
+    conflicts = loseTwoWrites();
     cluster.administer("auth enable");
     methods = Rpcs.servedBy(node("admin"));
+  }
+
+  /** Returns the ids of their conflict records. */
+  private List<String> loseTwoWrites() {
+    cluster.administer("replication pause --from eu-west --to us-east");
+    for (String region : List.of("eu-west", "us-east")) {
+      cluster.administer("put notes 1 {} --region " + region, "put notes 2 {} --region " + region);
+    }
+    cluster.administer("replication resume --from eu-west --to us-east");
+    return await()
+        .atMost(SecuredCluster.DEADLINE)
+        .until(() -> new ObjectMapper().readTree(cluster.administer("conflicts list notes -o json")).findValuesAsText("id"), ids -> ids.size() == 2);
   }
 
   @AfterAll
@@ -161,7 +178,7 @@ class PermissionsTest {
 
   /** A command that passes may still be refused for its arguments, but must not fail otherwise. */
   private boolean passes(String role, String line) {
-    SecuredCluster.Result result = cluster.runAs(role, line);
+    SecuredCluster.Result result = cluster.runAs(role, line.replace("ROLE", role).replace("CONFLICT_0", conflicts.get(0)).replace("CONFLICT_1", conflicts.get(1)));
     boolean isRefused = result.output().contains("NOT_PERMITTED");
     if (isRefused) {
       softly

@@ -13,7 +13,7 @@ import picocli.CommandLine;
  * Arguments for every command that calls a cluster. None of them removes what another one needs.
  */
 final class SampleCommands {
-  /** {@code DIR} is a directory with the files {@code password} and {@code rows.jsonl}. */
+  /** {@code DIR} has the files {@code password} and {@code rows.jsonl}. The test replaces {@code ROLE} and the ids of conflicts. */
   private static final String SAMPLES =
       """
       put: orders FR/1 {}
@@ -24,14 +24,14 @@ final class SampleCommands {
       import: orders DIR/rows.jsonl
       export: orders DIR/export.jsonl --force
       conflicts list: notes
-      conflicts show: notes AQ
-      conflicts replay: notes AQ
-      conflicts drop: notes AQ
-      table create: orders --key id:int64 --pinned eu-west
+      conflicts show: notes CONFLICT_0
+      conflicts replay: notes CONFLICT_0
+      conflicts drop: notes CONFLICT_1
+      table create: new_ROLE --key id:int64 --pinned eu-west
       table list:
       table describe: orders
       table alter: orders --follow-users off
-      table drop: missing --yes
+      table drop: old_ROLE --yes
       residency create: eu --regions eu-west
       residency list:
       residency drop: eu
@@ -85,7 +85,7 @@ final class SampleCommands {
       encryption rewrap: --key file:DIR/missing.key
       encryption retire:
       subject list:
-      subject create: c42 --rows orders/DE --key file:DIR/missing.key
+      subject create: c42 --rows notes/77 --key file:DIR/missing.key
       subject erase: c42 --yes
       """;
 

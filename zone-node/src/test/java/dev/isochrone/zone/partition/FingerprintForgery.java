@@ -1,11 +1,11 @@
 package dev.isochrone.zone.partition;
 
-import java.nio.ByteOrder;
-import java.util.Optional;
-import java.nio.ByteBuffer;
-import java.math.BigInteger;
 import dev.isochrone.model.bytes.ByteWriter;
 import dev.isochrone.model.bytes.Bytes;
+import java.math.BigInteger;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.util.Optional;
 import org.apache.commons.codec.digest.MurmurHash3;
 
 /** Makes a put with a chosen fingerprint, by running the last round of murmur3_128 backwards. */
@@ -22,15 +22,23 @@ final class FingerprintForgery {
     byte[] padding = new byte[Math.floorMod(-(prefix.size() + 1), BLOCK_BYTES)];
     byte[] before = prefix.varint(padding.length + BLOCK_BYTES).raw(Bytes.wrap(padding)).toArray();
     long[] from = stateOf(MurmurHash3.hash128x64(before), before.length);
-    long[] to = stateOf(new long[] {Long.reverseBytes(fingerprint), 0}, before.length + BLOCK_BYTES);
+    long[] to =
+        stateOf(new long[] {Long.reverseBytes(fingerprint), 0}, before.length + BLOCK_BYTES);
     long k1 = Long.rotateRight((to[0] - 0x52dce729) * inverse(5) - from[1], 27) ^ from[0];
     long k2 = Long.rotateRight((to[1] - 0x38495ab5) * inverse(5) - to[0], 31) ^ from[1];
-    ByteBuffer document = ByteBuffer.allocate(padding.length + BLOCK_BYTES).order(ByteOrder.LITTLE_ENDIAN);
+    ByteBuffer document =
+        ByteBuffer.allocate(padding.length + BLOCK_BYTES).order(ByteOrder.LITTLE_ENDIAN);
     document
         .put(padding)
         .putLong(Long.rotateRight(k1 * inverse(C2), 31) * inverse(C1))
         .putLong(Long.rotateRight(k2 * inverse(C1), 33) * inverse(C2));
-    return new Mutation(put.key(), Optional.of(Bytes.wrap(document.array())), put.condition(), put.routedBy(), put.writtenBy(), put.context());
+    return new Mutation(
+        put.key(),
+        Optional.of(Bytes.wrap(document.array())),
+        put.condition(),
+        put.routedBy(),
+        put.writtenBy(),
+        put.context());
   }
 
   /** Undoes the finalization. */

@@ -110,7 +110,9 @@ class PartitionSessionsTest {
     Replica replica = new Replica();
     SessionSequence sequence = new SessionSequence(5, Entries.at(1), 1, 1);
     Command.Write failing = Entries.write(sequence, Entries.putIf(1, 9, Condition.Absent.ABSENT));
-    Command.Write forged = Entries.write(sequence, FingerprintForgery.forge(Entries.put(2, 2), WriteFingerprint.of(failing)));
+    Command.Write forged =
+        Entries.write(
+            sequence, FingerprintForgery.forge(Entries.put(2, 2), WriteFingerprint.of(failing)));
     assertThat(WriteFingerprint.of(forged)).isEqualTo(WriteFingerprint.of(failing));
     List<LogEntry> log =
         List.of(
@@ -120,7 +122,8 @@ class PartitionSessionsTest {
     replica.apply(log, 0);
     replica.apply(log, 1);
 
-    assertThat(replica.apply(log, 2)).containsExactly(PartitionModel.Result.refused(RefusalCode.SEQUENCE_REUSED));
+    assertThat(replica.apply(log, 2))
+        .containsExactly(PartitionModel.Result.refused(RefusalCode.SEQUENCE_REUSED));
     replica.store.close();
   }
 
