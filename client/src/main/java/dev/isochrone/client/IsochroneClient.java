@@ -44,6 +44,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 
 /**
@@ -467,6 +468,10 @@ public final class IsochroneClient implements AutoCloseable {
     } catch (ExecutionException e) {
       if (e.getCause() instanceof RefusedException refused) {
         throw refused;
+      } else if (e.getCause() instanceof TimeoutException) { // Of a wait for a newer directory.
+        throw Refusal.later(
+                RefusalCode.HOME_UNREACHABLE, "no node has answered in time", Duration.ZERO)
+            .asException();
       }
       throw new IllegalStateException(e.getCause());
     } catch (InterruptedException e) {

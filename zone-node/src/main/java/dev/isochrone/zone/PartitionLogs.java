@@ -138,7 +138,7 @@ final class PartitionLogs {
             group(partition),
             partition.log(),
             PartitionReplica.member(context.node().config().node()),
-            context.node().config().group().entryBytesMax(),
+            context.node().config().groupWithRoomForEncryption().entryBytesMax(),
             context.node().replicaContext().responseBatch(),
             (position, partitions) -> noteLeaving(partition.log(), partitions, position)),
         new ActiveExports(context.node().replicaContext().ticker()));

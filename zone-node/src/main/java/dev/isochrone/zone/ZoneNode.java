@@ -446,7 +446,7 @@ public final class ZoneNode implements AutoCloseable {
             RatisConfig.of(
                     new Member(PartitionReplica.member(config.node()), raft.host(), raft.port()),
                     nodeContext.data().raft(),
-                    config.group())
+                    config.groupWithRoomForEncryption())
                 .withTls(tls.map(ZoneNode::raftTls)),
             scheduler);
     cleanup.add(ratis);

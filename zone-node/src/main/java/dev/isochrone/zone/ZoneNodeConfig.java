@@ -8,6 +8,7 @@ import dev.isochrone.server.diagnostics.ProcessDiagnostics;
 import dev.isochrone.server.disk.RamDisk;
 import dev.isochrone.wire.tls.TlsConfig;
 import dev.isochrone.zone.disk.DiskWatermarks;
+import dev.isochrone.zone.partition.LogEntryCodec;
 import dev.isochrone.zone.retention.RetentionConfig;
 import dev.isochrone.zone.store.StoreConfig;
 import java.io.IOException;
@@ -134,6 +135,16 @@ public record ZoneNodeConfig(
               + " one",
           dataDir);
     }
+  }
+
+  /** The settings of the Raft groups, whose largest entry may be encrypted. */
+  GroupConfig groupWithRoomForEncryption() {
+    return new GroupConfig(
+        group.electionTimeoutMin(),
+        group.electionTimeoutMax(),
+        group.confirmTimeout(),
+        group.entryBytesMax() + LogEntryCodec.ENCRYPTION_BYTES,
+        group.keptEntriesMax());
   }
 
   /** The same for another node. */

@@ -1,10 +1,10 @@
 package dev.isochrone.chaos.access;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
-import static org.awaitility.Awaitility.await;
 import static dev.isochrone.chaos.access.SecuredCluster.EU;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.isochrone.chaos.docs.Pages;
 import dev.isochrone.cli.ExitCode;
 import dev.isochrone.model.access.BuiltInRole;
@@ -87,7 +87,12 @@ class PermissionsTest {
     cluster.administer("replication resume --from eu-west --to us-east");
     return await()
         .atMost(SecuredCluster.DEADLINE)
-        .until(() -> new ObjectMapper().readTree(cluster.administer("conflicts list notes -o json")).findValuesAsText("id"), ids -> ids.size() == 2);
+        .until(
+            () ->
+                new ObjectMapper()
+                    .readTree(cluster.administer("conflicts list notes -o json"))
+                    .findValuesAsText("id"),
+            ids -> ids.size() == 2);
   }
 
   @AfterAll
@@ -178,7 +183,12 @@ class PermissionsTest {
 
   /** A command that passes may still be refused for its arguments, but must not fail otherwise. */
   private boolean passes(String role, String line) {
-    SecuredCluster.Result result = cluster.runAs(role, line.replace("ROLE", role).replace("CONFLICT_0", conflicts.get(0)).replace("CONFLICT_1", conflicts.get(1)));
+    SecuredCluster.Result result =
+        cluster.runAs(
+            role,
+            line.replace("ROLE", role)
+                .replace("CONFLICT_0", conflicts.get(0))
+                .replace("CONFLICT_1", conflicts.get(1)));
     boolean isRefused = result.output().contains("NOT_PERMITTED");
     if (isRefused) {
       softly

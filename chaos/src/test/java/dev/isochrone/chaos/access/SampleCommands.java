@@ -13,7 +13,10 @@ import picocli.CommandLine;
  * Arguments for every command that calls a cluster. None of them removes what another one needs.
  */
 final class SampleCommands {
-  /** {@code DIR} has the files {@code password} and {@code rows.jsonl}. The test replaces {@code ROLE} and the ids of conflicts. */
+  /**
+   * {@code DIR} has the files {@code password} and {@code rows.jsonl}. The test replaces {@code
+   * ROLE} and the ids of conflicts.
+   */
   private static final String SAMPLES =
       """
       put: orders FR/1 {}
@@ -25,8 +28,8 @@ final class SampleCommands {
       export: orders DIR/export.jsonl --force
       conflicts list: notes
       conflicts show: notes CONFLICT_0
-      conflicts replay: notes CONFLICT_0
-      conflicts drop: notes CONFLICT_1
+      conflicts replay: notes CONFLICT_0 --timeout 90
+      conflicts drop: notes CONFLICT_1 --timeout 90
       table create: new_ROLE --key id:int64 --pinned eu-west
       table list:
       table describe: orders

@@ -203,7 +203,7 @@ public final class SecuredCluster implements AutoCloseable {
   public String administer(String... commands) {
     String output = "";
     for (String command : commands) {
-      Result result = runAs(LOCAL, command);
+      Result result = runAs(LOCAL, command + " --timeout " + DEADLINE.toSeconds());
       assertThat(result.exit()).as("%s: %s", command, result.output()).isZero();
       output = result.output();
     }

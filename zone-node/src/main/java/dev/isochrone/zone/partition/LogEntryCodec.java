@@ -28,8 +28,11 @@ public final class LogEntryCodec {
   /** Format, two timestamps, and the number of a key. */
   private static final int FIXED_BYTES = 1 + 8 + 8 + 4;
 
-  /** The maximum size of an entry without its commands. */
-  public static final int OVERHEAD_BYTES = 64;
+  /** The maximum size of a plain entry without its commands. */
+  public static final int OVERHEAD_BYTES = 32;
+
+  /** What encryption adds to an entry. */
+  public static final int ENCRYPTION_BYTES = 32;
 
   private static final Keyring NO_KEYS = Keyring.of();
 

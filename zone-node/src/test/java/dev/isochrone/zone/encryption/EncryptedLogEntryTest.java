@@ -30,11 +30,11 @@ class EncryptedLogEntryTest {
   }
 
   @Test
-  void encrypt_staysWithinTheOverhead() {
+  void encrypt_addsAFixedSize() {
     byte[] entry = LogEntryCodec.encode(Collections.nCopies(20_000, Bytes.wrap(new byte[1])));
 
     assertThat(LogEntryCodec.encrypt(entry, key).length)
-        .isLessThanOrEqualTo(20_000 + LogEntryCodec.OVERHEAD_BYTES);
+        .isEqualTo(entry.length + LogEntryCodec.ENCRYPTION_BYTES);
   }
 
   @Test
