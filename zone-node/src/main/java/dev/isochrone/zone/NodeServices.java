@@ -372,7 +372,8 @@ record NodeServices(
             node.directory().get().cluster().id(),
             localNode::region,
             resources.channels(),
-            node.controllerClient()));
+            node.controllerClient()),
+        localNode.sealer().keys()::subjects);
   }
 
   private static SlowRequestLog slowRequestLog(Params params, Gateway.Clocks clocks) {

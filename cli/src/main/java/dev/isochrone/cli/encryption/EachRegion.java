@@ -72,8 +72,27 @@ final class EachRegion {
               "to remove plaintext and old keys from the disks, restart one node after another with"
                   + " security.encryption.rewrite-at-start");
     }
+    List<Region> plain = leftInPlaintext(statuses);
+    if (!plain.isEmpty()) {
+      result
+          .line("")
+          .text(
+              "warning",
+              "the regions %s write PLAINTEXT, while others are encrypted; run 'isochrone encryption enable' for them"
+                  .formatted(plain));
+    }
     output.print(result);
     return statuses;
+  }
+
+  /** The regions that write plaintext, if any other region encrypts. */
+  static List<Region> leftInPlaintext(List<EncryptionStatus> statuses) {
+    List<Region> plain =
+        statuses.stream()
+            .filter(status -> status.primary() == 0)
+            .map(EncryptionStatus::region)
+            .toList();
+    return plain.size() == statuses.size() ? List.of() : plain;
   }
 
   private List<Region> choose(Set<Region> all) throws InputException {

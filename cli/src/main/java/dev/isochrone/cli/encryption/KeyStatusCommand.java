@@ -2,6 +2,8 @@ package dev.isochrone.cli.encryption;
 
 import dev.isochrone.cli.ExitCode;
 import dev.isochrone.client.Encryption;
+import dev.isochrone.client.EncryptionStatus;
+import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -11,7 +13,7 @@ import picocli.CommandLine.Mixin;
     name = "status",
     description = {
       "Shows the keys of each region, and whether a node's disk may have plaintext or old keys.",
-      "Exit code 3: a node does not answer or lacks the newest keys."
+      "Exit code 3: a node does not answer or lacks the newest keys, or only some of the regions are encrypted."
     },
     mixinStandardHelpOptions = true,
     footerHeading = "%nExample:%n",
@@ -21,10 +23,16 @@ final class KeyStatusCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws Exception {
+    return exitCode(regions.run(Encryption::status)).number();
+  }
+
+  static ExitCode exitCode(List<EncryptionStatus> statuses) {
     boolean hasProblem =
-        regions.run(Encryption::status).stream()
+        statuses.stream()
             .flatMap(region -> region.nodes().stream())
             .anyMatch(node -> !node.isAnswering() || !node.problem().isEmpty());
-    return (hasProblem ? ExitCode.LATER : ExitCode.DONE).number();
+    return hasProblem || !EachRegion.leftInPlaintext(statuses).isEmpty()
+        ? ExitCode.LATER
+        : ExitCode.DONE;
   }
 }

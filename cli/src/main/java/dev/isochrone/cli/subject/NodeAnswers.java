@@ -70,6 +70,15 @@ record NodeAnswers(String name, SortedMap<NodeId, Outcome<List<Status>>> answers
         : WrappingKeyState.UNKNOWN;
   }
 
+  /**
+   * Whether every node has checked the erased subject's wrapping key. Until then it may protect a
+   * region, whose nodes call it unavailable.
+   */
+  boolean isSafeToDestroyKey() {
+    return nodesWithout(status -> status.isErased() && status.key() != KeyState.UNAVAILABLE)
+        .isEmpty();
+  }
+
   /** The nodes that can still use the wrapping key. */
   List<NodeId> nodesWithWrappingKey() {
     return answers.entrySet().stream()

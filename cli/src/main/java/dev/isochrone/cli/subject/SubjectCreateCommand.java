@@ -64,11 +64,14 @@ final class SubjectCreateCommand implements Callable<Integer> {
 
   @Option(
       names = "--ignore-existing",
-      description = "Do not look for rows that exist already. An erasure does not cover them.")
+      description = "Do not look for rows that exist already. An erasure only hides them.")
   private boolean ignoresExisting;
 
   @Mixin private ConnectionOptions connection = new ConnectionOptions(20);
   @Mixin private OutputOptions output = new OutputOptions();
+
+  /** The rows of one {@code --rows}. */
+  private record Rows(Table table, ScanRange range, SubjectScope scope, boolean hasStrongScan) {}
 
   @Override
   public Integer call() throws Exception {
@@ -76,16 +79,25 @@ final class SubjectCreateCommand implements Callable<Integer> {
       SubjectAdmin admin = new SubjectAdmin(client);
       boolean mustBeEmpty =
           !ignoresExisting && new NodeAnswers(name, admin.list("")).statuses().isEmpty();
-      List<SubjectScope> scopes = new ArrayList<>();
+      List<Rows> all = new ArrayList<>();
       for (String text : rows) {
-        scopes.add(scope(client, text, mustBeEmpty));
+        all.add(parse(client, text));
       }
-      admin.create(name, scopes, key);
+      if (mustBeEmpty) {
+        requireEmpty(all, /* isCreated= */ false);
+      }
+      admin.create(name, all.stream().map(Rows::scope).toList(), key);
       List<String> unready =
           new NodeAnswers(name, admin.await(name, NodeAnswers::isReady))
               .nodesWithout(NodeAnswers::isReady);
       CommandOutput result = new CommandOutput().add("subject", "subject", name);
       unready.forEach(node -> result.text("not ready", node));
+      if (unready.isEmpty() && !ignoresExisting) {
+        requireEmpty(all, /* isCreated= */ true); // Nodes stored plain rows until they knew of it.
+        if (!all.stream().allMatch(Rows::hasStrongScan)) {
+          result.text("note", "rows that were written just before may not have been found");
+        }
+      }
       output.print(
           result
               .text(
@@ -99,7 +111,7 @@ final class SubjectCreateCommand implements Callable<Integer> {
     }
   }
 
-  private static SubjectScope scope(IsochroneClient client, String text, boolean mustBeEmpty)
+  private static Rows parse(IsochroneClient client, String text)
       throws InputException, RefusedException {
     String[] parts = text.split("/", -1);
     if (parts.length > 2 || parts[parts.length - 1].isEmpty()) {
@@ -112,23 +124,37 @@ final class SubjectCreateCommand implements Callable<Integer> {
         parts.length == 1
             ? Optional.empty()
             : Optional.of(KeyText.parsePrefix(spec, parts[1]).orThrow());
-    if (mustBeEmpty) {
-      requireEmpty(table, value.map(ScanRange::of).orElse(ScanRange.ALL));
-    }
-    return value
-        .map(first -> SubjectScope.of(spec.id(), first))
-        .orElse(SubjectScope.all(spec.id()));
+    return new Rows(
+        table,
+        value.map(ScanRange::of).orElse(ScanRange.ALL),
+        value.map(first -> SubjectScope.of(spec.id(), first)).orElse(SubjectScope.all(spec.id())),
+        value.isPresent()
+            && spec.partitionKeyColumns() == 1
+            && spec.placement().locality().isHomed());
   }
 
-  private static void requireEmpty(Table table, ScanRange range)
+  private static void requireEmpty(List<Rows> all, boolean isCreated)
+      throws InputException, RefusedException {
+    for (Rows rows : all) {
+      Consistency level =
+          isCreated && rows.hasStrongScan() ? Consistency.STRONG : Consistency.EVENTUAL;
+      if (exist(rows, level)) {
+        String problem =
+            isCreated
+                ? "the subject exists, but %s has such rows already. Those that were written before this command first succeeded may be"
+                : "%s has such rows already. They are";
+        throw new InputException(
+            problem.formatted(rows.table().name())
+                + " on the disks without the subject's key, so an erasure would only hide them; --ignore-existing accepts that");
+      }
+    }
+  }
+
+  private static boolean exist(Rows rows, Consistency level)
       throws InputException, RefusedException {
     try (RowScan scan =
-        table.scan(range, ScanOptions.DEFAULT.withConsistency(Consistency.EVENTUAL).withLimit(1))) {
-      if (scan.next().isPresent()) {
-        throw new InputException(
-            table.name()
-                + " has such rows already. They are on the disks without the subject's key, so an erasure would not cover them; --ignore-existing accepts that");
-      }
+        rows.table().scan(rows.range(), ScanOptions.DEFAULT.withConsistency(level).withLimit(1))) {
+      return scan.next().isPresent();
     } catch (RefusedException e) {
       if (e.refusal().code() != RefusalCode.NOT_RESIDENT
           && e.refusal().code() != RefusalCode.NOT_SUPPORTED) {

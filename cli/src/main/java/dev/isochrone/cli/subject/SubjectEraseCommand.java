@@ -24,7 +24,7 @@ import picocli.CommandLine.Parameters;
     name = "erase",
     description = {
       "Makes all nodes forget a subject's data key, so that its rows read as absent, and checks whether its wrapping key is gone. This cannot be undone.",
-      "Exit code 3: the erasure is not complete. Destroy the wrapping key, start the named nodes, and repeat the command."
+      "Exit code 3: the erasure is not complete. Take the step that the command names, and repeat it."
     },
     mixinStandardHelpOptions = true,
     footerHeading = "%nExample:%n",
@@ -71,6 +71,15 @@ final class SubjectEraseCommand implements Callable<Integer> {
     }
   }
 
+  static String nextStep(NodeAnswers answers) {
+    if (!answers.isSafeToDestroyKey()) {
+      return "do not destroy that key yet, as it may protect a region; solve the problems of the named nodes, and repeat this command";
+    }
+    return answers.wrappingKey() == NodeAnswers.WrappingKeyState.GONE
+        ? "destroy the backups of the wrapping key"
+        : "destroy that key, and repeat this command";
+  }
+
   private void print(NodeAnswers answers) {
     NodeAnswers.WrappingKeyState state = answers.wrappingKey();
     String key =
@@ -108,11 +117,7 @@ final class SubjectEraseCommand implements Callable<Integer> {
                     : "NOT complete: with "
                         + key
                         + ", old copies of the directory still open the rows")
-            .text(
-                "next",
-                isComplete
-                    ? "destroy the backups of the wrapping key"
-                    : "destroy that key, make all nodes answer, and repeat this command")
+            .text("next", nextStep(answers))
             .json("complete", isComplete)
             .json("wrapping_key", state.name().toLowerCase(Locale.ROOT))
             .json("not_confirmed", unconfirmed)

@@ -76,6 +76,7 @@ class SubjectErasureTest {
     for (String customer : CUSTOMERS) {
       assertReadable(customer);
     }
+    eventually(() -> assertRefused(EU, create("kept"), 2, "exists, but", "has such rows already"));
     assertConditionsAndMergesSeeTheRow();
     stopCleanly();
     copy(disks, dir.resolve("before"));

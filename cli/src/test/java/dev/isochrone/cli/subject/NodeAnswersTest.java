@@ -29,12 +29,27 @@ class NodeAnswersTest {
   })
   void wrappingKey_isGoneOnlyIfEveryNodeSaysSo(
       String nodes, NodeAnswers.WrappingKeyState expected) {
+    assertThat(answers(nodes).wrappingKey()).isEqualTo(expected);
+  }
+
+  /** The nodes of a region call its wrapping key unavailable. */
+  @ParameterizedTest
+  @CsvSource({
+    "EXISTS NOT_NEEDED, destroy that key",
+    "GONE GONE, destroy the backups",
+    "EXISTS UNAVAILABLE, do not destroy",
+    "EXISTS silent, do not destroy"
+  })
+  void nextStep_keyMayProtectARegion_isNotToDestroyIt(String nodes, String expected) {
+    assertThat(SubjectEraseCommand.nextStep(answers(nodes))).startsWith(expected);
+  }
+
+  private static NodeAnswers answers(String nodes) {
     SortedMap<NodeId, Outcome<List<Status>>> answers = new TreeMap<>();
     for (String node : nodes.split(" ", -1)) {
       answers.put(new NodeId("n" + answers.size()), answer(node));
     }
-
-    assertThat(new NodeAnswers("c42", answers).wrappingKey()).isEqualTo(expected);
+    return new NodeAnswers("c42", answers);
   }
 
   private static Outcome<List<Status>> answer(String node) {

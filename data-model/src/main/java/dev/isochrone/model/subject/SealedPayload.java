@@ -22,7 +22,7 @@ public record SealedPayload(long subject, Bytes ciphertext) {
   private static final int FORMAT = 0x81;
 
   /** No encoded document has a field without a name. */
-  private static final String CARRIED = "";
+  private static final String PLACEHOLDER_FIELD = "";
 
   /** A sealed payload and the key of its row. */
   public record OfRow(StoredKey key, Bytes payload) {}
@@ -48,19 +48,19 @@ public record SealedPayload(long subject, Bytes ciphertext) {
   }
 
   /**
-   * Carries the row of a failed condition from apply, which has no keys, to the gateway. The result
+   * Stands for the row of a failed condition between apply, which has no keys, and the gateway. It
    * can't be encoded, so it never reaches a client.
    */
-  public static Document carry(StoredKey key, Bytes payload) {
+  public static Document toPlaceholder(StoredKey key, Bytes payload) {
     return Document.of(
         Map.of(
-            CARRIED,
+            PLACEHOLDER_FIELD,
             new Value.Listing(List.of(new Value.Binary(key.bytes()), new Value.Binary(payload)))));
   }
 
-  /** What {@link #carry} put into this document; empty for a real document. */
-  public static Optional<OfRow> carriedBy(Document document) {
-    return document.fields().get(CARRIED) instanceof Value.Listing parts
+  /** What {@link #toPlaceholder} put into this document; empty for a real document. */
+  public static Optional<OfRow> fromPlaceholder(Document document) {
+    return document.fields().get(PLACEHOLDER_FIELD) instanceof Value.Listing parts
             && parts.values().get(0) instanceof Value.Binary key
             && parts.values().get(1) instanceof Value.Binary payload
         ? Optional.of(new OfRow(new StoredKey(key.value()), payload.value()))

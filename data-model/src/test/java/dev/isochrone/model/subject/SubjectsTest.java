@@ -81,7 +81,8 @@ class SubjectsTest {
     assertThatThrownBy(() -> DocumentCodec.decode(sealed)).isInstanceOf(FormatException.class);
     assertThatThrownBy(() -> DocumentCodec.fromVerifiedRecord(sealed))
         .isInstanceOf(FormatException.class);
-    assertThatThrownBy(() -> DocumentCodec.encode(SealedPayload.carry(row(7, "FR"), sealed)))
+    assertThatThrownBy(
+            () -> DocumentCodec.encode(SealedPayload.toPlaceholder(row(7, "FR"), sealed)))
         .isInstanceOf(FormatException.class);
   }
 

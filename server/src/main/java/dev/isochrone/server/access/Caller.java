@@ -4,12 +4,15 @@ import dev.isochrone.model.access.AccessPolicy;
 import dev.isochrone.model.access.Action;
 import dev.isochrone.model.access.Identity;
 import dev.isochrone.model.access.Rights;
+import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.model.request.WriteRequest;
 import dev.isochrone.server.audit.AuditEvent;
 import dev.isochrone.server.audit.AuditLevel;
 import dev.isochrone.server.audit.AuditTrail;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -22,6 +25,9 @@ import org.jspecify.annotations.Nullable;
 public final class Caller {
   /** A refused token is verified again after this time; the provider's keys may have arrived. */
   private static final long RETRY_MILLIS = 1_000;
+
+  /** Any caller can cause refusals, so their records must be small. */
+  private static final int REFUSED_KEYS_MAX = 16;
 
   private static final Refusal NO_CREDENTIALS =
       Refusal.of(
@@ -120,13 +126,19 @@ public final class Caller {
 
   /** Describes a request of this caller for the audit log. */
   public AuditEvent event(String call, Demand demand, String result) {
+    return event(call, demand, result, WriteRequest.ROWS_MAX);
+  }
+
+  private AuditEvent event(String call, Demand demand, String result, int keysMax) {
+    List<Bytes> keys = demand.keys().apply(keysMax + 1);
+    boolean isCut = keys.size() > keysMax;
     return new AuditEvent(
         name(),
         address(),
         call,
         demand.target().table(),
-        demand.keys().get(),
-        demand.detail(),
+        isCut ? keys.subList(0, keysMax) : keys,
+        isCut ? (demand.detail() + " only the first keys").strip() : demand.detail(),
         result);
   }
 
@@ -135,7 +147,7 @@ public final class Caller {
   }
 
   private Refusal recorded(String call, Demand demand, Refusal refusal) {
-    control.audit().appendRefusal(event(call, demand, refusal.code().name()));
+    control.audit().appendRefusal(event(call, demand, refusal.code().name(), REFUSED_KEYS_MAX));
     return refusal;
   }
 

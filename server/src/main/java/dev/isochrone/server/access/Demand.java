@@ -7,7 +7,7 @@ import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.server.audit.AuditLevel;
 import java.util.List;
 import java.util.Set;
-import java.util.function.Supplier;
+import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -17,18 +17,19 @@ import java.util.stream.Stream;
  * @param actions all must be permitted on the target. Without any, the caller must be known, and
  *     must be allowed to see the target's table if it has one
  * @param level the lowest level of the audit log that records the request if it is permitted
- * @param keys the encoded keys of its rows; computed only for the audit log
+ * @param keys encodes the keys of at most this many of its first rows; called only for the audit
+ *     log
  * @param detail see {@link AuditEvent}
  */
 public record Demand(
     Set<Action> actions,
     Target target,
     AuditLevel level,
-    Supplier<List<Bytes>> keys,
+    IntFunction<List<Bytes>> keys,
     String detail) {
   /** Any caller with valid credentials. */
   public static final Demand KNOWN_CALLER =
-      new Demand(Set.of(), Target.CLUSTER, AuditLevel.ALL, List::of, "");
+      new Demand(Set.of(), Target.CLUSTER, AuditLevel.ALL, max -> List.of(), "");
 
   /** A request that shows only that a table exists, or its definition. */
   public static Demand toSee(Target table) {
@@ -37,7 +38,7 @@ public record Demand(
 
   /** A request that changes nothing. */
   public static Demand toInspect(Action action) {
-    return new Demand(Set.of(action), Target.CLUSTER, AuditLevel.ALL, List::of, "");
+    return new Demand(Set.of(action), Target.CLUSTER, AuditLevel.ALL, max -> List.of(), "");
   }
 
   /** A change of the cluster. The parts of the detail are joined by blanks. */
@@ -46,7 +47,7 @@ public record Demand(
         Set.of(action),
         Target.CLUSTER,
         AuditLevel.ADMIN,
-        List::of,
+        max -> List.of(),
         Stream.of(detail)
             .map(Object::toString)
             .filter(part -> !part.isEmpty())
@@ -59,7 +60,7 @@ public record Demand(
   }
 
   /** The same with the keys of its rows. */
-  public Demand withKeys(Supplier<List<Bytes>> others) {
+  public Demand withKeys(IntFunction<List<Bytes>> others) {
     return new Demand(actions, target, level, others, detail);
   }
 

@@ -4,6 +4,7 @@ import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import com.google.crypto.tink.subtle.Ed25519Sign;
 import dev.isochrone.model.access.AccessChange;
+import dev.isochrone.model.access.Identity;
 import dev.isochrone.model.access.PasswordKey;
 import dev.isochrone.model.access.Principal;
 import dev.isochrone.model.refusal.Outcome;
@@ -22,6 +23,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -29,8 +31,12 @@ import java.util.function.Supplier;
  * memory of one hash. Thread-safe; never blocks.
  */
 public final class Logins implements AutoCloseable {
-  /** The name of a login in the audit log. */
-  private static final String CALL = "Access/Login";
+  // The names of the calls in the audit log.
+  private static final String LOGIN = "Access/Login";
+  private static final String CHANGE_PASSWORD = "Access/ChangePassword";
+
+  /** How long the result of a change waits for a disk that may hang. */
+  private static final long RECORD_MILLIS_MAX = 500;
 
   private static final int WAITING_MAX = 64;
 
@@ -42,6 +48,10 @@ public final class Logins implements AutoCloseable {
 
   private static final Refusal WRONG =
       Refusal.of(RefusalCode.NOT_AUTHENTICATED, "the user or the password is wrong");
+  private static final Refusal NO_USER =
+      Refusal.of(
+          RefusalCode.INVALID_REQUEST,
+          "the caller has not logged in as a user; an administrator names the user");
   private static final Refusal TOO_MANY_FAILURES =
       Refusal.later(
           RefusalCode.OVERLOADED,
@@ -98,7 +108,7 @@ public final class Logins implements AutoCloseable {
     String recordedName = context.policy().get().users().containsKey(user) ? user : "";
     AuditEvent event =
         new AuditEvent(
-            recordedName, address, CALL, Optional.empty(), List.of(), "", AuditEvent.DONE);
+            recordedName, address, LOGIN, Optional.empty(), List.of(), "", AuditEvent.DONE);
     return withPassword(
             user,
             password,
@@ -129,8 +139,57 @@ public final class Logins implements AutoCloseable {
         .orElseGet(() -> compute(() -> Outcome.done(Passwords.newKey(password))));
   }
 
+  /**
+   * Replaces the caller's own password, and records the attempt in the audit log. It needs no
+   * grant, so it counts as a change only once the old password is accepted.
+   *
+   * @param store makes the change, and returns the version of the policy
+   */
+  public CompletableFuture<Outcome<Long>> changePassword(
+      Caller caller,
+      String oldPassword,
+      String newPassword,
+      Function<AccessChange, CompletableFuture<Outcome<Long>>> store) {
+    AuditEvent event = caller.event(CHANGE_PASSWORD, Demand.KNOWN_CALLER, AuditEvent.STARTED);
+    return caller
+        .identity()
+        .map(Identity::principal)
+        .filter(principal -> principal.kind() == Principal.Kind.LOCAL)
+        .map(user -> replacePassword(user.name(), oldPassword, newPassword, caller.address()))
+        .orElseGet(() -> refused(NO_USER))
+        .thenCompose(
+            outcome ->
+                outcome.fold(
+                    change -> recorded(event, () -> store.apply(change)),
+                    refusal -> {
+                      context.audit().appendRefusal(event.withResult(refusal.code().name()));
+                      return refused(refusal);
+                    }));
+  }
+
+  private CompletableFuture<Outcome<Long>> recorded(
+      AuditEvent started, Supplier<CompletableFuture<Outcome<Long>>> change) {
+    return context
+        .audit()
+        .appendDurably(started)
+        .thenCompose(
+            isRecorded ->
+                isRecorded
+                    ? change.get().thenCompose(outcome -> recordResult(started, outcome))
+                    : refused(NOT_RECORDED));
+  }
+
+  private CompletableFuture<Outcome<Long>> recordResult(AuditEvent started, Outcome<Long> outcome) {
+    String result = outcome.fold(version -> AuditEvent.DONE, refusal -> refusal.code().name());
+    return context
+        .audit()
+        .appendDurably(started.withResult(result))
+        .thenApply(isRecorded -> outcome)
+        .completeOnTimeout(outcome, RECORD_MILLIS_MAX, TimeUnit.MILLISECONDS);
+  }
+
   /** Returns the change that replaces a user's password, if the old one is right. */
-  public CompletableFuture<Outcome<AccessChange>> replacePassword(
+  private CompletableFuture<Outcome<AccessChange>> replacePassword(
       String user, String oldPassword, String newPassword, String address) {
     return Passwords.checkLength(newPassword)
         .map(Logins::<AccessChange>refused)

@@ -38,9 +38,16 @@ public final class AuditFileReader {
     if (all.isEmpty()) {
       throw new IOException(directory + " has no files");
     }
-    AuditVerifier.Source ofNode = verifier.files(directory.toString());
+    if (directory.equals(inside) || all.stream().anyMatch(AuditFiles::isLogFile)) {
+      AuditVerifier.Source ofNode = verifier.files(directory.toString());
+      for (Path file : all.stream().filter(AuditFiles::isLogFile).toList()) {
+        read(file, ofNode);
+      }
+    }
     for (Path file : all) {
-      read(file, AuditFiles.isLogFile(file) ? ofNode : verifier.export(file.toString()));
+      if (!AuditFiles.isLogFile(file)) {
+        read(file, verifier.export(file.toString()));
+      }
     }
   }
 

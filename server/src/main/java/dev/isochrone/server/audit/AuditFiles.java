@@ -15,9 +15,11 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -39,25 +41,21 @@ final class AuditFiles {
   private final AuditLog.Owner owner;
   private final AuditConfig config;
   private final List<String> repairs = new ArrayList<>();
+  private final LongAdder appended = new LongAdder();
   private volatile End end;
 
   /** Whether a failed write may have left bytes behind the end. */
-  private boolean hasRemains;
+  private boolean mayHaveTornTail;
 
-  private AuditFiles(Path directory, AuditLog.Owner owner, AuditConfig config, ChainHead start) {
+  /** The first record that the last {@code Log/Trim} keeps. */
+  private long trimmedBefore;
+
+  /** Touches no file. {@link #recover} must succeed before anything is written. */
+  AuditFiles(Path directory, AuditLog.Owner owner, AuditConfig config, long newChainId) {
     this.directory = directory;
     this.owner = owner;
     this.config = config;
-    this.end = new End(start, 1, 0);
-  }
-
-  /** Continues the chain in the directory, or begins one with this id. */
-  static AuditFiles open(Path directory, AuditLog.Owner owner, AuditConfig config, long id)
-      throws IOException {
-    createDirectory(directory);
-    AuditFiles files = new AuditFiles(directory, owner, config, ChainHead.start(id));
-    files.recover();
-    return files;
+    this.end = new End(ChainHead.start(newChainId), 1, 0);
   }
 
   private static void createDirectory(Path directory) throws IOException {
@@ -91,9 +89,10 @@ final class AuditFiles {
   }
 
   /**
-   * Finds the last intact record. Damaged lines stay, and their sequence numbers are not reused.
+   * Finds the last intact record, if there are files. Damaged lines stay, and their sequence
+   * numbers are not reused. It can be repeated after a failure.
    */
-  private void recover() throws IOException {
+  synchronized void recover() throws IOException {
     NavigableMap<Long, Path> files = list(directory);
     if (files.isEmpty()) {
       return;
@@ -127,19 +126,20 @@ final class AuditFiles {
 
   /** Returns the remaining size. No caller was told that such a line is on the disk. */
   private long removeTornLine(Path file) throws IOException {
-    byte[] content = Files.readAllBytes(file);
-    int size = content.length;
-    while (size > 0 && content[size - 1] != '\n') {
-      size--;
-    }
-    if (size < content.length) {
-      repairs.add("removed an incomplete last line of %d bytes".formatted(content.length - size));
-    }
     try (FileChannel out = FileChannel.open(file, StandardOpenOption.WRITE)) {
+      byte[] content = Files.readAllBytes(file);
+      int size = content.length;
+      while (size > 0 && content[size - 1] != '\n') {
+        size--;
+      }
+      out.truncate(size);
+      if (size < content.length) {
+        repairs.add("removed an incomplete last line of %d bytes".formatted(content.length - size));
+      }
       // Also lines that a killed process did not sync must be durable before they are exported.
-      out.truncate(size).force(false);
+      out.force(false);
+      return size;
     }
-    return size;
   }
 
   /** What was wrong with the files when they were opened. */
@@ -155,12 +155,31 @@ final class AuditFiles {
     return end;
   }
 
+  /** The number of records that this process has written. */
+  long appended() {
+    return appended.sum();
+  }
+
+  /**
+   * The last record, with the end of the newest file. So a reader also gets the bytes and files
+   * that another process has added. Blocks during a write.
+   */
+  synchronized End endOnDisk() throws IOException {
+    Map.Entry<Long, Path> newest = list(directory).lastEntry();
+    if (newest == null
+        || newest.getKey() < end.file()
+        || (newest.getKey() == end.file() && mayHaveTornTail)) {
+      return end;
+    }
+    return new End(end.head(), newest.getKey(), Files.size(newest.getValue()));
+  }
+
   /**
    * Writes and syncs entries, and removes them from the queue.
    *
    * @throws IOException the entries that are still in the queue were not written
    */
-  void append(Deque<AuditEntry> entries) throws IOException {
+  synchronized void append(Deque<AuditEntry> entries) throws IOException {
     while (!entries.isEmpty()) {
       prepareFile();
       ChainHead head = end.head();
@@ -176,6 +195,7 @@ final class AuditFiles {
       long written = head.sequence() - end.head().sequence();
       write(lines.toString().getBytes(StandardCharsets.US_ASCII));
       end = new End(head, end.file(), end.bytes() + lines.length());
+      appended.add(written);
       for (long i = 0; i < written; i++) {
         entries.removeFirst();
       }
@@ -186,12 +206,12 @@ final class AuditFiles {
   private void prepareFile() throws IOException {
     createDirectory(directory);
     Path file = path(end.file());
-    if (hasRemains && Files.isRegularFile(file)) {
+    if (mayHaveTornTail && Files.isRegularFile(file)) {
       try (FileChannel out = FileChannel.open(file, StandardOpenOption.WRITE)) {
         out.truncate(end.bytes()).force(false);
       }
     }
-    hasRemains = false;
+    mayHaveTornTail = false;
     boolean isChanged = end.bytes() > 0 && (!Files.exists(file) || Files.size(file) != end.bytes());
     if (isChanged) {
       LOG.warn(
@@ -203,7 +223,7 @@ final class AuditFiles {
   }
 
   private void write(byte[] lines) throws IOException {
-    hasRemains = true;
+    mayHaveTornTail = true;
     try (FileChannel out =
         FileChannel.open(path(end.file()), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
       ByteBuffer buffer = ByteBuffer.wrap(lines);
@@ -215,21 +235,33 @@ final class AuditFiles {
     if (end.bytes() == 0) {
       DurableFile.sync(directory);
     }
-    hasRemains = false;
+    mayHaveTornTail = false;
   }
 
-  /** Removes the oldest files beyond the size limit, each after a record that says so. */
+  /**
+   * Removes the oldest files beyond the size limit, each after a record that says so. It stops at a
+   * file that can't be deleted, because removing later ones would leave a gap.
+   */
   void trim(Instant now) throws IOException {
     NavigableMap<Long, Path> files = list(directory);
     long bytes = 0;
     for (Path file : files.values()) {
-      bytes += Files.size(file);
+      bytes += file.toFile().length();
     }
     while (files.size() > 1 && bytes > config.bytesMax()) {
       Path oldest = files.pollFirstEntry().getValue();
-      append(new ArrayDeque<>(List.of(AuditEntry.trim(now, files.firstKey()))));
-      bytes -= Files.size(oldest);
-      Files.delete(oldest);
+      if (trimmedBefore != files.firstKey()) {
+        append(new ArrayDeque<>(List.of(AuditEntry.trim(now, files.firstKey()))));
+        trimmedBefore = files.firstKey();
+      }
+      bytes -= oldest.toFile().length();
+      try {
+        Files.deleteIfExists(oldest);
+      } catch (IOException e) {
+        LOG.error(
+            "the audit file {} can't be deleted, so the log exceeds its size limit", oldest, e);
+        return;
+      }
     }
   }
 

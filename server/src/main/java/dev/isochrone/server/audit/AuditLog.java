@@ -12,10 +12,12 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -42,43 +44,49 @@ public final class AuditLog implements AuditTrail, AutoCloseable {
   private final Path directory;
   private final AuditLevel level;
   private final AuditFiles files;
-  private final KeyHasher hasher;
+  private final LongSupplier secureRandom;
   private final PhysicalClock clock;
   private final AuditQueue queue;
   private final Thread writer;
-  private final long sequenceAtStart;
   private final LongAdder failures = new LongAdder();
   private final LongAdder countedRefusals = new LongAdder();
   private volatile boolean isKilled;
+
+  /** Present before the log takes a request or lets a change start. */
+  private volatile @Nullable KeyHasher hasher;
 
   // Only the writer uses these.
   private final Deque<AuditEntry> unwritten = new ArrayDeque<>();
   private long recordedFailures;
   private long trimmedAtFile;
+  private boolean isRecovered;
   private boolean isFailing;
 
   private AuditLog(
-      Path directory,
-      AuditLevel level,
-      AuditFiles files,
-      KeyHasher hasher,
+      Path dataDir,
+      Owner owner,
+      AuditConfig config,
       PhysicalClock clock,
-      Ticker ticker) {
-    this.directory = directory;
-    this.level = level;
-    this.files = files;
-    this.hasher = hasher;
+      Ticker ticker,
+      LongSupplier secureRandom)
+      throws IOException {
+    this.directory = dataDir.resolve(DIRECTORY);
+    this.level = config.level();
+    this.files = new AuditFiles(directory, owner, config, secureRandom.getAsLong());
+    this.hasher =
+        config.secretFile().isPresent() ? KeyHasher.read(config.secretFile().get()) : null;
+    this.secureRandom = secureRandom;
     this.clock = clock;
     this.queue = new AuditQueue(clock, ticker);
-    this.writer = new Thread(this::run, "audit");
-    this.sequenceAtStart = files.end().head().sequence();
+    this.writer = new Thread(this::run, "audit-" + owner.node());
   }
 
   /**
-   * Continues the chain in the data directory, or begins one.
+   * Continues the chain in the data directory, or begins one. If its own files can't be used, the
+   * log opens in the failing state and keeps trying.
    *
    * @param secureRandom for the id of a new chain and for a new secret
-   * @throws IOException the files or the secret can't be read
+   * @throws IOException the configured secret can't be read
    */
   public static AuditLog open(
       Path dataDir,
@@ -88,20 +96,9 @@ public final class AuditLog implements AuditTrail, AutoCloseable {
       Ticker ticker,
       LongSupplier secureRandom)
       throws IOException {
-    KeyHasher hasher =
-        config.secretFile().isPresent()
-            ? KeyHasher.read(config.secretFile().get())
-            : KeyHasher.readOrCreate(dataDir.resolve(SECRET), secureRandom);
-    Path directory = dataDir.resolve(DIRECTORY);
-    AuditFiles files = AuditFiles.open(directory, owner, config, secureRandom.getAsLong());
-    AuditLog log = new AuditLog(directory, config.level(), files, hasher, clock, ticker);
-    for (String repair : files.repairs()) {
-      LOG.warn("the audit log in {}: {}", directory, repair);
-      log.note(AuditEntry.REPAIR, repair);
-    }
+    AuditLog log = new AuditLog(dataDir, owner, config, clock, ticker, secureRandom);
     log.note(AuditEntry.START, "level " + config.level().name().toLowerCase(Locale.ROOT));
     log.flush();
-    log.writer.setName("audit-" + owner.node());
     log.writer.setDaemon(true);
     log.writer.start();
     return log;
@@ -140,10 +137,7 @@ public final class AuditLog implements AuditTrail, AutoCloseable {
 
   /** Registers the log's metrics. */
   public void bind(MeterRegistry registry) {
-    FunctionCounter.builder(
-            "isochrone_audit_records",
-            this,
-            log -> (double) (log.files.end().head().sequence() - log.sequenceAtStart))
+    FunctionCounter.builder("isochrone_audit_records", files, all -> (double) all.appended())
         .description("Records written to the audit log")
         .register(registry);
     FunctionCounter.builder("isochrone_audit_failures", failures, LongAdder::doubleValue)
@@ -167,8 +161,17 @@ public final class AuditLog implements AuditTrail, AutoCloseable {
     return files.end();
   }
 
+  /** See {@link AuditFiles#endOnDisk}. Fails until the chain is known and has a record. */
+  AuditFiles.End endOnDisk() throws IOException {
+    AuditFiles.End end = files.endOnDisk();
+    if (end.head().sequence() == 0) {
+      throw new IOException("the audit log has not been opened yet");
+    }
+    return end;
+  }
+
   KeyHasher hasher() {
-    return hasher;
+    return Objects.requireNonNull(hasher);
   }
 
   private void run() {
@@ -191,9 +194,9 @@ public final class AuditLog implements AuditTrail, AutoCloseable {
       // After a failure the old entries go first, so that a failing disk adds no `started` ones.
       boolean canWrite = !isKilled && (!isFailing || flush());
       for (AuditQueue.Item item : batch.items()) {
-        boolean mustWait =
+        boolean isKeptForRetry =
             !item.event().result().equals(AuditEvent.STARTED) || item.written().isEmpty();
-        if (canWrite || (mustWait && unwritten.size() < UNWRITTEN_MAX)) {
+        if (canWrite || (isKeptForRetry && unwritten.size() < UNWRITTEN_MAX)) {
           add(item);
         } else {
           failures.increment();
@@ -224,7 +227,7 @@ public final class AuditLog implements AuditTrail, AutoCloseable {
       int to = Math.min(event.keys().size(), from + AuditEntry.KEYS_MAX);
       List<String> keys =
           event.keys().subList(from, to).stream()
-              .map(key -> hasher.hash(KeyHasher.digest(table, key)))
+              .map(key -> hasher().hash(KeyHasher.digest(table, key)))
               .toList();
       unwritten.add(
           new AuditEntry(
@@ -253,9 +256,36 @@ public final class AuditLog implements AuditTrail, AutoCloseable {
     unwritten.add(AuditEntry.ofLog(Instant.ofEpochMilli(clock.millis()), call, detail));
   }
 
+  /** Loads the secret and finds the end of the chain. Repairs are recorded before the start. */
+  private void recover() throws IOException {
+    if (hasher == null) {
+      Path secret = directory.resolveSibling(SECRET);
+      boolean wasEmpty = KeyHasher.isEmpty(secret);
+      hasher = KeyHasher.readOrCreate(secret, secureRandom);
+      if (wasEmpty) {
+        noteRepair("replaced an empty secret, so keys have other hashes from here on");
+      }
+    }
+    files.recover();
+    isRecovered = true;
+    List<String> repairs = files.repairs();
+    for (int i = repairs.size() - 1; i >= 0; i--) {
+      noteRepair(repairs.get(i));
+    }
+  }
+
+  private void noteRepair(String repair) {
+    LOG.warn("the audit log in {}: {}", directory, repair);
+    unwritten.addFirst(
+        AuditEntry.ofLog(Instant.ofEpochMilli(clock.millis()), AuditEntry.REPAIR, repair));
+  }
+
   /** Returns whether all entries are on the disk. */
   private boolean flush() {
     try {
+      if (!isRecovered) {
+        recover();
+      }
       files.append(unwritten);
       if (trimmedAtFile != files.end().file()) {
         files.trim(Instant.ofEpochMilli(clock.millis()));

@@ -31,7 +31,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The gRPC service {@code isochrone.v1.Audit}. It reads files on one thread with a short queue, and
- * returns only bytes that are synced. The thread ends when it is idle.
+ * returns none of the node's bytes before they are synced. The thread ends when it is idle.
  */
 public final class AuditService extends AuditGrpc.AuditImplBase {
   private static final Logger LOG = LoggerFactory.getLogger(AuditService.class);
@@ -130,7 +130,7 @@ public final class AuditService extends AuditGrpc.AuditImplBase {
       throws IOException {
     // The list comes first, so that the end includes the record about each file that it lacks.
     NavigableMap<Long, Path> all = AuditFiles.list(log.directory());
-    AuditFiles.End end = log.end();
+    AuditFiles.End end = log.endOnDisk();
     NavigableMap<Long, Path> files = all.headMap(end.file(), true);
     answer
         .setChain(end.head().chain())

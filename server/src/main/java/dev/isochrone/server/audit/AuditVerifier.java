@@ -305,6 +305,9 @@ public final class AuditVerifier {
         return;
       }
       place = name;
+      if (kind == Kind.FILES && lasts.isEmpty()) {
+        report("%s has no records, but a node's log has one from its start", name);
+      }
       firsts.forEach(
           (chain, first) -> {
             if (from > 0 && first > from + 1) {
@@ -327,7 +330,11 @@ public final class AuditVerifier {
           (chain, end) -> {
             long last = lasts.getOrDefault(chain, 0L);
             long known = Math.max(end, exported.getOrDefault(chain, 0L));
-            if (last < known) {
+            if (kind == Kind.NODE && last > end) {
+              report(
+                  "%s has %s of %s in its files, which it did not write",
+                  name, records(end + 1, last), chain.node());
+            } else if (last < known) {
               report(
                   "%s lacks %s of %s: its end was cut off, or it is an older copy",
                   name, records(last + 1, known), chain.node());

@@ -50,9 +50,15 @@ public final class KeyHasher {
     return new KeyHasher(text.getBytes(StandardCharsets.ISO_8859_1));
   }
 
-  /** Reads the secret, after creating it for its owner only if it does not exist. */
+  /** Whether the file exists, but has lost its content. */
+  static boolean isEmpty(Path file) throws IOException {
+    return Files.isRegularFile(file)
+        && Files.readString(file, StandardCharsets.ISO_8859_1).isBlank();
+  }
+
+  /** Reads the secret, after creating it for its owner only if it is missing or empty. */
   static KeyHasher readOrCreate(Path file, LongSupplier secureRandom) throws IOException {
-    if (!Files.exists(file)) {
+    if (!Files.exists(file) || isEmpty(file)) {
       StringBuilder text = new StringBuilder();
       for (int i = 0; i < SECRET_MIN / Long.BYTES; i++) {
         text.append(HexFormat.of().toHexDigits(secureRandom.getAsLong()));

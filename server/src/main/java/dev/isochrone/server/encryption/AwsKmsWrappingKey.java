@@ -1,12 +1,14 @@
 package dev.isochrone.server.encryption;
 
+import com.github.benmanes.caffeine.cache.Caffeine;
+import com.github.benmanes.caffeine.cache.LoadingCache;
 import dev.isochrone.server.encryption.WrappingKeyException.Kind;
 import java.net.URI;
 import java.time.Duration;
 import java.util.HexFormat;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.core.SdkBytes;
 import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
@@ -25,19 +27,32 @@ final class AwsKmsWrappingKey implements WrappingKey {
 
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
+  private static final int CLIENTS_MAX = 64;
+
+  /** A client has threads that only closing ends, so all keys of one service share it. */
+  private static final LoadingCache<Service, KmsClient> CLIENTS =
+      Caffeine.newBuilder()
+          .maximumSize(CLIENTS_MAX)
+          .executor(Runnable::run)
+          .<Service, KmsClient>removalListener(
+              (service, client, cause) -> Objects.requireNonNull(client).close())
+          .build(AwsKmsWrappingKey::connect);
+
+  private record Service(String region, Optional<URI> endpoint) {}
+
   private final WrappingKeyUri.AwsKms uri;
-  private final Optional<URI> endpoint;
-  private @Nullable KmsClient client;
+  private final Service service;
 
   AwsKmsWrappingKey(WrappingKeyUri.AwsKms uri, Optional<URI> endpoint) {
     this.uri = uri;
-    this.endpoint = endpoint;
+    this.service = new Service(uri.region(), endpoint);
   }
 
   @Override
   public byte[] wrap(byte[] secret, byte[] associatedData) throws WrappingKeyException {
     try {
-      return client()
+      return CLIENTS
+          .get(service)
           .encrypt(
               request ->
                   request
@@ -54,7 +69,8 @@ final class AwsKmsWrappingKey implements WrappingKey {
   @Override
   public byte[] unwrap(byte[] wrapped, byte[] associatedData) throws WrappingKeyException {
     try {
-      return client()
+      return CLIENTS
+          .get(service)
           .decrypt(
               request ->
                   request
@@ -87,19 +103,14 @@ final class AwsKmsWrappingKey implements WrappingKey {
         kind, uri, e.getClass().getSimpleName() + ": " + e.getMessage());
   }
 
-  private synchronized KmsClient client() {
-    if (client == null) {
-      KmsClientBuilder builder =
-          KmsClient.builder()
-              .region(Region.of(uri.region()))
-              .httpClientBuilder(
-                  UrlConnectionHttpClient.builder()
-                      .connectionTimeout(TIMEOUT)
-                      .socketTimeout(TIMEOUT))
-              .overrideConfiguration(settings -> settings.apiCallTimeout(TIMEOUT));
-      endpoint.ifPresent(builder::endpointOverride);
-      client = builder.build();
-    }
-    return client;
+  private static KmsClient connect(Service service) {
+    KmsClientBuilder builder =
+        KmsClient.builder()
+            .region(Region.of(service.region()))
+            .httpClientBuilder(
+                UrlConnectionHttpClient.builder().connectionTimeout(TIMEOUT).socketTimeout(TIMEOUT))
+            .overrideConfiguration(settings -> settings.apiCallTimeout(TIMEOUT));
+    service.endpoint().ifPresent(builder::endpointOverride);
+    return builder.build();
   }
 }

@@ -8,7 +8,7 @@ public final class WrappingKeys {
 
   private WrappingKeys() {}
 
-  /** Returns the key without reading or asking anything. Keep it: it holds its connections. */
+  /** Returns the key without reading or asking anything. It needs no closing. */
   public static WrappingKey open(WrappingKeyUri uri, KeyServiceConfig services) {
     if (uri instanceof WrappingKeyUri.File file) {
       return new FileWrappingKey(file);

@@ -30,6 +30,7 @@ final class AccessFixture implements AuditTrail, AutoCloseable {
 
   final AtomicLong millis = new AtomicLong(1_800_000_000_000L);
   final List<AuditEvent> events = new CopyOnWriteArrayList<>();
+  final List<AuditEvent> durableEvents = new CopyOnWriteArrayList<>();
   final AccessControl control;
   volatile AccessPolicy policy = policy(Map.of("alice", KEY), "reader to alice");
   volatile AuditLevel level = AuditLevel.ADMIN;
@@ -78,7 +79,7 @@ final class AccessFixture implements AuditTrail, AutoCloseable {
 
   @Override
   public CompletableFuture<Boolean> appendDurably(AuditEvent event) {
-    return CompletableFuture.completedFuture(tryAppend(event));
+    return CompletableFuture.completedFuture(tryAppend(event) && durableEvents.add(event));
   }
 
   @Override

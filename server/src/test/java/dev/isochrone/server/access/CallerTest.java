@@ -23,6 +23,7 @@ import dev.isochrone.model.access.Action;
 import dev.isochrone.model.access.Identity;
 import dev.isochrone.model.access.Principal;
 import dev.isochrone.model.access.Target;
+import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.table.TableName;
@@ -34,11 +35,13 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.Base64;
+import java.util.Collections;
 import java.util.Date;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.IntFunction;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -52,7 +55,7 @@ class CallerTest {
           Set.of(Action.READ),
           Target.ofUnknown(TableName.parse("orders")),
           AuditLevel.ALL,
-          List::of,
+          max -> List.of(),
           "");
 
   private final Path dir;
@@ -185,6 +188,25 @@ class CallerTest {
                 AuditEvent.STARTED));
     node.isAuditBroken = true;
     assertThat(admit(caller)).contains(RefusalCode.OVERLOADED);
+  }
+
+  @Test
+  void admit_manyKeys_encodesAndRecordsOnlyTheFirst() throws Exception {
+    Caller caller = node.caller(node.login());
+    IntFunction<List<Bytes>> keys =
+        max -> {
+          assertThat(max).isLessThan(5_000);
+          return Collections.nCopies(max, Bytes.EMPTY);
+        };
+    node.level = AuditLevel.ALL;
+    node.events.clear();
+
+    assertThat(caller.admit("Data/Write", Demand.toChange(Action.WRITE).withKeys(keys)))
+        .isPresent();
+    assertThat(caller.admit("Data/Write", READ.withKeys(keys))).isEmpty();
+
+    assertThat(node.events).extracting(event -> event.keys().size()).containsExactly(16, 4_096);
+    assertThat(node.events).extracting(AuditEvent::detail).containsOnly("only the first keys");
   }
 
   @Test

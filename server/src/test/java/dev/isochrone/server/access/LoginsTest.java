@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.isochrone.model.access.PasswordKey;
 import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.server.audit.AuditEvent;
 import java.io.IOException;
@@ -12,6 +13,7 @@ import java.nio.file.Path;
 import java.text.Normalizer;
 import java.util.HexFormat;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -67,6 +69,34 @@ class LoginsTest {
   void login_auditLogFails_givesNoToken() {
     node.isAuditBroken = true;
     assertThat(login("alice", PASSWORD, "a")).contains("audit log");
+  }
+
+  @Test
+  void changePassword_isRecordedDurablyOnlyWithTheRightPassword() throws Exception {
+    Caller caller = node.caller(node.login());
+    node.events.clear();
+    node.durableEvents.clear();
+
+    assertThat(changePassword(caller, "wrong")).contains("wrong");
+    assertThat(node.events).extracting(AuditEvent::result).containsExactly("NOT_AUTHENTICATED");
+    assertThat(changePassword(caller, PASSWORD)).isEqualTo("stored");
+    assertThat(node.durableEvents)
+        .extracting(event -> event.principal() + " " + event.call() + " " + event.result())
+        .containsExactly("alice Access/ChangePassword started", "alice Access/ChangePassword done");
+    node.isAuditBroken = true;
+    assertThat(changePassword(caller, PASSWORD)).contains("audit log");
+  }
+
+  private String changePassword(Caller caller, String old) {
+    return node.control
+        .logins()
+        .changePassword(
+            caller,
+            old,
+            PASSWORD + "!",
+            change -> CompletableFuture.completedFuture(Outcome.done(2L)))
+        .join()
+        .fold(version -> "stored", Refusal::message);
   }
 
   @Test

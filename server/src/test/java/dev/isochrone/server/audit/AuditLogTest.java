@@ -25,6 +25,8 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Timeout(120)
 class AuditLogTest {
@@ -248,6 +250,72 @@ class AuditLogTest {
         .contains("result", "last", "2 events could not be recorded")
         .doesNotContain("refused");
     assertThat(problems(dir)).isEmpty();
+  }
+
+  @Test
+  void append_oldFileCannotBeDeleted_goesOnAndDeletesItLater() throws IOException {
+    TestLog test = new TestLog(dir, SMALL);
+    try (AuditLog log = test.open()) {
+      append(log, 50);
+      Path oldest = test.files().get(0);
+      Path aside = Files.move(oldest, dir.resolve("aside"));
+      Path obstacle = Files.createDirectories(oldest.resolve("obstacle"));
+
+      append(log, 300);
+      append(log, 50);
+
+      Files.delete(obstacle);
+      Files.move(aside, oldest, StandardCopyOption.REPLACE_EXISTING);
+      assertThat(test.entries()).filteredOn(entry -> entry.firstKept().isPresent()).hasSize(1);
+      append(log, 50);
+      assertThat(oldest).doesNotExist();
+      assertThat(problems(log, 0)).isEmpty();
+    }
+  }
+
+  /** A directory in its place keeps even root from writing a file. */
+  @ParameterizedTest
+  @ValueSource(strings = {"audit/000000000000000001.jsonl", "audit-secret"})
+  void open_unusableFile_refusesCallsUntilItIsRepaired(String name) throws IOException {
+    TestLog test = new TestLog(dir, LARGE);
+    test.open().close();
+    Path aside = Files.move(dir.resolve(name), dir.resolve("aside"));
+    Path link = Files.createSymbolicLink(dir.resolve(name), dir);
+
+    try (AuditLog log = test.open()) {
+      assertThat(log.appendDurably(event("", KEY).withResult(AuditEvent.STARTED)).join()).isFalse();
+      assertThatThrownBy(() -> problems(log, 0)).isInstanceOf(IOException.class);
+
+      Files.move(aside, link, StandardCopyOption.ATOMIC_MOVE);
+      await().atMost(Duration.ofMinutes(1)).until(() -> log.tryAppend(event("", KEY)));
+    }
+
+    assertThat(test.entries().get(2).call()).isEqualTo("Log/Start");
+    assertThat(problems(dir)).isEmpty();
+  }
+
+  @Test
+  void open_nothingCanBeCreated_beginsTheLogLater() throws IOException {
+    TestLog test = new TestLog(dir.resolve("late"), LARGE);
+    try (AuditLog log = test.open()) {
+      assertThat(log.tryAppend(event(""))).isFalse();
+
+      Files.createDirectory(test.dataDir);
+      append(log, 1);
+
+      assertThat(problems(log, 0)).isEmpty();
+    }
+  }
+
+  @Test
+  void open_emptiedOwnSecret_replacesItAndSaysSo() throws IOException {
+    TestLog test = new TestLog(dir, LARGE);
+    Files.createFile(dir.resolve("audit-secret"));
+
+    test.open().close();
+
+    assertThat(test.entries().get(0).detail()).contains("empty secret");
+    assertThat(dir.resolve("audit-secret")).isNotEmptyFile();
   }
 
   @Test

@@ -159,6 +159,30 @@ class AuditVerifierTest {
   }
 
   @Test
+  void verify_emptiedFilesOfStoppedNode_isFound() throws IOException {
+    Path earlier = export("earlier", lines);
+    log.close();
+    for (Path file : test.files()) {
+      Files.write(file, new byte[0]);
+    }
+
+    assertThat(problems(dir, earlier)).singleElement().asString().contains("has no records");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void verify_additionBehindEndOfRunningNode_isFound(boolean isNewFile) throws IOException {
+    Path file = isNewFile ? test.directory.resolve("000000000000000041.jsonl") : test.lastFile();
+    String before = isNewFile ? "" : Files.readString(file);
+    AuditRecord next = AuditRecord.after(log.end().head(), "eu-a", "eu", test.entries().get(1));
+
+    Files.writeString(file, before + "x");
+    assertThat(problems(log, 0)).singleElement().asString().contains("ends within a line");
+    Files.writeString(file, before + next.line() + "\n");
+    assertThat(problems(log, 0)).singleElement().asString().contains("did not write");
+  }
+
+  @Test
   void verify_exportShorterThanCursor_isFound() throws IOException {
     AuditVerifier verifier = new AuditVerifier();
     verifier.addCursor("eu-a", log.end().head());

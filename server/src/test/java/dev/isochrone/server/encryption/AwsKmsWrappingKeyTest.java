@@ -38,12 +38,11 @@ class AwsKmsWrappingKeyTest {
   private final Map<String, JsonNode> encrypted = new ConcurrentHashMap<>();
   private final HttpServer kms =
       HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-  private final WrappingKey key =
-      WrappingKeys.open(
-          new WrappingKeyUri.AwsKms(ARN),
-          new KeyServiceConfig(
-              Optional.empty(),
-              Optional.of(URI.create("http://localhost:" + kms.getAddress().getPort()))));
+  private final KeyServiceConfig services =
+      new KeyServiceConfig(
+          Optional.empty(),
+          Optional.of(URI.create("http://localhost:" + kms.getAddress().getPort())));
+  private final WrappingKey key = WrappingKeys.open(new WrappingKeyUri.AwsKms(ARN), services);
   private volatile String error = "";
 
   AwsKmsWrappingKeyTest() throws IOException {}
@@ -85,6 +84,25 @@ class AwsKmsWrappingKeyTest {
     assertThatThrownBy(() -> key.unwrap(SECRET, PURPOSE))
         .isInstanceOfSatisfying(
             WrappingKeyException.class, e -> assertThat(e.kind()).isEqualTo(kind));
+  }
+
+  @Test
+  void unwrap_keyIsOpenedForEachCall_leavesNoThreadForEach() throws Exception {
+    byte[] wrapped = key.wrap(SECRET, PURPOSE);
+    long before = sdkThreads();
+
+    for (int i = 0; i < 20; i++) {
+      WrappingKey again = WrappingKeys.open(new WrappingKeyUri.AwsKms(ARN), services);
+      assertThat(again.unwrap(wrapped, PURPOSE)).isEqualTo(SECRET);
+    }
+
+    assertThat(sdkThreads() - before).isLessThan(10);
+  }
+
+  private static long sdkThreads() {
+    return Thread.getAllStackTraces().keySet().stream()
+        .filter(thread -> thread.getName().startsWith("sdk-"))
+        .count();
   }
 
   private void answer(HttpExchange call) throws IOException {

@@ -5,6 +5,7 @@ import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.model.subject.Subjects;
 import dev.isochrone.server.encryption.DataKey;
 import dev.isochrone.server.encryption.RegionKeys;
 import dev.isochrone.server.encryption.WrappingKeyUri;
@@ -16,6 +17,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * Changes the keys of this node's region. Each change first asks all nodes, so that none gets keys
@@ -24,8 +26,10 @@ import java.util.function.Function;
  *
  * <p>Changes return the version of the keys that has them.
  */
-public record KeyChanges(NodeKeys own, Servers servers) {
+public record KeyChanges(NodeKeys own, Servers servers, Supplier<Subjects> subjects) {
   private static final Duration RETRY_AFTER = Duration.ofMillis(200);
+  private static final String KEY_OF_SUBJECT =
+      "this wrapping key belongs to a subject, whose erasure would destroy the region's data; use another key";
 
   /** The servers of the region. */
   public interface Servers {
@@ -52,6 +56,8 @@ public record KeyChanges(NodeKeys own, Servers servers) {
       return invalid(
           "the region's keys are wrapped by %s; 'isochrone encryption rewrap' changes that"
               .formatted(wrappingKey.get()));
+    } else if (now.isEmpty() && belongsToSubject(wrappingKey.get())) {
+      return invalid(KEY_OF_SUBJECT);
     } else if (id <= last) {
       return unchanged(now.orElseThrow());
     } else if (id > last + 1) {
@@ -83,6 +89,9 @@ public record KeyChanges(NodeKeys own, Servers servers) {
 
   /** Wraps the keys that this node has in memory, so the former wrapping key is not needed. */
   public CompletableFuture<Outcome<Long>> rewrap(WrappingKeyUri uri, Set<String> without) {
+    if (belongsToSubject(uri)) {
+      return invalid(KEY_OF_SUBJECT);
+    }
     return withKeys(
         now -> {
           List<DataKey> keys =
@@ -112,6 +121,12 @@ public record KeyChanges(NodeKeys own, Servers servers) {
                       ? unchanged(now)
                       : servers.store(now.retiringBefore(needed));
                 }));
+  }
+
+  /** Erased subjects count, because their keys are about to be destroyed. */
+  private boolean belongsToSubject(WrappingKeyUri uri) {
+    return subjects.get().all().stream()
+        .anyMatch(subject -> subject.wrappingKey().equals(uri.toString()));
   }
 
   private CompletableFuture<Outcome<Long>> withKeys(

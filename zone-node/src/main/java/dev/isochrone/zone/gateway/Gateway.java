@@ -321,11 +321,12 @@ public final class Gateway {
                             Outcome.done(
                                 new WriteAnswer(
                                     answers.header(row, header, Optional.of(version), FRESH))),
-                        refused -> Outcome.refused(forCaller(refused, isAtFormerHome))));
+                        refused ->
+                            Outcome.refused(forCaller(places.get(0), refused, isAtFormerHome))));
   }
 
-  private Refusal forCaller(Refusal refusal, boolean isAtFormerHome) {
-    Refusal opened = localNode.sealer().openCurrentRow(refusal);
+  private Refusal forCaller(RowPlace row, Refusal refusal, boolean isAtFormerHome) {
+    Refusal opened = localNode.sealer().openCurrentRow(row.key(), refusal);
     return isAtFormerHome ? FormerHomeWrites.verdict(opened) : opened;
   }
 

@@ -26,7 +26,7 @@ public record RowSealer(SubjectKeys keys) {
 
   private static final Refusal ERASED =
       Refusal.of(RefusalCode.SUBJECT_ERASED, "the row belongs to a subject that was erased");
-  private static final Refusal UNKNOWN =
+  private static final Refusal SUBJECT_NOT_KNOWN_YET =
       Refusal.later(
           RefusalCode.NOT_READY,
           "this node's directory does not have the row's subject yet",
@@ -71,13 +71,19 @@ public record RowSealer(SubjectKeys keys) {
   private Optional<Bytes> open(StoredKey row, Bytes payload)
       throws FormatException, RefusedException {
     if (!SealedPayload.isSealed(payload)) {
-      return Optional.of(payload);
+      return isErased(row) ? Optional.empty() : Optional.of(payload);
     }
     SealedPayload sealed = SealedPayload.decode(payload);
-    Subject subject = keys.subjects().withId(sealed.subject()).orElseThrow(UNKNOWN::asException);
+    Subject subject =
+        keys.subjects().withId(sealed.subject()).orElseThrow(SUBJECT_NOT_KNOWN_YET::asException);
     return subject.isErased()
         ? Optional.empty()
         : Optional.of(keys.key(subject).orThrow().open(row, sealed));
+  }
+
+  /** A row that was written before its subject is plain, but is hidden like the sealed ones. */
+  private boolean isErased(StoredKey row) throws FormatException {
+    return keys.subjects().ofRow(row).filter(Subject::isErased).isPresent();
   }
 
   /** The same as a document. */
@@ -92,18 +98,27 @@ public record RowSealer(SubjectKeys keys) {
         : Optional.of(DocumentCodec.fromVerifiedRecord(bytes.get()));
   }
 
-  /** Opens the row that a failed condition shows. If that is not possible, it shows none. */
-  Refusal openCurrentRow(Refusal refusal) {
-    Optional<SealedPayload.OfRow> sealed =
-        refusal.current().flatMap(Refusal.CurrentRow::document).flatMap(SealedPayload::carriedBy);
-    if (sealed.isEmpty()) {
+  /**
+   * Opens the row that a failed condition shows. If that is not possible, it shows none.
+   *
+   * @param anyRow of the write; its rows share their partition key, and so their subject
+   */
+  Refusal openCurrentRow(StoredKey anyRow, Refusal refusal) {
+    Optional<Document> shown = refusal.current().flatMap(Refusal.CurrentRow::document);
+    if (shown.isEmpty()) {
       return refusal;
     }
     try {
+      Optional<SealedPayload.OfRow> sealed = SealedPayload.fromPlaceholder(shown.get());
+      if (sealed.isPresent()) {
+        shown = decode(open(sealed.get().key(), sealed.get().payload()));
+      } else if (isErased(anyRow)) {
+        shown = Optional.empty();
+      } else {
+        return refusal;
+      }
       return refusal.withCurrentRow(
-          new Refusal.CurrentRow(
-              refusal.current().orElseThrow().version(),
-              decode(open(sealed.get().key(), sealed.get().payload()))));
+          new Refusal.CurrentRow(refusal.current().orElseThrow().version(), shown));
     } catch (FormatException | RefusedException e) {
       return Refusal.of(refusal.code(), refusal.message());
     }

@@ -20,7 +20,6 @@ import dev.isochrone.model.access.Action;
 import dev.isochrone.model.access.Grant;
 import dev.isochrone.model.access.Identity;
 import dev.isochrone.model.access.PasswordKey;
-import dev.isochrone.model.access.Principal;
 import dev.isochrone.model.access.Target;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
@@ -104,28 +103,12 @@ public final class AccessService extends AccessGrpc.AccessImplBase {
   @Override
   public void changePassword(
       ChangePasswordRequest request, StreamObserver<PolicyChanged> observer) {
-    Caller caller = caller();
-    send(
+    answer(
         observer,
-        caller
-            .identity()
-            .map(Identity::principal)
-            .filter(principal -> principal.kind() == Principal.Kind.LOCAL)
-            .map(
-                user ->
-                    control
-                        .logins()
-                        .replacePassword(
-                            user.name(),
-                            request.getOldPassword(),
-                            request.getNewPassword(),
-                            caller.address()))
-            .orElseGet(
-                () ->
-                    refused(
-                        Refusal.of(
-                            RefusalCode.INVALID_REQUEST,
-                            "the caller has not logged in as a user; an administrator names the user"))));
+        control
+            .logins()
+            .changePassword(
+                caller(), request.getOldPassword(), request.getNewPassword(), this::propose));
   }
 
   @Override
@@ -221,8 +204,15 @@ public final class AccessService extends AccessGrpc.AccessImplBase {
 
   private void send(
       StreamObserver<PolicyChanged> observer, CompletableFuture<Outcome<AccessChange>> change) {
+    answer(
+        observer,
+        change.thenCompose(outcome -> outcome.fold(this::propose, AccessService::refused)));
+  }
+
+  private static void answer(
+      StreamObserver<PolicyChanged> observer, CompletableFuture<Outcome<Long>> stored) {
     UnaryResponses.send(
-        change.thenCompose(outcome -> outcome.fold(this::propose, AccessService::refused)),
+        stored,
         observer,
         /* requestId= */ "",
         version -> PolicyChanged.newBuilder().setPolicyVersion(version).build());

@@ -12,6 +12,7 @@ import dev.isochrone.api.v1.RewrapKeysRequest;
 import dev.isochrone.model.NodeId;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.model.subject.Subjects;
 import dev.isochrone.server.encryption.WrappingKeyUri;
 import dev.isochrone.wire.FieldPath;
 import dev.isochrone.zone.encryption.KeyChanges;
@@ -22,13 +23,14 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 
 /** {@code isochrone.v1.Encryption}: shows and changes the keys of this node's region. */
 public final class EncryptionService extends EncryptionGrpc.EncryptionImplBase {
   private final KeyChanges changes;
 
-  public EncryptionService(NodeKeys keys, KeyChanges.Servers servers) {
-    this.changes = new KeyChanges(keys, servers);
+  public EncryptionService(NodeKeys keys, KeyChanges.Servers servers, Supplier<Subjects> subjects) {
+    this.changes = new KeyChanges(keys, servers, subjects);
   }
 
   @Override

@@ -9,7 +9,10 @@ sealed interface Permission {
   /** Needs no credentials. */
   record Open() implements Permission {}
 
-  /** Any caller with valid credentials. For streams that show nothing of the cluster. */
+  /**
+   * Any caller with valid credentials. For streams that show nothing of the cluster, and for calls
+   * that write their own audit records.
+   */
   record KnownCaller() implements Permission {}
 
   /**

@@ -30,7 +30,6 @@ import dev.isochrone.api.v1.TablesGrpc;
 import dev.isochrone.api.v1.TrafficGrpc;
 import dev.isochrone.api.v1.UpgradesGrpc;
 import dev.isochrone.model.access.Action;
-import dev.isochrone.model.access.Target;
 import dev.isochrone.server.access.Demand;
 import dev.isochrone.server.audit.AuditLevel;
 import io.grpc.MethodDescriptor;
@@ -232,17 +231,16 @@ public final class Permissions {
             toChange(OPERATE, q.getRuleHome(), "to", q.getTo(), dryRun(q.getDryRun()))
                 .on(rows.tableAndHome(q.getTable(), q.getTo()))
                 .withKeys(
-                    () ->
+                    max ->
                         rows.encode(
-                            q.getTable(), List.of(q.hasKey() ? q.getKey() : q.getValue()))));
+                            q.getTable(), List.of(q.hasKey() ? q.getKey() : q.getValue()), max)));
   }
 
   private void declareAccess() {
     declared.put(AccessGrpc.getLoginMethod().getFullMethodName(), new Permission.Open());
     needs(AccessGrpc.getWhoAmIMethod(), Demand.KNOWN_CALLER);
-    needs(
-        AccessGrpc.getChangePasswordMethod(),
-        new Demand(Set.of(), Target.CLUSTER, AuditLevel.ADMIN, List::of, ""));
+    declared.put(
+        AccessGrpc.getChangePasswordMethod().getFullMethodName(), new Permission.KnownCaller());
     needs(AccessGrpc.getShowPolicyMethod(), toInspect(ADMIN));
     needs(AccessGrpc.getListLossesMethod(), toInspect(ADMIN));
     needs(AccessGrpc.getCreateUserMethod(), q -> toChange(ADMIN, q.getUser()));

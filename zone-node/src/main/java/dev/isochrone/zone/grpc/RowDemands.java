@@ -105,12 +105,12 @@ record RowDemands(Directory directory) {
                     .flatMap(RangeLocation::partitionKey)
                     .map(key -> Set.of(key.home().region()))
                     .orElseGet(() -> directory.homes(table)));
-    return new Demand(READ, target, AuditLevel.ALL, List::of, "");
+    return new Demand(READ, target, AuditLevel.ALL, max -> List.of(), "");
   }
 
   /** A request for any rows of a table. */
   Demand allRows(String table, AuditLevel level, Action... actions) {
-    return new Demand(Set.of(actions), table(table), level, List::of, "");
+    return new Demand(Set.of(actions), table(table), level, max -> List.of(), "");
   }
 
   /** A request that only shows that a table exists, and where its rows belong. */
@@ -168,17 +168,21 @@ record RowDemands(Directory directory) {
         .orElseGet(() -> name(definition.getName()).map(Target::ofUnknown).orElse(Target.CLUSTER));
   }
 
-  /** The encoded keys for the audit log, without those that don't fit the table. */
-  List<Bytes> encode(String table, List<Key> keys) {
+  /** The first keys, encoded for the audit log, without those that don't fit the table. */
+  List<Bytes> encode(String table, List<Key> keys, int max) {
     return name(table).flatMap(directory::table).stream()
-        .flatMap(spec -> keys.stream().flatMap(key -> typed(spec, key).stream()))
+        .flatMap(spec -> keys.stream().limit(max).flatMap(key -> typed(spec, key).stream()))
         .map(KeyTuple::encode)
         .toList();
   }
 
   private Demand rows(Set<Action> actions, AuditLevel level, String table, List<Key> keys) {
     return new Demand(
-        actions, target(table, spec -> homes(spec, keys)), level, () -> encode(table, keys), "");
+        actions,
+        target(table, spec -> homes(spec, keys)),
+        level,
+        max -> encode(table, keys, max),
+        "");
   }
 
   private Target target(String text, Function<TableSpec, Set<Region>> homes) {

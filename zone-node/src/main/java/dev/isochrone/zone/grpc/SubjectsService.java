@@ -42,7 +42,7 @@ import java.util.function.Supplier;
 public final class SubjectsService extends SubjectsGrpc.SubjectsImplBase {
   private static final int WAITING_MAX = 16;
   private static final String PROTECTS_REGION =
-      "this wrapping key protects a whole region, which its destruction would erase; a subject needs its own";
+      "this wrapping key protects a whole region, which its destruction would erase; a subject needs its own, and 'isochrone encryption rewrap' gives the region another";
 
   private final Supplier<Directory> directory;
   private final Optional<ControllerClient> controllers;

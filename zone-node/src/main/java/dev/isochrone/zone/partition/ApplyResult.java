@@ -65,7 +65,7 @@ public sealed interface ApplyResult {
 
     private Document document(Bytes payload) throws FormatException {
       return SealedPayload.isSealed(payload)
-          ? SealedPayload.carry(key, payload)
+          ? SealedPayload.toPlaceholder(key, payload)
           : DocumentCodec.decode(payload);
     }
   }

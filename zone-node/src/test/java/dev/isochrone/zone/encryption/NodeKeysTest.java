@@ -8,6 +8,9 @@ import dev.isochrone.model.Region;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
+import dev.isochrone.model.subject.Subject;
+import dev.isochrone.model.subject.SubjectScope;
+import dev.isochrone.model.subject.Subjects;
 import dev.isochrone.server.encryption.DataKey;
 import dev.isochrone.server.encryption.EncryptionConfig;
 import dev.isochrone.server.encryption.KeyServiceConfig;
@@ -21,6 +24,7 @@ import dev.isochrone.zone.disk.DataDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -39,6 +43,7 @@ class NodeKeysTest {
 
   @TempDir Path directory;
   private volatile Optional<RegionKeys> stored = Optional.empty();
+  private Subjects subjects = Subjects.NONE;
 
   @Test
   void diskKeys_goldenFile_namesItsKey() throws Exception {
@@ -88,6 +93,30 @@ class NodeKeysTest {
       assertThat(lacksKey.add(1, uri, Set.of()).join()).isEqualTo(Outcome.done(1L));
       assertThat(refusal(lacksKey.activate(1, Set.of()))).contains("has version 0");
       assertThat(lacksKey.activate(1, Set.of(OTHER.name())).join()).isEqualTo(Outcome.done(2L));
+    }
+  }
+
+  @Test
+  void addAndRewrap_keyOfASubject_isRefusedAlsoAfterItsErasure() throws Exception {
+    WrappingKeyUri taken = WrappingKeys.createFile(directory.resolve("subject"));
+    Subjects active =
+        Subjects.NONE
+            .add(
+                new Subject(
+                    1,
+                    "c42",
+                    List.of(SubjectScope.all(1)),
+                    taken.toString(),
+                    Bytes.wrap(new byte[1])))
+            .orThrow();
+    try (NodeKeys keys = follow()) {
+      KeyChanges changes = changes(keys, new KeyState(0, 0, 0, ""));
+      for (Subjects each : List.of(active, active.erase("c42").orThrow())) {
+        subjects = each;
+
+        assertThat(refusal(changes.add(1, Optional.of(taken), Set.of()))).contains("a subject");
+        assertThat(refusal(changes.rewrap(taken, Set.of()))).contains("a subject");
+      }
     }
   }
 
@@ -167,7 +196,8 @@ class NodeKeysTest {
             stored = Optional.of(keys);
             return CompletableFuture.completedFuture(Outcome.done(keys.version()));
           }
-        });
+        },
+        () -> subjects);
   }
 
   private EncryptionConfig regionKeys(String name, WrappingKeyUri wrapping) throws Exception {
