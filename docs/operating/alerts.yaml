@@ -40,6 +40,11 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "the certificate of {{ $labels.instance }} expires in {{ $value | humanizeDuration }}"
+      - alert: IsochroneAuditFails
+        expr: increase(isochrone_audit_failures_total[10m]) > 0
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $labels.instance }} can't write its audit log, and refuses the calls that it would have to record"
 
   - name: isochrone-disks
     rules:

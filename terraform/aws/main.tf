@@ -94,6 +94,8 @@ module "region" {
   world    = terraform_data.founding.output.world
   machines = { image = var.image, type = each.value.instance_type, heap = each.value.heap, volume = each.value.volume }
   release  = merge(var.release, { bucket = replace(var.release.bucket, "{region}", each.key) })
+
+  wrapping_keys = [for arn in var.wrapping_keys : arn if split(":", arn)[3] == each.key]
 }
 
 module "peering" {

@@ -129,6 +129,20 @@ variable "residency_domains" {
   nullable    = false
 }
 
+variable "wrapping_keys" {
+  description = "ARNs of KMS keys for `isochrone encryption enable --key aws-kms://ARN`. Nodes may use the keys of their own region."
+  type        = set(string)
+  default     = []
+  nullable    = false
+
+  validation {
+    condition = alltrue([
+      for arn in var.wrapping_keys : contains(keys(var.regions), try(regex("^arn:[a-z-]+:kms:([a-z0-9-]+):[0-9]{12}:key/[a-z0-9-]+$", arn)[0], ""))
+    ])
+    error_message = "wrapping_keys must be ARNs of keys, not of aliases, in the cluster's regions."
+  }
+}
+
 variable "node_settings" {
   description = "Additional settings for the file of every storage server, see docs/configuration.md: { store = { memtable = \"128MiB\" } }."
   type        = any

@@ -33,11 +33,15 @@ certificates:
   ca: ca.crt
   client_ca: client-ca.crt
 
+# An existing Secret whose keys become files in /etc/isochrone-secrets on nodes, such as a wrapping key or Vault's token. Null: none.
+node_secret: null
+
 # Allowed callers in addition to the servers of this namespace, each list in the format of `from` in a NetworkPolicy. Empty: none.
 access:
   clients: [] # port 7400; all pods of this namespace: [{podSelector: {}}]
   servers: [] # ports 7401 and 7402, in both directions; the pod addresses of other regions: [{ipBlock: {cidr: 10.2.0.0/16}}]
   metrics: [] # port 7403; a namespace: [{namespaceSelector: {matchLabels: {kubernetes.io/metadata.name: monitoring}}}]
+  services: [] # what servers may call, on any port: Vault, AWS KMS, an OpenID provider: [{ipBlock: {cidr: 10.9.0.7/32}}]
 
 # See docs/operating/sizing.md. A server's heap is 1 GB unless ISOCHRONE_JAVA_OPTS sets another size.
 node:

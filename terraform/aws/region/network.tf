@@ -67,9 +67,9 @@ resource "aws_vpc_endpoint" "s3" {
   })
 }
 
-# For certificates and for operators' sessions.
+# For certificates, operators' sessions and wrapping keys.
 resource "aws_vpc_endpoint" "ssm" {
-  for_each            = toset(["ssm", "ssmmessages"])
+  for_each            = toset(concat(["ssm", "ssmmessages"], length(var.wrapping_keys) > 0 ? ["kms"] : []))
   region              = var.region
   vpc_id              = aws_vpc.region.id
   vpc_endpoint_type   = "Interface"

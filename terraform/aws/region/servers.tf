@@ -116,6 +116,17 @@ resource "aws_iam_role_policy" "server" {
   })
 }
 
+resource "aws_iam_role_policy" "wrapping_keys" {
+  for_each = { for name, server in var.servers : name => server if server.kind == "node" && length(var.wrapping_keys) > 0 }
+  name     = "wrapping-keys"
+  role     = aws_iam_role.server[each.key].name
+
+  policy = jsonencode({
+    Version   = "2012-10-17"
+    Statement = [{ Effect = "Allow", Action = ["kms:Encrypt", "kms:Decrypt"], Resource = var.wrapping_keys }]
+  })
+}
+
 resource "aws_iam_instance_profile" "server" {
   for_each = var.servers
   name     = "${var.cluster}-${each.key}"

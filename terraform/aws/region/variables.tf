@@ -33,6 +33,11 @@ variable "servers" {
   type        = map(object({ kind = string, zone = string, address = string, file = string }))
 }
 
+variable "wrapping_keys" {
+  description = "ARNs of the region's KMS keys that nodes may use as wrapping keys."
+  type        = list(string)
+}
+
 variable "world" {
   description = "The founding file, for controllers."
   type        = string

@@ -42,6 +42,9 @@ spec:
     - to: {{- toYaml $servers | nindent 8 }}
       ports: [{ port: 7401 }, { port: 7402 }]
     - ports: [{ port: 53, protocol: UDP }, { port: 53, protocol: TCP }]
+    {{- with .Values.access.services }}
+    - to: {{- toYaml . | nindent 8 }}
+    {{- end }}
 {{- range $kind := list "node" "controller" }}
 ---
 # At most one {{ $kind }} of the region may be evicted at a time.

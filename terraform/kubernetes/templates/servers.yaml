@@ -10,6 +10,7 @@
 {{- range $set := $sets }}
 {{- $name := printf "%s-%s" $region $set.name }}
 {{- $said := index $.Values $set.kind }}
+{{- $secret := and (eq $set.kind "node") $.Values.node_secret }}
 ---
 apiVersion: apps/v1
 kind: StatefulSet
@@ -32,6 +33,10 @@ spec:
         {{- include "isochrone.labels" (dict "region" $region "kind" $set.kind) | nindent 8 }}
     spec:
       {{- include "isochrone.pod" $ | nindent 6 }}
+        {{- with $secret }}
+        - name: secrets
+          secret: { secretName: {{ . | quote }}, defaultMode: 0440 }
+        {{- end }}
       affinity:
         nodeAffinity:
           requiredDuringSchedulingIgnoredDuringExecution:
@@ -86,6 +91,9 @@ spec:
           volumeMounts:
             {{- include "isochrone.mounts" $ | nindent 12 }}
             - { name: data, mountPath: /var/lib/isochrone }
+            {{- if $secret }}
+            - { name: secrets, mountPath: /etc/isochrone-secrets, readOnly: true }
+            {{- end }}
   volumeClaimTemplates:
     - metadata: { name: data }
       spec:

@@ -16,12 +16,17 @@ import java.util.stream.Stream;
 /**
  * A random text to plant in values, and the search for it in files: raw, in hex and in base64.
  *
- * @param text letters and digits
+ * @param text one character for each byte
  */
 public record Canary(String text) {
 
   public static Canary random() {
     return new Canary("canary" + UUID.randomUUID().toString().replace("-", ""));
+  }
+
+  /** Stands for a secret that the test can't choose: its last 16 bytes. */
+  public static Canary endOf(byte[] secret) {
+    return new Canary(new String(secret, secret.length - 16, 16, StandardCharsets.ISO_8859_1));
   }
 
   /** Returns the files below a directory that contain the text. Servers may be running. */
@@ -50,7 +55,7 @@ public record Canary(String text) {
   }
 
   private List<String> forms() {
-    byte[] raw = text.getBytes(StandardCharsets.US_ASCII);
+    byte[] raw = text.getBytes(StandardCharsets.ISO_8859_1);
     List<String> forms = new ArrayList<>();
     forms.add(text);
     forms.add(HexFormat.of().formatHex(raw));

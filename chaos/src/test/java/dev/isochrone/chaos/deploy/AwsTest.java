@@ -6,10 +6,14 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.isochrone.chaos.deploy.MockedPlan.Resource;
 import dev.isochrone.cli.Main;
 import dev.isochrone.region.config.ControllerFile;
+import dev.isochrone.testing.Canary;
+import dev.isochrone.wire.tls.Pem;
 import dev.isochrone.zone.config.NodeFile;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.interfaces.ECPrivateKey;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -40,6 +44,7 @@ class AwsTest {
         source = "./tests/mocks"
       }
       variables {
+        wrapping_keys = ["arn:aws:kms:eu-west-1:123456789012:key/1234"]
         release = { bucket = "releases", key = "isochrone.tar.gz", sha256 = format("%064d", 0) }
         regions = { eu-west-1 = { cidr = "10.1.0.0/16", zones = ["a"], replicas = 1, partitions = 4 } }
       }
@@ -253,7 +258,21 @@ class AwsTest {
     assertThat(growth.changes("new_key"))
         .filteredOn(change -> change.contains(".certificate["))
         .hasSize(2);
+    assertThat(growth.resources("grown"))
+        .filteredOn(resource -> resource.address().matches(".*(wrapping_keys\\[|\"kms\").*"))
+        .extracting(resource -> resource.address().replaceAll(".*\\[", "["))
+        .containsExactlyInAnyOrder("[\"kms\"]", "[\"eu-west-1-a-0\"]", "[\"eu-west-1-a-1\"]");
     assertThat(growth.runs().toString()).doesNotContain("-----BEGIN");
+    for (Path file :
+        List.of(
+            root.resolve(CA).resolve("ca.key"),
+            instance.file("store/isochrone/isochrone/eu-west-1-a-1/node.key"))) {
+      Canary key = Canary.endOf(((ECPrivateKey) Pem.key(file)).getS().toByteArray());
+      Canary line = new Canary(Files.readAllLines(file).get(2)); // User data is base64 again.
+      assertThat(key.findIn(file)).as("control").isNotEmpty();
+      byte[] state = growth.runs().toString().getBytes(StandardCharsets.UTF_8);
+      assertThat(key.isIn(state) || line.isIn(state)).as("%s in state or plan", file).isFalse();
+    }
   }
 
   @Test

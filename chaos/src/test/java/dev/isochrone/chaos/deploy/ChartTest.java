@@ -128,6 +128,27 @@ class ChartTest {
     }
   }
 
+  @Test
+  void render_nodeSecretAndServices_reachNodesByNameOnly() throws Exception {
+    String rendered =
+        chart(ONE_REGION)
+            .render(
+                "eu-west",
+                "--set=node_secret=keys,node_settings.security.audit.level=all",
+                "--set=access.services[0].ipBlock.cidr=10.9.0.7/32");
+
+    assertThat(Chart.objects(rendered, "Secret")).isEmpty();
+    assertThat(Chart.objects(rendered, "StatefulSet"))
+        .map(set -> set.at("/spec/template/spec"))
+        .filteredOn(pod -> pod.findValuesAsText("secretName").contains("keys"))
+        .hasSize(3)
+        .allMatch(pod -> pod.findValuesAsText("mountPath").contains("/etc/isochrone-secrets"));
+    assertThat(Chart.objects(rendered, "ConfigMap").get(1).at("/data/eu-west-a-0.yaml").asText())
+        .contains("level: all");
+    assertThat(Chart.objects(rendered, "NetworkPolicy").get(0).at("/spec/egress").toString())
+        .contains("10.9.0.7/32");
+  }
+
   /** Only callers listed in {@code access} may connect. A rule without peers would allow all. */
   @Test
   void render_networkPolicy_allowsOnlyListedCallers() throws Exception {

@@ -9,6 +9,7 @@ import dev.isochrone.client.IsochroneClient;
 import dev.isochrone.wire.inside.LogLevel;
 import dev.isochrone.wire.inside.LogOrder;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -31,6 +32,10 @@ import picocli.CommandLine.Parameters;
       "  isochrone log level eu-west-controller info"
     })
 final class LevelCommand implements Callable<Integer> {
+
+  private static final String LIMIT =
+      "only Isochrone, Ratis and Xodus log below info; other libraries would print secrets";
+
   @Parameters(
       index = "0",
       paramLabel = "SERVER",
@@ -53,13 +58,16 @@ final class LevelCommand implements Callable<Integer> {
     LogOrder order = order();
     try (IsochroneClient client = connection.connect()) {
       LogOrder.Done done = client.diagnostics().setLogLevel(order);
+      boolean isLimited =
+          order.level().compareTo(LogLevel.INFO) > 0 && !LogOrder.mayBeVerbose(order.logger());
       output.print(
           new CommandOutput()
               .add("server", "server", done.server())
               .add("logger", "logger", done.logger())
               .text("level", done.level().word() + ", previously " + done.before().word())
               .json("before", done.before().word())
-              .json("level", done.level().word()));
+              .json("level", done.level().word())
+              .add("note", "note", Optional.of(LIMIT).filter(note -> isLimited)));
       return ExitCode.DONE.number();
     }
   }

@@ -420,8 +420,13 @@ public final class LocalDeployment {
   private void awaitHealthy(TimeLimit deadline, Consumer<String> progress)
       throws IOException, InterruptedException {
     String last = "";
+    boolean isDenied = false; // Each further attempt would be a refusal in the audit log.
     while (true) {
-      String missing = ClusterHealth.awaited(clientConfig().withTimeout(ATTEMPT_MAX), nodes());
+      ClientConfig config = clientConfig().withTimeout(ATTEMPT_MAX);
+      Optional<String> known = isDenied ? Optional.empty() : ClusterHealth.awaited(config, nodes());
+      isDenied = known.isEmpty();
+      String missing =
+          isDenied ? ClusterHealth.awaitedByPages(file, clientTls(), ATTEMPT_MAX) : known.get();
       if (missing.isEmpty()) {
         return;
       } else if (!missing.equals(last)) {

@@ -138,7 +138,7 @@ public final class YamlFile {
     } catch (JsonMappingException e) {
       throw tree.toException(e, reason(e));
     } catch (JsonProcessingException exception) {
-      throw ConfigException.at(file, line(exception), exception.getOriginalMessage());
+      throw ConfigException.at(file, line(exception), withoutQuotedLines(exception));
     } catch (ConfigException failure) {
       throw failure;
     } catch (IOException cause) {
@@ -168,6 +168,15 @@ public final class YamlFile {
       throw new IllegalArgumentException("the key '" + key + "' is missing");
     }
     return value;
+  }
+
+  /** The parser quotes the file in indented lines, and it may be a misplaced secret. */
+  private static String withoutQuotedLines(JsonProcessingException failure) {
+    return String.valueOf(failure.getOriginalMessage())
+        .lines()
+        .filter(line -> !line.isBlank() && !line.startsWith("    "))
+        .map(line -> line.replaceFirst("^ in 'reader', (.*):$", "($1)"))
+        .collect(Collectors.joining(" "));
   }
 
   private static int line(JsonProcessingException failure) {

@@ -63,6 +63,8 @@ final class TypedJson {
   /** Returns the error message without the library's advice to programmers. */
   private static String describe(JsonProcessingException exception) {
     String message = String.valueOf(exception.getOriginalMessage()).lines().findFirst().orElse("");
+    // The token may be a value, or the content of a misplaced key file.
+    message = message.replaceFirst("^Unrecognized token '.*': was", "Unrecognized token: was");
     int advice = message.indexOf(": enable `");
     return advice < 0 ? message : message.substring(0, advice);
   }
