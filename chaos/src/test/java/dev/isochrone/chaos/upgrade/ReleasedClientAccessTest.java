@@ -9,11 +9,9 @@ import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.ResourceLock;
 
 /** The released client, which knows nothing of access control, at a cluster that has it. */
 @Tag("ci")
-@ResourceLock("worlds") // Like the other test that builds the release.
 class ReleasedClientAccessTest {
   @Test
   void releasedClient_certificateWithGrant_goesOn(@TempDir Path dir) throws Exception {

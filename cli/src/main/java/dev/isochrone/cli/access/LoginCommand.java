@@ -6,7 +6,6 @@ import dev.isochrone.cli.ExitCode;
 import dev.isochrone.cli.OutputOptions;
 import dev.isochrone.client.Access;
 import dev.isochrone.client.ClientConfig;
-import dev.isochrone.server.config.DurationText;
 import dev.isochrone.wire.access.IssuedToken;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
@@ -41,7 +40,7 @@ public final class LoginCommand implements Callable<Integer> {
     output.print(
         new CommandOutput()
             .add("user", "user", name)
-            .text("valid for", DurationText.of(token.validFor()))
+            .text("valid for", token.validFor().toHours() + " h")
             .json("valid_millis", token.validFor().toMillis())
             .add("token in", "token_file", file));
     return ExitCode.DONE.number();
