@@ -1,12 +1,5 @@
 package dev.isochrone.cli.access;
 
-import dev.isochrone.cli.CommandOutput;
-import dev.isochrone.cli.ConnectionOptions;
-import dev.isochrone.cli.ExitCode;
-import dev.isochrone.cli.OutputOptions;
-import dev.isochrone.cli.TableColumns;
-import dev.isochrone.client.IsochroneClient;
-import dev.isochrone.model.access.Grant;
 import dev.isochrone.wire.access.PolicyListing;
 import java.util.concurrent.Callable;
 import picocli.CommandLine;
@@ -62,23 +55,11 @@ public final class RoleCommand implements Runnable {
       footerHeading = "%nExample:%n",
       footer = "  isochrone role list")
   static final class ListRoles implements Callable<Integer> {
-    @Mixin private ConnectionOptions connection = new ConnectionOptions();
-    @Mixin private OutputOptions output = new OutputOptions();
+    @Mixin private HolderList list = new HolderList();
 
     @Override
     public Integer call() throws Exception {
-      try (IsochroneClient client = connection.connect()) {
-        PolicyListing policy = client.access().policy();
-        TableColumns<String> columns =
-            new TableColumns<String>()
-                .add("ROLE", "name", name -> name)
-                .add(
-                    "GRANTS",
-                    "grants",
-                    name -> policy.grantsOf(name).stream().map(Grant::rights).toList());
-        output.print(new CommandOutput().table("roles", columns, policy.roles()));
-        return ExitCode.DONE.number();
-      }
+      return list.print("ROLE", "roles", PolicyListing::roles);
     }
   }
 

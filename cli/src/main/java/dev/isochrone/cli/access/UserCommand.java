@@ -1,12 +1,5 @@
 package dev.isochrone.cli.access;
 
-import dev.isochrone.cli.CommandOutput;
-import dev.isochrone.cli.ConnectionOptions;
-import dev.isochrone.cli.ExitCode;
-import dev.isochrone.cli.OutputOptions;
-import dev.isochrone.cli.TableColumns;
-import dev.isochrone.client.IsochroneClient;
-import dev.isochrone.model.access.Grant;
 import dev.isochrone.wire.access.PolicyListing;
 import java.util.concurrent.Callable;
 import picocli.CommandLine;
@@ -68,23 +61,11 @@ public final class UserCommand implements Runnable {
       footerHeading = "%nExample:%n",
       footer = "  isochrone user list")
   static final class ListUsers implements Callable<Integer> {
-    @Mixin private ConnectionOptions connection = new ConnectionOptions();
-    @Mixin private OutputOptions output = new OutputOptions();
+    @Mixin private HolderList list = new HolderList();
 
     @Override
     public Integer call() throws Exception {
-      try (IsochroneClient client = connection.connect()) {
-        PolicyListing policy = client.access().policy();
-        TableColumns<String> columns =
-            new TableColumns<String>()
-                .add("USER", "name", name -> name)
-                .add(
-                    "GRANTS",
-                    "grants",
-                    name -> policy.grantsOf(name).stream().map(Grant::rights).toList());
-        output.print(new CommandOutput().table("users", columns, policy.users()));
-        return ExitCode.DONE.number();
-      }
+      return list.print("USER", "users", PolicyListing::users);
     }
   }
 
