@@ -27,8 +27,15 @@ public interface ReplicatedStateMachine<P extends Proposal> {
    *
    * @param entry read-only; must not be used after the call
    * @param proposal the proposal object on the member that proposed the entry; otherwise null
+   * @throws ApplyAbandonedException the server stops; thrown before the entry has any effect
    */
   void apply(LogPosition position, ByteBuffer entry, @Nullable P proposal);
+
+  /**
+   * Called instead of {@link #apply} for an entry in this member's log that a state already
+   * contains. In a shared log, it may be that of a state machine that has left.
+   */
+  default void onSkipped(ByteBuffer entry) {}
 
   /**
    * Called for each entry if several state machines share the log, after {@link #apply} if the

@@ -8,7 +8,10 @@ import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.placement.NodeEntry;
 import dev.isochrone.region.directory.NodeCopy;
 import dev.isochrone.region.directory.PublishedRegion;
+import dev.isochrone.region.directory.RegionDirectoryState;
+import dev.isochrone.server.encryption.RegionKeys;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Optional;
@@ -30,6 +33,15 @@ final class NodeCopies {
   private static final Duration COMPLETE_WITHIN = Duration.ofMinutes(5);
 
   private static final Duration RETRY_INTERVAL = Duration.ofSeconds(2);
+
+  /**
+   * Keys count first: a node that missed a change of keys may have followed a directory that went
+   * back in time, up to a higher version.
+   */
+  private static final Comparator<RegionDirectoryState> NEWER =
+      Comparator.comparingLong(
+              (RegionDirectoryState state) -> state.keys().map(RegionKeys::version).orElse(0L))
+          .thenComparingLong(RegionDirectoryState::version);
 
   private final Reader nodes;
   private final Ticker ticker;
@@ -77,7 +89,7 @@ final class NodeCopies {
               (a, b) ->
                   new NodeCopy(
                       a.global().version() < b.global().version() ? b.global() : a.global(),
-                      a.region().version() < b.region().version() ? b.region() : a.region()));
+                      NEWER.compare(a.region(), b.region()) < 0 ? b.region() : a.region()));
     } else if (now - lastNanos >= RETRY_INTERVAL.toNanos()) {
       lastNanos = now;
       LOG.info("a directory is lost; asking {} for copies", missing);

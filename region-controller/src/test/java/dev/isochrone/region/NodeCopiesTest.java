@@ -4,6 +4,7 @@ import static dev.isochrone.region.directory.Places.EU;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.isochrone.model.NodeId;
+import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
@@ -12,6 +13,9 @@ import dev.isochrone.region.directory.Places;
 import dev.isochrone.region.directory.PublishedRegion;
 import dev.isochrone.region.directory.RegionDirectoryCommand;
 import dev.isochrone.region.directory.RegionDirectoryState;
+import dev.isochrone.server.encryption.RegionKeys;
+import dev.isochrone.server.encryption.WrappingKeyUri;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -50,6 +54,20 @@ class NodeCopiesTest {
     assertThat(restored.nodes()).isEqualTo(newest.nodes());
     assertThat(restored.version()).isGreaterThan(newest.version() + 100);
     assertThat(newest.apply(command).state()).as("it is not empty").isSameAs(newest);
+  }
+
+  @Test
+  void next_higherVersionLacksTheKeys_isCopyWithKeys() {
+    RegionKeys keys =
+        RegionKeys.first(new WrappingKeyUri.File(Path.of("/key")), Bytes.wrap(new byte[1]));
+    RegionDirectoryState encrypted = old.apply(new RegionDirectoryCommand.SetKeys(keys)).state();
+    RegionDirectoryState reverted =
+        newest.apply(new RegionDirectoryCommand.Register(Places.node(EU, 8))).state();
+    published.nodes().keySet().forEach(node -> copies.put(node, encrypted));
+    copies.put(published.nodes().lastKey(), reverted);
+
+    assertThat(next()).as("asks first").isEmpty();
+    assertThat(next().orElseThrow().copy().keys()).contains(keys);
   }
 
   /** The missing node may have the newest copy, so it is waited for, but not for ever. */

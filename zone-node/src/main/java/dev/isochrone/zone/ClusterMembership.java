@@ -26,6 +26,7 @@ import dev.isochrone.wire.grpc.ChannelConfig;
 import dev.isochrone.wire.grpc.Channels;
 import dev.isochrone.wire.tls.Credentials;
 import dev.isochrone.zone.disk.DataDirectory;
+import dev.isochrone.zone.encryption.NodeKeys;
 import dev.isochrone.zone.grpc.LogReporter;
 import dev.isochrone.zone.grpc.NodeRegistrar;
 import java.io.IOException;
@@ -168,6 +169,7 @@ public final class ClusterMembership implements AutoCloseable {
               data.fetchedDirectoryFile(),
               new ControllerDirectorySource(controllers, data.cluster(), self.node().internal()),
               DIRECTORY_FETCH_INTERVAL,
+              () -> NodeKeys.oldestNeeded(data),
               onFetched);
       cache.newest().ifPresent(onFetched);
       ClusterMembership membership =

@@ -3,7 +3,6 @@ package dev.isochrone.zone;
 import dev.isochrone.hlc.Ticker;
 import dev.isochrone.model.ClusterId;
 import dev.isochrone.model.NodeId;
-import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.refusal.RefusedException;
@@ -19,6 +18,7 @@ import dev.isochrone.wire.grpc.ChannelConfig;
 import dev.isochrone.wire.grpc.Channels;
 import dev.isochrone.wire.tls.Credentials;
 import dev.isochrone.zone.disk.DataDirectory;
+import dev.isochrone.zone.encryption.NodeKeys;
 import dev.isochrone.zone.grpc.MemberRegistryService;
 import dev.isochrone.zone.grpc.NodeRegistrar;
 import java.io.IOException;
@@ -26,7 +26,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -35,6 +34,9 @@ import org.slf4j.LoggerFactory;
  * The first start of a node in a cluster without controllers. The node joins no Raft group until
  * the other members have confirmed that its disk is new ({@link DiskAcceptance}). Meanwhile it
  * notes the disks of the others, which may be new as well.
+ *
+ * <p>They must also have the same region key. So the check is repeated at the first start with a
+ * key, before anything is encrypted with it.
  *
  * <p>Thread-safe; only {@link #await} blocks.
  */
@@ -52,22 +54,26 @@ public final class FirstStart implements AutoCloseable {
   }
 
   /**
-   * Returns once this node may join its groups; at once if its disk was accepted before.
+   * Returns once this node may join its groups; at once if its disk was accepted before, and its
+   * key is not new.
    *
    * @param onStarted receives the running check, so that another thread can close it
-   * @throws RefusedException another member knows this node with another disk, or the check was
-   *     closed
+   * @throws RefusedException another member knows this node with another disk or has another key,
+   *     or the check was closed
    */
   public static void await(
       ZoneNodeConfig config, NodeContext context, Ticker ticker, Consumer<FirstStart> onStarted)
       throws IOException, InterruptedException, RefusedException {
-    if (context.data().isAccepted()) {
+    if (context.data().isAccepted()
+        && !NodeKeys.hasNewKey(context.data(), config.security().encryption())) {
       return;
     }
     try (FirstStart check = start(config, context, ticker)) {
       onStarted.accept(check);
       check.acceptance.await();
-      context.data().accept(context.directory().get().cluster().id());
+      if (!context.data().isAccepted()) {
+        context.data().accept(context.directory().get().cluster().id());
+      }
     } catch (RefusedException e) {
       if (e.refusal().code() != RefusalCode.WRONG_CLUSTER) {
         throw e;
@@ -83,7 +89,11 @@ public final class FirstStart implements AutoCloseable {
     RegionEntry region = context.region(config);
     ClusterId cluster = context.directory().get().cluster().id();
     DataDirectory data = context.data();
-    data.members().create();
+    String key = NodeKeys.fingerprint(config.security().encryption());
+    boolean isAccepted = data.isAccepted();
+    if (!isAccepted) {
+      data.members().create();
+    }
     try (CloseOnFailure cleanup = new CloseOnFailure()) {
       Optional<Credentials> tls = Credentials.openIfAny(config.tls());
       Channels channels = Channels.open(ChannelConfig.DEFAULT, ticker, tls);
@@ -92,7 +102,8 @@ public final class FirstStart implements AutoCloseable {
           RpcServer.listen(
               NodeServices.listenConfig(context.listenAt().internal())
                   .withTls(tls, ListenConfig.Callers.NODES),
-              List.of(new MemberRegistryService(cluster, region, config.node(), data.members())));
+              List.of(
+                  new MemberRegistryService(cluster, region, config.node(), data.members(), key)));
       cleanup.add(server);
       NodeRegistrar.Report report =
           new NodeRegistrar.Report(
@@ -102,15 +113,20 @@ public final class FirstStart implements AutoCloseable {
               channels,
               server,
               DiskAcceptance.start(
-                  new DiskAcceptance.Server(config.node(), waiting(config.node())),
+                  new DiskAcceptance.Server(config.node(), waiting(config.node(), isAccepted)),
                   groups(region, config.node()),
-                  member -> register(report, region, member, channels)));
+                  member -> registrar(region, member, channels).register(report, key, isAccepted)));
       cleanup.release();
       return check;
     }
   }
 
-  private static String waiting(NodeId node) {
+  private static String waiting(NodeId node, boolean isAccepted) {
+    if (isAccepted) {
+      return "node "
+          + node
+          + " has a new region key and joins no partition until most of the other nodes confirm that they have the same. Start them";
+    }
     return "node "
         + node
         + " has an empty disk and joins no partition until most of the other nodes confirm that it"
@@ -124,11 +140,10 @@ public final class FirstStart implements AutoCloseable {
         .toList();
   }
 
-  private static CompletableFuture<Outcome<NodeRegistrar.Registration>> register(
-      NodeRegistrar.Report report, RegionEntry region, NodeId member, Channels channels) {
+  private static NodeRegistrar registrar(RegionEntry region, NodeId member, Channels channels) {
     NodeEntry entry = Objects.requireNonNull(region.nodes().get(member), member.name());
     ControllerClient client = new ControllerClient(channels, List.of(Address.of(entry.internal())));
-    return new NodeRegistrar(client).register(report);
+    return new NodeRegistrar(client);
   }
 
   /** Stops asking, and frees the port for the node. */

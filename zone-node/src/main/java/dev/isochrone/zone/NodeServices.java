@@ -296,7 +296,11 @@ record NodeServices(
             .orElseGet(
                 () ->
                     new MemberRegistryService(
-                        cluster, params.region(), self, params.nodeContext().data().members())));
+                        cluster,
+                        params.region(),
+                        self,
+                        params.nodeContext().data().members(),
+                        resources.keys().fingerprint())));
     return RpcServer.listen(
         listenConfig(params.nodeContext().listenAt().internal())
             .withTls(resources.tls(), ListenConfig.Callers.NODES),

@@ -61,9 +61,10 @@ record ReplicaStores(ReplicaManager.Context context) {
 
   private byte[] encrypt(ByteBuffer entry, DataKey key) {
     try {
-      return LogEntryCodec.encrypt(LogEntryCodec.decrypt(entry, keys()), key);
+      return LogEntryCodec.reencrypt(entry, keys(), key);
     } catch (FormatException e) {
-      throw new UncheckedIOException(new IOException("could not decrypt a log entry", e));
+      throw new UncheckedIOException(
+          new IOException("could not decrypt a log entry: " + e.getMessage(), e));
     }
   }
 

@@ -17,6 +17,11 @@ import dev.isochrone.placement.NodeEntry;
 import dev.isochrone.placement.PartitionEntry;
 import dev.isochrone.placement.RegionEntry;
 import dev.isochrone.placement.SlotRange;
+import dev.isochrone.server.encryption.EncryptionConfig;
+import dev.isochrone.server.encryption.KeyServiceConfig;
+import dev.isochrone.server.encryption.RegionKeysFile;
+import dev.isochrone.server.encryption.WrappingKeyUri;
+import dev.isochrone.server.encryption.WrappingKeys;
 import dev.isochrone.testing.TestPorts;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -29,6 +34,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -64,6 +70,10 @@ class FirstStartTest {
 
   @Test
   void emptyDisk_joinsOnlyAtFirstStart() throws Exception {
+    WrappingKeyUri wrapping = WrappingKeys.createFile(dir.resolve("wrapping"));
+    RegionKeysFile.create(keysFile(A), TwoRegions.EU, wrapping, KeyServiceConfig.DEFAULT);
+    Files.copy(keysFile(A), keysFile(B));
+    Files.copy(keysFile(A), keysFile(C));
     CompletableFuture<NodeId> a = start(A, "a");
     CompletableFuture<NodeId> b = start(B, "b");
     await()
@@ -114,6 +124,26 @@ class FirstStartTest {
 
     assertThatThrownBy(() -> start(C, "c").get()).hasCauseInstanceOf(RefusedException.class);
     assertThat(dir.resolve("c/raft")).doesNotExist();
+  }
+
+  @Test
+  void firstStartWithKeys_nodesHaveDifferentOnes_isRefused() throws Exception {
+    WrappingKeyUri wrapping = WrappingKeys.createFile(dir.resolve("wrapping"));
+    for (NodeId id : List.of(A, B)) {
+      RegionKeysFile.create(keysFile(id), TwoRegions.EU, wrapping, KeyServiceConfig.DEFAULT);
+      NodeContext.fixed(config(id, id.name()), directory).data().accept(TwoRegions.CLUSTER);
+    }
+
+    assertThatThrownBy(
+            () ->
+                CompletableFuture.anyOf(start(A, A.name()), start(B, B.name()))
+                    .get(1, TimeUnit.MINUTES))
+        .cause()
+        .isInstanceOfSatisfying(
+            RefusedException.class,
+            refused -> assertThat(refused.refusal().message()).contains("don't have the same key"));
+    assertThat(dir.resolve(A.name()).resolve("keys-in-use")).doesNotExist();
+    assertThat(dir.resolve(B.name()).resolve("keys-in-use")).doesNotExist();
   }
 
   @Test
@@ -173,8 +203,16 @@ class FirstStartTest {
   }
 
   private ZoneNodeConfig config(NodeId id, String disk) {
-    return ZoneNodeConfig.of(id, TwoRegions.EU, dir.resolve(disk))
-        .with(new ZoneNodeConfig.EngineConfig(16L << 20, /* allowRamDisk= */ true));
+    ZoneNodeConfig config =
+        ZoneNodeConfig.of(id, TwoRegions.EU, dir.resolve(disk))
+            .with(new ZoneNodeConfig.EngineConfig(16L << 20, /* allowRamDisk= */ true));
+    Optional<Path> keys = Optional.of(keysFile(id)).filter(Files::exists);
+    return config.with(
+        config.security().with(new EncryptionConfig(KeyServiceConfig.DEFAULT, keys, false)));
+  }
+
+  private Path keysFile(NodeId id) {
+    return dir.resolve(id + ".keys");
   }
 
   private static ZoneNode.Clocks clocks() {

@@ -22,7 +22,6 @@ import dev.isochrone.model.document.Document;
 import dev.isochrone.model.document.Value;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.placement.Directory;
-import dev.isochrone.placement.RegionEntry;
 import dev.isochrone.server.encryption.EncryptionConfig;
 import dev.isochrone.server.encryption.KeyServiceConfig;
 import dev.isochrone.server.encryption.WrappingKeys;
@@ -68,6 +67,11 @@ class EncryptionAtRestTest {
   private static final Region US = new Region("us-east");
   private static final NodeId LAGGING = new NodeId("eu-west-c");
   private static final Duration PATIENCE = Duration.ofMinutes(3);
+
+  /** Sizes of values. Large ones are only for steps that need checkpoints or a full segment. */
+  private static final int SMALL = 2_000;
+
+  private static final int LARGE = 40_000;
 
   /** Flushes, makes checkpoints and purges all the time. The other region keeps its whole log. */
   private static final StoreConfig STORE =
@@ -129,9 +133,7 @@ class EncryptionAtRestTest {
     rewrapInVault();
     rewriteAndRetire();
 
-    cluster.close();
-    cluster.start(List.of(EU, US));
-    await().atMost(PATIENCE).until(cluster::hasLeaders);
+    restartAll();
     for (Map.Entry<String, Document> row : written.entrySet()) {
       assertThat(table().get(row.getKey()).document()).contains(row.getValue());
     }
@@ -144,7 +146,9 @@ class EncryptionAtRestTest {
     List<String> places = List.of("/raft/", "/store/", "/checkpoints/0");
     for (NodeId node : plan.region(EU).orElseThrow().nodes().keySet()) {
       writeUntil(
-          before, () -> places.stream().allMatch(before.findIn(data(node)).toString()::contains));
+          before,
+          LARGE,
+          () -> places.stream().allMatch(before.findIn(data(node)).toString()::contains));
     }
     assertThat(run("encryption", "status")).contains("plaintext").doesNotContain("key 1");
   }
@@ -166,12 +170,11 @@ class EncryptionAtRestTest {
     cluster.kill(LAGGING);
     assertThat(call("encryption", "rotate").err()).contains(LAGGING + ": it does not answer");
     underLoad(after, "encryption", "rotate", "--without", LAGGING.name());
-    List<Path> segments = segments(new NodeId("eu-west-a"), new NodeId("eu-west-b"));
-    writeUntil(
-        after,
-        () ->
-            Collections.disjoint(
-                segments, segments(new NodeId("eu-west-a"), new NodeId("eu-west-b"))));
+    NodeId[] others = {new NodeId("eu-west-a"), new NodeId("eu-west-b")};
+    List<Path> segments = segments(others);
+    writeUntil(after, LARGE, () -> !segments.containsAll(segments(others)));
+    // A purge takes a number of entries, whatever their size.
+    writeUntil(after, SMALL, () -> Collections.disjoint(segments, segments(others)));
 
     cluster.start(EU, LAGGING);
     await().atMost(PATIENCE).until(() -> hasFetchedStates(LAGGING));
@@ -206,19 +209,23 @@ class EncryptionAtRestTest {
     assertThat(client.encryption().status(EU).keys()).containsExactly(1, 2, 3);
     assertThat(before.findIn(data(new NodeId("us-east-a")).resolve("raft"))).isNotEmpty();
     rewritesAtStart = true;
-    for (RegionEntry region : plan.regions().values()) {
-      for (NodeId node : region.nodes().keySet()) {
-        cluster.stop(node);
-        cluster.start(region.region(), node);
-        write(after);
-      }
-    }
+    cluster.stop(LAGGING);
+    cluster.start(EU, LAGGING);
+    write(after, SMALL);
+    restartAll(); // The others together, because each stop takes seconds.
+    write(after, SMALL);
     rewritesAtStart = false;
     awaitAllAnswer();
 
     assertThat(run("encryption", "retire")).doesNotContain("plaintext");
     assertThat(client.encryption().status(EU).keys()).containsExactly(3);
     assertThat(before.findIn(servers)).isEmpty();
+  }
+
+  private void restartAll() throws Exception {
+    cluster.close();
+    cluster.start(List.of(EU, US));
+    await().atMost(PATIENCE).until(cluster::hasLeaders);
   }
 
   private void awaitAllAnswer() {
@@ -231,7 +238,7 @@ class EncryptionAtRestTest {
     FutureTask<Void> load =
         new FutureTask<>(
             () -> {
-              writeUntil(canary, isDone::get);
+              writeUntil(canary, SMALL, isDone::get);
               return null;
             });
     new Thread(load, "load").start();
@@ -243,20 +250,19 @@ class EncryptionAtRestTest {
     }
   }
 
-  private void writeUntil(Canary canary, Callable<Boolean> isDone) throws Exception {
+  private void writeUntil(Canary canary, int bytes, Callable<Boolean> isDone) throws Exception {
     TimeLimit deadline = TimeLimit.in(PATIENCE, Ticker.system());
     while (!isDone.call()) {
       assertThat(deadline.isExpired()).isFalse();
-      write(canary);
+      write(canary, bytes);
     }
   }
 
-  private void write(Canary canary) throws RefusedException {
+  private void write(Canary canary, int bytes) throws RefusedException {
     for (int i = 0; i < 20; i++) {
       // The rows from before the encryption are never overwritten afterwards.
       String key = (canary.equals(before) ? "old-" : "new-") + i;
-      String text =
-          canary.text() + UUID.randomUUID() + "x".repeat(canary.equals(before) ? 4_000 : 40_000);
+      String text = canary.text() + UUID.randomUUID() + "x".repeat(bytes);
       Document document = Document.of(Map.of("text", new Value.Text(text)));
       var unused = table().put(key, document);
       written.put(key, document);

@@ -1,5 +1,6 @@
 package dev.isochrone.consensus.ratis;
 
+import dev.isochrone.consensus.ApplyAbandonedException;
 import dev.isochrone.consensus.GroupContext;
 import dev.isochrone.consensus.GroupId;
 import dev.isochrone.consensus.LogPosition;
@@ -110,6 +111,13 @@ final class SerializedStateMachine<P extends Proposal> {
       }
       try {
         applyNext(position, entry, proposal);
+      } catch (ApplyAbandonedException e) {
+        LOG.info("{}: stopping before entry {}: {}", group, position, e.getMessage());
+        isFailureReported.set(true);
+        failure = e;
+        beginClose();
+        waiters.close();
+        return;
       } catch (RuntimeException | Error e) {
         recordFailure(e);
         if (!closeRequested) {
@@ -123,7 +131,10 @@ final class SerializedStateMachine<P extends Proposal> {
 
   private void applyNext(LogPosition position, ByteBuffer entry, @Nullable P proposal) {
     if (!position.isAfter(logPosition)) {
-      return; // an install already included it
+      if (failure == null) {
+        state.onSkipped(entry); // An install already included it.
+      }
+      return;
     }
     if (failure != null || position.index() != logPosition.index() + 1) {
       throw new IllegalStateException(

@@ -66,6 +66,8 @@ final class SharedMember<P extends Proposal> implements Group<P> {
     if (position.isAfter(applied)) {
       state.apply(position, bytes, proposal);
       applied = position;
+    } else {
+      state.onSkipped(bytes);
     }
   }
 

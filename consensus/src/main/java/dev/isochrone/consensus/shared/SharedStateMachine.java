@@ -85,7 +85,8 @@ final class SharedStateMachine implements ReplicatedStateMachine<SharedEntry> {
       int index) {
     SharedMember<?> member = members.get(section.number());
     if (member == null && former.contains(section.number())) {
-      return; // Its state has this entry, and more.
+      skip(section); // Its state has this entry, and more.
+      return;
     } else if (member == null) {
       throw new IllegalStateException(
           "entry " + position + " is for the unknown state machine " + section.number());
@@ -95,6 +96,18 @@ final class SharedStateMachine implements ReplicatedStateMachine<SharedEntry> {
     } else {
       proposal.apply(index, position, section.bytes());
     }
+  }
+
+  @Override
+  public void onSkipped(ByteBuffer entry) {
+    SharedEntryCodec.decode(entry).stream()
+        .filter(SharedEntryCodec.Section::isEntry)
+        .forEach(this::skip);
+  }
+
+  /** Tells any one of the state machines, because the section's own may have left. */
+  private void skip(SharedEntryCodec.Section section) {
+    all().stream().findFirst().ifPresent(member -> member.state().onSkipped(section.bytes()));
   }
 
   @Override

@@ -181,4 +181,29 @@ class SharedLogTest {
 
     assertThat(proposed).hasSize(2);
   }
+
+  @Test
+  void apply_sectionThatAStateHasOrOfAFormerMember_isReportedAsSkipped() throws IOException {
+    List<ByteBuffer> skipped = new ArrayList<>();
+    RecordingStateMachine state =
+        new RecordingStateMachine() {
+          @Override
+          public void onSkipped(ByteBuffer entry) {
+            skipped.add(entry);
+          }
+        };
+    groups.add(log.add(0, state, from -> state.export()));
+    log.addFormer(1);
+    start(0);
+    propose(groups.get(0), "a");
+    apply(0);
+    ByteBuffer entry = ByteBuffer.wrap(proposed.get(0).entry().clone());
+
+    Objects.requireNonNull(shared).apply(new LogPosition(1, 0), entry, null);
+    entry.putShort(SharedEntryCodec.HEADER_BYTES, (short) 1);
+    shared.apply(new LogPosition(1, 1), entry, null);
+    shared.onSkipped(entry);
+
+    assertThat(skipped).map(TestProposal::text).containsExactly("a", "a", "a");
+  }
 }

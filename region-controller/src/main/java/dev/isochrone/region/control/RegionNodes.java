@@ -321,8 +321,9 @@ public final class RegionNodes {
   }
 
   /**
-   * Moves logs or removes nodes, and returns the new region directory. Refused while servers may go
-   * back to the first release, which could never read such a command.
+   * Applies a command, such as a move of a log or a change of keys, and returns the new region
+   * directory. Refused while servers may go back to the first release, which could never read such
+   * a command.
    */
   public CompletableFuture<Outcome<RegionDirectoryState>> change(
       ClusterId cluster, RegionDirectoryCommand command) {

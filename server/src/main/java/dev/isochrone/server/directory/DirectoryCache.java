@@ -1,7 +1,10 @@
 package dev.isochrone.server.directory;
 
+import dev.isochrone.model.Region;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
+import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.server.encryption.Keyring;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -14,6 +17,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.IntSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -21,7 +25,8 @@ import org.slf4j.LoggerFactory;
  * Holds the newest cluster directory that this node received. It starts with the saved directory
  * and regularly asks the controllers for a newer one. Each new directory is saved before the node
  * uses it, so that after a restart the node knows at least the version it has acted on. The cache
- * never returns to an older directory and never accepts one of another cluster or region.
+ * never returns to an older directory and never accepts one of another cluster or region, or one
+ * that has lost keys.
  *
  * <p>{@link #newest} and {@link #refusal} are thread-safe; everything else runs on the cache's own
  * thread.
@@ -31,12 +36,16 @@ public final class DirectoryCache implements AutoCloseable {
 
   private final FetchedDirectoryFile file;
   private final DirectorySource source;
+  private final IntSupplier oldestKeyNeeded;
   private final Consumer<FetchedDirectory> listener;
   private final List<Runnable> onChange = new CopyOnWriteArrayList<>();
   private final ScheduledExecutorService thread;
   private final Duration interval;
   private volatile Optional<FetchedDirectory> newest;
   private volatile Optional<Refusal> refusal = Optional.empty();
+
+  /** Present from a directory that has lost keys until the next one that is saved. */
+  private volatile Optional<Refusal> lostKeys = Optional.empty();
 
   /** The last logged error, so that a repeated one is logged once. */
   private String lastLoggedError = "";
@@ -48,11 +57,13 @@ public final class DirectoryCache implements AutoCloseable {
       FetchedDirectoryFile file,
       DirectorySource source,
       Duration interval,
+      IntSupplier oldestKeyNeeded,
       Consumer<FetchedDirectory> listener)
       throws IOException {
     this.file = file;
     this.source = source;
     this.interval = interval;
+    this.oldestKeyNeeded = oldestKeyNeeded;
     this.listener = listener;
     this.newest = file.load();
     this.thread =
@@ -70,17 +81,30 @@ public final class DirectoryCache implements AutoCloseable {
    * @param file saved directory; its parent directory must exist
    * @param interval the pause after a refusal, and after two requests that the controllers answered
    *     at once without a newer directory. Otherwise the next request follows at once
+   * @param oldestKeyNeeded the oldest key of the region that the node's disk may need
    * @param listener notified of each newer directory on the cache's thread, but not of the saved
    *     one
    * @throws IOException if the file can't be read
    */
   public static DirectoryCache open(
-      Path file, DirectorySource source, Duration interval, Consumer<FetchedDirectory> listener)
+      Path file,
+      DirectorySource source,
+      Duration interval,
+      IntSupplier oldestKeyNeeded,
+      Consumer<FetchedDirectory> listener)
       throws IOException {
     DirectoryCache cache =
-        new DirectoryCache(new FetchedDirectoryFile(file), source, interval, listener);
+        new DirectoryCache(
+            new FetchedDirectoryFile(file), source, interval, oldestKeyNeeded, listener);
     cache.thread.execute(cache::fetch);
     return cache;
+  }
+
+  /** The same for a node that may need all keys. */
+  public static DirectoryCache open(
+      Path file, DirectorySource source, Duration interval, Consumer<FetchedDirectory> listener)
+      throws IOException {
+    return open(file, source, interval, () -> Keyring.PLAIN, listener);
   }
 
   /**
@@ -102,9 +126,9 @@ public final class DirectoryCache implements AutoCloseable {
     onChange.add(task);
   }
 
-  /** Why the last request was refused; empty if it was answered. */
+  /** Why the last request, or the last newer directory, was refused; otherwise empty. */
   public Optional<Refusal> refusal() {
-    return refusal;
+    return refusal.or(() -> lostKeys);
   }
 
   private void fetch() {
@@ -158,6 +182,11 @@ public final class DirectoryCache implements AutoCloseable {
     if (current.isPresent() && !copy.supersedes(current.get())) {
       return;
     }
+    if (current.isPresent() && !copy.keepsKeysOf(current.get(), oldestKeyNeeded)) {
+      newest = Optional.of(current.get().with(copy.access()));
+      reportLostKeys(copy.region());
+      return;
+    }
     try {
       file.save(copy);
     } catch (IOException e) {
@@ -167,9 +196,20 @@ public final class DirectoryCache implements AutoCloseable {
               kept -> kept.with(copy.access())); // A full disk must not keep a revoked right.
       return;
     }
+    lostKeys = Optional.empty();
     newest = Optional.of(copy);
     listener.accept(copy);
     onChange.forEach(Runnable::run);
+  }
+
+  private void reportLostKeys(Region region) {
+    String message =
+        "the controllers of region %s lack encryption keys that its nodes have: a controller has probably started with an older copy of its disk. These nodes keep their directory, and take only changes of access. Follow 'An older directory' in docs/operating/regions.md"
+            .formatted(region);
+    if (lostKeys.isEmpty()) {
+      LOG.error("{}", message);
+    }
+    lostKeys = Optional.of(Refusal.later(RefusalCode.DIRECTORY_REVERTED, message, interval));
   }
 
   private void logFailure(Refusal refusal) {

@@ -7,6 +7,7 @@ import dev.isochrone.model.subject.Subjects;
 import dev.isochrone.placement.Directory;
 import dev.isochrone.server.encryption.RegionKeys;
 import java.util.Optional;
+import java.util.function.IntSupplier;
 
 /**
  * A cluster directory as a controller returned it, with its two versions.
@@ -72,6 +73,12 @@ public record FetchedDirectory(
             || regionVersion > other.regionVersion
             || !(states.region().isEmpty() || states.equals(other.states));
     return isSameRegion(other) && newer && !older;
+  }
+
+  /** Whether a node still has its keys after it replaces the other directory by this one. */
+  boolean keepsKeysOf(FetchedDirectory other, IntSupplier oldestNeeded) {
+    return other.keys.isEmpty()
+        || keys.filter(own -> own.canReplace(other.keys.get(), oldestNeeded)).isPresent();
   }
 
   /** Whether both belong to the same cluster and region. */

@@ -43,6 +43,8 @@ public final class DataKey {
   private static final int STREAM_SEGMENT_BYTES = 64 << 10;
   private static final byte FOR_RECORDS = 1;
   private static final byte FOR_STREAMS = 2;
+  private static final byte FOR_FINGERPRINT = 3;
+  private static final int FINGERPRINT_BYTES = 8;
 
   private final int id;
   private final KeysetHandle keyset;
@@ -72,7 +74,10 @@ public final class DataKey {
   /** Unwraps the result of {@link #wrap}. Blocks. */
   public static DataKey unwrap(int id, Bytes wrapped, WrappingKey wrappingKey, Region region)
       throws WrappingKeyException {
-    byte[] keyset = wrappingKey.unwrap(wrapped.shared(), name(region, id));
+    int start = fingerprintOf(wrapped).length();
+    byte[] keyset =
+        wrappingKey.unwrap(
+            Arrays.copyOfRange(wrapped.shared(), start, wrapped.length()), name(region, id));
     try {
       return new DataKey(
           id,
@@ -86,14 +91,23 @@ public final class DataKey {
   /** Wraps the key, for this region and number only. Blocks. */
   public Bytes wrap(WrappingKey wrappingKey, Region region) throws WrappingKeyException {
     try {
-      return Bytes.wrap(
+      byte[] wrapped =
           wrappingKey.wrap(
               TinkProtoKeysetFormat.serializeKeyset(
                   keyset, InsecureSecretKeyAccess.get(), PrfConfig2026.get()),
-              name(region, id)));
+              name(region, id));
+      ByteBuffer out = ByteBuffer.allocate(FINGERPRINT_BYTES + wrapped.length);
+      return Bytes.wrap(
+          out.put(derive(FOR_FINGERPRINT, 0), 0, FINGERPRINT_BYTES).put(wrapped).array());
     } catch (GeneralSecurityException e) {
       throw new IllegalStateException("could not serialize key " + id, e);
     }
+  }
+
+  /** Identifies the result of {@link #wrap} under any wrapping key. It is no secret. */
+  static Bytes fingerprintOf(Bytes wrapped) {
+    return Bytes.wrap(
+        Arrays.copyOf(wrapped.shared(), Math.min(FINGERPRINT_BYTES, wrapped.length())));
   }
 
   private static byte[] name(Region region, int id) {

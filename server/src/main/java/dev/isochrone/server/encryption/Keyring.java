@@ -24,7 +24,9 @@ public final class Keyring {
   private final AtomicInteger waiting = new AtomicInteger();
   private volatile Optional<DataKey> primary = Optional.empty();
 
-  @GuardedBy("this") private boolean isFinal;
+  @GuardedBy("this") private boolean isComplete;
+
+  @GuardedBy("this") private boolean isClosed;
 
   /**
    * Creates a keyring without keys.
@@ -42,7 +44,7 @@ public final class Keyring {
       keyring.add(key);
       keyring.setPrimary(key);
     }
-    keyring.endWaiting();
+    keyring.markComplete();
     return keyring;
   }
 
@@ -68,10 +70,10 @@ public final class Keyring {
   private synchronized Optional<DataKey> awaitMissing(int id) {
     waiting.incrementAndGet();
     try {
-      if (!isFinal) {
+      if (mayGetKeys()) {
         LOG.warn("a replica waits for key {} of its region; see 'isochrone encryption status'", id);
       }
-      while (!isFinal && !keys.containsKey(id)) {
+      while (mayGetKeys() && !keys.containsKey(id)) {
         wait();
       }
     } catch (InterruptedException e) {
@@ -106,8 +108,22 @@ public final class Keyring {
   }
 
   /** Says that no more keys will come. */
-  public synchronized void endWaiting() {
-    isFinal = true;
+  public synchronized void markComplete() {
+    isComplete = true;
     notifyAll();
+  }
+
+  /** Releases the threads that wait for a key, because the node stops. The keys stay usable. */
+  public synchronized void close() {
+    isClosed = true;
+    notifyAll();
+  }
+
+  public synchronized boolean isClosed() {
+    return isClosed;
+  }
+
+  private synchronized boolean mayGetKeys() {
+    return !isComplete && !isClosed;
   }
 }

@@ -5,10 +5,13 @@ import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.bytes.ChecksummedFormat;
 import dev.isochrone.model.bytes.FormatException;
 import java.util.Collections;
+import java.util.HexFormat;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.IntSupplier;
 
 /**
  * The keys of a region as its directory stores them: wrapped. docs/formats.md, section 23.1.
@@ -76,6 +79,29 @@ public record RegionKeys(
                     && last() >= keys.last()
                     && wrapped.firstKey() <= Math.max(1, keys.primary))
         .orElse(version == 1);
+  }
+
+  /**
+   * Whether these keys can be the former ones, or a later version of them that a disk can use.
+   *
+   * @param oldestNeeded the oldest key that the disk may need; only asked if keys were retired
+   */
+  public boolean canReplace(RegionKeys former, IntSupplier oldestNeeded) {
+    int first = wrapped.firstKey();
+    return equals(former)
+        || (version > former.version
+            && primary >= former.primary
+            && last() >= former.last()
+            && (first <= former.wrapped.firstKey() || first <= oldestNeeded.getAsInt())
+            && wrapped.keySet().stream()
+                .filter(key -> key <= former.last() && key >= former.wrapped.firstKey())
+                .allMatch(key -> fingerprint(key).equals(former.fingerprint(key))));
+  }
+
+  /** Tells a key from others with its number, without unwrapping it. */
+  public String fingerprint(int key) {
+    Bytes bytes = DataKey.fingerprintOf(Objects.requireNonNull(wrapped.get(key)));
+    return HexFormat.of().formatHex(bytes.shared());
   }
 
   public Bytes encode() {

@@ -10,6 +10,12 @@ import dev.isochrone.model.access.AccessPolicy;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.server.encryption.DataKey;
+import dev.isochrone.server.encryption.KeyServiceConfig;
+import dev.isochrone.server.encryption.RegionKeys;
+import dev.isochrone.server.encryption.WrappingKey;
+import dev.isochrone.server.encryption.WrappingKeyUri;
+import dev.isochrone.server.encryption.WrappingKeys;
 import dev.isochrone.testing.ForSeeds;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -210,5 +216,63 @@ class DirectoryCacheTest {
     assertThat(copy(1, 1).supersedes(copy(1, 1))).isFalse();
     assertThat(copy(2, 1).supersedes(copy(1, 2))).isFalse();
     assertThat(copy(1, 2).supersedes(copy(2, 1))).isFalse();
+  }
+
+  @Test
+  void directoryThatLostKeys_changesOnlyTheAccessPolicy() throws Exception {
+    WrappingKeyUri uri = WrappingKeys.createFile(dir.resolve("wrapping"));
+    WrappingKey wrapping = WrappingKeys.open(uri, KeyServiceConfig.DEFAULT);
+    DataKey second = DataKey.generate(2);
+    RegionKeys one =
+        RegionKeys.first(uri, DataKey.generate(1).wrap(wrapping, Copies.EU)).activating(1);
+    RegionKeys two = one.adding(second.wrap(wrapping, Copies.EU)).activating(2);
+    RegionKeys otherTwo =
+        one.adding(DataKey.generate(2).wrap(wrapping, Copies.EU)).activating(2).activating(2);
+    RegionKeys rewrapped = one.adding(second.wrap(wrapping, Copies.EU)).activating(2).activating(2);
+
+    assertThat(isReplaced(two, Optional.empty(), 1)).isFalse();
+    assertThat(isReplaced(two, Optional.of(one), 1)).isFalse();
+    assertThat(isReplaced(two, Optional.of(otherTwo), 1)).isFalse();
+    assertThat(isReplaced(two, Optional.of(two.retiringBefore(2)), 1)).isFalse();
+    assertThat(isReplaced(two, Optional.of(two.retiringBefore(2)), 2)).isTrue();
+    assertThat(isReplaced(two, Optional.of(rewrapped), 1)).isTrue();
+    assertThat(isReplaced(two, Optional.of(two), 1)).isTrue();
+  }
+
+  private boolean isReplaced(RegionKeys saved, Optional<RegionKeys> next, int oldestNeeded)
+      throws IOException {
+    Path file = dir.resolve("directory");
+    new FetchedDirectoryFile(file).save(withKeys(copy(1, 1), Optional.of(saved)));
+    AccessPolicy enabled =
+        new AccessPolicy(1, true, new TreeMap<>(), new TreeSet<>(), new TreeSet<>());
+    Controllers controllers = new Controllers().thenGive(withKeys(copy(2, 2), next).with(enabled));
+    try (DirectoryCache cache =
+        DirectoryCache.open(
+            file, controllers, Duration.ofMillis(1), () -> oldestNeeded, any -> {})) {
+      await()
+          .pollInterval(Duration.ofMillis(5))
+          .atMost(DEADLINE)
+          .until(() -> controllers.asked.size() > 2);
+      boolean isReplaced = DirectoryCache.readSaved(file).orElseThrow().regionVersion() == 2;
+
+      assertThat(cache.newest().orElseThrow().access()).isEqualTo(enabled);
+      assertThat(cache.newest().orElseThrow().keys())
+          .isEqualTo(isReplaced ? next : Optional.of(saved));
+      assertThat(cache.refusal().map(Refusal::code))
+          .isEqualTo(isReplaced ? Optional.empty() : Optional.of(RefusalCode.DIRECTORY_REVERTED));
+      return isReplaced;
+    }
+  }
+
+  private static FetchedDirectory withKeys(FetchedDirectory copy, Optional<RegionKeys> keys) {
+    return new FetchedDirectory(
+        copy.directory(),
+        copy.region(),
+        copy.globalVersion(),
+        copy.regionVersion(),
+        copy.states(),
+        copy.access(),
+        copy.subjects(),
+        keys);
   }
 }

@@ -21,7 +21,9 @@ import java.util.Map;
 final class DiskKeys {
   private static final ChecksummedFormat FORMAT = new ChecksummedFormat("keys of a disk", 1);
   private static final byte[] NOTHING = {};
-  private static final int UNUSED = Integer.MAX_VALUE;
+
+  /** In place of the oldest key while the disk has no data. */
+  private static final int NOTHING_STORED = Integer.MAX_VALUE;
 
   private final Path file;
   private volatile int oldest;
@@ -43,7 +45,7 @@ final class DiskKeys {
   static DiskKeys open(Path root, boolean hasData) throws IOException {
     Path file = root.resolve("keys-in-use");
     if (!Files.exists(file)) {
-      return new DiskKeys(file, hasData ? Keyring.PLAIN : UNUSED, Bytes.EMPTY);
+      return new DiskKeys(file, hasData ? Keyring.PLAIN : NOTHING_STORED, Bytes.EMPTY);
     }
     try {
       ByteReader in = FORMAT.decode(Bytes.wrap(Files.readAllBytes(file)));
@@ -58,7 +60,16 @@ final class DiskKeys {
 
   /** The disk may have bytes under this key and all later ones. */
   int oldest() {
-    return oldest == UNUSED ? Keyring.PLAIN : oldest;
+    return isEmpty() ? Keyring.PLAIN : oldest;
+  }
+
+  boolean isEmpty() {
+    return oldest == NOTHING_STORED;
+  }
+
+  /** Whether the node ever had a primary key. */
+  synchronized boolean hasKey() {
+    return !sample.isEmpty();
   }
 
   /** Fails unless these are the keys with which the disk was encrypted. */
@@ -97,26 +108,26 @@ final class DiskKeys {
   /** Must precede the first write with a new primary key. */
   synchronized void onPrimary(DataKey key) throws IOException {
     sample = Bytes.wrap(key.encrypt(NOTHING, NOTHING, 0));
-    set(Math.min(oldest, key.id()));
+    noteOldest(Math.min(oldest, key.id()));
   }
 
   /** See {@link Keyring#noteUse}. */
   void onUse(int key) {
     if (key < oldest) {
-      lower(key);
+      noteOlder(key);
     }
   }
 
-  private synchronized void lower(int key) {
+  private synchronized void noteOlder(int key) {
     try {
-      set(Math.min(oldest, key));
+      noteOldest(Math.min(oldest, key));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
   }
 
   /** Notes that the disk has nothing older than this key. */
-  synchronized void set(int key) throws IOException {
+  synchronized void noteOldest(int key) throws IOException {
     Bytes known = sample;
     if (!known.isEmpty()) {
       DurableFile.replace(file, FORMAT.encode(out -> out.u32(key).bytes(known)).shared());

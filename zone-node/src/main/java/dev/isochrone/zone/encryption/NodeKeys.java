@@ -125,7 +125,7 @@ public final class NodeKeys implements AutoCloseable {
     Optional<RegionKeys> stored = readFile(config);
     NodeKeys keys = new NodeKeys(data, config.services(), () -> stored);
     keys.loadAtStart();
-    keys.keyring.endWaiting();
+    keys.keyring.markComplete();
     if (stored.isPresent()) { // The first release would take the stores for damaged ones.
       data.raiseFormatLevel(FormatLevel.FIRST + 1);
     }
@@ -146,6 +146,35 @@ public final class NodeKeys implements AutoCloseable {
     } catch (IOException e) {
       throw new IOException("reading " + data.root() + " needs its keys: " + e.getMessage(), e);
     }
+  }
+
+  /** The oldest key that a disk may need; above all numbers if it needs none. Reads a file. */
+  public static int oldestNeeded(DataDirectory data) {
+    try {
+      DiskKeys disk = DiskKeys.open(data.root(), data.hasLogs());
+      return disk.isEmpty() ? Integer.MAX_VALUE : disk.oldest();
+    } catch (IOException e) {
+      return Keyring.PLAIN; // The next start reports it.
+    }
+  }
+
+  /** Identifies the key of a node without controllers; empty if it has none. */
+  public static String fingerprint(EncryptionConfig config) throws IOException {
+    return fingerprint(readFile(config));
+  }
+
+  /** The same for this running node. */
+  public String fingerprint() {
+    return fingerprint(newest());
+  }
+
+  private static String fingerprint(Optional<RegionKeys> stored) {
+    return stored.map(keys -> keys.fingerprint(keys.last())).orElse("");
+  }
+
+  /** Whether a node without controllers has a key with which it has not started yet. */
+  public static boolean hasNewKey(DataDirectory data, EncryptionConfig config) throws IOException {
+    return config.keysFile().isPresent() && !DiskKeys.open(data.root(), data.hasLogs()).hasKey();
   }
 
   private static Optional<RegionKeys> readFile(EncryptionConfig config) throws IOException {
@@ -172,10 +201,8 @@ public final class NodeKeys implements AutoCloseable {
   private void load() throws IOException {
     Optional<RegionKeys> keys = source.get();
     SortedMap<Integer, DataKey> unwrapped = unwrap(keys);
+    disk.check(unwrapped);
     unwrapped.values().forEach(keyring::add);
-    if (loaded.isEmpty()) {
-      disk.check(unwrapped);
-    }
     DataKey primary = unwrapped.get(keys.map(RegionKeys::primary).orElse(Keyring.PLAIN));
     if (primary != null && primary.id() > keyring.primaryId()) {
       disk.onPrimary(primary);
@@ -312,7 +339,7 @@ public final class NodeKeys implements AutoCloseable {
             "the rewrite failed, so this disk keeps its old bytes; the next start tries again", e);
         return;
       }
-      disk.set(primary);
+      disk.noteOldest(primary);
       LOG.info("this node's disk has nothing older than key {}", primary);
     }
   }
@@ -321,6 +348,6 @@ public final class NodeKeys implements AutoCloseable {
   @Override
   public void close() {
     thread.shutdownNow();
-    keyring.endWaiting();
+    keyring.close();
   }
 }

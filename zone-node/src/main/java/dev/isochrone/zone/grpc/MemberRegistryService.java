@@ -17,20 +17,27 @@ import java.util.concurrent.CompletableFuture;
 /**
  * {@code isochrone.internal.v1.Directories.RegisterNode} in a cluster without controllers: this
  * node keeps the data directory of each other node of its region, so that an empty one under a
- * known name is refused. All other methods are unimplemented.
+ * known name is refused, and so is a node with another region key. All other methods are
+ * unimplemented.
  */
 public final class MemberRegistryService extends DirectoriesGrpc.DirectoriesImplBase {
   private final ClusterId cluster;
   private final RegionEntry region;
   private final NodeId self;
   private final MemberDisks disks;
+  private final String keyFingerprint;
 
   public MemberRegistryService(
-      ClusterId cluster, RegionEntry region, NodeId self, MemberDisks disks) {
+      ClusterId cluster,
+      RegionEntry region,
+      NodeId self,
+      MemberDisks disks,
+      String keyFingerprint) {
     this.cluster = cluster;
     this.region = region;
     this.self = self;
     this.disks = disks;
+    this.keyFingerprint = keyFingerprint;
   }
 
   @Override
@@ -61,6 +68,15 @@ public final class MemberRegistryService extends DirectoriesGrpc.DirectoriesImpl
                       request.getNode().getId(),
                       request.getRegion(),
                       request.getClusterId())));
+    } else if (!request.getKeyFingerprint().equals(keyFingerprint)) {
+      return CompletableFuture.completedFuture(
+          Outcome.refused(
+              Refusal.of(
+                  RefusalCode.INVALID_REQUEST,
+                  "the nodes %s and %s don't have the same key. Give all nodes of the region copies of one file in 'security.encryption.region-keys': that of the nodes that have started with one, if any"
+                      .formatted(self, node.get()))));
+    } else if (request.getAcceptedDisk()) {
+      return CompletableFuture.completedFuture(Outcome.done(cluster));
     }
     return disks
         .registerAsync(node.get(), request.getInstanceId())

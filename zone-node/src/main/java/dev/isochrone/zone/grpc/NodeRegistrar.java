@@ -62,21 +62,40 @@ public record NodeRegistrar(ControllerClient controllers) {
 
   /** Registers the node. */
   public CompletableFuture<Outcome<Registration>> register(Report report) {
-    NodeEntry node = report.node();
-    RegisterNodeRequest.Builder request =
+    return register(report, RegisterNodeRequest.newBuilder());
+  }
+
+  /**
+   * Registers the node with another node, in a cluster without controllers.
+   *
+   * @param keyFingerprint identifies its region key; empty if it has none
+   * @param isAccepted whether its data directory was accepted before; then only keys are compared
+   */
+  public CompletableFuture<Outcome<Registration>> register(
+      Report report, String keyFingerprint, boolean isAccepted) {
+    return register(
+        report,
         RegisterNodeRequest.newBuilder()
-            .setRegion(report.region().name())
-            .setInstanceId(report.instanceId())
-            .setNewDisk(report.isNewDisk())
-            .setNewestFormatLevel(FormatLevel.NEWEST)
-            .setRaft(EndpointWire.toProto(node.raft().orElseThrow()))
-            .setNode(
-                dev.isochrone.api.v1.NodeEntry.newBuilder()
-                    .setId(node.id().name())
-                    .setZone(node.zone().name())
-                    .setWeight(node.weight())
-                    .setClient(EndpointWire.toProto(node.client()))
-                    .setInternal(EndpointWire.toProto(node.internal())));
+            .setKeyFingerprint(keyFingerprint)
+            .setAcceptedDisk(isAccepted));
+  }
+
+  private CompletableFuture<Outcome<Registration>> register(
+      Report report, RegisterNodeRequest.Builder request) {
+    NodeEntry node = report.node();
+    request
+        .setRegion(report.region().name())
+        .setInstanceId(report.instanceId())
+        .setNewDisk(report.isNewDisk())
+        .setNewestFormatLevel(FormatLevel.NEWEST)
+        .setRaft(EndpointWire.toProto(node.raft().orElseThrow()))
+        .setNode(
+            dev.isochrone.api.v1.NodeEntry.newBuilder()
+                .setId(node.id().name())
+                .setZone(node.zone().name())
+                .setWeight(node.weight())
+                .setClient(EndpointWire.toProto(node.client()))
+                .setInternal(EndpointWire.toProto(node.internal())));
     report.cluster().ifPresent(id -> request.setClusterId(id.hex()));
     report.logs().ifPresent(logs -> request.setLogs(LogReporter.toProto(logs)));
     return controllers

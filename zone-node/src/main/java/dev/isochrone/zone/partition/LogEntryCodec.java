@@ -73,6 +73,32 @@ public final class LogEntryCodec {
         : entry.getInt(entry.position() + KEY_OFFSET);
   }
 
+  /** Notes that the disk has this entry, which is not applied. Never waits for its key. */
+  public static void noteKey(ByteBuffer entry, Keyring keys) {
+    int id = keyOf(entry);
+    try {
+      if (id != Keyring.PLAIN || decode(entry.duplicate()).mayHaveRows()) {
+        keys.noteUse(id);
+      }
+    } catch (FormatException e) {
+      keys.noteUse(id); // It may have rows.
+    }
+  }
+
+  /** Returns an entry under another key. Never waits for its present one. */
+  public static byte[] reencrypt(ByteBuffer entry, Keyring keys, DataKey key)
+      throws FormatException {
+    int id = keyOf(entry);
+    if (id != Keyring.PLAIN && keys.find(id).isEmpty()) {
+      throw missingKey(id);
+    }
+    return encrypt(decrypt(entry, keys), key);
+  }
+
+  private static FormatException missingKey(int id) {
+    return new FormatException(Problem.NEWER_FORMAT, "log entry under the missing key " + id);
+  }
+
   /** Returns the plain form of an entry. Waits for its key if the keyring may still get it. */
   public static byte[] decrypt(ByteBuffer entry, Keyring keys) throws FormatException {
     int id = keyOf(entry);
@@ -83,7 +109,7 @@ public final class LogEntryCodec {
     }
     Optional<DataKey> key = keys.await(id);
     if (key.isEmpty()) {
-      throw new FormatException(Problem.NEWER_FORMAT, "log entry under the missing key " + id);
+      throw missingKey(id);
     }
     byte[] commands = key.get().decrypt(bytes, ASSOCIATED_DATA, KEY_OFFSET);
     ByteBuffer plain = ByteBuffer.allocate(FIXED_BYTES + commands.length);

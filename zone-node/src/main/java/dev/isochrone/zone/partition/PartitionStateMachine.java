@@ -1,6 +1,7 @@
 package dev.isochrone.zone.partition;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import dev.isochrone.consensus.ApplyAbandonedException;
 import dev.isochrone.consensus.LogPosition;
 import dev.isochrone.consensus.ReplicatedStateMachine;
 import dev.isochrone.consensus.StateSource;
@@ -119,6 +120,11 @@ final class PartitionStateMachine implements ReplicatedStateMachine<ProposalBatc
     }
   }
 
+  @Override
+  public void onSkipped(ByteBuffer entry) {
+    LogEntryCodec.noteKey(entry, context.keys());
+  }
+
   /** Checkpoints must follow the growth of the whole log, so that it can be purged. */
   @Override
   public void onSharedEntry(LogPosition position, int bytesOfOthers) {
@@ -202,9 +208,13 @@ final class PartitionStateMachine implements ReplicatedStateMachine<ProposalBatc
    * can't read it must stop.
    */
   private LogEntry decode(ByteBuffer entry) {
+    int key = LogEntryCodec.keyOf(entry);
     try {
       return LogEntryCodec.decode(entry, context.keys());
     } catch (FormatException e) {
+      if (key != Keyring.PLAIN && context.keys().isClosed() && context.keys().find(key).isEmpty()) {
+        throw new ApplyAbandonedException("the node stops before it has got key " + key);
+      }
       throw new IllegalStateException("cannot decode an entry of this replica's log", e);
     }
   }

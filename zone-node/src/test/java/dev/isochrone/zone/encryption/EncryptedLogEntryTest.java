@@ -12,7 +12,9 @@ import dev.isochrone.zone.partition.LogEntryCodec;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
+import java.util.List;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
@@ -60,7 +62,7 @@ class EncryptedLogEntryTest {
 
     FutureTask<byte[]> second =
         decryptLater(LogEntryCodec.encrypt(plain, DataKey.generate(2)), keys);
-    keys.endWaiting();
+    keys.close();
     assertThatThrownBy(() -> second.get(1, TimeUnit.MINUTES)).hasMessageContaining("missing key 2");
   }
 
@@ -70,5 +72,35 @@ class EncryptedLogEntryTest {
     new Thread(task).start();
     await().atMost(Duration.ofMinutes(1)).until(keys::isAwaited);
     return task;
+  }
+
+  @Test
+  void reencrypt_unknownKey_failsWithoutWaiting() throws Exception {
+    ByteBuffer entry =
+        ByteBuffer.wrap(LogEntryCodec.encrypt(GoldenKeys.read("log-entry-write"), key));
+    Keyring keys = new Keyring(id -> {});
+    FutureTask<byte[]> task =
+        new FutureTask<>(() -> LogEntryCodec.reencrypt(entry, keys, DataKey.generate(2)));
+    new Thread(task).start();
+    await().atMost(Duration.ofMinutes(1)).until(() -> task.isDone() || keys.isAwaited());
+    boolean hasWaited = keys.isAwaited();
+    keys.close();
+
+    assertThat(hasWaited).isFalse();
+    assertThatThrownBy(task::get).hasMessageContaining("missing key 1");
+  }
+
+  @Test
+  void noteKey_notesKeysAndPlainRows() throws Exception {
+    List<Integer> noted = new ArrayList<>();
+    Keyring keys = new Keyring(noted::add);
+    byte[] write = GoldenKeys.read("log-entry-write");
+
+    for (byte[] entry :
+        List.of(LogEntryCodec.encode(List.of()), LogEntryCodec.encrypt(write, key), write)) {
+      LogEntryCodec.noteKey(ByteBuffer.wrap(entry), keys);
+    }
+
+    assertThat(noted).containsExactly(1, Keyring.PLAIN);
   }
 }

@@ -7,6 +7,7 @@ import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.server.encryption.DataKey;
 import dev.isochrone.server.encryption.KeyServiceConfig;
 import dev.isochrone.server.encryption.RegionKeys;
+import dev.isochrone.server.encryption.WrappingKey;
 import dev.isochrone.server.encryption.WrappingKeyUri;
 import dev.isochrone.server.encryption.WrappingKeys;
 import java.io.IOException;
@@ -40,10 +41,13 @@ public final class GoldenKeys {
     Bytes golden = Bytes.wrap(read("region-keys-1"));
     RegionKeys keys = RegionKeys.decode(golden);
     assertThat(keys.encode()).isEqualTo(golden);
-    return DataKey.unwrap(
-        2,
-        Objects.requireNonNull(keys.wrapped().get(2)),
-        WrappingKeys.open(new WrappingKeyUri.File(file), KeyServiceConfig.DEFAULT),
-        new Region("eu-west"));
+    WrappingKey wrapping =
+        WrappingKeys.open(new WrappingKeyUri.File(file), KeyServiceConfig.DEFAULT);
+    Region region = new Region("eu-west");
+    DataKey key =
+        DataKey.unwrap(2, Objects.requireNonNull(keys.wrapped().get(2)), wrapping, region);
+    assertThat(RegionKeys.first(keys.wrappingKey(), key.wrap(wrapping, region)).fingerprint(1))
+        .isEqualTo(keys.fingerprint(2));
+    return key;
   }
 }

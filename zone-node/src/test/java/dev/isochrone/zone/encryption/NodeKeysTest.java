@@ -24,6 +24,7 @@ import dev.isochrone.zone.disk.DataDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -134,6 +135,23 @@ class NodeKeysTest {
       RegionKeys mixed = stored.orElseThrow().adding(DataKey.generate(2).wrap(other, REGION));
 
       assertThat(keys.tryOut(mixed).join().problem()).contains("is the wrong key");
+    }
+  }
+
+  @Test
+  void follow_keysOfTheDiskDisappear_isAProblem() throws Exception {
+    EncryptionConfig config = regionKeys("own", WrappingKeys.createFile(directory.resolve("w")));
+    stored = Optional.of(RegionKeysFile.read(config.keysFile().orElseThrow()));
+    List<Runnable> onChange = new ArrayList<>();
+    try (NodeKeys keys =
+        NodeKeys.follow(data(), EncryptionConfig.DEFAULT, () -> stored, onChange::add)) {
+      RegionKeys own = stored.orElseThrow();
+      stored = Optional.empty();
+      onChange.forEach(Runnable::run);
+
+      // It runs on the same thread, after the change.
+      assertThat(keys.tryOut(own).join().problem()).contains("is encrypted with key 1");
+      assertThat(NodeKeys.oldestNeeded(data())).isEqualTo(1);
     }
   }
 

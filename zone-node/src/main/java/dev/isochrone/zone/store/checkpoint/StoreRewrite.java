@@ -10,6 +10,7 @@ import dev.isochrone.zone.store.kv.KvEngine;
 import dev.isochrone.zone.store.kv.KvEntry;
 import dev.isochrone.zone.store.kv.KvSnapshot;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -39,6 +40,11 @@ public final class StoreRewrite {
         if (position.isAfter(LogPosition.START)) {
           checkpoints.build(position, target -> copy(engine, target));
           checkpoints.replaceAll(checkpoints.verifyCopy(() -> true));
+        } else if (Files.exists(replica.untrustedStore())) {
+          throw new IOException(
+              replica.untrustedStore()
+                  + " may be the only copy of its rows, because no checkpoint is left. Let the"
+                  + " replica recover, and stop the node cleanly");
         }
       }
       disk.delete(replica.shutdownMarker());

@@ -18,7 +18,7 @@ public final class StoreException extends RuntimeException {
     NEWER_FORMAT,
     /** A read failed, or a write could not be made durable. */
     IO,
-    /** The JVM lacks an option that the engine needs. */
+    /** The JVM lacks an option that the engine needs, or the node lacks a key of the store. */
     SETTING,
     /** The store is closed, or an earlier failure stopped it. */
     CLOSED,

@@ -1,6 +1,7 @@
 package dev.isochrone.zone.store.checkpoint;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.isochrone.zone.store.record.PartitionMetadata;
 import dev.isochrone.zone.store.xodus.XodusConfig;
@@ -37,5 +38,21 @@ class StoreRewriteTest extends CheckpointedReplica {
 
       assertThat(reopenedAt()).as("step %d", step).isEqualTo(ROWS);
     }
+  }
+
+  @Test
+  void run_noCheckpointAfterAPowerLoss_keepsTheFormerStore() throws IOException {
+    CheckpointManager checkpoints = open();
+    fill(checkpoints, ROWS);
+    crash(checkpoints);
+    ReplicaFiles files =
+        new ReplicaFiles(
+            root,
+            FileOperations.ofThisMachine(),
+            new XodusEngines(XodusConfig.CACHE_BYTES_MIN, true));
+
+    assertThatThrownBy(() -> StoreRewrite.run(files, () -> "after"))
+        .hasMessageContaining("only copy");
+    assertThat(files.untrustedStore()).isNotEmptyDirectory();
   }
 }

@@ -2,6 +2,7 @@ package dev.isochrone.consensus.ratis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.isochrone.consensus.ApplyAbandonedException;
 import dev.isochrone.consensus.GroupContext;
 import dev.isochrone.consensus.GroupId;
 import dev.isochrone.consensus.LogPosition;
@@ -17,13 +18,15 @@ import dev.isochrone.consensus.leadership.Membership;
 import dev.isochrone.consensus.leadership.Timeouts;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-class FailedInstallTest {
+class SerializedStateMachineTest {
   private static final MemberId SELF = new MemberId("m0");
   private static final MemberId LEADER = new MemberId("m1");
   private static final Timeouts NEVER = (wait, action) -> () -> {};
@@ -33,33 +36,59 @@ class FailedInstallTest {
   /** The next start needs the first state, to complete the install. Another fetch may delete it. */
   @Test
   void install_afterOneFailed_fetchesNothing() {
-    PeerTermClient silent = (member, answer) -> {};
     SerializedStateMachine<TestProposal> member =
-        new SerializedStateMachine<>(
-            new GroupId(new UUID(1, 1)),
+        member(
             new RecordingStateMachine() {
               @Override
               public void install(StateSource source) throws IOException {
                 throw new IOException("disk full");
               }
-            },
-            new GroupContext(silent, from -> fetch(), (group, cause) -> {}),
-            () -> 1,
-            new LeadershipConfirmer(
-                SELF,
-                () -> 1,
-                silent,
-                new ConfirmationRounds<>(() -> Membership.of(List.of(SELF, LEADER)), 1),
-                NEVER,
-                Duration.ofSeconds(1)),
-            new AppliedIndexWaiters(0, NEVER, 1),
-            new PendingProposals<>(1, 1));
+            });
 
     assertThat(member.install(LEADER).join()).isEmpty();
     assertThat(member.install(LEADER).join()).isEmpty();
 
     assertThat(fetches).hasValue(1);
     member.endClose();
+  }
+
+  @Test
+  void apply_abandonedBecauseTheServerStops_endsWithoutAnError() {
+    AtomicInteger calls = new AtomicInteger();
+    SerializedStateMachine<TestProposal> member =
+        member(
+            new RecordingStateMachine() {
+              @Override
+              public void apply(LogPosition at, ByteBuffer entry, @Nullable TestProposal proposal) {
+                calls.incrementAndGet();
+                throw new ApplyAbandonedException("the server stops");
+              }
+            });
+
+    member.apply(new LogPosition(1, 0), ByteBuffer.allocate(0), null);
+    member.apply(new LogPosition(1, 1), ByteBuffer.allocate(0), null);
+
+    assertThat(calls).hasValue(1);
+    assertThat(member.isStopped()).isTrue();
+    member.endClose();
+  }
+
+  private SerializedStateMachine<TestProposal> member(RecordingStateMachine state) {
+    PeerTermClient silent = (member, answer) -> {};
+    return new SerializedStateMachine<>(
+        new GroupId(new UUID(1, 1)),
+        state,
+        new GroupContext(silent, from -> fetch(), (group, cause) -> {}),
+        () -> 1,
+        new LeadershipConfirmer(
+            SELF,
+            () -> 1,
+            silent,
+            new ConfirmationRounds<>(() -> Membership.of(List.of(SELF, LEADER)), 1),
+            NEVER,
+            Duration.ofSeconds(1)),
+        new AppliedIndexWaiters(0, NEVER, 1),
+        new PendingProposals<>(1, 1));
   }
 
   private StateSource fetch() {
