@@ -25,7 +25,12 @@ public final class Rights {
       }
     }
     Set<Region> homes = hasAny ? target.homes().get() : Set.of();
-    return !homes.isEmpty() && homes.stream().allMatch(home -> permitsAt(action, target, home));
+    for (Region home : homes) {
+      if (!permitsAt(action, target, home)) {
+        return false;
+      }
+    }
+    return !homes.isEmpty();
   }
 
   /** Whether the caller may do this to at least a part of the target. */
@@ -44,9 +49,13 @@ public final class Rights {
                     .anyMatch(action -> action != Action.AUDIT && right.includes(action)));
   }
 
+  /** Called for every request under a condition on homes, so it creates no stream. */
   private boolean permitsAt(Action action, Target target, Region home) {
-    return rights.stream()
-        .anyMatch(
-            right -> right.includes(action) && right.coversTable(target) && right.coversHome(home));
+    for (Right right : rights) {
+      if (right.includes(action) && right.coversTable(target) && right.coversHome(home)) {
+        return true;
+      }
+    }
+    return false;
   }
 }
