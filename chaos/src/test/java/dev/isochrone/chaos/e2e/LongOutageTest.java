@@ -20,6 +20,7 @@ import dev.isochrone.model.Zone;
 import dev.isochrone.model.document.Document;
 import dev.isochrone.model.document.Value;
 import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.model.refusal.RefusalKind;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.request.Consistency;
 import dev.isochrone.placement.Directory;
@@ -222,14 +223,29 @@ class LongOutageTest {
   private static void writeUntilPurged(ThreeRegionCluster cluster, Table table)
       throws RefusedException {
     for (int large = 0; large < 48; large++) {
-      table.put("FR/" + (100 + large), text("x".repeat(LARGE_ROW_BYTES)));
+      fill(table, "FR/" + (100 + large), text("x".repeat(LARGE_ROW_BYTES)));
     }
     long bytes = cluster.replica(cluster.leader(EU_WEST)).logBytes();
     for (int round = 0; cluster.replica(cluster.leader(EU_WEST)).logBytes() >= bytes; round++) {
       assertThat(round).as("the log was not purged").isLessThan(20);
       for (int small = 0; small < LOG_ENTRIES_KEPT; small++) {
-        table.put("FR/" + (10 + small % 40), text("round " + round));
+        fill(table, "FR/" + (10 + small % 40), text("round " + round));
       }
+    }
+  }
+
+  /**
+   * Writes a row that only fills the log. With one node down and the machine busy, a write can
+   * outlast its timeout; the log must still be purged, and the replicas must still become equal.
+   */
+  private static void fill(Table table, String key, Document document) throws RefusedException {
+    try {
+      table.put(key, document);
+    } catch (RefusedException e) {
+      if (e.refusal().kind() == RefusalKind.NEVER) {
+        throw e;
+      }
+      table.put(key, document);
     }
   }
 
