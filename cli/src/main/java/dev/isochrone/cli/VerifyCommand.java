@@ -31,7 +31,7 @@ import picocli.CommandLine.Option;
     description = {
       "Compares the rows of each home region with their copies in other regions, while both"
           + " change. Each region counts as a home of multi-master rows.",
-      "match: the copies are what the region has received. diverged: some are not.",
+      "match: the copies agree with the changes that their region has received. diverged: some do not.",
       "starved: the region has not received the latest changes, so they can't be compared."
     },
     mixinStandardHelpOptions = true,
@@ -44,7 +44,7 @@ final class VerifyCommand implements Callable<Integer> {
   private record Found(Result result, RowDifference difference) {}
 
   /** What one repair mends. */
-  private record Repair(Region from, StoredKey key, boolean isAlteredSibling) {
+  private record Repair(Region from, StoredKey key, boolean isAlteredMultiMasterRow) {
     static Repair of(Found found, Directory directory) {
       StoredKey key = found.difference().key();
       boolean isMultiMaster =
@@ -77,7 +77,7 @@ final class VerifyCommand implements Callable<Integer> {
   @Option(
       names = "--repair",
       description =
-          "Write rows whose copies are missing, older or altered in their home region again, so that"
+          "If a copy is missing, older or altered, write the row again in its home region, so that"
               + " all regions replace their copies. Multi-master rows are sent again as they are.")
   private boolean repair;
 

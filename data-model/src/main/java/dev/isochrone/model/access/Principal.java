@@ -34,7 +34,7 @@ public record Principal(Kind kind, String name) implements Comparable<Principal>
     if (!isName(kind, name)) {
       throw new IllegalArgumentException(
           kind == Kind.LOCAL
-              ? "the name of a user or role has 1 to 63 of a-z, 0-9 and _ . @ -, and begins with a letter; other callers are cert:NAME, oidc:NAME or group:NAME"
+              ? "the name of a user or role must begin with a letter and have 1 to 63 characters from [a-z0-9_.@-]; other callers are cert:NAME, oidc:NAME or group:NAME"
               : "the name after %s has 1 to %d printable characters, and no blank at its ends"
                   .formatted(kind.prefix, FOREIGN_CHARACTERS_MAX));
     }
