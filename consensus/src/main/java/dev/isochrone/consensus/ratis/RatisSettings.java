@@ -103,7 +103,7 @@ final class RatisSettings {
     RaftServerConfigKeys.Snapshot.setTriggerWhenStopEnabled(properties, false);
     RaftServerConfigKeys.Snapshot.setTriggerWhenRemoveEnabled(properties, false);
     RaftServerConfigKeys.Log.setPurgeUptoSnapshotIndex(properties, false);
-    RaftServerConfigKeys.Log.setPurgeGap(properties, RatisStateMachine.PURGE_EVERY);
+    RaftServerConfigKeys.Log.setPurgeGap(properties, 1); // Ratis would skip smaller PurgeSteps.
   }
 
   private static void timers(RaftProperties properties, GroupConfig groups) {

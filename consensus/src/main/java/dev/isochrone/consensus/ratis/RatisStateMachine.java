@@ -40,10 +40,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class RatisStateMachine<P extends Proposal> extends BaseStateMachine {
   /**
-   * How many entries are applied between two attempts to purge the log. Ratis purges only if it can
-   * remove at least this many. Entries can have megabytes, and a start reads the complete log.
+   * How many entries are applied between two attempts to purge the log. Entries can have megabytes,
+   * and a start reads the complete log.
    */
-  static final int PURGE_EVERY = 64;
+  private static final int PURGE_EVERY = 64;
 
   private static final long NOTHING = -1;
 
@@ -54,6 +54,10 @@ final class RatisStateMachine<P extends Proposal> extends BaseStateMachine {
   private final SerializedStateMachine<P> serializedState;
   private final PendingProposals<P> pendingProposals;
   private final long keptEntriesMax;
+
+  // Only for the updater thread.
+  private final PurgeSteps purgeSteps = new PurgeSteps();
+  private boolean isPurging;
 
   /**
    * What Ratis considers this member's snapshot: the position from which it replays the log after a
@@ -147,6 +151,7 @@ final class RatisStateMachine<P extends Proposal> extends BaseStateMachine {
     LogPosition position = new LogPosition(entry.getTerm(), entry.getIndex());
     PendingProposal<P> pendingProposal = pendingProposals.find(entry.getStateMachineLogEntry());
     ByteBuffer bytes = entry.getStateMachineLogEntry().getLogData().asReadOnlyByteBuffer();
+    purgeSteps.onApplied(position.index(), bytes.remaining());
     serializedState.apply(
         position, bytes, pendingProposal == null ? null : pendingProposal.proposal());
     updateLastAppliedTermIndex(entry.getTerm(), entry.getIndex());
@@ -167,14 +172,17 @@ final class RatisStateMachine<P extends Proposal> extends BaseStateMachine {
 
   // Purging the log
 
+  /** A purge takes one step after each entry, so that writes are never queued behind all of it. */
   private void purgeIfDue(long applied) {
-    if (applied % PURGE_EVERY == PURGE_EVERY - 1) {
+    if (isPurging || applied % PURGE_EVERY == PURGE_EVERY - 1) {
       try {
         RaftServer.Division self = getServer().join().getDivision(getGroupId());
         long notNeeded = Math.max(committedByAll(self) - 1, applied - keptEntriesMax);
         long upTo = Math.min(state.checkpointedUpTo().index() - 1, notNeeded);
-        if (upTo >= 0) {
-          var unused = self.getRaftLog().purge(upTo);
+        long step = purgeSteps.next(upTo);
+        isPurging = step < upTo;
+        if (step >= 0) {
+          var unused = self.getRaftLog().purge(step);
         }
       } catch (IOException e) {
         LOG.debug("{}: log not purged because the member is leaving", getId(), e);
