@@ -18,8 +18,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * Batches commands into log entries. While two entries are in flight, commands wait in a queue; the
  * next entry takes as many as its limits allow. An idle leader proposes immediately, without a
- * linger timer. The log handles about 6,000 entries a second regardless of their size, so batching
- * determines the write throughput.
+ * linger timer. An entry costs the nodes as much as dozens of commands, so batching determines the
+ * write throughput.
+ *
+ * <p>An entry follows one that is in flight only if it can be at least as large. Otherwise a few
+ * early commands would take the second place, and the many behind them would have to wait.
  *
  * <p>Thread-safe. Callers' futures are never completed while the lock is held. Results that are
  * available together are sent in one {@link ResponseBatch}.
@@ -75,6 +78,8 @@ final class GroupCommit {
   @GuardedBy("this") private int inFlight;
 
   @GuardedBy("this") private int announcedInFlight;
+
+  @GuardedBy("this") private int lastEntryCommands;
 
   @GuardedBy("this") private boolean closeRequested;
 
@@ -191,6 +196,9 @@ final class GroupCommit {
       closeRequested = false;
       return countInFlight(new ProposalBatch(List.of()));
     }
+    if (inFlight > 0 && queue.size() < lastEntryCommands && queuedBytes < limits.entryBytesMax()) {
+      return null;
+    }
     List<ProposalBatch.Pending> commands = new ArrayList<>();
     int bytesLeft = limits.entryBytesMax();
     while (!queue.isEmpty() && commands.size() < limits.entryCommandsMax()) {
@@ -212,6 +220,7 @@ final class GroupCommit {
 
   private synchronized ProposalBatch countInFlight(ProposalBatch batch) {
     inFlight++;
+    lastEntryCommands = batch.commands().size();
     announcedInFlight += batch.isAnnounced() ? 1 : 0;
     return batch;
   }

@@ -95,8 +95,43 @@ class GroupCommitTest {
 
     proposed.get(0).apply();
     proposed.get(1).apply();
+    proposed.get(2).apply();
 
     assertThat(sizes()).containsExactly(1, 1, 4, 3);
+  }
+
+  @Test
+  void submit_largerEntryInFlight_waitsUntilNextIsAsLarge() {
+    GroupCommit commit = commit(LIMITS);
+    responseBatch.run(() -> submit(commit, 3));
+
+    submit(commit, 2);
+    assertThat(sizes()).containsExactly(3);
+    submit(commit, 1);
+
+    assertThat(sizes()).containsExactly(3, 3);
+  }
+
+  @Test
+  void submit_largerEntryInFlight_waitsNoLongerThanItsOutcome() {
+    GroupCommit commit = commit(LIMITS);
+    responseBatch.run(() -> submit(commit, 3));
+    submit(commit, 1);
+
+    proposed.get(0).outcome().complete(new ProposeOutcome.Unknown("lost leadership"));
+
+    assertThat(sizes()).containsExactly(3, 1);
+  }
+
+  @Test
+  void submit_fewCommandsFillEntry_doNotWait() {
+    GroupCommit commit = commit(new GroupCommit.Limits(2, 10, 1 << 20, 4, 1_000));
+    responseBatch.run(() -> submit(commit, 3));
+
+    var unused = commit.submit(Entries.write(Entries.putBytes(1, 600)));
+    var unusedToo = commit.submit(Entries.write(Entries.putBytes(2, 600)));
+
+    assertThat(sizes()).containsExactly(3, 1);
   }
 
   @Test
