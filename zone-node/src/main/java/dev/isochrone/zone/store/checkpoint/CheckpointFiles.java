@@ -84,20 +84,31 @@ final class CheckpointFiles {
    * grown. The complete size if there is no checkpoint.
    */
   long bytesSinceNewest(Path live) throws IOException {
-    SortedMap<String, Long> copied = new TreeMap<>();
-    for (Path checkpoint : newestFirst()) {
-      try {
-        copied.putAll(readManifest(checkpoint).files());
-        break;
-      } catch (StoreException e) {
-        // As in newestPosition.
-      }
-    }
+    SortedMap<String, Long> copied = filesOfNewest();
     long bytes = 0;
     for (Map.Entry<String, Long> file : fileLengths(live).entrySet()) {
       bytes += Math.max(0, file.getValue() - copied.getOrDefault(file.getKey(), 0L));
     }
     return bytes;
+  }
+
+  /** The size of the files that the engine has deleted, but the newest checkpoint still keeps. */
+  long bytesOnlyInNewest(Path live) throws IOException {
+    SortedMap<String, Long> kept = filesOfNewest();
+    kept.keySet().removeAll(fileLengths(live).keySet());
+    return kept.values().stream().mapToLong(Long::longValue).sum();
+  }
+
+  /** The lengths of the newest checkpoint's files, in a new map; empty without a checkpoint. */
+  private SortedMap<String, Long> filesOfNewest() throws IOException {
+    for (Path checkpoint : newestFirst()) {
+      try {
+        return new TreeMap<>(readManifest(checkpoint).files());
+      } catch (StoreException e) {
+        // As in newestPosition.
+      }
+    }
+    return new TreeMap<>();
   }
 
   /** Deletes an unfinished checkpoint. */

@@ -18,8 +18,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Creates and verifies checkpoints of a replica as its log grows, and maintains its shutdown
- * marker.
+ * Creates and verifies checkpoints of a replica as its log grows and as its engine replaces files,
+ * and maintains its shutdown marker.
  *
  * <p>Between two flushes, the flusher copies the engine's files: hard links, and one file of at
  * most 8 MiB. A background thread then reads the whole copy and verifies it against its metadata,
@@ -170,12 +170,10 @@ public final class CheckpointManager implements RecoveryPoints {
 
   @Override
   public void onFlushed(PartitionMetadata metadata, long logBytes) {
-    int parts = failing ? RETRIES_PER_INTERVAL : 1;
-    long dueBytes = intervalBytes(everyBytes, engine.storedBytes());
-    boolean due =
-        logBytes - lastCopyLogBytes >= dueBytes / parts
-            || metadata.applied().index() - lastCopyIndex >= EVERY_ENTRIES / parts;
-    if (!due || invalidated || !metadata.applied().isAfter(lastCheckpoint) || isVerifying()) {
+    if (invalidated
+        || !metadata.applied().isAfter(lastCheckpoint)
+        || isVerifying()
+        || !(hasLogGrown(metadata, logBytes) || keepsTooManyDeletedFiles())) {
       return;
     }
     lastCopyLogBytes = logBytes;
@@ -187,6 +185,28 @@ public final class CheckpointManager implements RecoveryPoints {
       throw new UncheckedIOException(e);
     } catch (IOException e) {
       onFailed(metadata.applied(), e);
+    }
+  }
+
+  private boolean hasLogGrown(PartitionMetadata metadata, long logBytes) {
+    int parts = failing ? RETRIES_PER_INTERVAL : 1;
+    return logBytes - lastCopyLogBytes >= intervalBytes(everyBytes, engine.storedBytes()) / parts
+        || metadata.applied().index() - lastCopyIndex >= EVERY_ENTRIES / parts;
+  }
+
+  /**
+   * Whether the files that only the checkpoint keeps are worth reading the store again: a third of
+   * its size, and a quarter of the log between two checkpoints. The cleaner has read that much to
+   * replace them, so the work for a write still does not grow with the store.
+   */
+  private boolean keepsTooManyDeletedFiles() {
+    try {
+      return !failing
+          && checkpointFiles.bytesOnlyInNewest(replica.liveStore())
+              > Math.max(engine.storedBytes() / 3, everyBytes / 4);
+    } catch (IOException e) {
+      LOG.debug("{}: the checkpoint's files were not counted", replica.root(), e);
+      return false;
     }
   }
 

@@ -17,6 +17,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -138,6 +139,22 @@ class CheckpointManagerTest extends CheckpointedReplica {
                 assertThat(root.resolve("checkpoints"))
                     .isDirectoryContaining("glob:**00000000000000000020")
                     .isDirectoryNotContaining("glob:**00000000000000000010"));
+    stop(first);
+  }
+
+  @Test
+  void flushed_cleanerDeletedFilesOfCheckpoint_replacesCheckpoint() throws IOException {
+    long everyBytes = 16 << 20;
+    CheckpointManager first = open(everyBytes);
+    fill(first, 40, /* rowBytes= */ 500_000); // three files
+    awaitCheckpoint(first, everyBytes);
+
+    first.engine().write(new KvBatch(Set.of(ColumnFamily.values()), List.of()));
+    metadata = PartitionMetadata.EMPTY;
+    advance(first, 41);
+    awaitCheckpoint(first, everyBytes);
+
+    awaitGone(root.resolve("checkpoints/00000000000000000040"));
     stop(first);
   }
 

@@ -80,12 +80,16 @@ abstract class CheckpointedReplica {
 
   /** Adds rows up to this number and writes metadata at this log index. */
   void fill(CheckpointManager checkpoints, int upTo) {
+    fill(checkpoints, upTo, /* rowBytes= */ 200);
+  }
+
+  void fill(CheckpointManager checkpoints, int upTo, int rowBytes) {
     List<KvChange> changes = new ArrayList<>();
     Digest digest = metadata.digest();
     SortedMap<RowCountKey, Long> counts = new TreeMap<>(metadata.tables().rowCounts());
     for (int n = (int) metadata.applied().index() + 2; n <= upTo; n++) {
       StoredKey key = Samples.key(n);
-      StoredRow row = Samples.row(key, Samples.version(n), 200);
+      StoredRow row = Samples.row(key, Samples.version(n), rowBytes);
       Bytes rowKey = new RowKey(key, row.version()).encode();
       changes.add(new KvChange.Put(ColumnFamily.ROWS, rowKey, row.record()));
       digest = digest.plus(Digest.of(rowKey, row.record()));
