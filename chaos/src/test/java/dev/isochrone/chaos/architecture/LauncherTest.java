@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.FileTime;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -176,10 +177,14 @@ class LauncherTest {
   /** Otherwise the benchmark would measure other servers than those that users run. */
   @Test
   void start_node_hasTheOptionsOfTheBenchmarksNodes() throws Exception {
+    List<String> options = new ArrayList<>(BenchCluster.SERVER_OPTIONS);
+    Path hugePages = Path.of("/sys/kernel/mm/transparent_hugepage/enabled");
+    if (Files.isReadable(hugePages) && !Files.readString(hugePages).contains("[never]")) {
+      options.add(BenchCluster.HUGE_PAGES);
+    }
+
     assertThat(isochrone(Map.of(), "node").out())
-        .contains(
-            "<-XX:-UsePerfData>\n<%s>\n<-cp>"
-                .formatted(String.join(">\n<", BenchCluster.SERVER_OPTIONS)));
+        .contains("<-XX:-UsePerfData>\n<%s>\n<-cp>".formatted(String.join(">\n<", options)));
   }
 
   /** With an ASCII locale, Java silently replaces all other characters. */
