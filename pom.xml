@@ -62,7 +62,6 @@
     <awaitility.version>4.3.0</awaitility.version>
     <aws-sdk.version>2.59.7</aws-sdk.version>
     <caffeine.version>3.3.1</caffeine.version>
-    <commons-codec.version>1.19.0</commons-codec.version>
     <commons-compress.version>1.28.0</commons-compress.version>
     <!-- The last Error Prone compiled for 17; its annotations go with Guava's need. -->
     <error-prone.version>2.42.0</error-prone.version>
@@ -73,6 +72,7 @@
     <grpc-generator.version>1.83.1</grpc-generator.version>
     <gson.version>2.14.0</gson.version>
     <guava.version>33.8.0-jre</guava.version>
+    <hash4j.version>0.31.0</hash4j.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <jackson.version>2.22.4</jackson.version>
     <jetbrains-annotations.version>26.0.2</jetbrains-annotations.version>
@@ -239,9 +239,9 @@
         <version>${xodus.version}</version>
       </dependency>
       <dependency>
-        <groupId>commons-codec</groupId>
-        <artifactId>commons-codec</artifactId>
-        <version>${commons-codec.version}</version>
+        <groupId>com.dynatrace.hash4j</groupId>
+        <artifactId>hash4j</artifactId>
+        <version>${hash4j.version}</version>
       </dependency>
       <dependency>
         <groupId>org.apache.commons</groupId>

@@ -25,9 +25,17 @@ public final class FieldPath {
   private final @Nullable FieldPath parent;
   private final String step;
 
+  /** The index of a list's element, whose step is empty. */
+  private final int index;
+
   private FieldPath(@Nullable FieldPath parent, String step) {
+    this(parent, step, -1);
+  }
+
+  private FieldPath(@Nullable FieldPath parent, String step, int index) {
     this.parent = parent;
     this.step = step;
+    this.index = index;
   }
 
   /** Reads a message and throws a refusal if it is invalid. */
@@ -57,7 +65,7 @@ public final class FieldPath {
 
   /** Returns the path of an element of the list at this path, counted from 0. */
   public FieldPath element(int index) {
-    return new FieldPath(this, "[" + index + "]");
+    return new FieldPath(this, "", index);
   }
 
   /** Returns the path of an entry of the map at this path. */
@@ -130,6 +138,9 @@ public final class FieldPath {
 
   @Override
   public String toString() {
+    if (step.isEmpty()) {
+      return prefix() + "[" + index + "]";
+    }
     return parent == null || step.startsWith("[") ? prefix() + step : prefix() + "." + step;
   }
 

@@ -1,8 +1,8 @@
 package dev.isochrone.placement;
 
-import com.google.common.hash.Hashing;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.model.bytes.Murmur3;
 import dev.isochrone.model.key.Key;
 import dev.isochrone.model.key.KeyPart;
 import dev.isochrone.model.key.KeyTuple;
@@ -89,9 +89,7 @@ public final class Placement {
 
   /** The slot of an encoded partition key: the first 14 bits of its murmur3_128 hash. */
   static Slot slot(Bytes partitionKey) {
-    // asLong() reads the first eight bytes as little-endian; the format defines them as big-endian.
-    long hash = Long.reverseBytes(Hashing.murmur3_128().hashBytes(partitionKey.shared()).asLong());
-    return new Slot((int) (hash >>> (Long.SIZE - 14)));
+    return new Slot((int) (Murmur3.of(partitionKey).high() >>> (Long.SIZE - 14)));
   }
 
   static Optional<Refusal> checkSupported(TableSpec table) {
@@ -121,7 +119,7 @@ public final class Placement {
                 + parts.get(i).type());
       }
     }
-    return parts.stream().allMatch(Placement::isEmpty)
+    return isEmpty(parts.get(0)) && parts.stream().allMatch(Placement::isEmpty)
         ? invalidKey("the key is empty; the key columns are " + names(columns))
         : Optional.empty();
   }

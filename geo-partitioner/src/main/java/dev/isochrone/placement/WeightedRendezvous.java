@@ -1,9 +1,9 @@
 package dev.isochrone.placement;
 
-import com.google.common.hash.Hashing;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.bytes.ByteWriter;
 import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.model.bytes.Murmur3;
 import dev.isochrone.model.bytes.Utf8;
 import java.util.Map;
 import java.util.SortedMap;
@@ -56,8 +56,7 @@ final class WeightedRendezvous {
             .raw(name, 0, name.length)
             .raw(key)
             .toArray();
-    // asLong() reads the first eight bytes as little-endian; the format defines them as big-endian.
-    long hash = Long.reverseBytes(Hashing.murmur3_128().hashBytes(input).asLong());
+    long hash = Murmur3.of(Bytes.wrap(input)).high();
     return ((hash >>> 11) + 0.5) * UNIT;
   }
 }

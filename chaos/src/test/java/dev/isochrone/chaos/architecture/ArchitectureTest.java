@@ -124,7 +124,7 @@ class ArchitectureTest {
           .dependOnClassesThat()
           .resideInAnyPackage("io.grpc..", "dev.isochrone.api..", "com.google.protobuf..");
 
-  /** Guava's hash is the exception: the JDK has no murmur3. */
+  /** Libraries of hashes are the exception: the JDK has no murmur3. */
   @ArchTest
   static final ArchRule purePackages_useOnlyTheJdk =
       classes()
@@ -137,7 +137,8 @@ class ArchitectureTest {
               "dev.isochrone..",
               "org.jspecify.annotations..",
               "com.google.errorprone.annotations..",
-              "com.google.common.hash..");
+              "com.google.common.hash..",
+              "com.dynatrace.hash4j.hashing..");
 
   @ArchTest
   static final ArchRule purePackages_haveNoThreadsFilesOrSockets =

@@ -1,6 +1,6 @@
 package dev.isochrone.cli.transfer;
 
-import com.google.common.hash.Hashing;
+import dev.isochrone.model.bytes.Murmur3;
 import dev.isochrone.model.key.Key;
 import dev.isochrone.model.key.KeyTuple;
 
@@ -20,7 +20,7 @@ final class RepeatedKeys {
   private long repetitions;
 
   void add(Key key) {
-    long hash = Hashing.murmur3_128().hashBytes(KeyTuple.encode(key).shared()).asLong();
+    long hash = Murmur3.of(KeyTuple.encode(key)).high();
     long stored = hash == 0 ? 1 : hash;
     int slot = find(slots, stored);
     if (slots[slot] == stored) {

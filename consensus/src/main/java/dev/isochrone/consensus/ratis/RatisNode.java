@@ -151,7 +151,8 @@ public final class RatisNode implements AutoCloseable {
                         installGuard,
                         gate,
                         new JoiningGuard(config.listen().id()),
-                        new AddresseeGuard(config.listen().id())),
+                        new AddresseeGuard(config.listen().id()),
+                        new RequestsAhead()),
                     config.tls()))
             .setStateMachineRegistry(machines::get)
             .build();

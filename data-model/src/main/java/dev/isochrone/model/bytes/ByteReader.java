@@ -180,6 +180,15 @@ public final class ByteReader {
     return value;
   }
 
+  /** Copies the bytes before the next zero byte, or all remaining ones if there is none. */
+  public Bytes beforeZero() throws FormatException {
+    int end = next;
+    while (end < limit && buffer[end] != 0) {
+      end++;
+    }
+    return raw(end - next);
+  }
+
   /** Copies all remaining bytes. */
   public Bytes rest() throws FormatException {
     return raw(remaining());

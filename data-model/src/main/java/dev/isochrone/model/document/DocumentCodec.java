@@ -172,7 +172,9 @@ public final class DocumentCodec {
           case LIST -> list(content, depth);
           case MAP -> mapping(content, depth);
         };
-    content.checkEnd("value of type " + type);
+    if (content.remaining() > 0) { // Checked first, because the text costs more than the value.
+      content.checkEnd("value of type " + type);
+    }
     return value;
   }
 

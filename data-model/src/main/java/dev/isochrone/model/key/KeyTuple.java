@@ -149,22 +149,24 @@ public final class KeyTuple {
   }
 
   private static byte[] readEscaped(ByteReader in) throws FormatException {
-    ByteWriter out = new ByteWriter();
-    while (true) {
-      int b = in.u8();
-      if (b != 0) {
-        out.u8(b);
-        continue;
-      }
-      int mark = in.u8();
-      if (mark == END) {
-        return out.toArray();
-      }
-      if (mark != ESCAPED_ZERO) {
-        throw FormatException.malformed("a zero byte is neither escaped nor the terminator");
-      }
-      out.u8(0);
+    Bytes first = in.beforeZero();
+    if (readIsEnd(in)) {
+      return first.shared();
     }
+    ByteWriter out = new ByteWriter().raw(first);
+    do {
+      out.u8(0).raw(in.beforeZero());
+    } while (!readIsEnd(in));
+    return out.toArray();
+  }
+
+  /** Reads a zero byte and its mark: true for the terminator, false for an escaped zero. */
+  private static boolean readIsEnd(ByteReader in) throws FormatException {
+    int mark = in.u16();
+    if (mark != END && mark != ESCAPED_ZERO) {
+      throw FormatException.malformed("a zero byte is neither escaped nor the terminator");
+    }
+    return mark == END;
   }
 
   private static String text(byte[] content) throws FormatException {

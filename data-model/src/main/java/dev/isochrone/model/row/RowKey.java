@@ -19,13 +19,21 @@ public record RowKey(StoredKey key, Version version) {
 
   /** Encodes the key. The byte order is ascending by stored key and descending by version. */
   public Bytes encode() {
+    return encode(new ByteWriter(length())).toBytes();
+  }
+
+  /** Appends the encoded key to a writer, and returns the writer. */
+  public ByteWriter encode(ByteWriter out) {
     Stamp stamp = version.stamp();
-    return new ByteWriter(key.bytes().length() + VERSION_BYTES)
-        .raw(key.bytes())
+    return out.raw(key.bytes())
         .u32(~version.homeEpoch())
         .u64(~stamp.at().packed())
-        .u32(~stamp.origin().number())
-        .toBytes();
+        .u32(~stamp.origin().number());
+  }
+
+  /** The size of the encoded key in bytes. */
+  public int length() {
+    return key.bytes().length() + VERSION_BYTES;
   }
 
   /** Decodes a row store key. */

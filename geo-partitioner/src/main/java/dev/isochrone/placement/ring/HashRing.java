@@ -1,8 +1,9 @@
 package dev.isochrone.placement.ring;
 
-import com.google.common.hash.Hashing;
 import dev.isochrone.model.NodeId;
 import dev.isochrone.model.bytes.ByteWriter;
+import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.model.bytes.Murmur3;
 import dev.isochrone.model.bytes.Utf8;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -66,7 +67,7 @@ public final class HashRing {
   public static long pointOf(String name, int number) {
     byte[] utf8 = Utf8.encode(name);
     byte[] input = new ByteWriter(utf8.length + 4).raw(utf8, 0, utf8.length).u32(number).toArray();
-    return Long.reverseBytes(Hashing.murmur3_128().hashBytes(input).asLong());
+    return Murmur3.of(Bytes.wrap(input)).high();
   }
 
   /** The node that owns a position: the one with the first point at or after it. */

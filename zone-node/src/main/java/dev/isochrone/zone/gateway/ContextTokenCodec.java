@@ -1,11 +1,11 @@
 package dev.isochrone.zone.gateway;
 
-import com.google.common.hash.Hashing;
 import dev.isochrone.model.bytes.ByteReader;
 import dev.isochrone.model.bytes.ByteWriter;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.model.bytes.FormatException.Problem;
+import dev.isochrone.model.bytes.Murmur3;
 import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.model.request.ContextToken;
 import dev.isochrone.model.row.CausalContext;
@@ -55,7 +55,6 @@ final class ContextTokenCodec {
   }
 
   private static long fingerprint(StoredKey key) {
-    // asLong returns the first eight bytes as little-endian; the format stores them as big-endian.
-    return Long.reverseBytes(Hashing.murmur3_128().hashBytes(key.bytes().shared()).asLong());
+    return Murmur3.of(key.bytes()).high();
   }
 }

@@ -2,8 +2,8 @@ package dev.isochrone.zone.partition;
 
 import dev.isochrone.model.bytes.ByteWriter;
 import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.model.bytes.Murmur3;
 import dev.isochrone.model.row.RecordCodec;
-import org.apache.commons.codec.digest.MurmurHash3;
 
 /**
  * A 64-bit hash of a write's content, used to recognise retries. It does not depend on the rule
@@ -34,10 +34,6 @@ final class WriteFingerprint {
           .context()
           .ifPresent(causalContext -> RecordCodec.context(out.u8(CONTEXT), causalContext));
     }
-    // The hash's first eight bytes are little-endian; the stored format reads them as big-endian.
-    long[] hash =
-        out.withBytes(
-            (array, from, length) -> MurmurHash3.hash128x64(array, from, length, /* seed= */ 0));
-    return Long.reverseBytes(hash[0]);
+    return out.withBytes(Murmur3::of).high();
   }
 }

@@ -76,7 +76,7 @@ public final class SessionTable {
   private static final class Session {
     final long id;
     final HlcTimestamp opened;
-    final TreeMap<Long, CachedResult> results;
+    final SessionResults results = new SessionResults();
     HlcTimestamp lastUse;
     long floor;
     boolean isChanged; // Since the last call of takeChanges().
@@ -87,13 +87,13 @@ public final class SessionTable {
     Session(SessionRecord from) {
       id = from.id();
       opened = from.opened();
-      results = new TreeMap<>(from.results());
+      from.results().forEach(results::add);
       lastUse = from.lastUse();
       floor = from.floor();
     }
 
     SessionRecord record() {
-      return new SessionRecord(id, opened, lastUse, floor, results);
+      return new SessionRecord(id, opened, lastUse, floor, results.toMap());
     }
   }
 
@@ -174,13 +174,13 @@ public final class SessionTable {
   /** Stores the result of a new write; called for the same log entry as {@link #check}. */
   public void recordResult(SessionSequence write, CachedResult result) {
     Session session = live.get(write.session());
-    if (session == null || session.results.put(write.sequence(), result) != null) {
+    if (session == null || !session.results.add(write.sequence(), result)) {
       throw new IllegalStateException("the session is unknown or the write already has a result");
     }
     resultCount++;
     addToDigest(session, write.sequence(), result, /* sign= */ 1);
     if (session.results.size() > bounds.resultsPerSessionMax()) {
-      raiseFloor(session, session.results.firstKey() + 1);
+      raiseFloor(session, session.results.firstSequence() + 1);
     }
   }
 
@@ -188,7 +188,7 @@ public final class SessionTable {
   public void forgetResults() {
     for (Session session : live.values()) {
       if (!session.results.isEmpty()) {
-        raiseFloor(session, session.results.lastKey() + 1);
+        raiseFloor(session, session.results.lastSequence() + 1);
         updateDigest(session);
         session.isChanged = true;
         changed.add(session.id);
@@ -204,8 +204,9 @@ public final class SessionTable {
                 record.id(), record.opened(), HlcTimestamp.MIN, record.floor(), record.results()));
     if (live.putIfAbsent(session.id, session) == null) {
       resultCount += session.results.size();
-      session.results.forEach(
-          (sequence, result) -> addToDigest(session, sequence, result, /* sign= */ 1));
+      record
+          .results()
+          .forEach((sequence, result) -> addToDigest(session, sequence, result, /* sign= */ 1));
       markUsed(session, at);
     }
   }
@@ -223,14 +224,14 @@ public final class SessionTable {
           .results()
           .forEach(
               (sequence, result) -> {
-                if (session.results.putIfAbsent(sequence, result) == null) {
+                if (session.results.add(sequence, result)) {
                   resultCount++;
                   addToDigest(session, sequence, result, /* sign= */ 1);
                 }
               });
       raiseFloor(session, other.floor());
       while (session.results.size() > bounds.resultsPerSessionMax()) {
-        raiseFloor(session, session.results.firstKey() + 1);
+        raiseFloor(session, session.results.firstSequence() + 1);
       }
       markUsed(session, at);
     }
@@ -375,10 +376,10 @@ public final class SessionTable {
 
   private void raiseFloor(Session session, long floor) {
     session.floor = Math.max(session.floor, floor);
-    while (!session.results.isEmpty() && session.results.firstKey() < session.floor) {
-      Map.Entry<Long, CachedResult> dropped = session.results.pollFirstEntry();
+    while (!session.results.isEmpty() && session.results.firstSequence() < session.floor) {
+      long sequence = session.results.firstSequence();
       resultCount--;
-      addToDigest(session, dropped.getKey(), dropped.getValue(), /* sign= */ -1);
+      addToDigest(session, sequence, session.results.removeFirst(), /* sign= */ -1);
     }
   }
 

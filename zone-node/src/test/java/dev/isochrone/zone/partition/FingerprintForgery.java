@@ -2,11 +2,11 @@ package dev.isochrone.zone.partition;
 
 import dev.isochrone.model.bytes.ByteWriter;
 import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.model.bytes.Murmur3;
 import java.math.BigInteger;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Optional;
-import org.apache.commons.codec.digest.MurmurHash3;
 
 /** Makes a put with a chosen fingerprint, by running the last round of murmur3_128 backwards. */
 final class FingerprintForgery {
@@ -21,9 +21,8 @@ final class FingerprintForgery {
     ByteWriter prefix = new ByteWriter().u8(1).u8(0).bytes(put.key().bytes());
     byte[] padding = new byte[Math.floorMod(-(prefix.size() + 1), BLOCK_BYTES)];
     byte[] before = prefix.varint(padding.length + BLOCK_BYTES).raw(Bytes.wrap(padding)).toArray();
-    long[] from = stateOf(MurmurHash3.hash128x64(before), before.length);
-    long[] to =
-        stateOf(new long[] {Long.reverseBytes(fingerprint), 0}, before.length + BLOCK_BYTES);
+    long[] from = stateOf(Murmur3.of(Bytes.wrap(before)), before.length);
+    long[] to = stateOf(new Murmur3(fingerprint, 0), before.length + BLOCK_BYTES);
     long k1 = Long.rotateRight((to[0] - 0x52dce729) * inverse(5) - from[1], 27) ^ from[0];
     long k2 = Long.rotateRight((to[1] - 0x38495ab5) * inverse(5) - to[0], 31) ^ from[1];
     ByteBuffer document =
@@ -42,9 +41,10 @@ final class FingerprintForgery {
   }
 
   /** Undoes the finalization. */
-  private static long[] stateOf(long[] hash, int length) {
-    long mixed2 = hash[1] - hash[0];
-    long sum1 = unmix(hash[0] - mixed2);
+  private static long[] stateOf(Murmur3 hash, int length) {
+    long first = Long.reverseBytes(hash.high());
+    long mixed2 = Long.reverseBytes(hash.low()) - first;
+    long sum1 = unmix(first - mixed2);
     long h2 = unmix(mixed2) - sum1;
     return new long[] {(sum1 - h2) ^ length, h2 ^ length};
   }

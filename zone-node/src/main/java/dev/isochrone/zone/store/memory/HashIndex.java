@@ -1,7 +1,7 @@
 package dev.isochrone.zone.store.memory;
 
-import com.google.common.hash.HashFunction;
-import com.google.common.hash.Hashing;
+import com.dynatrace.hash4j.hashing.Hasher64;
+import com.dynatrace.hash4j.hashing.Hashing;
 import dev.isochrone.model.bytes.Bytes;
 import java.security.SecureRandom;
 
@@ -12,9 +12,11 @@ final class HashIndex {
 
   /**
    * Its key is secret, because clients choose the rows' keys. Keys that collide would make each
-   * write search through all of them, on every replica. Nothing depends on the order of hashes.
+   * write search through all of them, on every replica. PolymurHash bounds the chance of a
+   * collision for all keys that are chosen without knowing its key. Nothing depends on the order of
+   * hashes.
    */
-  private static final HashFunction HASH = keyedHash();
+  private static final Hasher64 HASH = keyedHash();
 
   private final PackedRows rows;
   private long[] slots = new long[16 * SLOT];
@@ -67,11 +69,11 @@ final class HashIndex {
   }
 
   private static int hash(Bytes key) {
-    return HASH.hashBytes(key.shared()).asInt();
+    return HASH.hashBytesToInt(key.shared());
   }
 
-  private static HashFunction keyedHash() {
+  private static Hasher64 keyedHash() {
     SecureRandom random = new SecureRandom();
-    return Hashing.sipHash24(random.nextLong(), random.nextLong());
+    return Hashing.polymurHash2_0(random.nextLong(), random.nextLong(), random.nextLong());
   }
 }

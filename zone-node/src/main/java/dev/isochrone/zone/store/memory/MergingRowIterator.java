@@ -35,7 +35,12 @@ final class MergingRowIterator implements Iterator<KeyedRow> {
 
   @Override
   public boolean hasNext() {
-    return lowest() != null;
+    for (Source source : newestFirst) {
+      if (source.head != null) {
+        return true;
+      }
+    }
+    return false;
   }
 
   @Override

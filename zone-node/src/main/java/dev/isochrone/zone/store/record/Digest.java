@@ -2,7 +2,7 @@ package dev.isochrone.zone.store.record;
 
 import dev.isochrone.model.bytes.ByteWriter;
 import dev.isochrone.model.bytes.Bytes;
-import org.apache.commons.codec.digest.MurmurHash3;
+import dev.isochrone.model.bytes.Murmur3;
 
 /**
  * A sum modulo 2^128 of hashes of all newest row versions and conflict records. All replicas have
@@ -17,11 +17,13 @@ public record Digest(long high, long low) {
    * @param key its key in the store
    */
   public static Digest of(Bytes key, Bytes record) {
-    long[] hash =
-        MurmurHash3.hash128x64(
-            new ByteWriter(key.length() + record.length()).raw(key).raw(record).toArray());
-    // The hash's bytes are little-endian halves; the stored format reads them as big-endian.
-    return new Digest(Long.reverseBytes(hash[0]), Long.reverseBytes(hash[1]));
+    return of(new ByteWriter(key.length() + record.length()).raw(key).raw(record));
+  }
+
+  /** The same for a key and a record that are written one after the other. */
+  static Digest of(ByteWriter keyAndRecord) {
+    Murmur3 hash = keyAndRecord.withBytes(Murmur3::of);
+    return new Digest(hash.high(), hash.low());
   }
 
   public Digest plus(Digest other) {

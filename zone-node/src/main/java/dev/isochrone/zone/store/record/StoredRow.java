@@ -4,6 +4,7 @@ import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.Origin;
 import dev.isochrone.model.Stamp;
 import dev.isochrone.model.Version;
+import dev.isochrone.model.bytes.ByteWriter;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.model.row.RowKey;
@@ -53,7 +54,8 @@ public final class StoredRow {
 
   /** The row's contribution to its partition's digest. */
   public Digest digest(StoredKey key) {
-    return Digest.of(new RowKey(key, version()).encode(), record);
+    RowKey rowKey = new RowKey(key, version());
+    return Digest.of(rowKey.encode(new ByteWriter(rowKey.length() + record.length())).raw(record));
   }
 
   /** Whether both versions were created in the same incarnation of the same region. */
