@@ -42,6 +42,8 @@
 
     <!-- What every JVM that runs Isochrone needs; the launcher, surefire and the manifest say the same (docs/adr/0004). -->
     <isochrone.jvm.flags>--add-opens=java.base/sun.nio.ch=ALL-UNNAMED --enable-native-access=ALL-UNNAMED -Djava.util.concurrent.ForkJoinPool.common.parallelism=2</isochrone.jvm.flags>
+    <!-- Further flags for the JVMs of tests. -->
+    <tests.jvm.flags/>
 
     <!-- Modules that have benchmarks say false; jmh is a regular expression over their names. -->
     <isochrone.jmh.skip>true</isochrone.jmh.skip>
@@ -572,7 +574,7 @@
         <version>3.5.6</version>
         <configuration>
           <!-- Test JVMs live for seconds: the second compiler costs more than it gives. -->
-          <argLine>${isochrone.jvm.flags} -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -Xmx2g</argLine>
+          <argLine>${isochrone.jvm.flags} -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -Xmx2g ${tests.jvm.flags}</argLine>
           <trimStackTrace>false</trimStackTrace>
           <excludedGroups>${tests.excluded}</excludedGroups>
           <systemPropertyVariables>

@@ -24,6 +24,18 @@ public record NodeCommandLine(
     Optional<Path> archive,
     List<String> jvmOptions,
     NodeFile.Engine engine) {
+  /** The launchers add this where the system has huge pages. Servers get it if this JVM has it. */
+  public static final String HUGE_PAGES = "-XX:+UseTransparentHugePages";
+
+  /** What the launcher of a release adds to an ahead-of-time cache on Java 25 (ADR 0050). */
+  public static final List<String> EARLY_PROFILING =
+      List.of(
+          "-XX:+UnlockDiagnosticVMOptions",
+          "-XX:Tier0ProfileDelayFactor=10",
+          "-XX:Tier2ProfileDelayFactor=10");
+
+  private static final int EARLY_PROFILING_VERSION = 25;
+  private static final String NO_HUGE_PAGES = "-XX:-UseTransparentHugePages";
   private static final String ARCHIVE = "-XX:SharedArchiveFile=";
   private static final String AOT_CACHE = "-XX:AOTCache=";
   private static final String NODE = "{node}";
@@ -83,6 +95,10 @@ public record NodeCommandLine(
     archive.map(NodeCommandLine::archiveOptions).ifPresent(command::addAll);
     command.add("-Xmx1g");
     command.add("-XX:-UsePerfData");
+    List<String> own = ManagementFactory.getRuntimeMXBean().getInputArguments();
+    if (own.lastIndexOf(HUGE_PAGES) > own.lastIndexOf(NO_HUGE_PAGES)) {
+      command.add(HUGE_PAGES);
+    }
     jvmOptions.forEach(option -> command.add(option.replace(NODE, node)));
     command.add("-cp");
     command.add(classPath);
@@ -92,8 +108,14 @@ public record NodeCommandLine(
   }
 
   private static List<String> archiveOptions(Path file) {
-    return file.toString().endsWith(".aot")
-        ? List.of(AOT_CACHE + file, "-Xlog:aot=off", "-Xlog:cds=off")
-        : List.of(ARCHIVE + file, "-Xlog:cds=off", "-Xlog:cds+dynamic=off");
+    if (!file.toString().endsWith(".aot")) {
+      return List.of(ARCHIVE + file, "-Xlog:cds=off", "-Xlog:cds+dynamic=off");
+    }
+    List<String> options =
+        new ArrayList<>(List.of(AOT_CACHE + file, "-Xlog:aot=off", "-Xlog:cds=off"));
+    if (Runtime.version().feature() == EARLY_PROFILING_VERSION) {
+      options.addAll(EARLY_PROFILING);
+    }
+    return options;
   }
 }

@@ -3,6 +3,7 @@ package dev.isochrone.chaos.architecture;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.isochrone.cli.bench.BenchCluster;
+import dev.isochrone.local.NodeCommandLine;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -162,6 +163,20 @@ class LauncherTest {
         .doesNotContain("SharedArchiveFile");
   }
 
+  /** The JVM refuses to start with a flag that it does not have. */
+  @ParameterizedTest
+  @CsvSource({"25,true", "26,false"})
+  void start_releaseWithCache_profilesEarlyOnlyOnJava25(String version, boolean isEarly)
+      throws Exception {
+    Path release = createRelease(version);
+    Files.createFile(release.resolve("server.aot"));
+
+    String flags = run(release.resolve("isochrone"), Map.of(), "node").out();
+
+    assertThat(flags.contains(String.join(">\n<", NodeCommandLine.EARLY_PROFILING)))
+        .isEqualTo(isEarly);
+  }
+
   /** The JVM refuses to start with a cache and such an option. */
   @ParameterizedTest
   @ValueSource(strings = {"-Xshare:off", "-XX:SharedArchiveFile=a.jsa"})
@@ -180,7 +195,7 @@ class LauncherTest {
     List<String> options = new ArrayList<>(BenchCluster.SERVER_OPTIONS);
     Path hugePages = Path.of("/sys/kernel/mm/transparent_hugepage/enabled");
     if (Files.isReadable(hugePages) && !Files.readString(hugePages).contains("[never]")) {
-      options.add(BenchCluster.HUGE_PAGES);
+      options.add(NodeCommandLine.HUGE_PAGES);
     }
 
     assertThat(isochrone(Map.of(), "node").out())

@@ -19,6 +19,7 @@ import dev.isochrone.model.request.WriteAnswer;
 import dev.isochrone.placement.NodeEntry;
 import dev.isochrone.zone.store.record.PartitionMetadata;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -123,6 +124,7 @@ class KilledNodesTest {
           try {
             assertThat(table.get("FR/" + id, Consistency.STRONG).document()).contains(document);
             ThreeRegionCluster.await()
+                .pollDelay(Duration.ZERO)
                 .until(
                     () ->
                         table

@@ -48,9 +48,14 @@ record ClientProcess(Process process, Writer input, BufferedReader output, Path 
     return new ClientProcess(process, process.outputWriter(), process.inputReader(), historyFile);
   }
 
-  /** Waits until the client has completed more requests. */
-  void awaitProgress() throws IOException {
-    long size = size();
+  /** Waits until both clients have completed more requests. */
+  static void awaitProgress(ClientProcess first, ClientProcess second) throws IOException {
+    long secondSize = second.size();
+    first.awaitProgressAfter(first.size());
+    second.awaitProgressAfter(secondSize);
+  }
+
+  private void awaitProgressAfter(long size) {
     Awaitility.await()
         .atMost(TIMEOUT)
         .pollInterval(Duration.ofMillis(50))

@@ -144,12 +144,10 @@ class RollingUpgradeTest {
   private void replace(ReleasedCluster cluster, Step... steps) throws Exception {
     try (ClientProcess released = startClient(cluster, cluster.release().jars());
         ClientProcess current = startClient(cluster, InstalledServers.classPath())) {
-      released.awaitProgress();
-      current.awaitProgress();
+      ClientProcess.awaitProgress(released, current);
       for (Step step : steps) {
         step.run(cluster);
-        released.awaitProgress();
-        current.awaitProgress();
+        ClientProcess.awaitProgress(released, current);
       }
       released.stopLoad();
       current.stopLoad();

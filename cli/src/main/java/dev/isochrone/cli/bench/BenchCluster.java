@@ -6,10 +6,8 @@ import dev.isochrone.local.ChildProcessCluster;
 import dev.isochrone.local.NodeCommandLine;
 import dev.isochrone.zone.config.NodeFile;
 import java.io.IOException;
-import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -27,9 +25,6 @@ public final class BenchCluster implements AutoCloseable {
           "-XX:FreqInlineSize=100",
           "-XX:InlineSmallCode=700",
           "-XX:LoopOptsCount=8");
-
-  /** The launchers add this if the system has huge pages; the nodes get it if this JVM has it. */
-  public static final String HUGE_PAGES = "-XX:+UseTransparentHugePages";
 
   private final ChildProcessCluster processes;
   private final Optional<Path> toRemove;
@@ -56,7 +51,7 @@ public final class BenchCluster implements AutoCloseable {
             BenchTable.cluster(data, partitions),
             NodeCommandLine.ofThisProcess(
                 Main.class.getName(),
-                nodeOptions(jvmOptions),
+                Stream.concat(SERVER_OPTIONS.stream(), jvmOptions.stream()).toList(),
                 new NodeFile.Engine(/* cache= */ null, null)));
     BenchCluster cluster =
         new BenchCluster(processes, dir.isPresent() ? Optional.empty() : Optional.of(data));
@@ -90,14 +85,5 @@ public final class BenchCluster implements AutoCloseable {
         }
       }
     }
-  }
-
-  private static List<String> nodeOptions(List<String> overrides) {
-    List<String> options = new ArrayList<>(SERVER_OPTIONS);
-    if (ManagementFactory.getRuntimeMXBean().getInputArguments().contains(HUGE_PAGES)) {
-      options.add(HUGE_PAGES);
-    }
-    options.addAll(overrides);
-    return options;
   }
 }

@@ -151,8 +151,7 @@ public final class RatisNode implements AutoCloseable {
                         installGuard,
                         gate,
                         new JoiningGuard(config.listen().id()),
-                        new AddresseeGuard(config.listen().id()),
-                        new RequestsAhead()),
+                        new AddresseeGuard(config.listen().id())),
                     config.tls()))
             .setStateMachineRegistry(machines::get)
             .build();

@@ -43,7 +43,7 @@ final class RatisStateMachine<P extends Proposal> extends BaseStateMachine {
    * How many entries are applied between two attempts to purge the log. Entries can have megabytes,
    * and a start reads the complete log.
    */
-  private static final int PURGE_EVERY = 64;
+  static final int PURGE_EVERY = 64;
 
   private static final long NOTHING = -1;
 

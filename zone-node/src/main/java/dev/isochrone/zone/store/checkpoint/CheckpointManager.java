@@ -204,7 +204,7 @@ public final class CheckpointManager implements RecoveryPoints {
       return !failing
           && checkpointFiles.bytesOnlyInNewest(replica.liveStore())
               > Math.max(engine.storedBytes() / 3, everyBytes / 4);
-    } catch (IOException e) {
+    } catch (IOException | UncheckedIOException e) {
       LOG.debug("{}: the checkpoint's files were not counted", replica.root(), e);
       return false;
     }
