@@ -1,11 +1,13 @@
 package dev.isochrone.consensus.ratis;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.isochrone.consensus.Confirmation;
 import dev.isochrone.consensus.Group;
+import dev.isochrone.consensus.GroupConfig;
 import dev.isochrone.consensus.GroupContext;
 import dev.isochrone.consensus.GroupId;
 import dev.isochrone.consensus.Member;
@@ -17,12 +19,14 @@ import dev.isochrone.consensus.ProposeOutcome.Refused;
 import dev.isochrone.consensus.RecordingStateMachine;
 import dev.isochrone.consensus.TestProposal;
 import dev.isochrone.testing.TestPorts;
+import java.io.File;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.Callable;
@@ -31,6 +35,8 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import java.util.function.IntSupplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.ratis.client.RaftClient;
@@ -197,6 +203,34 @@ class RatisNodeTest {
     assertThat(group.propose(new TestProposal("one")).join()).isInstanceOf(Applied.class);
 
     until(isSignalled::get);
+  }
+
+  /** Ratis deletes segments in the order of its writes, so a write shows what came before it. */
+  @Test
+  void propose_afterCheckpointOfLongLog_doesNotWaitForWholePurge(@TempDir Path directory)
+      throws IOException {
+    Member member = new Member(new MemberId("m0"), "127.0.0.1", TestPorts.free());
+    RatisConfig usual = RatisConfig.of(member, directory, GroupConfig.DEFAULT);
+    File log = RatisNode.groupsIn(usual).resolve(id + "/current").toFile();
+    IntSupplier segments =
+        () -> requireNonNull(log.list((in, name) -> name.startsWith("log_"))).length;
+    try (RatisNode own = RatisNode.start(usual, scheduler)) {
+      RecordingStateMachine state = new RecordingStateMachine();
+      Group<TestProposal> group = own.join(id, List.of(member), state, ALONE);
+      until(group::isLeader);
+      Consumer<String> write = text -> group.propose(new TestProposal(text)).join();
+      Collections.nCopies(56, "x".repeat(1_000_000)).forEach(write);
+      Collections.nCopies(RatisStateMachine.PURGE_EVERY - 2 - 56, "x").forEach(write);
+      state.persist();
+      state.checkpoint();
+      assertThat(segments.getAsInt()).isEqualTo(7);
+
+      Collections.nCopies(3, "x").forEach(write); // The first one starts the purge.
+      assertThat(segments.getAsInt()).isBetween(4, 6);
+
+      Collections.nCopies(4, "x").forEach(write);
+      until(() -> segments.getAsInt() == 1);
+    }
   }
 
   @Test
