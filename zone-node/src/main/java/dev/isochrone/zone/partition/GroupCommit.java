@@ -249,6 +249,10 @@ final class GroupCommit {
                 (outcome, failure) -> {
                   synchronized (this) {
                     inFlight--;
+                    if (outcome instanceof ProposeOutcome.Refused) {
+                      lastEntryCommands =
+                          0; // The queue is probably refused too, so don't delay it.
+                    }
                     announcedInFlight -= batch.isAnnounced() ? 1 : 0;
                   }
                   responseBatch.run(() -> completeRemaining(batch, outcome));
