@@ -43,6 +43,9 @@ final class ScanCall {
   /** The refusal that ends the stream after the page that is being read. */
   @GuardedBy("this") private @Nullable Refusal pendingRefusal;
 
+  /** A client that has the last page may cancel the stream before this end completes it. */
+  private volatile boolean isLastPageSent;
+
   private ScanCall(
       Context context, ScanRequest request, ServerCallStreamObserver<ScanPage> observer) {
     this.scans = context.scans();
@@ -117,7 +120,9 @@ final class ScanCall {
           endAfterPage(refused.refusal());
         } else if (page
             instanceof Outcome.Done<dev.isochrone.model.scan.ScanPage<EncodedRow>> read) {
-          observer.onNext(ScanWire.toProto(read.value(), isPacked));
+          ScanPage message = ScanWire.toProto(read.value(), isPacked);
+          isLastPageSent = current.isFinished();
+          observer.onNext(message);
         }
       }
       onPageDone(current);
@@ -196,7 +201,7 @@ final class ScanCall {
       idleScan = isFirst && !isReading ? scan : null;
     }
     if (isFirst) {
-      record(RequestOutcome.CANCELLED);
+      record(isLastPageSent ? RequestOutcome.DONE : RequestOutcome.CANCELLED);
     }
     if (idleScan != null && !scans.execute(idleScan::close)) {
       idleScan.close();
