@@ -115,8 +115,8 @@ class XodusEngineTest extends KvEngineContract {
     earlier.close();
     // Writes can't wake the cleaner while a snapshot is open. After a start with several files, it
     // looks for work by itself.
+    Files.deleteIfExists(at(earlier).resolve(SpaceUsage.FILE)); // A start reads it in parallel.
     KvEngine engine = reopen(earlier);
-    Files.deleteIfExists(at(engine).resolve(SpaceUsage.FILE));
     Awaitility.await().atMost(Duration.ofMinutes(1)).until(() -> !usage(engine).isEmpty());
     Path oldestFile = at(engine).resolve(LogUtil.getLogFilename(0));
     KvSnapshot snapshot = engine.snapshot();
