@@ -40,6 +40,15 @@ final class AttemptRefusals {
         : cause;
   }
 
+  /**
+   * Whether this refusal explains a failure better than a later attempt that expired unsent. A
+   * redirect to another region does not, because that region may be the cause.
+   */
+  static boolean namesCause(Refusal refusal) {
+    return !refusal.equals(NOT_ASKED)
+        && (!isRedirect(refusal) || refusal.code() == RefusalCode.NOT_LEADER);
+  }
+
   static boolean isRedirect(Refusal refusal) {
     return refusal.kind() == RefusalKind.ELSEWHERE
         && (refusal.region().isPresent() || refusal.endpoint().isPresent());

@@ -81,7 +81,10 @@ public final class IsochroneClient implements AutoCloseable {
    *     the TLS handshake with the last one fails or a TLS file can't be used
    */
   public static IsochroneClient connect(ClientConfig config) throws RefusedException {
-    Ticker ticker = Ticker.system();
+    return connect(config, Ticker.system());
+  }
+
+  static IsochroneClient connect(ClientConfig config, Ticker ticker) throws RefusedException {
     ClientChannels opened = ClientChannels.open(config, ticker);
     Channels channels = opened.channels();
     try {

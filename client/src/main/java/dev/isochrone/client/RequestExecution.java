@@ -287,9 +287,10 @@ final class RequestExecution<V> implements WriteSessionManager.Waiter {
   private void onNoAnswer(StatusRuntimeException failure, SendState sendState) {
     try {
       Refusal refusal = AttemptRefusals.ofFailure(request, failure, sendState);
-      if (sendState == SendState.NOT_SENT && deadline.remainingNanos() <= 0) {
+      if (sendState == SendState.NOT_SENT
+          && deadline.remainingNanos() < OperationClient.SEND_TIME_MIN_NANOS) {
         updateLeader(refusal);
-        giveUp(lastRefusal.equals(NOT_ASKED) || isRedirect(lastRefusal) ? refusal : lastRefusal);
+        giveUp(AttemptRefusals.namesCause(lastRefusal) ? lastRefusal : refusal);
       } else {
         onRefused(refusal);
       }

@@ -31,6 +31,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
@@ -111,6 +112,25 @@ class IsochroneClientTest {
       assertRefused(RefusalCode.NOT_LEADER, () -> cities.put(LYON, NAME));
     }
     assertThat(cluster.requestCount("eu-1", "eu-2")).isBetween(8, 60);
+  }
+
+  @Test
+  void redirect_tooLateToFollow_isTheRefusal() throws Exception {
+    ClientConfig config = cluster.config().withoutSessions();
+    AtomicLong nowNanos = new AtomicLong();
+    cluster
+        .node("eu-1")
+        .then(
+            it -> {
+              nowNanos.set(config.timeout().toNanos() - 500_000);
+              it.refuse(notLeader("eu-2"));
+            });
+
+    try (IsochroneClient client = IsochroneClient.connect(config, nowNanos::get)) {
+      Table cities = client.table("cities");
+      assertRefused(RefusalCode.NOT_LEADER, () -> cities.put(LYON, NAME));
+    }
+    assertThat(cluster.requestCount("eu-2", "eu-3")).isZero();
   }
 
   @Test

@@ -38,6 +38,9 @@ import org.jspecify.annotations.Nullable;
  * <p>{@link #send} is thread-safe; everything else runs on the event loop.
  */
 public final class OperationClient<Q> {
+  /** An operation with less time left is not sent: its timeout is in whole milliseconds. */
+  public static final long SEND_TIME_MIN_NANOS = 1_000_000;
+
   /**
    * Maximum number of unsent operations. Further ones are refused; callers keep their own limits
    * far below it.
@@ -286,7 +289,7 @@ public final class OperationClient<Q> {
             && message.getOperationCount() < MESSAGE_OPERATIONS_MAX
             && bytes < MESSAGE_BYTES_MAX) {
           Pending pending = unsent.remove();
-          if (pending.attemptDeadline.endNanos() - nowNanos < 1_000_000) {
+          if (pending.attemptDeadline.endNanos() - nowNanos < SEND_TIME_MIN_NANOS) {
             failUnsent(pending, Status.DEADLINE_EXCEEDED, null);
             continue;
           }
