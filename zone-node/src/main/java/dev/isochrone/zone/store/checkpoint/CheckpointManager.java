@@ -5,12 +5,14 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.isochrone.consensus.LogPosition;
 import dev.isochrone.zone.store.RecoveryPoints;
 import dev.isochrone.zone.store.kv.FileEngine;
+import dev.isochrone.zone.store.kv.Pace;
 import dev.isochrone.zone.store.kv.StoreException;
 import dev.isochrone.zone.store.record.PartitionMetadata;
 import java.io.IOException;
 import java.io.SyncFailedException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.concurrent.CancellationException;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -46,6 +48,9 @@ public final class CheckpointManager implements RecoveryPoints {
 
   private static final int RETRIES_PER_INTERVAL = 8;
 
+  /** How much longer a verification may take while nothing waits for it. */
+  private static final Duration DELAY_MAX = Duration.ofSeconds(5);
+
   private final ReplicaFiles replica;
   private final CheckpointFiles checkpointFiles;
   private final ReplicaLock lock;
@@ -73,6 +78,8 @@ public final class CheckpointManager implements RecoveryPoints {
   private final Object verifierLock = new Object();
 
   @GuardedBy("verifierLock") private @Nullable Thread verifier;
+
+  @GuardedBy("verifierLock") private boolean isVerifierAwaited;
 
   private CheckpointManager(
       ReplicaFiles replica,
@@ -230,19 +237,26 @@ public final class CheckpointManager implements RecoveryPoints {
     }
   }
 
+  private boolean isVerifierAwaited() {
+    synchronized (verifierLock) {
+      return isVerifierAwaited;
+    }
+  }
+
   private void verifyInBackground(LogPosition position) {
     synchronized (verifierLock) {
       Thread thread =
           new Thread(() -> verify(position), "checkpoint-" + replica.root().getFileName());
       thread.setDaemon(true);
       verifier = thread;
+      isVerifierAwaited = false;
       thread.start();
     }
   }
 
   private void verify(LogPosition position) {
     try {
-      verifyAndPublish();
+      verifyAndPublish(new Pace(DELAY_MAX, this::isVerifierAwaited)::step);
     } catch (CancellationException e) {
       LOG.debug("{}: checkpoint at {} cancelled", replica.root(), position);
     } catch (StoreException | SyncFailedException e) {
@@ -260,8 +274,13 @@ public final class CheckpointManager implements RecoveryPoints {
     }
   }
 
-  private void verifyAndPublish() throws IOException {
-    CheckpointManifest verified = checkpointFiles.verifyCopy(() -> !closing);
+  private void verifyAndPublish(Runnable step) throws IOException {
+    CheckpointManifest verified =
+        checkpointFiles.verifyCopy(
+            () -> {
+              step.run();
+              return !closing;
+            });
     checkpointFiles.publish(verified);
     lastCheckpoint = verified.position();
     failing = false;
@@ -273,7 +292,7 @@ public final class CheckpointManager implements RecoveryPoints {
   public void onInstalled(PartitionMetadata metadata) throws IOException {
     awaitVerifier(); // The verifier reads a copy of the old content.
     checkpointFiles.copy(engine, metadata.applied());
-    verifyAndPublish();
+    verifyAndPublish(() -> {});
   }
 
   @Override
@@ -329,6 +348,7 @@ public final class CheckpointManager implements RecoveryPoints {
   private void awaitVerifier() {
     boolean interrupted = false;
     synchronized (verifierLock) {
+      isVerifierAwaited = true;
       while (verifier != null && verifier != Thread.currentThread()) {
         try {
           verifierLock.wait();

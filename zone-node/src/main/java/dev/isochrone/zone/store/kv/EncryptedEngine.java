@@ -57,12 +57,12 @@ public final class EncryptedEngine implements FileEngine {
   }
 
   @Override
-  public void write(KvBatch batch, Runnable afterChange) {
+  public void write(KvBatch batch, Runnable step) {
     Optional<DataKey> key = keys.primary();
     if (key.isEmpty() && batch.changes().stream().anyMatch(EncryptedEngine::hasRow)) {
       keys.noteUse(Keyring.PLAIN);
     }
-    engine.write(key.isEmpty() ? batch : encrypt(batch, key.get()), afterChange);
+    engine.write(key.isEmpty() ? batch : encrypt(batch, key.get()), step);
   }
 
   private static boolean hasRow(KvChange change) {

@@ -28,9 +28,9 @@ public interface KvEngine extends AutoCloseable {
   /**
    * Writes like {@link #write(KvBatch)}.
    *
-   * @param afterChange may be called after each change, and may block to slow the write down
+   * @param step may be called after each small piece of work, and may block to slow the write down
    */
-  default void write(KvBatch batch, Runnable afterChange) {
+  default void write(KvBatch batch, Runnable step) {
     write(batch);
   }
 

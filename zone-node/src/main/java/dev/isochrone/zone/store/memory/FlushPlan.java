@@ -22,18 +22,12 @@ final class FlushPlan {
    * Computes the batch.
    *
    * @param current the engine's current metadata, which is that of the previous memtable
-   * @param afterRow called after each row
+   * @param step called after each small piece of work
    */
-  static KvBatch batch(PartitionMetadata current, Memtable frozen, Runnable afterRow) {
+  static KvBatch batch(PartitionMetadata current, Memtable frozen, Runnable step) {
     PartitionMetadata target = frozen.metadata();
     List<KvChange> changes = new ArrayList<>();
-    frozen
-        .rows()
-        .forEachRow(
-            row -> {
-              row(row, changes);
-              afterRow.run();
-            });
+    frozen.rows().forEachRow(step, row -> row(row, changes));
     // Outbox sequences have no gaps, so the keys to delete are known without reading.
     long last = Math.min(target.outbox().trimmed(), current.outbox().last());
     for (long sequence = current.outbox().trimmed() + 1; sequence <= last; sequence++) {

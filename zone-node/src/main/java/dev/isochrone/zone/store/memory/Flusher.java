@@ -4,13 +4,14 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.isochrone.consensus.LogPosition;
 import dev.isochrone.zone.session.SessionChanges;
 import dev.isochrone.zone.store.kv.KvEngine;
+import dev.isochrone.zone.store.kv.Pace;
 import dev.isochrone.zone.store.kv.StoreException;
 import dev.isochrone.zone.store.kv.StoreException.Problem;
 import dev.isochrone.zone.store.record.PartitionMetadata;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.Condition;
-import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -46,6 +47,9 @@ public final class Flusher {
      */
     void onFlushed(PartitionMetadata metadata);
   }
+
+  /** How much longer a flush may take while nothing waits for it. */
+  private static final Duration DELAY_MAX = Duration.ofSeconds(6);
 
   private final KvEngine engine;
   private final FlushListener listener;
@@ -267,7 +271,7 @@ public final class Flusher {
       return false;
     }
     try {
-      FlushPace pace = new FlushPace(this::isUrgent, LockSupport::parkNanos);
+      Pace pace = new Pace(DELAY_MAX, this::isUrgent);
       engine.write(FlushPlan.batch(flushedMetadata, frozen, pace::step), pace::step);
       listener.onWritten(frozen.rows());
       removeFlushed(frozen);

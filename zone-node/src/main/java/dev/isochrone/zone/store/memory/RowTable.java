@@ -122,9 +122,15 @@ public final class RowTable {
     }
   }
 
-  /** Passes on all rows, ascending. Only for a frozen memtable. */
-  void forEachRow(Consumer<ChangedRow> action) {
-    for (long row : sorted().all(new long[0], keys)) {
+  /**
+   * Passes on all rows, ascending. Only for a frozen memtable.
+   *
+   * @param step called after each small piece of work; scans don't wait while it blocks
+   */
+  void forEachRow(Runnable step, Consumer<ChangedRow> action) {
+    SortedIndex known = sortedSoFar();
+    for (long row : known.all(addedAfter(known.size()), keys, step)) {
+      step.run();
       action.accept(
           new ChangedRow(new StoredKey(rows.key(row)), rows.newest(row), rows.versionBefore(row)));
     }
@@ -151,6 +157,10 @@ public final class RowTable {
     if (sorted.size() < count) {
       sorted = sorted.with(addedAfter(sorted.size()), keys);
     }
+    return sorted;
+  }
+
+  private synchronized SortedIndex sortedSoFar() {
     return sorted;
   }
 

@@ -45,21 +45,30 @@ final class SortedIndex {
   SortedIndex with(long[] added, Keys keys) {
     long shortLength = (long) shortRun.length + added.length;
     return shortLength * shortLength > longRun.length
-        ? new SortedIndex(all(added, keys), EMPTY.shortRun)
-        : new SortedIndex(longRun, merge(shortRun, added, keys));
+        ? new SortedIndex(all(added, keys, () -> {}), EMPTY.shortRun)
+        : new SortedIndex(longRun, merge(shortRun, added, keys, () -> {}));
   }
 
-  /** All rows and these further ones in one run. */
-  long[] all(long[] added, Keys keys) {
-    return merge(longRun, Longs.concat(shortRun, added), keys);
+  /**
+   * All rows and these further ones in one run.
+   *
+   * @param step called after each small piece of work
+   */
+  long[] all(long[] added, Keys keys, Runnable step) {
+    return merge(longRun, Longs.concat(shortRun, added), keys, step);
   }
 
-  private static long[] merge(long[] ascending, long[] added, Keys keys) {
+  private static long[] merge(long[] ascending, long[] added, Keys keys, Runnable step) {
     List<KeyedAddress> sorted = new ArrayList<>(added.length);
     for (long row : added) {
       sorted.add(new KeyedAddress(keys.keyOf(row), row));
+      step.run();
     }
-    sorted.sort((a, b) -> a.key().compareTo(b.key()));
+    sorted.sort(
+        (a, b) -> {
+          step.run();
+          return a.key().compareTo(b.key());
+        });
     long[] merged = new long[ascending.length + added.length];
     int taken = 0;
     int filled = 0;

@@ -14,7 +14,14 @@ final class CleaningThreshold {
   private static final int USED_PERCENT_SMALL = 25;
   private static final long FREE_BYTES_ALLOWED = 64L << 20;
 
+  private static final long BACKLOG_BYTES_MAX = 64L << 20;
+
   private CleaningThreshold() {}
+
+  /** Whether the files exceed their allowed size by so much that the cleaner must not rest. */
+  static boolean isFarBehind(long usedBytes, long fileBytes) {
+    return fileBytes - usedBytes * 100 / usedPercent(usedBytes) > BACKLOG_BYTES_MAX;
+  }
 
   /** The share for a store whose content has this size. */
   static int usedPercent(long usedBytes) {

@@ -102,8 +102,7 @@ final class SpaceUsage {
                 new RunnableJob(
                     () -> {
                       isKnown = true;
-                      adjustCleaner();
-                      environment.getGC().wake(/* estimateTotalUtilization= */ true);
+                      wakeCleaner();
                     }),
                 start);
   }
@@ -125,16 +124,25 @@ final class SpaceUsage {
         < environment.getEnvironmentConfig().getGcMinUtilization();
   }
 
-  /** Replaces the record, and adjusts the cleaner to the store's size. */
+  /** Whether the cleaner has much work. */
+  boolean isCleanerFarBehind() {
+    Log log = environment.getLog();
+    return CleaningThreshold.isFarBehind(
+        bytes(), log.getNumberOfFiles() * log.getFileLengthBound());
+  }
+
+  /** Replaces the record, and lets the cleaner look for work. */
   void onWritten() {
     if (isKnown) {
       save();
-      adjustCleaner();
+      wakeCleaner();
     }
   }
 
-  private void adjustCleaner() {
+  /** Xodus itself notices unused space only when it adds a file. */
+  private void wakeCleaner() {
     environment.getEnvironmentConfig().setGcMinUtilization(CleaningThreshold.usedPercent(bytes()));
+    environment.getGC().wake(/* estimateTotalUtilization= */ true);
   }
 
   private void save() {

@@ -1,6 +1,7 @@
 package dev.isochrone.zone.store.xodus;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.zone.store.kv.ColumnFamily;
 import dev.isochrone.zone.store.kv.FileEngine;
 import dev.isochrone.zone.store.kv.KvBatch;
@@ -33,7 +34,7 @@ import jetbrains.exodus.env.Transaction;
  *
  * <p>Each batch is one exclusive transaction followed by one sync. Two write transactions in one
  * environment always conflict, whatever their keys. The only other one is that of Xodus's cleaner,
- * which gives way. Snapshots are read-only transactions and take no lock that a writer holds.
+ * and they take turns. Snapshots are read-only transactions and take no lock that a writer holds.
  */
 public final class XodusEngine implements FileEngine {
   /**
@@ -48,6 +49,7 @@ public final class XodusEngine implements FileEngine {
 
   private final EnvironmentImpl environment;
   private final SpaceUsage usage;
+  private final CleanerPace cleanerPace;
   private volatile Map<ColumnFamily, Store> stores;
 
   /**
@@ -65,6 +67,7 @@ public final class XodusEngine implements FileEngine {
       EnvironmentImpl environment, Map<ColumnFamily, Store> stores, boolean refusesWrites) {
     this.environment = environment;
     this.usage = new SpaceUsage(environment);
+    this.cleanerPace = new CleanerPace(environment, usage);
     this.stores = stores;
     this.refusesWrites = refusesWrites;
   }
@@ -201,22 +204,25 @@ public final class XodusEngine implements FileEngine {
   }
 
   @Override
-  public synchronized void write(KvBatch batch, Runnable afterChange) {
+  public synchronized void write(KvBatch batch, Runnable step) {
     if (refusesWrites || gate.get() < 0) {
       throw new StoreException(Problem.CLOSED, "engine");
     }
     // Stays set if anything fails before the sync returns: a failed write must not be retried.
     refusesWrites = true;
+    cleanerPace.setAwaited(true);
     try {
-      // afterChange slows the write down. Skip it while the cleaner has work: all engines share one
+      // The step slows the write down. Skip it while the cleaner has work: all engines share one
       // cleaner thread, which would wait for this transaction.
-      Runnable pace = usage.needsCleaning() ? () -> {} : afterChange;
+      Runnable pace = usage.needsCleaning() ? () -> {} : step;
       Map<ColumnFamily, Store> now =
           environment.computeInExclusiveTransaction(transaction -> apply(batch, transaction, pace));
       environment.flushAndSync();
       stores = now;
     } catch (RuntimeException e) {
       throw new StoreException(Problem.IO, "could not write and sync a batch", e);
+    } finally {
+      cleanerPace.setAwaited(false);
     }
     if (!environment.isOpen()) {
       // Xodus silently skips the sync of a closed environment.
@@ -230,8 +236,7 @@ public final class XodusEngine implements FileEngine {
     }
   }
 
-  private Map<ColumnFamily, Store> apply(
-      KvBatch batch, Transaction transaction, Runnable afterChange) {
+  private Map<ColumnFamily, Store> apply(KvBatch batch, Transaction transaction, Runnable step) {
     for (ColumnFamily family : batch.emptied()) {
       environment.truncateStore(family.storeName(), transaction);
     }
@@ -242,15 +247,34 @@ public final class XodusEngine implements FileEngine {
       Store store = XodusSnapshot.store(target, change.family());
       ArrayByteIterable key = new ArrayByteIterable(change.key().shared());
       if (change instanceof KvChange.Put put) {
-        store.put(transaction, key, new ArrayByteIterable(put.value().shared()));
+        store.put(transaction, key, new PacedValue(put.value(), step));
       } else if (change instanceof KvChange.Delete) {
         store.delete(transaction, key);
       } else {
         throw new AssertionError(change);
       }
-      afterChange.run();
+      step.run();
     }
     return target;
+  }
+
+  /**
+   * A value that takes a step whenever Xodus asks for its length, which its commit does. The commit
+   * then holds a lock that the cleaner needs, but no reader.
+   */
+  private static final class PacedValue extends ArrayByteIterable {
+    private final Runnable step;
+
+    PacedValue(Bytes value, Runnable step) {
+      super(value.shared());
+      this.step = step;
+    }
+
+    @Override
+    public int getLength() {
+      step.run();
+      return super.getLength();
+    }
   }
 
   /**
@@ -262,7 +286,9 @@ public final class XodusEngine implements FileEngine {
     if (refusesWrites || gate.get() < 0) {
       throw new StoreException(Problem.CLOSED, "engine");
     }
+    cleanerPace.setAwaited(true);
     Transaction transaction = environment.beginExclusiveTransaction();
+    cleanerPace.setAwaited(false);
     try {
       sync();
       List<Path> files = logFiles(Path.of(environment.getLocation()));
@@ -312,6 +338,7 @@ public final class XodusEngine implements FileEngine {
   }
 
   private synchronized void closeEnvironment() {
+    cleanerPace.setAwaited(true);
     try {
       environment.close();
     } catch (RuntimeException e) {

@@ -58,7 +58,7 @@ class RowTableTest {
     snapshots.forEach(
         (entry, rows) -> assertThat(ImmutableList.copyOf(table.range(ALL, entry))).isEqualTo(rows));
     List<KeyedRow> flushed = new ArrayList<>();
-    table.forEachRow(row -> flushed.add(new KeyedRow(row.key(), row.newest())));
+    table.forEachRow(() -> {}, row -> flushed.add(new KeyedRow(row.key(), row.newest())));
     assertThat(flushed).isEqualTo(rows(model, model.size()));
   }
 
@@ -81,7 +81,7 @@ class RowTableTest {
     put(Samples.key(2), 10);
 
     Map<StoredKey, Optional<Version>> before = new TreeMap<>();
-    table.forEachRow(row -> before.put(row.key(), row.versionBefore()));
+    table.forEachRow(() -> {}, row -> before.put(row.key(), row.versionBefore()));
 
     assertThat(before)
         .isEqualTo(Map.of(key, Optional.of(inEngine.version()), Samples.key(2), Optional.empty()));

@@ -11,4 +11,10 @@ class CleaningThresholdTest {
   void usedPercent_growsWithTheStore(long usedMebibytes, int percent) {
     assertThat(CleaningThreshold.usedPercent(usedMebibytes << 20)).isEqualTo(percent);
   }
+
+  @ParameterizedTest
+  @CsvSource({"10, 104, false", "10, 105, true", "7000, 10064, false", "7000, 10065, true"})
+  void isFarBehind_moreThan64MibAboveTheAllowedSize(long usedMib, long fileMib, boolean expected) {
+    assertThat(CleaningThreshold.isFarBehind(usedMib << 20, fileMib << 20)).isEqualTo(expected);
+  }
 }

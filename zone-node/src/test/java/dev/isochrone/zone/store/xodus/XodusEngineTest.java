@@ -22,7 +22,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Random;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import jetbrains.exodus.log.LogUtil;
 import org.awaitility.Awaitility;
@@ -31,6 +33,10 @@ import org.junit.jupiter.api.io.TempDir;
 
 class XodusEngineTest extends KvEngineContract {
   private static final int OVERWRITTEN_ROWS = 250;
+  private static final int FILE_BYTES = 8 << 20;
+
+  /** With it, the overwritten rows fill nearly three files. */
+  private static final int LARGE_VALUE_BYTES = 100_000;
 
   @TempDir Path directory;
   private final Map<KvEngine, Path> opened = new HashMap<>();
@@ -110,32 +116,73 @@ class XodusEngineTest extends KvEngineContract {
 
   @Test
   void snapshot_cleanerHasPassedItsFiles_keepsThemUntilItIsClosed() throws IOException {
-    KvEngine earlier = open();
-    Bytes first = overwrite(earlier, 1);
-    earlier.close();
-    // Writes can't wake the cleaner while a snapshot is open. After a start with several files, it
+    KvEngine engine = openAndAwaitUsage();
+    // Writes can't wake the cleaner while a snapshot is open. Once it has seen several files, it
     // looks for work by itself.
-    Files.deleteIfExists(at(earlier).resolve(SpaceUsage.FILE)); // A start reads it in parallel.
-    KvEngine engine = reopen(earlier);
-    Awaitility.await().atMost(Duration.ofMinutes(1)).until(() -> !usage(engine).isEmpty());
-    Path oldestFile = at(engine).resolve(LogUtil.getLogFilename(0));
+    Bytes first = overwrite(engine, ColumnFamily.ROWS, LARGE_VALUE_BYTES);
     KvSnapshot snapshot = engine.snapshot();
-    for (int round = 2; round < 7; round++) {
-      var unused = overwrite(engine, round);
-    }
-    // Xodus counts a cleaned file as entirely used until it deletes it.
-    Awaitility.await()
-        .atMost(Duration.ofMinutes(1))
-        .until(() -> usage(engine).contains("0 " + (8 << 20)));
+    var unused = overwrite(engine, ColumnFamily.ROWS, 1);
+    // Another file makes Xodus notice the unused space, all of which the snapshot needs.
+    unused = overwrite(engine, ColumnFamily.OUTBOX, FILE_BYTES / OVERWRITTEN_ROWS);
+    Path cleaned =
+        Awaitility.await()
+            .atMost(Duration.ofMinutes(1))
+            .until(() -> cleanedFile(engine), Optional::isPresent)
+            .orElseThrow();
 
-    assertThat(oldestFile).exists();
+    assertThat(cleaned).exists();
     assertThat(snapshot.from(ColumnFamily.ROWS, Bytes.EMPTY))
         .toIterable()
         .hasSize(OVERWRITTEN_ROWS)
         .allMatch(entry -> entry.value().equals(first));
     snapshot.close();
-    Awaitility.await().atMost(Duration.ofMinutes(1)).until(() -> !Files.exists(oldestFile));
+    Awaitility.await().atMost(Duration.ofMinutes(1)).until(() -> !Files.exists(cleaned));
     engine.close();
+  }
+
+  @Test
+  void write_lastBatchLeavesFilesUnused_theyAreDeleted() {
+    KvEngine engine = openAndAwaitUsage();
+    var unused = overwrite(engine, ColumnFamily.ROWS, LARGE_VALUE_BYTES);
+
+    unused = overwrite(engine, ColumnFamily.ROWS, 1);
+
+    Awaitility.await().atMost(Duration.ofMinutes(1)).until(() -> !Files.exists(file(engine, 0)));
+    engine.close();
+  }
+
+  /** The commit is a third of the work. Xodus 2.0.1 asks for each value's length during it. */
+  @Test
+  void write_duringCommit_takesSteps() {
+    KvEngine engine = open();
+    long sizeBefore = file(engine, 0).toFile().length();
+    AtomicInteger stepsInCommit = new AtomicInteger();
+
+    engine.write(
+        rows(ColumnFamily.ROWS, Bytes.wrap(new byte[XodusEngine.PAGE_BYTES])),
+        () -> stepsInCommit.addAndGet(file(engine, 0).toFile().length() > sizeBefore ? 1 : 0));
+
+    assertThat(stepsInCommit).hasValueGreaterThan(OVERWRITTEN_ROWS / 2);
+    engine.close();
+  }
+
+  private KvEngine openAndAwaitUsage() {
+    KvEngine engine = open();
+    Awaitility.await().atMost(Duration.ofMinutes(1)).until(() -> !usage(engine).isEmpty());
+    return engine;
+  }
+
+  /** One of the first three files: Xodus counts it as entirely used until it deletes it. */
+  private Optional<Path> cleanedFile(KvEngine engine) throws IOException {
+    List<String> usage = usage(engine);
+    return IntStream.range(0, 3)
+        .filter(number -> usage.contains(number * FILE_BYTES + " " + FILE_BYTES))
+        .mapToObj(number -> file(engine, number))
+        .findFirst();
+  }
+
+  private Path file(KvEngine engine, int number) {
+    return at(engine).resolve(LogUtil.getLogFilename((long) number * FILE_BYTES));
   }
 
   /** Each file's address and used bytes; empty until Xodus has counted them. */
@@ -145,16 +192,19 @@ class XodusEngineTest extends KvEngineContract {
     return Files.exists(record) ? Files.readAllLines(record) : List.of();
   }
 
-  /** Writes several files, always under the same keys, and returns the value. */
-  private static Bytes overwrite(KvEngine engine, int round) {
-    byte[] value = new byte[100_000];
-    Arrays.fill(value, (byte) round);
-    engine.write(
-        KvBatch.of(
-            IntStream.range(0, OVERWRITTEN_ROWS)
-                .mapToObj(row -> new KvChange.Put(ColumnFamily.ROWS, key(row), Bytes.wrap(value)))
-                .toList()));
+  /** Writes a value of this size, always under the same keys, and returns it. */
+  private static Bytes overwrite(KvEngine engine, ColumnFamily family, int valueBytes) {
+    byte[] value = new byte[valueBytes];
+    Arrays.fill(value, (byte) 1);
+    engine.write(rows(family, Bytes.wrap(value)));
     return Bytes.wrap(value);
+  }
+
+  private static KvBatch rows(ColumnFamily family, Bytes value) {
+    return KvBatch.of(
+        IntStream.range(0, OVERWRITTEN_ROWS)
+            .mapToObj(row -> new KvChange.Put(family, key(row), value))
+            .toList());
   }
 
   /** Xodus reliably refuses a value of the size of a log file. */
