@@ -141,12 +141,15 @@ public final class XodusEngine implements FileEngine {
     }
   }
 
-  private static EnvironmentConfig settings(XodusConfig config) {
+  static EnvironmentConfig settings(XodusConfig config) {
     return new EnvironmentConfig()
         .setMemoryUsage(config.cacheBytes())
         // A read of one row misses the cache several times in a large store. With pages of 64 KiB,
         // the default, it would copy a quarter of a megabyte. The files do not depend on this size.
         .setLogCachePageSize(PAGE_BYTES)
+        // Xodus 2.0.1 hashes all pages within 64 KiB to the same set of its cache. With the default
+        // of two pages for a set, neighbours would evict each other.
+        .setLogCacheGenerationCount((64 << 10) / PAGE_BYTES)
         // write() syncs each batch itself, outside of the commit's lock.
         .setLogDurableWrite(false)
         // "Clearing" an invalid log deletes the whole database.

@@ -26,6 +26,10 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
+import jetbrains.exodus.env.Environment;
+import jetbrains.exodus.env.EnvironmentImpl;
+import jetbrains.exodus.env.Environments;
+import jetbrains.exodus.log.Log;
 import jetbrains.exodus.log.LogUtil;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
@@ -164,6 +168,29 @@ class XodusEngineTest extends KvEngineContract {
 
     assertThat(stepsInCommit).hasValueGreaterThan(OVERWRITTEN_ROWS / 2);
     engine.close();
+  }
+
+  @Test
+  void settings_neighbouringPages_stayInTheCacheTogether() {
+    KvEngine engine = open();
+    var unused = overwrite(engine, ColumnFamily.ROWS, 1_000);
+    engine.close();
+    XodusConfig config = new XodusConfig(at(engine), XodusConfig.CACHE_BYTES_MIN, true);
+    AtomicInteger reads = new AtomicInteger();
+
+    try (Environment environment =
+        Environments.newInstance(at(engine).toFile(), XodusEngine.settings(config))) {
+      Log log = ((EnvironmentImpl) environment).getLog();
+      log.addReadBytesListener((page, length) -> reads.incrementAndGet());
+      // A page has several rows, so it is used several times in a row.
+      for (int round = 0; round < 20; round++) {
+        for (int row = 0; row < 16 * 32; row++) {
+          assertThat(log.getCachedPage((long) (row / 32) * XodusEngine.PAGE_BYTES)).isNotEmpty();
+        }
+      }
+    }
+
+    assertThat(reads).hasValueLessThan(3 * 16);
   }
 
   private KvEngine openAndAwaitUsage() {
