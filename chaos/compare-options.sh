@@ -1,12 +1,13 @@
 #!/usr/bin/env bash
-# Compares the rate of puts with different JVM options. All clusters run at once and take turns of a tenth of a second, so a machine
-# whose speed changes affects them equally. Only the ratios of the rates mean something. Needs Linux.
+# Compares the rate of puts with different JVM options or builds. All clusters run at once and take turns of a tenth of a second, so
+# changes in the machine's speed affect them equally. Only the ratios of the rates mean something. Needs Linux.
 #
-#   compare-options.sh WARM_SECONDS SECONDS OPTIONS...   such as: 270 45 '' '-Xmn64m -XX:ParallelGCThreads=1'
+#   compare-options.sh WARM_SECONDS SECONDS VARIANT...   such as: 270 45 '' '-Xmn64m -XX:ParallelGCThreads=1' /opt/old/isochrone
 #
+#   VARIANT     JVM options, or the path of another build's command
 #   ISOCHRONE   the command to measure; by default that of this checkout
 set -euo pipefail
-[ $# -ge 4 ] || { echo 'usage: compare-options.sh WARM_SECONDS SECONDS OPTIONS OPTIONS...' >&2 && exit 2; }
+[ $# -ge 4 ] || { echo 'usage: compare-options.sh WARM_SECONDS SECONDS VARIANT VARIANT...' >&2 && exit 2; }
 warm=$1 seconds=$2
 variants=("${@:3}")
 isochrone=${ISOCHRONE:-$(cd "$(dirname "$0")/.." && pwd)/isochrone}
@@ -22,11 +23,15 @@ signal() {
 trap 'signal CONT "${groups[@]}"; signal TERM "${groups[@]}"; wait; rm -r "$dir"' EXIT
 
 for i in "${!variants[@]}"; do
+  case ${variants[i]} in
+    '' | -*) command=$isochrone options=${variants[i]} ;;
+    *) command=${variants[i]} options= ;;
+  esac
   node_options=()
-  for option in ${variants[i]}; do
+  for option in $options; do
     node_options+=("--node-jvm=$option")
   done
-  ISOCHRONE_JAVA_OPTS=${variants[i]} setsid "$isochrone" bench --local-processes --no-preload -w 256 --warm "${warm}s" \
+  ISOCHRONE_JAVA_OPTS=$options setsid "$command" bench --local-processes --no-preload -w 256 --warm "${warm}s" \
     --seconds "$seconds" --repeat 1 "${node_options[@]}" >"$dir/$i.out" 2>"$dir/$i.err" &
   groups+=($!)
 done
@@ -47,5 +52,6 @@ while [ -n "$(jobs -pr)" ]; do
 done
 for i in "${!variants[@]}"; do
   echo "== ${variants[i]:-no further options}"
+  wait "${groups[i]}" || { cat "$dir/$i.err" >&2 && exit 1; }
   cat "$dir/$i.out"
 done

@@ -16,6 +16,9 @@ root=$(cd "$(dirname "$0")/.." && pwd)
 isochrone=${ISOCHRONE:-$root/isochrone}
 export ISOCHRONE_ENDPOINTS=127.0.0.1:7400
 
+if (: </dev/tcp/127.0.0.1/7400) 2>/dev/null; then
+  echo "measure-bulk.sh: port 7400 is in use; stop that server first" >&2 && exit 1
+fi
 mkdir "$dir"
 cp "$root/docs/examples/cluster.yaml" "$dir"
 [ "$2" = 3 ] || grep -v 'eu-west-[bc]:' "$root/docs/examples/cluster.yaml" >"$dir/cluster.yaml"
@@ -28,6 +31,12 @@ stop() {
 }
 trap stop EXIT
 
+require_nodes() {
+  for node in "${nodes[@]}"; do
+    kill -0 "$node" 2>/dev/null || { echo "measure-bulk.sh: a node ended; see $dir/log" >&2 && exit 1; }
+  done
+}
+
 # start FLUSH_INTERVAL: starts the nodes and waits for a strong get, which ends with 1 if the row does not exist.
 start() {
   for zone in "${zones[@]}"; do
@@ -37,13 +46,14 @@ start() {
     nodes+=($!)
   done
   until "$isochrone" get bench key-000000000000 >/dev/null 2>&1 || [ $? = 1 ]; do
-    kill -0 "${nodes[@]}" 2>/dev/null || { echo "measure-bulk.sh: the nodes ended; see $dir/log" >&2 && exit 1; }
+    require_nodes
     sleep 0.5
   done
 }
 
 bench() {
-  "$isochrone" bench "$@" 2>>"$dir/bench.log"
+  "$isochrone" bench "$@" 2>>"$dir/bench.log" || { echo "measure-bulk.sh: bench failed; see $dir/bench.log" >&2 && exit 1; }
+  require_nodes
 }
 
 scans() {

@@ -9,6 +9,9 @@ dir=${1:?usage: measure-store.sh DIR ROWS VALUE_BYTES} rows=${2:?ROWS} value_byt
 isochrone=${ISOCHRONE:-$(cd "$(dirname "$0")/.." && pwd)/isochrone}
 export ISOCHRONE_ENDPOINTS=127.0.0.1:7400
 
+if (: </dev/tcp/127.0.0.1/7400) 2>/dev/null; then
+  echo "measure-store.sh: port 7400 is in use; stop that server first" >&2 && exit 1
+fi
 mkdir "$dir"
 cat >"$dir/cluster.yaml" <<'END'
 cluster: {id: 00112233445566778899aabbccddeeff, name: store}

@@ -30,9 +30,10 @@ import picocli.CommandLine.Option;
     name = "verify",
     description = {
       "Compares the rows of each home region with their copies in other regions, while both"
-          + " change. Each region counts as a home of multi-master rows.",
+          + " change. Multi-master rows are compared from every region.",
       "match: the copies agree with the changes that their region has received. diverged: some do not.",
-      "starved: the region has not received the latest changes, so they can't be compared."
+      "starved: the region has not received the latest changes, so they can't be compared.",
+      "unknown: not everything was compared; the column WHY has the cause."
     },
     mixinStandardHelpOptions = true,
     footerHeading = "%nExample:%n",
@@ -78,7 +79,8 @@ final class VerifyCommand implements Callable<Integer> {
       names = "--repair",
       description =
           "If a copy is missing, older or altered, write the row again in its home region, so that"
-              + " all regions replace their copies. Multi-master rows are sent again as they are.")
+              + " all regions replace their copies. Missing or older multi-master rows are sent"
+              + " again; altered ones are only reported.")
   private boolean repair;
 
   @Override

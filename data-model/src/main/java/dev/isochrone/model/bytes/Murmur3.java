@@ -6,7 +6,7 @@ import com.dynatrace.hash4j.hashing.Hashing;
 
 /**
  * A hash as stored formats use it: the 16 bytes of murmur3_128 (x64 variant, seed 0), read as two
- * big-endian numbers. Callers can make such hashes collide.
+ * big-endian numbers. Not cryptographic: crafted inputs can collide.
  *
  * @param high the first eight bytes
  * @param low the last eight bytes

@@ -9,7 +9,7 @@ import java.util.function.LongConsumer;
 /**
  * Spreads a background job over a few seconds while nothing waits for it. At full speed, the job
  * occupies a processor for which the threads of every request then wait. A flush also fills the
- * young generation several times a second. Only the job's thread may use it.
+ * young generation several times a second. Not thread-safe.
  */
 public final class Pace {
   static final Duration WORK = Duration.ofNanos(500_000);

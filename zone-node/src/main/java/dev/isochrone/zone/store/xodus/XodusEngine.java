@@ -262,8 +262,8 @@ public final class XodusEngine implements FileEngine {
   }
 
   /**
-   * A value that takes a step whenever Xodus asks for its length, which its commit does. The commit
-   * then holds a lock that the cleaner needs, but no reader.
+   * A value that takes a step whenever Xodus asks for its length, which its commit does. The
+   * commit's lock blocks the cleaner, but not readers.
    */
   private static final class PacedValue extends ArrayByteIterable {
     private final Runnable step;
