@@ -43,7 +43,10 @@ final class ScanCall {
   /** The refusal that ends the stream after the page that is being read. */
   @GuardedBy("this") private @Nullable Refusal pendingRefusal;
 
-  /** A client that has the last page may cancel the stream before this end completes it. */
+  /**
+   * A client that has the last page may cancel before the server completes the stream. The scan
+   * then counts as done, not as cancelled.
+   */
   private volatile boolean isLastPageSent;
 
   private ScanCall(

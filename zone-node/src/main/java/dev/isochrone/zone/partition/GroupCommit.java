@@ -21,8 +21,9 @@ import org.jspecify.annotations.Nullable;
  * linger timer. An entry costs the nodes as much as dozens of commands, so batching determines the
  * write throughput.
  *
- * <p>An entry follows one that is in flight only if it can be at least as large. Otherwise a few
- * early commands would take the second place, and the many behind them would have to wait.
+ * <p>While an entry is in flight, queued commands wait until they are as many as in that entry, or
+ * fill an entry. Otherwise a few early commands would take the second place, and the many behind
+ * them would have to wait.
  *
  * <p>Thread-safe. Callers' futures are never completed while the lock is held. Results that are
  * available together are sent in one {@link ResponseBatch}.
@@ -77,6 +78,7 @@ final class GroupCommit {
 
   @GuardedBy("this") private int inFlight;
 
+  /** Of those in flight, the entries that are {@linkplain ProposalBatch#isAnnounced announced}. */
   @GuardedBy("this") private int announcedInFlight;
 
   @GuardedBy("this") private int lastEntryCommands;
@@ -250,8 +252,9 @@ final class GroupCommit {
                   synchronized (this) {
                     inFlight--;
                     if (outcome instanceof ProposeOutcome.Refused) {
-                      lastEntryCommands =
-                          0; // The queue is probably refused too, so don't delay it.
+                      // The log will probably refuse the queued commands too, so don't hold them
+                      // back.
+                      lastEntryCommands = 0;
                     }
                     announcedInFlight -= batch.isAnnounced() ? 1 : 0;
                   }

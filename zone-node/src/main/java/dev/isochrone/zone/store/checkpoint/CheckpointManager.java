@@ -41,14 +41,15 @@ public final class CheckpointManager implements RecoveryPoints {
   static final long EVERY_ENTRIES = 65_536;
 
   /**
-   * A store waits one interval for each such part of its size. Each checkpoint reads the whole
-   * store, so with a fixed interval, the work for a write would grow with the store.
+   * Between two checkpoints the log grows by {@code everyBytes} for each 2 GiB of the store, and by
+   * at least {@code everyBytes}. Each checkpoint reads the whole store, so a fixed interval would
+   * make the cost per write grow with the store.
    */
   private static final long STORED_BYTES_PER_INTERVAL = 2L << 30;
 
   private static final int RETRIES_PER_INTERVAL = 8;
 
-  /** How much longer a verification may take while nothing waits for it. */
+  /** The longest total time for which a verification rests; see {@link Pace}. */
   private static final Duration DELAY_MAX = Duration.ofSeconds(5);
 
   private final ReplicaFiles replica;
@@ -67,8 +68,8 @@ public final class CheckpointManager implements RecoveryPoints {
   private volatile boolean failing;
 
   /**
-   * Size of the log at the last attempt to copy, relative to its size at the start; negative for a
-   * checkpoint of an earlier run. Only the flusher uses it.
+   * The log's growth from the opening of the store to the last attempt to copy. It starts negative,
+   * so that growth before a restart counts too. Only the flusher uses it.
    */
   private long lastCopyLogBytes;
 
@@ -202,9 +203,10 @@ public final class CheckpointManager implements RecoveryPoints {
   }
 
   /**
-   * Whether the files that only the checkpoint keeps are worth reading the store again: a third of
-   * its size, and a quarter of the log between two checkpoints. The cleaner has read that much to
-   * replace them, so the work for a write still does not grow with the store.
+   * Whether to make a checkpoint early, to free files that the engine has deleted but the newest
+   * checkpoint still links to. They must exceed both a third of the store and a quarter of {@code
+   * everyBytes}. The cleaner has already read that much, so the cost per write still does not grow
+   * with the store.
    */
   private boolean keepsTooManyDeletedFiles() {
     try {

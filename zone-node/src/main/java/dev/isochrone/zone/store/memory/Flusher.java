@@ -48,7 +48,7 @@ public final class Flusher {
     void onFlushed(PartitionMetadata metadata);
   }
 
-  /** How much longer a flush may take while nothing waits for it. */
+  /** The longest total time for which a flush rests; see {@link Pace}. */
   private static final Duration DELAY_MAX = Duration.ofSeconds(6);
 
   private final KvEngine engine;
