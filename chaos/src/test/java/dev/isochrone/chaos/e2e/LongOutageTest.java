@@ -20,7 +20,6 @@ import dev.isochrone.model.Zone;
 import dev.isochrone.model.document.Document;
 import dev.isochrone.model.document.Value;
 import dev.isochrone.model.refusal.RefusalCode;
-import dev.isochrone.model.refusal.RefusalKind;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.request.Consistency;
 import dev.isochrone.placement.Directory;
@@ -220,32 +219,25 @@ class LongOutageTest {
     }
   }
 
-  private static void writeUntilPurged(ThreeRegionCluster cluster, Table table)
-      throws RefusedException {
+  private static void writeUntilPurged(ThreeRegionCluster cluster, Table table) {
     for (int large = 0; large < 48; large++) {
-      fill(table, "FR/" + (100 + large), text("x".repeat(LARGE_ROW_BYTES)));
+      put(cluster, table, "FR/" + (100 + large), text("x".repeat(LARGE_ROW_BYTES)));
     }
     long bytes = cluster.replica(cluster.leader(EU_WEST)).logBytes();
     for (int round = 0; cluster.replica(cluster.leader(EU_WEST)).logBytes() >= bytes; round++) {
       assertThat(round).as("the log was not purged").isLessThan(20);
       for (int small = 0; small < LOG_ENTRIES_KEPT; small++) {
-        fill(table, "FR/" + (10 + small % 40), text("round " + round));
+        put(cluster, table, "FR/" + (10 + small % 40), text("round " + round));
       }
     }
   }
 
-  /**
-   * Writes a row that only fills the log. With one node down and the machine busy, a write can
-   * outlast its timeout; the log must still be purged, and the replicas must still become equal.
-   */
-  private static void fill(Table table, String key, Document document) throws RefusedException {
+  /** Two of three nodes must take every write, so a refusal fails with the state of the cluster. */
+  private static void put(ThreeRegionCluster cluster, Table table, String key, Document document) {
     try {
       table.put(key, document);
     } catch (RefusedException e) {
-      if (e.refusal().kind() == RefusalKind.NEVER) {
-        throw e;
-      }
-      table.put(key, document);
+      throw new AssertionError("the put of " + key + " failed; " + cluster.describe(EU_WEST), e);
     }
   }
 

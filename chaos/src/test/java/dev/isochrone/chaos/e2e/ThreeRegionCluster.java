@@ -10,9 +10,11 @@ import dev.isochrone.model.Endpoint;
 import dev.isochrone.model.NodeId;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.Zone;
+import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.NodeEntry;
+import dev.isochrone.server.diagnostics.ThreadDump;
 import dev.isochrone.zone.ZoneNode;
 import dev.isochrone.zone.partition.PartitionReplica;
 import dev.isochrone.zone.store.record.PartitionMetadata;
@@ -34,6 +36,7 @@ import org.awaitility.core.ConditionTimeoutException;
  */
 final class ThreeRegionCluster implements AutoCloseable {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
+  private static final int DUMP_CHARS_MAX = 4 << 20;
 
   final InProcessCluster cluster;
   private final Queue<Throwable> errors;
@@ -162,33 +165,35 @@ final class ThreeRegionCluster implements AutoCloseable {
                   all.stream().map(PartitionMetadata::applied).distinct().count() == 1
                       && all.get(0).outbox().last() == all.get(0).outbox().trimmed());
     } catch (ConditionTimeoutException e) {
-      throw new AssertionError(describe(region, partition), e);
+      throw new AssertionError(
+          "partition " + partition + " did not converge; " + describe(region), e);
     }
   }
 
-  /**
-   * Describes a partition that does not converge: the state of its replicas, errors, and all
-   * threads.
-   */
-  private String describe(Region region, int partition) {
-    StringBuilder text = new StringBuilder();
-    text.append("partition ").append(partition).append(" of ").append(region);
-    text.append(" did not converge; errors: ").append(errors);
-    for (NodeId node : holders(region, partition)) {
-      PartitionReplica replica = replica(node, partition);
-      text.append('\n').append(node).append(": ").append(replica.status());
-      text.append(", state at ").append(replica.metadata().applied());
+  /** Describes a region that is stuck: errors, the state of its replicas, and all threads. */
+  String describe(Region region) {
+    StringBuilder text = new StringBuilder("errors: " + errors);
+    for (var partition : cluster.directory().region(region).orElseThrow().layout().partitions()) {
+      for (NodeId node : partition.replicas()) {
+        text.append("\npartition ").append(partition.id()).append(" on ").append(node).append(": ");
+        text.append(
+            cluster
+                .node(node)
+                .flatMap(running -> running.replica(partition.id()))
+                .map(ThreeRegionCluster::describe)
+                .orElse("not running"));
+      }
     }
-    Thread.getAllStackTraces()
-        .forEach(
-            (thread, frames) -> {
-              text.append("\n\"").append(thread.getName()).append("\" ");
-              text.append(thread.getState());
-              for (StackTraceElement frame : frames) {
-                text.append("\n  at ").append(frame);
-              }
-            });
-    return text.toString();
+    return text + "\n" + ThreadDump.capture(DUMP_CHARS_MAX);
+  }
+
+  private static String describe(PartitionReplica replica) {
+    return "%s, state at %s, %s, %s"
+        .formatted(
+            replica.status(),
+            replica.metadata().applied(),
+            replica.queue(),
+            replica.checkWritable().map(Refusal::message).orElse("takes writes"));
   }
 
   private List<NodeId> holders(Region region, int partition) {
