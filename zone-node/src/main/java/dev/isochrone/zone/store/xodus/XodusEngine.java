@@ -108,6 +108,7 @@ public final class XodusEngine implements FileEngine {
       if (!(environment instanceof EnvironmentImpl syncable)) {
         throw new AssertionError("Xodus returned an environment that cannot be synced");
       }
+      CleanerJobs.install(syncable);
       return new XodusEngine(syncable, storesOf(environment, readOnly), readOnly);
     } catch (IOException | RuntimeException e) {
       throw new StoreException(Problem.IO, "cannot open " + config.directory(), e);
@@ -178,6 +179,11 @@ public final class XodusEngine implements FileEngine {
               family.storeName(), StoreConfig.WITHOUT_DUPLICATES_WITH_PREFIXING, transaction));
     }
     return stores;
+  }
+
+  /** For tests that drive the cleaner. */
+  EnvironmentImpl environment() {
+    return environment;
   }
 
   @Override

@@ -13,6 +13,7 @@ import dev.isochrone.zone.store.kv.KvChange;
 import dev.isochrone.zone.store.kv.StoreException;
 import dev.isochrone.zone.store.record.PartitionMetadata;
 import dev.isochrone.zone.store.record.SessionCodec;
+import dev.isochrone.zone.store.xodus.XodusCleaner;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -150,6 +151,7 @@ class CheckpointManagerTest extends CheckpointedReplica {
     awaitCheckpoint(first, everyBytes);
 
     first.engine().write(new KvBatch(Set.of(ColumnFamily.values()), List.of()));
+    XodusCleaner.awaitJobs(first.engine());
     metadata = PartitionMetadata.EMPTY;
     advance(first, 41);
     awaitCheckpoint(first, everyBytes);

@@ -1,7 +1,6 @@
 package dev.isochrone.zone.store.xodus;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.zone.store.kv.ColumnFamily;
@@ -31,17 +30,16 @@ class SpaceUsageTest {
     write(first, VALUES);
     // The first file gets unused space, but not so much that the cleaner deletes it.
     write(first, VALUES / 4);
-    await().until(() -> Files.exists(record()) || write(first, 1));
     List<String> before = Files.readAllLines(record());
     first.close();
 
     assertThat(isRecordUsed()).isTrue();
     XodusEngine second = open();
-    await().until(() -> write(second, 1) || !Files.readAllLines(record()).equals(before));
+    write(second, 1);
     List<String> after = Files.readAllLines(record());
     second.close();
 
-    assertThat(before).hasSizeGreaterThan(3);
+    assertThat(before).hasSizeGreaterThan(3).isNotEqualTo(after);
     assertThat(usedInOldestFile(after))
         .isBetween(usedInOldestFile(before) - VALUE_BYTES / 10, usedInOldestFile(before));
   }
@@ -55,7 +53,6 @@ class SpaceUsageTest {
     assertThat(isRecordUsed()).as("new store").isFalse();
     XodusEngine engine = open();
     write(engine, VALUES);
-    await().until(() -> Files.exists(record()) || write(engine, 1));
     engine.close();
     String valid = Files.readString(record());
     assertThat(isRecordUsed()).isTrue();
@@ -76,12 +73,16 @@ class SpaceUsageTest {
     return directory.resolve(SpaceUsage.FILE);
   }
 
+  /** Opens the engine, and waits until Xodus knows the usage. Each write then renews the record. */
   private XodusEngine open() {
-    return XodusEngine.open(new XodusConfig(directory, XodusConfig.CACHE_BYTES_MIN, true));
+    XodusEngine engine =
+        XodusEngine.open(new XodusConfig(directory, XodusConfig.CACHE_BYTES_MIN, true));
+    XodusCleaner.awaitJobs(engine);
+    return engine;
   }
 
-  /** Writes this many values, always under the same keys. Returns false for {@code until}. */
-  private static boolean write(XodusEngine engine, int values) {
+  /** Writes this many values, always under the same keys. */
+  private static void write(XodusEngine engine, int values) {
     engine.write(
         KvBatch.of(
             IntStream.range(0, values)
@@ -93,6 +94,5 @@ class SpaceUsageTest {
                                 Bytes.wrap(new byte[] {(byte) n}),
                                 Bytes.wrap(new byte[VALUE_BYTES])))
                 .toList()));
-    return false;
   }
 }

@@ -121,18 +121,13 @@ class XodusEngineTest extends KvEngineContract {
   @Test
   void snapshot_cleanerHasPassedItsFiles_keepsThemUntilItIsClosed() throws IOException {
     KvEngine engine = openAndAwaitUsage();
-    // Writes can't wake the cleaner while a snapshot is open. Once it has seen several files, it
-    // looks for work by itself.
     Bytes first = overwrite(engine, ColumnFamily.ROWS, LARGE_VALUE_BYTES);
     KvSnapshot snapshot = engine.snapshot();
     var unused = overwrite(engine, ColumnFamily.ROWS, 1);
     // Another file makes Xodus notice the unused space, all of which the snapshot needs.
     unused = overwrite(engine, ColumnFamily.OUTBOX, FILE_BYTES / OVERWRITTEN_ROWS);
-    Path cleaned =
-        Awaitility.await()
-            .atMost(Duration.ofMinutes(1))
-            .until(() -> cleanedFile(engine), Optional::isPresent)
-            .orElseThrow();
+    XodusCleaner.run(engine); // Writes can't wake it while a snapshot is open.
+    Path cleaned = cleanedFile(engine).orElseThrow();
 
     assertThat(cleaned).exists();
     assertThat(snapshot.from(ColumnFamily.ROWS, Bytes.EMPTY))
@@ -140,7 +135,8 @@ class XodusEngineTest extends KvEngineContract {
         .hasSize(OVERWRITTEN_ROWS)
         .allMatch(entry -> entry.value().equals(first));
     snapshot.close();
-    Awaitility.await().atMost(Duration.ofMinutes(1)).until(() -> !Files.exists(cleaned));
+    XodusCleaner.awaitJobs(engine);
+    assertThat(cleaned).doesNotExist();
     engine.close();
   }
 
@@ -151,7 +147,37 @@ class XodusEngineTest extends KvEngineContract {
 
     unused = overwrite(engine, ColumnFamily.ROWS, 1);
 
-    Awaitility.await().atMost(Duration.ofMinutes(1)).until(() -> !Files.exists(file(engine, 0)));
+    XodusCleaner.awaitJobs(engine);
+    assertThat(file(engine, 0)).doesNotExist();
+    engine.close();
+  }
+
+  @Test
+  void close_anotherEngineIsCounting_doesNotCancelTheCount() throws Exception {
+    KvEngine written = openAndAwaitUsage();
+    var unused = overwrite(written, ColumnFamily.ROWS, 1_000);
+    written.close();
+    KvEngine engine = reopen(written); // Its pages are not in the cache, so the count reads them.
+    XodusCleaner.awaitJobs(engine);
+    Thread closing = new Thread(open()::close);
+    EnvironmentImpl environment = XodusCleaner.environment(engine);
+    environment
+        .getLog()
+        .addReadBytesListener(
+            (page, length) -> {
+              if (closing.getState() == Thread.State.NEW) {
+                closing.start(); // It soon waits for the cleaner's thread, which is this one.
+                Awaitility.await().until(() -> closing.getState() == Thread.State.TIMED_WAITING);
+              }
+            });
+
+    environment.getGC().getUtilizationProfile().computeUtilizationFromScratch();
+    XodusCleaner.awaitJobs(engine);
+
+    assertThat(closing.getState()).isNotEqualTo(Thread.State.NEW);
+    closing.join();
+    long usedBytes = Long.parseLong(usage(engine).get(0).replaceFirst(".* ", ""));
+    assertThat(usedBytes).isBetween(OVERWRITTEN_ROWS * 1_000L, OVERWRITTEN_ROWS * 1_100L);
     engine.close();
   }
 
@@ -195,7 +221,7 @@ class XodusEngineTest extends KvEngineContract {
 
   private KvEngine openAndAwaitUsage() {
     KvEngine engine = open();
-    Awaitility.await().atMost(Duration.ofMinutes(1)).until(() -> !usage(engine).isEmpty());
+    XodusCleaner.awaitJobs(engine);
     return engine;
   }
 
@@ -212,11 +238,10 @@ class XodusEngineTest extends KvEngineContract {
     return at(engine).resolve(LogUtil.getLogFilename((long) number * FILE_BYTES));
   }
 
-  /** Each file's address and used bytes; empty until Xodus has counted them. */
+  /** Each file's address and used bytes. */
   private List<String> usage(KvEngine engine) throws IOException {
     engine.write(KvBatch.put(ColumnFamily.META, key(1), key(1))); // A write renews the record.
-    Path record = at(engine).resolve(SpaceUsage.FILE);
-    return Files.exists(record) ? Files.readAllLines(record) : List.of();
+    return Files.readAllLines(at(engine).resolve(SpaceUsage.FILE));
   }
 
   /** Writes a value of this size, always under the same keys, and returns it. */

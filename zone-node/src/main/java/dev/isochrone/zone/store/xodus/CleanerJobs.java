@@ -1,0 +1,39 @@
+package dev.isochrone.zone.store.xodus;
+
+import jetbrains.exodus.core.execution.DelegatingJobProcessor;
+import jetbrains.exodus.core.execution.Job;
+import jetbrains.exodus.core.execution.JobProcessorAdapter;
+import jetbrains.exodus.env.EnvironmentImpl;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One environment's view of the cleaner thread that all environments share. It hides the running
+ * job of another environment, which Xodus 2.0.1 would cancel when this one closes. A cancelled
+ * count never runs again, and the cleaner then takes unused files as used and keeps them. A
+ * cancelled run can end the cleaner's periodic search for work.
+ */
+final class CleanerJobs extends DelegatingJobProcessor<JobProcessorAdapter> {
+  private final String location;
+
+  private CleanerJobs(JobProcessorAdapter thread, String location) {
+    super(thread);
+    this.location = location;
+  }
+
+  /** Replaces Xodus' own view. Jobs that are already queued move here when they are due. */
+  static void install(EnvironmentImpl environment) {
+    var shared = (DelegatingJobProcessor<?>) environment.getGC().getCleanerJobProcessor();
+    // The public setter takes effect only after the running job, which is too late for a close.
+    var unused =
+        environment
+            .getGC()
+            .getCleaner$xodus_environment()
+            .setJobProcessor(new CleanerJobs(shared.getDelegate(), environment.getLocation()));
+  }
+
+  @Override
+  public @Nullable Job getCurrentJob() {
+    Job job = super.getCurrentJob();
+    return job != null && job.getGroup().equals(location) ? job : null;
+  }
+}
