@@ -13,7 +13,6 @@ import dev.isochrone.placement.Directory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -139,7 +138,7 @@ class DirectoryCacheTest {
   }
 
   private ClientConfig config() {
-    return cluster.config().withTimeout(Duration.ofSeconds(5)).withDirectoryCache(file);
+    return cluster.config().withDirectoryCache(file);
   }
 
   private static IsochroneClient connect(ClientConfig config) throws RefusedException {

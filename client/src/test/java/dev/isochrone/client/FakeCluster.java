@@ -9,6 +9,7 @@ import dev.isochrone.model.Zone;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.key.Key;
 import dev.isochrone.model.key.KeyPart;
+import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.table.ConflictPolicy;
 import dev.isochrone.model.table.DomainName;
 import dev.isochrone.model.table.HomeRule;
@@ -40,6 +41,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.AtomicLong;
 import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
 
@@ -48,15 +50,21 @@ import org.jspecify.annotations.Nullable;
  * and us-2 is the home of US. Each region has one partition, replicated on all its nodes. In the
  * table {@code trips} all rows of a country share a partition key, in {@code cities} they don't.
  * {@code visits} is a multi-master table.
+ *
+ * <p>The clock of the clients from {@link #connect} moves only when a test moves it, so a slow
+ * machine makes no request overdue.
  */
 final class FakeCluster implements AutoCloseable {
   static final Region EU = new Region("eu-west");
   static final Region US = new Region("us-east");
   static final String LYON = "FR/2996944";
   static final TableName VISITS = TableName.parse("visits");
+  static final Duration TIMEOUT = Duration.ofMinutes(1);
 
   private final SortedMap<String, FakeNode> nodes = new ConcurrentSkipListMap<>();
   private final Map<String, Integer> movedPorts = new TreeMap<>();
+  private final AtomicLong nowNanos = new AtomicLong();
+  private final AtomicLong skipNanos = new AtomicLong();
   private volatile @Nullable Directory directory;
   private volatile Optional<DomainName> visitsDomain = Optional.empty();
 
@@ -152,7 +160,32 @@ final class FakeCluster implements AutoCloseable {
    */
   ClientConfig configBy(String node) {
     return ClientConfig.forEndpoints(Address.of(node(node).endpoint()).toString())
-        .withTimeout(Duration.ofSeconds(20));
+        .withTimeout(TIMEOUT);
+  }
+
+  IsochroneClient connect() throws RefusedException {
+    return connect(config());
+  }
+
+  IsochroneClient connect(ClientConfig config) throws RefusedException {
+    return IsochroneClient.connect(config, () -> nowNanos.getAndAdd(skipNanos.getAndSet(0)));
+  }
+
+  void advanceClock(Duration duration) {
+    nowNanos.addAndGet(duration.toNanos());
+  }
+
+  /** Advances the clock until a client stops waiting for the first server and asks another. */
+  void expireAttempt() {
+    advanceClock(Duration.ofSeconds(2));
+  }
+
+  /**
+   * Leaves the next request of an idle client this much time: the clock jumps once the request has
+   * its deadline. The request is repeated until a pause between its attempts is longer than that.
+   */
+  void shortenNextRequest(Duration remaining) {
+    skipNanos.set(TIMEOUT.minus(remaining).toNanos());
   }
 
   /** Returns the number of row requests that these nodes have received. */
@@ -240,7 +273,7 @@ final class FakeCluster implements AutoCloseable {
   void crash(String... nodes) {
     for (String node : nodes) {
       node(node).close();
-      Awaitility.await().atMost(Duration.ofSeconds(20)).until(() -> !listens(node(node)));
+      Awaitility.await().atMost(TIMEOUT).until(() -> !listens(node(node)));
     }
   }
 

@@ -41,11 +41,11 @@ class HomeRegionDownTest {
 
   @Test
   void writes_fail_andEventualReadsContinue() throws Exception {
-    try (IsochroneClient client =
-        IsochroneClient.connect(cluster.configBy("us-1").withTimeout(Duration.ofSeconds(2)))) {
+    try (IsochroneClient client = cluster.connect(cluster.configBy("us-1"))) {
       cluster.crash("eu-1", "eu-2", "eu-3");
       Table cities = client.table("cities");
 
+      cluster.shortenNextRequest(Duration.ofMillis(300));
       assertRefused(RefusalCode.HOME_UNREACHABLE, () -> cities.put(LYON, NAME));
       assertThat(cities.get(LYON, Consistency.EVENTUAL).header().served().region())
           .isEqualTo(FakeCluster.US);
@@ -65,11 +65,11 @@ class HomeRegionDownTest {
             Optional.empty());
     cluster.node("us-1").defaultReaction(it -> it.refuse(stale));
     cluster.node("us-2").defaultReaction(it -> it.refuse(stale));
-    try (IsochroneClient client =
-        IsochroneClient.connect(cluster.configBy("us-1").withTimeout(Duration.ofSeconds(2)))) {
+    try (IsochroneClient client = cluster.connect(cluster.configBy("us-1"))) {
       cluster.crash("eu-1", "eu-2", "eu-3");
       Table cities = client.table("cities");
 
+      cluster.shortenNextRequest(Duration.ofMillis(300));
       assertRefused(
           RefusalCode.HOME_UNREACHABLE,
           () -> cities.getWithMaxStaleness(LYON, Duration.ofMillis(1)));

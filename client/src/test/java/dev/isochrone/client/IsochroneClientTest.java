@@ -31,7 +31,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
@@ -107,8 +106,9 @@ class IsochroneClientTest {
     cluster.node("eu-1").defaultReaction(it -> it.refuse(notLeader("eu-2")));
     cluster.node("eu-2").defaultReaction(it -> it.refuse(notLeader("eu-1")));
 
-    try (IsochroneClient client = connect(cluster.config().withTimeout(Duration.ofSeconds(2)))) {
+    try (IsochroneClient client = connect(cluster.config())) {
       Table cities = client.table("cities");
+      cluster.shortenNextRequest(Duration.ofMillis(300));
       assertRefused(RefusalCode.NOT_LEADER, () -> cities.put(LYON, NAME));
     }
     assertThat(cluster.requestCount("eu-1", "eu-2")).isBetween(8, 60);
@@ -116,17 +116,15 @@ class IsochroneClientTest {
 
   @Test
   void redirect_tooLateToFollow_isTheRefusal() throws Exception {
-    ClientConfig config = cluster.config().withoutSessions();
-    AtomicLong nowNanos = new AtomicLong();
     cluster
         .node("eu-1")
         .then(
             it -> {
-              nowNanos.set(config.timeout().toNanos() - 500_000);
+              cluster.advanceClock(FakeCluster.TIMEOUT.minusNanos(500_000));
               it.refuse(notLeader("eu-2"));
             });
 
-    try (IsochroneClient client = IsochroneClient.connect(config, nowNanos::get)) {
+    try (IsochroneClient client = connect(cluster.config().withoutSessions())) {
       Table cities = client.table("cities");
       assertRefused(RefusalCode.NOT_LEADER, () -> cities.put(LYON, NAME));
     }
@@ -155,8 +153,9 @@ class IsochroneClientTest {
           .defaultReaction(it -> it.refuse(Refusal.notLeader(FakeCluster.EU, Optional.empty())));
     }
 
-    try (IsochroneClient client = connect(cluster.config().withTimeout(Duration.ofSeconds(2)))) {
+    try (IsochroneClient client = connect(cluster.config())) {
       Table cities = client.table("cities");
+      cluster.shortenNextRequest(Duration.ofMillis(300));
       assertRefused(RefusalCode.NO_LEADER, () -> cities.put(LYON, NAME));
     }
     // Rounds of three attempts, 200 ms apart as the servers request.
@@ -201,10 +200,9 @@ class IsochroneClientTest {
 
   @Test
   void write_withoutAnswerOrSession_isUnknown() throws Exception {
-    cluster.node("eu-1").defaultReaction(it -> {});
+    cluster.node("eu-1").defaultReaction(it -> cluster.advanceClock(FakeCluster.TIMEOUT));
 
-    try (IsochroneClient client =
-        connect(cluster.config().withoutSessions().withTimeout(Duration.ofSeconds(1)))) {
+    try (IsochroneClient client = connect(cluster.config().withoutSessions())) {
       Table cities = client.table("cities");
       assertRefused(RefusalCode.OUTCOME_UNKNOWN, () -> cities.put(LYON, NAME));
     }
@@ -223,9 +221,9 @@ class IsochroneClientTest {
 
   @Test
   void read_withoutAnswer_isSentToAnotherServer() throws Exception {
-    cluster.node("eu-1").defaultReaction(it -> {});
+    cluster.node("eu-1").defaultReaction(it -> cluster.expireAttempt());
 
-    try (IsochroneClient client = connect(cluster.config().withTimeout(Duration.ofSeconds(3)))) {
+    try (IsochroneClient client = connect(cluster.config())) {
       assertThat(client.table("cities").get(LYON).header().served().node())
           .isEqualTo(new NodeId("eu-2"));
     }
@@ -251,7 +249,7 @@ class IsochroneClientTest {
       cluster.move("eu-1", hanging.getLocalPort());
       cluster.publish(2, 1);
 
-      try (IsochroneClient client = connect(cluster.config().withTimeout(Duration.ofSeconds(4)))) {
+      try (IsochroneClient client = connect(cluster.config())) {
         WriteAnswer written = client.table("cities").put(LYON, NAME);
 
         assertThat(written.header().served().node()).isEqualTo(new NodeId("eu-2"));
@@ -351,7 +349,7 @@ class IsochroneClientTest {
       Thread blocking = new Thread(() -> complete(waiting, () -> cities.put(LYON, NAME)));
       blocking.start();
       Awaitility.await()
-          .atMost(Duration.ofSeconds(20))
+          .atMost(FakeCluster.TIMEOUT)
           .until(() -> blocking.getState() == Thread.State.TIMED_WAITING);
 
       assertThat(refusal(aboveLimit).code()).isEqualTo(RefusalCode.OVERLOADED);
@@ -369,7 +367,8 @@ class IsochroneClientTest {
     cluster
         .node("eu-1")
         .then(
-            it -> it.refuse(Refusal.later(RefusalCode.OVERLOADED, "full", Duration.ofSeconds(15))))
+            it -> it.refuse(Refusal.later(RefusalCode.OVERLOADED, "full", Duration.ofSeconds(59))))
+        .then(ReceivedRequest::answer)
         .then(sent::complete);
 
     IsochroneClient client = connect(cluster.config());
@@ -377,8 +376,9 @@ class IsochroneClientTest {
     CompletableFuture<WriteAnswer> delayedWrite =
         cities.putAsync(LYON_KEY, NAME, Condition.None.NONE);
     Awaitility.await()
-        .atMost(Duration.ofSeconds(20))
+        .atMost(FakeCluster.TIMEOUT)
         .until(() -> cluster.requestCount("eu-1") == 1);
+    cities.get(LYON); // The answer arrives after the refusal.
     CompletableFuture<WriteAnswer> sentWrite = cities.putAsync(LYON_KEY, NAME, Condition.None.NONE);
     sent.get(20, TimeUnit.SECONDS);
     client.close();
@@ -394,7 +394,7 @@ class IsochroneClientTest {
             new Address("127.0.0.1", TestPorts.free()).toString(),
             Address.of(cluster.node("us-1").endpoint()).toString());
 
-    try (IsochroneClient client = connect(config)) {
+    try (IsochroneClient client = connect(config.withTimeout(FakeCluster.TIMEOUT))) {
       assertThat(client.directory()).isEqualTo(cluster.directoryNow());
       // No region is configured, so the client uses the region of the node that answered.
       assertThat(client.table("cities").get(LYON, Consistency.EVENTUAL).header().served().region())
@@ -412,15 +412,17 @@ class IsochroneClientTest {
 
   @Test
   void status_nodeDown_containsRefusal() throws Exception {
-    try (IsochroneClient client = connect(cluster.config().withTimeout(Duration.ofSeconds(5)))) {
+    try (IsochroneClient client = connect(cluster.config())) {
       cluster.crash("us-2");
 
-      var status = client.status();
+      // A node has only two seconds to answer.
+      var status =
+          Awaitility.await()
+              .until(client::status, all -> all.get(new NodeId("eu-2")) instanceof Outcome.Done);
 
       assertThat(status.keySet())
           .extracting(NodeId::name)
           .containsExactly("eu-1", "eu-2", "eu-3", "us-1", "us-2");
-      assertThat(status.get(new NodeId("eu-2"))).isInstanceOf(Outcome.Done.class);
       assertThat(status.get(new NodeId("us-2"))).isInstanceOf(Outcome.Refused.class);
     }
   }
@@ -447,8 +449,8 @@ class IsochroneClientTest {
     }
   }
 
-  private static IsochroneClient connect(ClientConfig config) throws RefusedException {
-    return IsochroneClient.connect(config);
+  private IsochroneClient connect(ClientConfig config) throws RefusedException {
+    return cluster.connect(config);
   }
 
   private Refusal notLeader(String leader) {

@@ -65,7 +65,7 @@ class MultiMasterTest {
   @Test
   void write_isSentToClientsRegion() throws Exception {
     for (Region region : List.of(EU, US)) {
-      try (IsochroneClient client = IsochroneClient.connect(cluster.config().withRegion(region))) {
+      try (IsochroneClient client = cluster.connect(cluster.config().withRegion(region))) {
         client.table("visits").put(LYON, NAME);
       }
     }
@@ -144,8 +144,9 @@ class MultiMasterTest {
       cluster.node(node).defaultReaction(it -> it.refuse(UNKNOWN));
     }
 
-    try (IsochroneClient client = connect(cluster.config().withTimeout(Duration.ofSeconds(1)))) {
+    try (IsochroneClient client = connect(cluster.config())) {
       Table visits = client.table("visits");
+      cluster.shortenNextRequest(Duration.ofMillis(300));
       assertThat(refused(() -> visits.put(LYON, NAME))).isEqualTo(RefusalCode.OUTCOME_UNKNOWN);
     }
 
@@ -239,8 +240,8 @@ class MultiMasterTest {
     return new Version(0, new Stamp(HlcTimestamp.of(millis, 0), new Origin(origin)));
   }
 
-  private static IsochroneClient connect(ClientConfig config) throws RefusedException {
-    return IsochroneClient.connect(config);
+  private IsochroneClient connect(ClientConfig config) throws RefusedException {
+    return cluster.connect(config);
   }
 
   private static RefusalCode refused(ThrowingCallable request) {

@@ -44,7 +44,7 @@ class RequestIdsTest {
         .then(it -> it.refuse(Refusal.of(RefusalCode.INVALID_DOCUMENT, "invalid")))
         .defaultReaction(ReceivedRequest::answer);
 
-    try (IsochroneClient client = IsochroneClient.connect(cluster.config())) {
+    try (IsochroneClient client = cluster.connect()) {
       Table cities = client.table("cities");
       RefusedException refused =
           catchThrowableOfType(RefusedException.class, () -> cities.put(LYON, NAME));

@@ -172,8 +172,7 @@ class RowScanTest {
     for (String id : List.of("us-1", "us-2")) {
       scans(id).then(stream -> lastPage(stream, 1, 1));
     }
-    try (IsochroneClient client =
-            IsochroneClient.connect(cluster.config().withRegion(FakeCluster.US));
+    try (IsochroneClient client = cluster.connect(cluster.config().withRegion(FakeCluster.US));
         RowScan scan =
             client
                 .table("trips")
@@ -191,8 +190,7 @@ class RowScanTest {
     }
     scans("eu-1").then(stream -> lastPage(stream, 1, 1));
     ScanOptions bounded = ScanOptions.DEFAULT.withMaxStaleness(Duration.ofSeconds(5));
-    try (IsochroneClient client =
-            IsochroneClient.connect(cluster.config().withRegion(FakeCluster.US));
+    try (IsochroneClient client = cluster.connect(cluster.config().withRegion(FakeCluster.US));
         RowScan scan = client.table("trips").scan(FRANCE, bounded)) {
       assertThat(ids(scan)).containsExactly(1L);
     }
@@ -257,11 +255,13 @@ class RowScanTest {
 
   @Test
   void scan_serverSendsNothing_usesAnotherServer() throws Exception {
-    scans("eu-1").then(stream -> {});
-    scans("eu-2").then(stream -> lastPage(stream, 1, 1));
-    try (IsochroneClient client =
-            IsochroneClient.connect(cluster.config().withTimeout(Duration.ofSeconds(3)));
+    for (int round = 0; round < 30; round++) { // On a slow machine eu-2 can be too late as well.
+      scans("eu-1").then(stream -> {});
+      scans("eu-2").then(stream -> lastPage(stream, 1, 1));
+    }
+    try (IsochroneClient client = connect();
         RowScan scan = client.table("trips").scan(FRANCE)) {
+      cluster.shortenNextRequest(Duration.ofSeconds(2));
       assertThat(ids(scan)).containsExactly(1L);
     }
   }
@@ -314,7 +314,7 @@ class RowScanTest {
   }
 
   private IsochroneClient connect() throws RefusedException {
-    return IsochroneClient.connect(cluster.config());
+    return cluster.connect();
   }
 
   private static RefusalCode refusal(RowScan scan) {

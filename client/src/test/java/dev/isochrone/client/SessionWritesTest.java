@@ -77,7 +77,7 @@ class SessionWritesTest {
 
   @Test
   void writes_shareASession_andReportAnsweredSequences() throws Exception {
-    try (IsochroneClient client = IsochroneClient.connect(cluster.config())) {
+    try (IsochroneClient client = cluster.connect()) {
       Table cities = client.table("cities");
       cities.put(LYON, NAME);
       cities.get(LYON);
@@ -114,7 +114,7 @@ class SessionWritesTest {
               it.answer();
             });
 
-    try (IsochroneClient client = IsochroneClient.connect(cluster.config())) {
+    try (IsochroneClient client = cluster.connect()) {
       WriteAnswer written = client.table("cities").put(LYON, NAME);
 
       assertThat(written.header().served().node()).isEqualTo(new NodeId("eu-2"));
@@ -143,11 +143,10 @@ class SessionWritesTest {
     cluster.node("eu-2").defaultReaction(it -> it.refuse(notLeader("eu-1")));
     cluster.node("eu-3").defaultReaction(it -> it.refuse(notLeader("eu-1")));
 
-    try (IsochroneClient client = IsochroneClient.connect(cluster.config())) {
-      Table cities = client.table("cities");
+    try (IsochroneClient client = cluster.connect()) {
       List<CompletableFuture<WriteAnswer>> all = new ArrayList<>();
       for (int i = 0; i < 40; i++) {
-        all.add(cities.putAsync(LYON_KEY, NAME, Condition.None.NONE));
+        all.add(client.table("cities").putAsync(LYON_KEY, NAME, Condition.None.NONE));
       }
       for (CompletableFuture<WriteAnswer> write : all) {
         write.get(60, TimeUnit.SECONDS);
@@ -161,7 +160,7 @@ class SessionWritesTest {
   void write_outcomeUnknown_isRepeatedWithSameSequence() throws Exception {
     cluster.node("eu-1").then(it -> it.refuse(UNKNOWN));
 
-    try (IsochroneClient client = IsochroneClient.connect(cluster.config())) {
+    try (IsochroneClient client = cluster.connect()) {
       client.table("cities").put(LYON, NAME);
     }
     assertThat(cluster.requestCount("eu-1", "eu-2", "eu-3")).isEqualTo(2);
@@ -170,10 +169,9 @@ class SessionWritesTest {
 
   @Test
   void write_leaderSilent_isSentToAnotherServer() throws Exception {
-    cluster.node("eu-1").defaultReaction(it -> {});
+    cluster.node("eu-1").defaultReaction(it -> cluster.expireAttempt());
 
-    try (IsochroneClient client =
-        IsochroneClient.connect(cluster.config().withTimeout(Duration.ofSeconds(4)))) {
+    try (IsochroneClient client = cluster.connect()) {
       WriteAnswer written = client.table("cities").put(LYON, NAME);
 
       assertThat(written.header().served().node()).isEqualTo(new NodeId("eu-2"));
@@ -183,15 +181,12 @@ class SessionWritesTest {
   /** If all servers are slow, repeating the request does not make any of them faster. */
   @Test
   void write_slowLeaderAnswersLate_answerIsUsed() throws Exception {
-    CompletableFuture<ReceivedRequest> first = new CompletableFuture<>();
-    cluster.node("eu-1").defaultReaction(first::complete);
+    CompletableFuture<ReceivedRequest> first = overdueAtLeader();
     cluster.node("eu-2").defaultReaction(it -> first.join().answer());
     cluster.node("eu-3").defaultReaction(it -> {});
 
-    try (IsochroneClient client =
-        IsochroneClient.connect(cluster.config().withTimeout(Duration.ofSeconds(4)))) {
-      Table cities = client.table("cities");
-      WriteAnswer written = cities.put(LYON, NAME);
+    try (IsochroneClient client = cluster.connect()) {
+      WriteAnswer written = client.table("cities").put(LYON, NAME);
 
       assertThat(written.header().served().node()).isEqualTo(new NodeId("eu-1"));
     }
@@ -202,8 +197,7 @@ class SessionWritesTest {
   @ParameterizedTest
   @EnumSource(names = {"SESSION_EXPIRED", "UNREAD"})
   void write_lateRefusalOfOneAttempt_isIgnored(RefusalCode code) throws Exception {
-    CompletableFuture<ReceivedRequest> first = new CompletableFuture<>();
-    cluster.node("eu-1").defaultReaction(first::complete);
+    CompletableFuture<ReceivedRequest> first = overdueAtLeader();
     cluster
         .node("eu-2")
         .defaultReaction(
@@ -212,8 +206,7 @@ class SessionWritesTest {
               it.answer();
             });
 
-    try (IsochroneClient client =
-        IsochroneClient.connect(cluster.config().withTimeout(Duration.ofSeconds(4)))) {
+    try (IsochroneClient client = cluster.connect()) {
       WriteAnswer written = client.table("cities").put(LYON, NAME);
 
       assertThat(written.header().served().node()).isEqualTo(new NodeId("eu-2"));
@@ -223,14 +216,12 @@ class SessionWritesTest {
   /** The partition looks up the write's sequence first, so this refusal applies to all attempts. */
   @Test
   void write_lateConditionFailed_isReported() throws Exception {
-    CompletableFuture<ReceivedRequest> first = new CompletableFuture<>();
+    CompletableFuture<ReceivedRequest> first = overdueAtLeader();
     Refusal failed = Refusal.of(RefusalCode.CONDITION_FAILED, "exists");
-    cluster.node("eu-1").defaultReaction(first::complete);
     cluster.node("eu-2").defaultReaction(it -> first.join().refuse(failed));
     cluster.node("eu-3").defaultReaction(it -> {});
 
-    try (IsochroneClient client =
-        IsochroneClient.connect(cluster.config().withTimeout(Duration.ofSeconds(4)))) {
+    try (IsochroneClient client = cluster.connect()) {
       assertRefused(
           RefusalCode.CONDITION_FAILED,
           () -> client.table("cities").put(LYON_KEY, NAME, Condition.Absent.ABSENT));
@@ -244,9 +235,9 @@ class SessionWritesTest {
       cluster.node(node).defaultReaction(it -> it.refuse(UNKNOWN));
     }
 
-    try (IsochroneClient client =
-        IsochroneClient.connect(cluster.config().withTimeout(Duration.ofSeconds(3)))) {
+    try (IsochroneClient client = cluster.connect()) {
       Table cities = client.table("cities");
+      cluster.shortenNextRequest(Duration.ofMillis(300));
       assertRefused(RefusalCode.OUTCOME_UNKNOWN, () -> cities.put(LYON, NAME));
       for (String node : List.of("eu-1", "eu-2", "eu-3")) {
         cluster.node(node).defaultReaction(ReceivedRequest::answer);
@@ -272,9 +263,9 @@ class SessionWritesTest {
           .defaultReaction(it -> it.refuse(Refusal.notLeader(FakeCluster.EU, Optional.empty())));
     }
 
-    try (IsochroneClient client =
-        IsochroneClient.connect(cluster.config().withTimeout(Duration.ofSeconds(3)))) {
+    try (IsochroneClient client = cluster.connect()) {
       Table cities = client.table("cities");
+      cluster.shortenNextRequest(Duration.ofMillis(300));
       assertRefused(RefusalCode.OUTCOME_UNKNOWN, () -> cities.put(LYON, NAME));
     }
   }
@@ -291,9 +282,8 @@ class SessionWritesTest {
                     Refusal.of(RefusalCode.CONDITION_FAILED, "exists").withCurrentRow(currentRow)));
     cluster.node("eu-2").defaultReaction(it -> it.refuse(notLeader("eu-1")));
 
-    try (IsochroneClient client = IsochroneClient.connect(cluster.config())) {
-      Table cities = client.table("cities");
-      assertThatThrownBy(() -> cities.put(LYON_KEY, NAME, Condition.Absent.ABSENT))
+    try (IsochroneClient client = cluster.connect()) {
+      assertThatThrownBy(() -> client.table("cities").put(LYON_KEY, NAME, Condition.Absent.ABSENT))
           .asInstanceOf(type(RefusedException.class))
           .extracting(refused -> refused.current().orElseThrow())
           .isEqualTo(currentRow);
@@ -309,7 +299,7 @@ class SessionWritesTest {
         .then(ReceivedRequest::answer)
         .then(it -> it.refuse(Refusal.of(RefusalCode.SESSION_EXPIRED, "idle")));
 
-    try (IsochroneClient client = IsochroneClient.connect(cluster.config())) {
+    try (IsochroneClient client = cluster.connect()) {
       Table cities = client.table("cities");
       cities.put(LYON, NAME);
       cities.put(LYON, NAME);
@@ -329,9 +319,8 @@ class SessionWritesTest {
           .defaultReaction(it -> it.refuse(Refusal.of(RefusalCode.SESSION_EXPIRED, "idle")));
     }
 
-    try (IsochroneClient client = IsochroneClient.connect(cluster.config())) {
-      Table cities = client.table("cities");
-      assertRefused(RefusalCode.OUTCOME_UNKNOWN, () -> cities.put(LYON, NAME));
+    try (IsochroneClient client = cluster.connect()) {
+      assertRefused(RefusalCode.OUTCOME_UNKNOWN, () -> client.table("cities").put(LYON, NAME));
     }
     assertThat(cluster.requestCount("eu-1", "eu-2", "eu-3")).isEqualTo(2);
   }
@@ -342,7 +331,7 @@ class SessionWritesTest {
         () -> Outcome.refused(Refusal.of(RefusalCode.NOT_SUPPORTED, "no sessions")));
     cluster.node("eu-1").then(it -> it.refuse(UNKNOWN));
 
-    try (IsochroneClient client = IsochroneClient.connect(cluster.config())) {
+    try (IsochroneClient client = cluster.connect()) {
       Table cities = client.table("cities");
       assertRefused(RefusalCode.OUTCOME_UNKNOWN, () -> cities.put(LYON, NAME));
       cities.put(LYON, NAME);
@@ -360,7 +349,7 @@ class SessionWritesTest {
                 ? Outcome.refused(Refusal.later(RefusalCode.NOT_READY, "starts", Duration.ZERO))
                 : Outcome.done(5L));
 
-    try (IsochroneClient client = IsochroneClient.connect(cluster.config())) {
+    try (IsochroneClient client = cluster.connect()) {
       client.table("cities").put(LYON, NAME);
     }
     assertThat(lastWrite().header().getSession()).isEqualTo(5);
@@ -369,11 +358,16 @@ class SessionWritesTest {
   @Tag("ci")
   @Test
   void write_sessionNotAvailableInTime_isRefused() throws Exception {
+    AtomicInteger attempts = new AtomicInteger();
     openSessionsOnAllNodes(
-        () -> Outcome.refused(Refusal.later(RefusalCode.NOT_READY, "starts", Duration.ZERO)));
+        () -> {
+          if (attempts.incrementAndGet() == 6) { // All five nodes have refused.
+            cluster.advanceClock(FakeCluster.TIMEOUT);
+          }
+          return Outcome.refused(Refusal.later(RefusalCode.NOT_READY, "starts", Duration.ZERO));
+        });
 
-    try (IsochroneClient client =
-        IsochroneClient.connect(cluster.config().withTimeout(Duration.ofSeconds(3)))) {
+    try (IsochroneClient client = cluster.connect()) {
       Table cities = client.table("cities");
       assertRefused(RefusalCode.NOT_READY, () -> cities.put(LYON, NAME));
       cities.get(LYON); // Reads need no write session.
@@ -395,9 +389,8 @@ class SessionWritesTest {
               });
     }
 
-    try (IsochroneClient client = IsochroneClient.connect(cluster.config())) {
-      Table cities = client.table("cities");
-      assertRefused(RefusalCode.OUTCOME_UNKNOWN, () -> cities.put(LYON, NAME));
+    try (IsochroneClient client = cluster.connect()) {
+      assertRefused(RefusalCode.OUTCOME_UNKNOWN, () -> client.table("cities").put(LYON, NAME));
     }
     assertThat(cluster.requestCount("us-1", "us-2")).isZero();
   }
@@ -416,7 +409,7 @@ class SessionWritesTest {
               });
     }
 
-    try (IsochroneClient client = IsochroneClient.connect(cluster.config())) {
+    try (IsochroneClient client = cluster.connect()) {
       assertThat(client.table("cities").put(LYON, NAME).header().served().region())
           .isEqualTo(FakeCluster.US);
     }
@@ -424,7 +417,7 @@ class SessionWritesTest {
 
   @Test
   void batch_isSentAsOneOperationWithTypedKeys() throws Exception {
-    try (IsochroneClient client = IsochroneClient.connect(cluster.config())) {
+    try (IsochroneClient client = cluster.connect()) {
       client
           .table("trips")
           .write(
@@ -442,7 +435,7 @@ class SessionWritesTest {
 
   @Test
   void invalidBatch_isNotSent() throws Exception {
-    try (IsochroneClient client = IsochroneClient.connect(cluster.config())) {
+    try (IsochroneClient client = cluster.connect()) {
       Table trips = client.table("trips");
 
       assertRefused(RefusalCode.INVALID_REQUEST, () -> trips.write(List.of()));
@@ -462,6 +455,14 @@ class SessionWritesTest {
                       RowWrite.put(new KeyForm.Text("FR/Lyon"), NAME))));
     }
     assertThat(cluster.requestCount("eu-1", "eu-2", "eu-3", "us-1", "us-2")).isZero();
+  }
+
+  /** Returns the first request to eu-1, which becomes overdue there. */
+  private CompletableFuture<ReceivedRequest> overdueAtLeader() {
+    CompletableFuture<ReceivedRequest> first = new CompletableFuture<>();
+    cluster.node("eu-1").defaultReaction(first::complete);
+    var unused = first.thenRun(cluster::expireAttempt);
+    return first;
   }
 
   private void openSessionsOnAllNodes(Supplier<Outcome<Long>> session) {
