@@ -147,7 +147,7 @@ class RpcServerTest {
   @Tag("ci")
   @Test
   void oversizedMessage_isRefusedAndConnectionStaysOpen() throws Exception {
-    Limits small = new Limits(1_000, 16 << 10, 10, Duration.ofSeconds(10), Duration.ofSeconds(5));
+    Limits small = new Limits(1_000, 16 << 10, 10, Duration.ofSeconds(60), Duration.ofSeconds(5));
     try (RpcServer server =
         RpcServer.listen(
             new ListenConfig("127.0.0.1", 0, small, Duration.ofSeconds(1)),
@@ -184,9 +184,11 @@ class RpcServerTest {
   void unaryCall_withoutDeadline_endsByDefault() throws Exception {
     Silent silent = new Silent();
     try (RpcServer server = RpcServer.listen(withDefaultDeadline(SHORT), List.of(silent))) {
-      assertEnds(server, Status.Code.DEADLINE_EXCEEDED);
+      do { // On a slow machine the deadline can expire before the service is called.
+        assertEnds(server, Status.Code.DEADLINE_EXCEEDED);
+      } while (!silent.calls.isDone());
 
-      silent.calls.get(20, TimeUnit.SECONDS).onNext(StatusAnswer.getDefaultInstance());
+      silent.calls.get().onNext(StatusAnswer.getDefaultInstance());
       silent.calls.get().onCompleted();
     }
   }
@@ -267,7 +269,8 @@ class RpcServerTest {
   @Test
   void close_waitsForRunningCalls() throws Exception {
     Silent silent = new Silent();
-    RpcServer server = RpcServer.listen(ListenConfig.loopback(0), List.of(silent));
+    ListenConfig config = new ListenConfig("127.0.0.1", 0, Limits.DEFAULT, Duration.ofHours(1));
+    RpcServer server = RpcServer.listen(config, List.of(silent));
     CompletableFuture<StatusAnswer> answer = new CompletableFuture<>();
     ClusterGrpc.newStub(connect(server))
         .withDeadlineAfter(20, TimeUnit.SECONDS)

@@ -32,6 +32,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -43,7 +44,9 @@ class OperationClientTest {
       Operations.Opening.newBuilder().setCallerRegion("eu-west").setNoForward(true).build();
 
   private final FakeServer server = new FakeServer();
-  private final Channels channels = Channels.open(ChannelConfig.DEFAULT, Ticker.system());
+  private final AtomicLong nowNanos = new AtomicLong();
+  private final Ticker ticker = nowNanos::get;
+  private final Channels channels = Channels.open(ChannelConfig.DEFAULT, ticker);
 
   OperationClientTest() throws IOException {}
 
@@ -91,7 +94,7 @@ class OperationClientTest {
   void operation_carriesRemainingTime() throws Exception {
     send(operationClient(), "a", Duration.ofSeconds(15));
 
-    assertThat(server.operations(1).get(0).getTimeoutMillis()).isBetween(1_000, 15_000);
+    assertThat(server.operations(1).get(0).getTimeoutMillis()).isEqualTo(15_000);
   }
 
   @Test
@@ -101,6 +104,7 @@ class OperationClientTest {
 
     RecordedReply reply = send(client, "slow", Duration.ofMillis(200));
     Operation slow = server.operations(1).get(0);
+    nowNanos.addAndGet(Duration.ofMillis(200).toNanos());
     assertThat(reply.get()).isEqualTo("DEADLINE_EXCEEDED sent");
 
     server.answer(slow);
@@ -116,11 +120,12 @@ class OperationClientTest {
     operationClient()
         .send(
             Operation.newBuilder().setGet(GetRequest.newBuilder().setTable("slow")),
-            TimeLimit.in(Duration.ofMillis(200), Ticker.system()),
-            TimeLimit.in(AMPLE, Ticker.system()),
+            TimeLimit.in(Duration.ofMillis(200), ticker),
+            TimeLimit.in(AMPLE, ticker),
             reply);
     Operation slow = server.operations(1).get(0);
 
+    nowNanos.addAndGet(Duration.ofMillis(200).toNanos());
     reply.overdue.get(20, TimeUnit.SECONDS);
     server.answer(slow);
 
@@ -135,8 +140,8 @@ class OperationClientTest {
       operationClient(silentServer.getLocalPort())
           .send(
               Operation.newBuilder(),
-              TimeLimit.in(Duration.ofMillis(100), Ticker.system()),
-              TimeLimit.in(AMPLE, Ticker.system()),
+              TimeLimit.in(Duration.ZERO, ticker),
+              TimeLimit.in(AMPLE, ticker),
               reply);
 
       assertThat(reply.get()).isEqualTo("DEADLINE_EXCEEDED not sent");
@@ -161,15 +166,13 @@ class OperationClientTest {
   void streamEndedByServer_isReplaced() throws Exception {
     OperationClient<Operations> client = operationClient();
     awaitAnswer(send(client, "first", AMPLE));
+    RecordedReply reply = send(client, "lost", AMPLE);
+    server.operations(1);
 
     server.streams.get(0).onCompleted();
 
-    // An operation sent before the client notices the end is lost with the old stream.
-    RecordedReply reply = send(client, "next", AMPLE);
-    Operation arrived = server.arrived.poll(1, TimeUnit.SECONDS);
-    if (arrived != null && server.streams.size() == 2) {
-      server.answer(arrived);
-    }
+    assertThat(reply.get()).isEqualTo("UNAVAILABLE sent");
+    awaitAnswer(send(client, "again", AMPLE));
     if (!reply.get().equals("next")) {
       assertThat(reply.get()).isEqualTo("UNAVAILABLE sent");
       awaitAnswer(send(client, "again", AMPLE));
@@ -196,8 +199,7 @@ class OperationClientTest {
     try (ServerSocket silentServer = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
       OperationClient<Operations> client = operationClient(silentServer.getLocalPort());
 
-      assertThat(send(client, "short", Duration.ofMillis(100)).get())
-          .isEqualTo("DEADLINE_EXCEEDED not sent");
+      assertThat(send(client, "short", Duration.ZERO).get()).isEqualTo("DEADLINE_EXCEEDED not sent");
       assertThat(send(client, "long", AMPLE).get()).isEqualTo("CANCELLED not sent");
     }
   }
@@ -206,6 +208,8 @@ class OperationClientTest {
   void operation_queueIsFull_isRefused() throws Exception {
     try (ServerSocket silentServer = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
       OperationClient<Operations> client = operationClient(silentServer.getLocalPort());
+      CompletableFuture<Void> release = new CompletableFuture<>();
+      channels.eventLoop().execute(release::join); // Or a timeout of connecting empties the queue.
       for (int i = 0; i < OperationClient.UNSENT_MAX; i++) {
         send(client, "waits", AMPLE);
       }
@@ -213,7 +217,7 @@ class OperationClientTest {
 
       client.send(
           Operation.newBuilder(),
-          TimeLimit.in(AMPLE, Ticker.system()),
+          TimeLimit.in(AMPLE, ticker),
           new OperationClient.Reply() {
             @Override
             public void onAnswer(OperationAnswer answer, SharedHeader shared) {}
@@ -223,6 +227,7 @@ class OperationClientTest {
               refused.complete(GrpcRefusals.ofWrite(failure, departure));
             }
           });
+      release.complete(null);
 
       assertThat(refused.get(20, TimeUnit.SECONDS).code()).isEqualTo(RefusalCode.OVERLOADED);
     }
@@ -270,12 +275,11 @@ class OperationClientTest {
     return OperationClients.forClientPorts(channels, OPENING).to(new Address("127.0.0.1", port));
   }
 
-  private static RecordedReply send(
-      OperationClient<Operations> client, String name, Duration time) {
+  private RecordedReply send(OperationClient<Operations> client, String name, Duration time) {
     RecordedReply reply = new RecordedReply();
     client.send(
         Operation.newBuilder().setGet(GetRequest.newBuilder().setTable(name)),
-        TimeLimit.in(time, Ticker.system()),
+        TimeLimit.in(time, ticker),
         reply);
     return reply;
   }

@@ -45,19 +45,14 @@ class UnaryCallTest {
 
   @Test
   void call_withoutAnswer_wasSent() throws Exception {
-    AtomicBoolean silentServer = new AtomicBoolean();
-    try (FakeServer server =
-        FakeServer.answering(
-            it -> {
-              if (!silentServer.get()) {
-                answer(it, "eu-west");
-              }
-            })) {
-      server.ask(
-          AMPLE); // Opens the connection, so that the short timeout below applies only to the call.
-      silentServer.set(true);
+    AtomicBoolean hasArrived = new AtomicBoolean();
+    try (FakeServer server = FakeServer.answering(it -> hasArrived.set(true))) {
+      String result;
+      do { // On a slow machine the timeout can expire before the call is sent.
+        result = server.ask(Duration.ofMillis(300));
+      } while (result.endsWith("not sent") && !hasArrived.get());
 
-      assertThat(server.ask(Duration.ofMillis(300))).isEqualTo("DEADLINE_EXCEEDED sent");
+      assertThat(result).isEqualTo("DEADLINE_EXCEEDED sent");
     }
   }
 

@@ -82,7 +82,8 @@ class UnevenRegionsTest {
     ThreeRegionCluster.await().until(() -> linkText("state").equals("streaming"));
     assertThat(linkNumber("rows_behind")).isZero();
     assertThat(linkNumber("held_back")).isEqualTo(BOUND_ROWS);
-    assertThat(linkNumber("lag_millis")).isBetween(0L, 10_000L);
+    ThreeRegionCluster.await()
+        .untilAsserted(() -> assertThat(linkNumber("lag_millis")).isBetween(0L, 10_000L));
 
     assertThat(runReplicationCommand("pause", "--from", "eu-west", "--to", "us-east")).isZero();
     put(client.table("cities"), "FR", ROWS, LATER_ROWS);
@@ -94,7 +95,9 @@ class UnevenRegionsTest {
     assertThat(linkNumber("bytes_behind")).isPositive();
     assertThat(cursors()).allMatch(cursor -> cursor == ROWS + BOUND_ROWS);
     long trueLag = PhysicalClock.system().millis() - leastFrontier().millis();
-    assertThat(linkNumber("lag_millis")).isBetween(trueLag, trueLag + 10_000);
+    long reportedLag = linkNumber("lag_millis");
+    long trueLagAfter = PhysicalClock.system().millis() - leastFrontier().millis();
+    assertThat(reportedLag).isBetween(trueLag, trueLagAfter + 10_000);
 
     cluster.kill(cluster.onlyNode()); // The next leader must keep the link paused.
     cluster.start(ONE, cluster.onlyNode());

@@ -106,8 +106,12 @@ class RegionFailoverTest {
       cluster.startNodes(failed);
       assertThat(done(Command.at(cluster.endpoint(failed), "get", "users", key(2))))
           .contains("heir");
-      assertRefused(
-          run("region failback %s --timeout 1", failed), ExitCode.LATER, "its late writes");
+      eventually(
+          () ->
+              assertRefused(
+                  run("region failback %s --timeout 1", failed),
+                  ExitCode.LATER,
+                  "its late writes"));
       done(run("replication resume --from %s --to %s", failed, heir));
       assertThat(done(run("region failback %s --timeout 60", failed))).contains("default.users");
       ReadAnswer back = users.get(key(1), Consistency.STRONG);
@@ -163,8 +167,12 @@ class RegionFailoverTest {
           () ->
               assertRefused(
                   run("get users %s --timeout 1", key(1)), ExitCode.LATER, "no region lease"));
-      assertRefused(
-          run("scan users %s -c strong --timeout 1", key(1)), ExitCode.LATER, "no region lease");
+      eventually(
+          () ->
+              assertRefused(
+                  run("scan users %s -c strong --timeout 1", key(1)),
+                  ExitCode.LATER,
+                  "no region lease"));
       assertThat(run("status").out()).contains("no region lease", "operating/failover.md");
       done(run("get users %s -c eventual --region %s", key(1), failed));
       cluster.startControllers(heir, third);

@@ -118,7 +118,7 @@ class SubjectErasureTest {
     assertRefused(EU, "subject erase none --yes", 2, "no subject of this name");
 
     cluster.stopNode(US);
-    assertRefused(EU, create("kept") + " --timeout 3", 3, "not ready  us-east-a");
+    eventually(() -> assertRefused(EU, create("kept") + " --timeout 3", 3, "not ready  us-east-a"));
     cluster.startNodes(US);
     eventually(() -> done(run(EU, create("kept"))));
   }

@@ -62,7 +62,7 @@ class LinksOverGrpcTest {
           1000,
           8,
           64,
-          Duration.ofSeconds(5),
+          Duration.ofHours(1),
           new LinkConfig.Retry(Duration.ofMillis(1), Duration.ofMillis(20)));
 
   private final ModelOutbox outbox = new ModelOutbox(SENDING);
@@ -211,7 +211,7 @@ class LinksOverGrpcTest {
   void senderClockFarAhead_isRefused() {
     network.stop();
     write(3);
-    PhysicalClock fast = () -> PhysicalClock.system().millis() + 5_000;
+    PhysicalClock fast = () -> PhysicalClock.system().millis() + 3_600_000;
 
     try (LinkSet links = start(outbox, HybridClock.unbounded(fast, OFFSET_MAX))) {
       links.onOutboxAdvanced();

@@ -1,7 +1,5 @@
 package dev.isochrone.server.directory;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import dev.isochrone.api.internal.v1.DirectoriesGrpc;
 import dev.isochrone.api.internal.v1.InitAnswer;
 import dev.isochrone.api.internal.v1.InitRequest;
@@ -22,6 +20,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -42,14 +41,15 @@ class ControllerClientTest {
         servers.add(server);
         addresses.add(new Address("127.0.0.1", server.port()));
       }
-      ControllerClient controllers = new ControllerClient(channels, addresses);
 
-      Outcome<InitAnswer> outcome =
-          controllers
-              .callLeader(DirectoriesGrpc.getInitMethod(), InitRequest.getDefaultInstance())
-              .get();
-
-      assertThat(outcome).isInstanceOf(Outcome.Done.class);
+      // A controller has only five seconds to answer. Each new client starts with the first one.
+      Awaitility.await()
+          .until(
+              () ->
+                  new ControllerClient(channels, addresses)
+                      .callLeader(DirectoriesGrpc.getInitMethod(), InitRequest.getDefaultInstance())
+                      .get(),
+              Outcome.Done.class::isInstance);
     } finally {
       servers.forEach(RpcServer::close);
     }

@@ -45,14 +45,14 @@ class ControllerHealthMonitorTest {
       ControllerHealthMonitor monitor =
           new ControllerHealthMonitor(new ControllerClient(channels, List.of(at)), nanos::get);
 
-      monitor.checkAll();
-
       await()
           .untilAsserted(
-              () ->
-                  assertThat(monitor.status())
-                      .containsExactly(
-                          new NodeStatus.Controller(at, Duration.ZERO, Optional.of(EXPIRES))));
+              () -> {
+                monitor.checkAll();
+                assertThat(monitor.status())
+                    .containsExactly(
+                        new NodeStatus.Controller(at, Duration.ZERO, Optional.of(EXPIRES)));
+              });
     }
   }
 

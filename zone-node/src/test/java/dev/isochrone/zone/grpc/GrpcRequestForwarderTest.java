@@ -44,6 +44,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -63,7 +65,9 @@ class GrpcRequestForwarderTest {
   private volatile Function<Operation, byte[]> leaderAnswer = operation -> new byte[0];
   private final RpcServer leader =
       RpcServer.listen(ListenConfig.loopback(0), List.of(new InvalidAnswerService()));
-  private final Channels channels = Channels.open(ChannelConfig.DEFAULT, Ticker.system());
+  private final AtomicLong nowNanos = new AtomicLong();
+  private final Ticker ticker = nowNanos::get;
+  private final Channels channels = Channels.open(ChannelConfig.DEFAULT, ticker);
   private final Directory directory =
       TwoRegions.directory(leader.port() - 1); // the client port; the server port is the next one
   private final GrpcRequestForwarder forwarder =
@@ -164,16 +168,23 @@ class GrpcRequestForwarderTest {
   @Tag("ci")
   @Test
   void answer_unknownId_isIgnoredUntilTimeout() throws Exception {
+    AtomicInteger received = new AtomicInteger();
     leaderAnswer =
         to ->
-            OperationAnswers.newBuilder()
-                .addAnswer(OperationAnswer.newBuilder().setId(to.getId() + 1_000))
-                .build()
-                .toByteArray();
+            received.incrementAndGet() > 2
+                ? refused(to, RefusalKind.LATER_VALUE)
+                : Unreadable.message(OperationAnswer.newBuilder().setId(to.getId() + 1_000));
+    Duration timeout = Duration.ofSeconds(5);
+    CompletableFuture<? extends Outcome<?>> write = write(timeout);
+    CompletableFuture<? extends Outcome<?>> read = read(timeout);
+    // This answer arrives after the two with unknown ids.
+    assertThat(refusal(write(timeout)).code()).isEqualTo(RefusalCode.NOT_READY);
+    assertThat(write.isDone() || read.isDone()).isFalse();
 
-    assertThat(refusal(write(Duration.ofSeconds(5))).code()).isEqualTo(RefusalCode.OUTCOME_UNKNOWN);
-    assertThat(refusal(read(Duration.ofMillis(200))).code())
-        .isEqualTo(RefusalCode.HOME_UNREACHABLE);
+    nowNanos.addAndGet(timeout.toNanos());
+
+    assertThat(refusal(write).code()).isEqualTo(RefusalCode.OUTCOME_UNKNOWN);
+    assertThat(refusal(read).code()).isEqualTo(RefusalCode.HOME_UNREACHABLE);
   }
 
   private static byte[] refused(Operation to, int kind) {
@@ -187,14 +198,14 @@ class GrpcRequestForwarderTest {
     return forwarder.write(
         TARGET,
         WriteRequest.of(HEADER, TwoRegions.CITIES, KEY, Optional.of(city), Condition.None.NONE),
-        TimeLimit.in(time, Ticker.system()));
+        TimeLimit.in(time, ticker));
   }
 
   private CompletableFuture<? extends Outcome<?>> read(Duration time) {
     return forwarder.read(
         TARGET,
         new ReadRequest(HEADER, TwoRegions.CITIES, KEY, Consistency.STRONG),
-        TimeLimit.in(time, Ticker.system()));
+        TimeLimit.in(time, ticker));
   }
 
   private static Refusal refusal(CompletableFuture<? extends Outcome<?>> outcome) throws Exception {

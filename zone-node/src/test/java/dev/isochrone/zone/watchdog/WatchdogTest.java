@@ -9,7 +9,6 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import dev.isochrone.consensus.MemberId;
 import dev.isochrone.consensus.MemberStatus;
-import dev.isochrone.hlc.Ticker;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -18,6 +17,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -31,20 +31,12 @@ class WatchdogTest {
   private static final int PARTITION = 4;
   private static final MemberId SELF = new MemberId("a");
 
-  private static final WatchdogConfig CONFIG =
-      new WatchdogConfig(
-          Duration.ofMillis(10),
-          Duration.ofMillis(2_000), // The machine may be busy.
-          Duration.ofMillis(100),
-          Duration.ofMillis(2_000),
-          Duration.ofMillis(2_000),
-          Duration.ofMillis(3_000), // Includes printing the thread dump.
-          100_000);
-
+  private final AtomicLong nowNanos = new AtomicLong();
   private final List<PartitionStuckException> recorded = new CopyOnWriteArrayList<>();
   private final List<PartitionStuckException> terminated = new CopyOnWriteArrayList<>();
   private final ListAppender<ILoggingEvent> log = new ListAppender<>();
   private volatile ProgressSample progressSample = follower(70);
+  private Duration exitRecordMax = Duration.ofMinutes(1);
 
   @BeforeEach
   void listen() {
@@ -82,8 +74,14 @@ class WatchdogTest {
   void terminate_exitRecordHangs_processStillEnds() {
     CountDownLatch never = new CountDownLatch(1);
     progressSample = stopped();
-    try (Watchdog watchdog = start(() -> progressSample, e -> awaitQuietly(never))) {
-      await().until(() -> !terminated.isEmpty());
+    exitRecordMax = Duration.ofMillis(100);
+    ExitRecorder hanging =
+        e -> {
+          recorded.add(e);
+          awaitQuietly(never);
+        };
+    try (Watchdog watchdog = start(() -> progressSample, hanging)) {
+      await().until(() -> !recorded.isEmpty() && !terminated.isEmpty());
       assertThat(watchdog.laggingMembers(PARTITION)).isEmpty();
     } finally {
       never.countDown();
@@ -166,8 +164,15 @@ class WatchdogTest {
     return Watchdog.start(
         "test-watchdog",
         () -> targets,
-        CONFIG,
-        Ticker.system(),
+        new WatchdogConfig(
+            /* interval= */ Duration.ofMillis(10),
+            /* sampleGapMax= */ Duration.ofSeconds(2),
+            /* stoppedMax= */ Duration.ofMillis(100),
+            /* stuckMax= */ Duration.ofDays(1),
+            /* laggingMax= */ Duration.ofSeconds(2),
+            exitRecordMax,
+            /* dumpCharsMax= */ 100_000),
+        () -> nowNanos.addAndGet(Duration.ofMillis(100).toNanos()), // Moves with each sample.
         new Watchdog.StuckReplicaHandler() {
           @Override
           public void record(PartitionStuckException e) throws IOException {
@@ -233,7 +238,7 @@ class WatchdogTest {
 
   private static void awaitQuietly(CountDownLatch latch) {
     try {
-      assertThat(latch.await(1, TimeUnit.MINUTES)).isTrue();
+      assertThat(latch.await(1, TimeUnit.HOURS)).isTrue();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }

@@ -8,6 +8,7 @@ import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -39,21 +40,23 @@ class WorkerPoolTest {
 
   @Test
   void setIntensity_greater_runsMoreIterations() throws Exception {
-    CountDownLatch two = new CountDownLatch(2);
+    CountDownLatch started = new CountDownLatch(1);
+    CompletableFuture<Void> raised = new CompletableFuture<>();
     CountDownLatch many = new CountDownLatch(12);
     WorkerPool pool =
         pool(
-            Duration.ofMillis(500),
+            Duration.ofHours(1),
             () -> {
-              two.countDown();
+              started.countDown();
+              raised.join();
               many.countDown();
             });
     pool.start();
-    two.await();
-    pool.setIntensity(10);
+    started.await();
+    pool.setIntensity(1_000_000);
+    raised.complete(null);
 
-    assertThat(many.await(3, TimeUnit.SECONDS))
-        .isTrue(); // Without the higher intensity there would be about five.
+    assertThat(many.await(1, TimeUnit.MINUTES)).isTrue();
     pool.stop();
   }
 
