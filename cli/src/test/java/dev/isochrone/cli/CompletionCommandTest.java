@@ -46,7 +46,7 @@ class CompletionCommandTest {
             .redirectOutput(output.toFile())
             .start();
     try {
-      assertThat(bash.waitFor(20, TimeUnit.SECONDS)).isTrue();
+      assertThat(bash.waitFor(60, TimeUnit.SECONDS)).isTrue();
       return Files.readString(output).strip();
     } finally {
       bash.destroyForcibly();

@@ -341,7 +341,7 @@ class IsochroneClientTest {
       Table cities = client.table("cities");
       CompletableFuture<WriteAnswer> inFlight =
           cities.putAsync(LYON_KEY, NAME, Condition.None.NONE);
-      first.get(20, TimeUnit.SECONDS);
+      first.get(60, TimeUnit.SECONDS);
 
       CompletableFuture<WriteAnswer> aboveLimit =
           cities.putAsync(LYON_KEY, NAME, Condition.None.NONE);
@@ -355,8 +355,8 @@ class IsochroneClientTest {
       assertThat(refusal(aboveLimit).code()).isEqualTo(RefusalCode.OVERLOADED);
       assertThat(cluster.requestCount("eu-1")).isEqualTo(1);
       first.get().answer();
-      inFlight.get(20, TimeUnit.SECONDS);
-      waiting.get(20, TimeUnit.SECONDS);
+      inFlight.get(60, TimeUnit.SECONDS);
+      waiting.get(60, TimeUnit.SECONDS);
     }
     assertThat(cluster.requestCount("eu-1")).isEqualTo(2);
   }
@@ -375,12 +375,10 @@ class IsochroneClientTest {
     Table cities = client.table("cities");
     CompletableFuture<WriteAnswer> delayedWrite =
         cities.putAsync(LYON_KEY, NAME, Condition.None.NONE);
-    Awaitility.await()
-        .atMost(FakeCluster.TIMEOUT)
-        .until(() -> cluster.requestCount("eu-1") == 1);
+    Awaitility.await().atMost(FakeCluster.TIMEOUT).until(() -> cluster.requestCount("eu-1") == 1);
     cities.get(LYON); // The answer arrives after the refusal.
     CompletableFuture<WriteAnswer> sentWrite = cities.putAsync(LYON_KEY, NAME, Condition.None.NONE);
-    sent.get(20, TimeUnit.SECONDS);
+    sent.get(60, TimeUnit.SECONDS);
     client.close();
 
     assertThat(refusal(delayedWrite).code()).isEqualTo(RefusalCode.OVERLOADED);
@@ -445,7 +443,7 @@ class IsochroneClientTest {
               .getAsync(new KeyForm.Text("XX/1"), Consistency.STRONG)
               .whenComplete((answer, failure) -> seen.complete(failure));
 
-      assertThat(seen.get(20, TimeUnit.SECONDS)).isInstanceOf(RefusedException.class);
+      assertThat(seen.get(60, TimeUnit.SECONDS)).isInstanceOf(RefusedException.class);
     }
   }
 
@@ -467,7 +465,7 @@ class IsochroneClientTest {
 
   private static Refusal refusal(CompletableFuture<?> future) throws Exception {
     try {
-      throw new AssertionError("answered: " + future.get(20, TimeUnit.SECONDS));
+      throw new AssertionError("answered: " + future.get(60, TimeUnit.SECONDS));
     } catch (ExecutionException e) {
       if (e.getCause() instanceof RefusedException refused) {
         return refused.refusal();

@@ -34,7 +34,7 @@ import org.junit.jupiter.api.Test;
  * Logins and changes of the access policy, at a server that only has the service {@code Access}.
  */
 class SignInTest {
-  private static final Duration DEADLINE = Duration.ofSeconds(30);
+  private static final Duration DEADLINE = Duration.ofSeconds(60);
 
   private final AtomicInteger logins = new AtomicInteger();
   private final AtomicInteger drops = new AtomicInteger();

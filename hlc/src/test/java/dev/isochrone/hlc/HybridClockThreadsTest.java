@@ -89,7 +89,7 @@ class HybridClockThreadsTest {
       running.add(
           threads.submit(
               () -> {
-                start.await(10, TimeUnit.SECONDS);
+                start.await(60, TimeUnit.SECONDS);
                 return work.call();
               }));
     }

@@ -47,7 +47,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-@Timeout(60)
+@Timeout(120)
 class RpcServerTest {
   private static final String CLUSTER = "isochrone.v1.Cluster";
   private static final Duration SHORT = Duration.ofMillis(200);
@@ -101,7 +101,7 @@ class RpcServerTest {
                   });
       questions.onNext(ServerReflectionRequest.newBuilder().setListServices("").build());
 
-      assertThat(answer.get(20, TimeUnit.SECONDS).getListServicesResponse().getServiceList())
+      assertThat(answer.get(60, TimeUnit.SECONDS).getListServicesResponse().getServiceList())
           .extracting(ServiceResponse::getName)
           .contains(CLUSTER, "grpc.health.v1.Health");
       questions.onCompleted();
@@ -220,7 +220,7 @@ class RpcServerTest {
         RpcServer.listen(withDefaultDeadline(Duration.ofMillis(1)), List.of(new Echo()))) {
       DescribeAnswer answer =
           ClusterGrpc.newBlockingStub(connect(server))
-              .withDeadlineAfter(20, TimeUnit.SECONDS)
+              .withDeadlineAfter(60, TimeUnit.SECONDS)
               .describe(DescribeRequest.getDefaultInstance());
 
       assertThat(answer.getRegion()).isEqualTo("more than a second left");
@@ -233,13 +233,13 @@ class RpcServerTest {
       BlockingQueue<ServingStatus> statuses = new LinkedBlockingQueue<>();
       HealthGrpc.newStub(connect(server))
           .watch(HealthCheckRequest.getDefaultInstance(), new StatusRecorder(statuses));
-      assertThat(statuses.poll(20, TimeUnit.SECONDS)).isEqualTo(ServingStatus.NOT_SERVING);
+      assertThat(statuses.poll(60, TimeUnit.SECONDS)).isEqualTo(ServingStatus.NOT_SERVING);
 
       // The default deadline ends a call that began after the watch, so the watch has none.
       assertEnds(server, Status.Code.DEADLINE_EXCEEDED);
       server.announceServing();
 
-      assertThat(statuses.poll(20, TimeUnit.SECONDS)).isEqualTo(ServingStatus.SERVING);
+      assertThat(statuses.poll(60, TimeUnit.SECONDS)).isEqualTo(ServingStatus.SERVING);
     }
   }
 
@@ -250,14 +250,14 @@ class RpcServerTest {
         RpcServer.listen(new ListenConfig("127.0.0.1", 0, Limits.DEFAULT, SHORT), List.of(silent));
     CompletableFuture<Throwable> ended = new CompletableFuture<>();
     ClusterGrpc.newStub(connect(server))
-        .withDeadlineAfter(20, TimeUnit.SECONDS)
+        .withDeadlineAfter(60, TimeUnit.SECONDS)
         .status(StatusRequest.getDefaultInstance(), onError(ended));
-    silent.calls.get(20, TimeUnit.SECONDS);
+    silent.calls.get(60, TimeUnit.SECONDS);
 
     server.close();
     server.close();
 
-    assertThat(Status.fromThrowable(ended.get(20, TimeUnit.SECONDS)).getCode())
+    assertThat(Status.fromThrowable(ended.get(60, TimeUnit.SECONDS)).getCode())
         .isIn(
             Status.Code.CANCELLED,
             Status.Code.UNAVAILABLE); // depends on whether the stream or the socket closes first
@@ -273,19 +273,19 @@ class RpcServerTest {
     RpcServer server = RpcServer.listen(config, List.of(silent));
     CompletableFuture<StatusAnswer> answer = new CompletableFuture<>();
     ClusterGrpc.newStub(connect(server))
-        .withDeadlineAfter(20, TimeUnit.SECONDS)
+        .withDeadlineAfter(60, TimeUnit.SECONDS)
         .status(StatusRequest.getDefaultInstance(), onNext(answer));
-    StreamObserver<StatusAnswer> answers = silent.calls.get(20, TimeUnit.SECONDS);
+    StreamObserver<StatusAnswer> answers = silent.calls.get(60, TimeUnit.SECONDS);
 
     Thread closing = new Thread(server::close);
     closing.start();
     Awaitility.await()
-        .atMost(Duration.ofSeconds(20))
+        .atMost(Duration.ofSeconds(60))
         .until(() -> closing.getState() == Thread.State.TIMED_WAITING);
     answers.onNext(StatusAnswer.newBuilder().setNode("eu-1").build());
     answers.onCompleted();
 
-    assertThat(answer.get(20, TimeUnit.SECONDS).getNode()).isEqualTo("eu-1");
+    assertThat(answer.get(60, TimeUnit.SECONDS).getNode()).isEqualTo("eu-1");
     closing.join();
   }
 

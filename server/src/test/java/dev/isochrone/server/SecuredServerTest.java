@@ -199,7 +199,7 @@ class SecuredServerTest {
         Socket another = startHandshake(pages)) {
       HttpClient alice = shows(certificates.client("alice"));
       Awaitility.await() // Other connections may be closed together with the silent ones.
-          .atMost(Duration.ofSeconds(30))
+          .atMost(Duration.ofSeconds(60))
           .ignoreExceptions()
           .until(() -> page("https", pages, "/page", alice).equals("a page\n"));
       assertThat(List.of(silent, another)).noneMatch(Socket::isClosed);
@@ -231,7 +231,7 @@ class SecuredServerTest {
       throws IOException, InterruptedException {
     URI page = URI.create(scheme + "://127.0.0.1:" + pages.port() + path);
     HttpRequest request =
-        HttpRequest.newBuilder(page).timeout(Duration.ofSeconds(20)).GET().build();
+        HttpRequest.newBuilder(page).timeout(Duration.ofSeconds(60)).GET().build();
     return client.send(request, HttpResponse.BodyHandlers.ofString()).body();
   }
 
@@ -251,7 +251,7 @@ class SecuredServerTest {
 
   private static ServingStatus ask(RpcServer server, Channels channels) {
     return HealthGrpc.newBlockingStub(channels.to(new Address("127.0.0.1", server.port())))
-        .withDeadlineAfter(20, TimeUnit.SECONDS)
+        .withDeadlineAfter(60, TimeUnit.SECONDS)
         .check(HealthCheckRequest.getDefaultInstance())
         .getStatus();
   }

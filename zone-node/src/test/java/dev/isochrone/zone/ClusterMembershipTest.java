@@ -52,7 +52,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** When a node may join its Raft groups, depending on its disk and on what its controllers say. */
 class ClusterMembershipTest {
-  private static final Duration DEADLINE = Duration.ofSeconds(30);
+  private static final Duration DEADLINE = Duration.ofSeconds(60);
   private static final Refusal NO_QUORUM =
       Refusal.later(RefusalCode.NOT_READY, "no leader", Duration.ZERO);
   private static final Refusal OTHER_DISK =

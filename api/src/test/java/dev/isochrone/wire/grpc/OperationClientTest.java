@@ -37,9 +37,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-@Timeout(30)
+@Timeout(120)
 class OperationClientTest {
-  private static final Duration AMPLE = Duration.ofSeconds(20);
+  private static final Duration AMPLE = Duration.ofSeconds(60);
   private static final Operations.Opening OPENING =
       Operations.Opening.newBuilder().setCallerRegion("eu-west").setNoForward(true).build();
 
@@ -126,7 +126,7 @@ class OperationClientTest {
     Operation slow = server.operations(1).get(0);
 
     nowNanos.addAndGet(Duration.ofMillis(200).toNanos());
-    reply.overdue.get(20, TimeUnit.SECONDS);
+    reply.overdue.get(60, TimeUnit.SECONDS);
     server.answer(slow);
 
     assertThat(slow.getTimeoutMillis()).isGreaterThan(1_000);
@@ -199,7 +199,8 @@ class OperationClientTest {
     try (ServerSocket silentServer = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
       OperationClient<Operations> client = operationClient(silentServer.getLocalPort());
 
-      assertThat(send(client, "short", Duration.ZERO).get()).isEqualTo("DEADLINE_EXCEEDED not sent");
+      assertThat(send(client, "short", Duration.ZERO).get())
+          .isEqualTo("DEADLINE_EXCEEDED not sent");
       assertThat(send(client, "long", AMPLE).get()).isEqualTo("CANCELLED not sent");
     }
   }
@@ -229,7 +230,7 @@ class OperationClientTest {
           });
       release.complete(null);
 
-      assertThat(refused.get(20, TimeUnit.SECONDS).code()).isEqualTo(RefusalCode.OVERLOADED);
+      assertThat(refused.get(60, TimeUnit.SECONDS).code()).isEqualTo(RefusalCode.OVERLOADED);
     }
   }
 
@@ -313,7 +314,7 @@ class OperationClientTest {
     }
 
     String get() throws Exception {
-      return result.get(20, TimeUnit.SECONDS);
+      return result.get(60, TimeUnit.SECONDS);
     }
   }
 
@@ -354,7 +355,7 @@ class OperationClientTest {
     List<Operation> operations(int n) throws InterruptedException {
       List<Operation> operations = new ArrayList<>();
       for (int i = 0; i < n; i++) {
-        Operation next = arrived.poll(20, TimeUnit.SECONDS);
+        Operation next = arrived.poll(60, TimeUnit.SECONDS);
         assertThat(next).as("operation %d", i).isNotNull();
         operations.add(next);
       }

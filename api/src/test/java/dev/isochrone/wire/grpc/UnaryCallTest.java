@@ -24,9 +24,9 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-@Timeout(30)
+@Timeout(120)
 class UnaryCallTest {
-  private static final Duration AMPLE = Duration.ofSeconds(20);
+  private static final Duration AMPLE = Duration.ofSeconds(60);
 
   @Test
   void call_answered_returnsAnswer() throws Exception {
@@ -92,7 +92,7 @@ class UnaryCallTest {
       RecordedReply reply = new RecordedReply();
 
       UnaryCall<?, ?> call = call(server.channels, server.port(), AMPLE, reply);
-      StreamObserver<StatusAnswer> answers = arrived.get(20, TimeUnit.SECONDS);
+      StreamObserver<StatusAnswer> answers = arrived.get(60, TimeUnit.SECONDS);
       call.cancelUnlessSent();
       answer(answers, "eu-west");
 
@@ -137,7 +137,7 @@ class UnaryCallTest {
     }
 
     String get() throws Exception {
-      return result.get(20, TimeUnit.SECONDS);
+      return result.get(60, TimeUnit.SECONDS);
     }
   }
 

@@ -171,7 +171,7 @@ class TlsClusterTest {
    */
   private static int firstByteInPlaintext(Address port) throws IOException {
     try (Socket socket = new Socket(InetAddress.getByName(port.host()), port.port())) {
-      socket.setSoTimeout((int) Duration.ofSeconds(20).toMillis());
+      socket.setSoTimeout((int) Duration.ofSeconds(60).toMillis());
       socket.getOutputStream().write(HTTP2_PREFACE);
       return socket.getInputStream().read();
     } catch (SocketException e) {

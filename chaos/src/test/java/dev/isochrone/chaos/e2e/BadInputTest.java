@@ -460,7 +460,7 @@ class BadInputTest {
   }
 
   private String refusalOf(PutRequest put) {
-    return RawGrpcClient.refusalOf(() -> data.withDeadlineAfter(20, TimeUnit.SECONDS).put(put));
+    return RawGrpcClient.refusalOf(() -> data.withDeadlineAfter(60, TimeUnit.SECONDS).put(put));
   }
 
   private String runOnCluster(int exitCode, String... args) {

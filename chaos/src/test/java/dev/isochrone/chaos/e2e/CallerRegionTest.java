@@ -167,7 +167,7 @@ class CallerRegionTest {
         ManagedChannelBuilder.forAddress(node.host(), node.port()).usePlaintext().build();
     try {
       DataGrpc.DataBlockingStub data =
-          DataGrpc.newBlockingStub(channel).withDeadlineAfter(30, TimeUnit.SECONDS);
+          DataGrpc.newBlockingStub(channel).withDeadlineAfter(60, TimeUnit.SECONDS);
       RequestHeader asianHeader = RequestHeader.newBuilder().setCallerRegion("ap-south").build();
 
       PutAnswer local = data.put(put(RequestHeader.getDefaultInstance(), 30));

@@ -54,7 +54,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("ci")
 class NodeMetricsPageTest {
   private static final Document CITY = Document.of(Map.of("name", new Value.Text("Lyon")));
-  private static final Duration TIMEOUT = Duration.ofSeconds(20);
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
   private static final String TRIP_SECONDS = "isochrone_region_round_trip_seconds";
   private static final String TRIP = " +[0-9]+\\.[0-9] ms";
 

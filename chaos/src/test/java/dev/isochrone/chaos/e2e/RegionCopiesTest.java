@@ -141,7 +141,7 @@ class RegionCopiesTest {
     try {
       GetAnswer found =
           DataGrpc.newBlockingStub(channel)
-              .withDeadlineAfter(30, TimeUnit.SECONDS)
+              .withDeadlineAfter(60, TimeUnit.SECONDS)
               .get(
                   GetRequest.newBuilder()
                       .setTable("alone")

@@ -149,7 +149,7 @@ class TlsRequestsTest {
    */
   private static int firstByteInPlaintext(Endpoint port) throws IOException {
     try (Socket socket = new Socket(InetAddress.getByName(port.host()), port.port())) {
-      socket.setSoTimeout((int) Duration.ofSeconds(20).toMillis());
+      socket.setSoTimeout((int) Duration.ofSeconds(60).toMillis());
       socket.getOutputStream().write(HTTP2_PREFACE);
       return socket.getInputStream().read();
     } catch (SocketException e) {

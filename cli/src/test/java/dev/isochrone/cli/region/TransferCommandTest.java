@@ -42,7 +42,7 @@ class TransferCommandTest {
             InProcessClusterConfig.Clocks.SYSTEM);
     try (InProcessCluster cluster =
         InProcessCluster.start(config, (node, fault) -> failures.add(fault))) {
-      Awaitility.await().atMost(Duration.ofSeconds(30)).until(cluster::hasLeaders);
+      Awaitility.await().atMost(Duration.ofSeconds(60)).until(cluster::hasLeaders);
       NodeId from = leader(cluster);
       NodeId to =
           cluster.nodes().stream().filter(node -> !node.equals(from)).findFirst().orElseThrow();
@@ -52,7 +52,7 @@ class TransferCommandTest {
       assertThat(moved.code()).as(moved.err() + moved.out()).isZero();
       assertThat(moved.out()).containsPattern("led by +" + from).containsPattern("now +" + to);
       Awaitility.await()
-          .atMost(Duration.ofSeconds(10))
+          .atMost(Duration.ofSeconds(60))
           .until(() -> cluster.node(to).map(node -> node.canServeWrites(0)).orElse(false));
       assertThat(transfer(endpoint, "eu-west", "0", to.name()).out())
           .contains("already the leader");

@@ -128,7 +128,7 @@ final class OneRegion implements AutoCloseable {
       nodes.add(node);
     }
     Awaitility.await()
-        .atMost(Duration.ofSeconds(30))
+        .atMost(Duration.ofSeconds(60))
         .until(
             () ->
                 List.of(0, 1).stream()

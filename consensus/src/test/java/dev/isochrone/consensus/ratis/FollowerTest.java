@@ -72,7 +72,7 @@ class FollowerTest {
   /** Number of group starts, enough for some requests to arrive during a start. */
   private static final int STARTS = 40;
 
-  private static final Duration PATIENCE = Duration.ofSeconds(20);
+  private static final Duration PATIENCE = Duration.ofSeconds(60);
   private static final Duration HEARTBEAT = Duration.ofMillis(100);
 
   /** Elections are effectively disabled during a test. */

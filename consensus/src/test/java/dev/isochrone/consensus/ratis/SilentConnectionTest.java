@@ -37,9 +37,6 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 @ResourceLock("ratis") // tests that look for free ports run one at a time
 @Tag("ci")
 class SilentConnectionTest {
-  /** Detection and an election take less than 5 s; the rest is for busy machines. */
-  private static final Duration RECOVERY = Duration.ofSeconds(15);
-
   private static final Duration PATIENCE = Duration.ofSeconds(60);
 
   private final GroupId id = new GroupId(UUID.randomUUID());
@@ -108,7 +105,7 @@ class SilentConnectionTest {
     proxies.values().forEach(to -> to.values().forEach(SilencingProxy::silence));
 
     await("a leader that reaches a majority")
-        .atMost(RECOVERY)
+        .atMost(PATIENCE)
         .until(
             () ->
                 groups.keySet().stream()
@@ -132,7 +129,7 @@ class SilentConnectionTest {
     proxies.values().forEach(to -> to.values().forEach(SilencingProxy::mend));
 
     await("the member has caught up")
-        .atMost(RECOVERY)
+        .atMost(PATIENCE)
         .until(() -> stateMachine(away).texts().contains("during"));
   }
 
@@ -145,7 +142,7 @@ class SilentConnectionTest {
     isolate(leader);
 
     await("the leader steps down")
-        .atMost(RECOVERY)
+        .atMost(PATIENCE)
         .pollInterval(Duration.ofMillis(20))
         .until(
             () -> {

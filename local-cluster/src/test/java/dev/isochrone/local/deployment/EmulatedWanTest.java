@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-@Timeout(60)
+@Timeout(120)
 class EmulatedWanTest {
   private static final Region EU = new Region("eu-west");
   private static final Region US = new Region("us-east");

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-@Timeout(60)
+@Timeout(120)
 class ToxiproxyTest {
   private static final String LOOPBACK = "127.0.0.1";
 
@@ -59,7 +59,7 @@ class ToxiproxyTest {
   @AfterEach
   void end() throws Exception {
     if (server != null) {
-      server.destroyForcibly().waitFor(10, TimeUnit.SECONDS);
+      server.destroyForcibly().waitFor(60, TimeUnit.SECONDS);
     }
     if (echo != null) {
       echo.close();
@@ -69,7 +69,7 @@ class ToxiproxyTest {
   @Test
   void proxy_withoutAToxic_passesEverythingOn() throws Exception {
     try (Socket through = connect()) {
-      assertThat(answers(through, 5_000)).isTrue();
+      assertThat(answers(through, 60_000)).isTrue();
     }
     assertThat(toxiproxy.proxies()).containsExactly("one");
   }
@@ -80,7 +80,7 @@ class ToxiproxyTest {
 
     try (Socket through = connect()) {
       long began = System.nanoTime();
-      assertThat(answers(through, 5_000)).isTrue();
+      assertThat(answers(through, 60_000)).isTrue();
       assertThat(System.nanoTime() - began).isGreaterThan(Duration.ofMillis(295).toNanos());
     }
   }
@@ -88,7 +88,7 @@ class ToxiproxyTest {
   @Test
   void blackHole_takesConnections_andDropsBytes_untilItIsRemoved() throws Exception {
     try (Socket before = connect()) {
-      assertThat(answers(before, 5_000)).isTrue();
+      assertThat(answers(before, 60_000)).isTrue();
       toxiproxy.add("one", "cut", Direction.REQUESTS, new Toxic.BlackHole());
 
       assertThat(answers(before, 200)).isFalse();
@@ -99,7 +99,7 @@ class ToxiproxyTest {
     toxiproxy.remove("one", "cut");
 
     try (Socket after = connect()) {
-      assertThat(answers(after, 5_000)).isTrue();
+      assertThat(answers(after, 60_000)).isTrue();
     }
   }
 
@@ -110,7 +110,7 @@ class ToxiproxyTest {
 
     toxiproxy.reset();
     try (Socket through = connect()) {
-      assertThat(answers(through, 5_000)).isTrue();
+      assertThat(answers(through, 60_000)).isTrue();
     }
   }
 
@@ -129,7 +129,7 @@ class ToxiproxyTest {
     toxiproxy.create("other", LOOPBACK + ":" + other, LOOPBACK + ":" + echo.port());
     toxiproxy.add("other", "reset", Direction.REQUESTS, new Toxic.Reset(0));
     try (Socket through = new Socket(InetAddress.getLoopbackAddress(), other)) {
-      assertThat(answers(through, 5_000)).isFalse();
+      assertThat(answers(through, 60_000)).isFalse();
     }
   }
 

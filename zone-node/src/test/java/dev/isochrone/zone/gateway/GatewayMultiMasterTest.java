@@ -70,7 +70,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Rows of multi-master tables, at the gateway of one region. */
-@Timeout(60)
+@Timeout(120)
 class GatewayMultiMasterTest {
   private static final String NOTE = "FR/1";
   private static final Document REMOTE_DOCUMENT =

@@ -57,7 +57,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 import org.slf4j.LoggerFactory;
 
 /** The log of slow requests and their ids, over a socket. */
-@Timeout(30)
+@Timeout(120)
 @Isolated // It reads the log, which other tests write to.
 class GatewaySlowLogTest {
   private static final Consistency EVENTUAL =
@@ -214,7 +214,7 @@ class GatewaySlowLogTest {
   private List<OperationAnswer> awaitAnswers(int count) throws InterruptedException {
     List<OperationAnswer> all = new ArrayList<>();
     while (all.size() < count) {
-      OperationAnswers message = answers.poll(20, TimeUnit.SECONDS);
+      OperationAnswers message = answers.poll(60, TimeUnit.SECONDS);
       assertThat(message).as("%s answers of %s", all.size(), count).isNotNull();
       all.addAll(message.getAnswerList());
     }

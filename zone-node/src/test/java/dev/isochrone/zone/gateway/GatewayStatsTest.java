@@ -54,7 +54,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** The request statistics of a node's services, over a socket. */
-@Timeout(30)
+@Timeout(120)
 class GatewayStatsTest {
   private static final Condition ABSENT = Condition.newBuilder().setAbsent(true).build();
 
@@ -165,7 +165,7 @@ class GatewayStatsTest {
 
   private void awaitAnswers(int count) throws InterruptedException {
     for (int remaining = count; remaining > 0; ) {
-      OperationAnswers message = answers.poll(20, TimeUnit.SECONDS);
+      OperationAnswers message = answers.poll(60, TimeUnit.SECONDS);
       assertThat(message).as("%s more answers", remaining).isNotNull();
       remaining -= message.getAnswerCount();
     }

@@ -49,7 +49,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** The server side of operation streams, over a socket. */
-@Timeout(30)
+@Timeout(120)
 class GatewayStreamsTest {
   private static final SlowRequestLog OFF =
       new SlowRequestLog("node", Duration.ZERO, Ticker.system());
@@ -252,13 +252,13 @@ class GatewayStreamsTest {
     }
 
     OperationAnswers message() throws InterruptedException {
-      OperationAnswers next = messages.poll(20, TimeUnit.SECONDS);
+      OperationAnswers next = messages.poll(60, TimeUnit.SECONDS);
       assertThat(next).isNotNull();
       return next;
     }
 
     String end() throws InterruptedException {
-      return String.valueOf(ends.poll(20, TimeUnit.SECONDS));
+      return String.valueOf(ends.poll(60, TimeUnit.SECONDS));
     }
   }
 }

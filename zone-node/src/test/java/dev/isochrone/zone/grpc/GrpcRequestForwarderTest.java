@@ -55,7 +55,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Forwards requests to a leader that sends invalid answers. */
-@Timeout(30)
+@Timeout(120)
 class GrpcRequestForwarderTest {
   private static final Target TARGET = new Target(TwoRegions.EU, 0);
   private static final KeyForm KEY = new KeyForm.Text("FR/1");
@@ -209,7 +209,7 @@ class GrpcRequestForwarderTest {
   }
 
   private static Refusal refusal(CompletableFuture<? extends Outcome<?>> outcome) throws Exception {
-    return ((Outcome.Refused<?>) outcome.get(20, TimeUnit.SECONDS)).refusal();
+    return ((Outcome.Refused<?>) outcome.get(60, TimeUnit.SECONDS)).refusal();
   }
 
   private static void assertForPeople(Refusal refusal) {

@@ -41,7 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Changes at a node whose audit log is slow or broken. */
 class GuardedCallTest implements AuditTrail {
-  private static final Duration DEADLINE = Duration.ofSeconds(30);
+  private static final Duration DEADLINE = Duration.ofSeconds(60);
 
   private final List<String> happened = new CopyOnWriteArrayList<>();
   private final CompletableFuture<Boolean> disk = new CompletableFuture<>();

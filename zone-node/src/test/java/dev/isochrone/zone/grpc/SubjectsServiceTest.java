@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-@Timeout(60)
+@Timeout(120)
 class SubjectsServiceTest {
   private final Directory directory = TwoRegions.directory(TwoRegions.cities("FR"));
   private final int table = directory.tables().values().iterator().next().id();

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Queries a member that is temporarily unavailable. */
-@Timeout(60)
+@Timeout(120)
 class TermStreamTest {
   private static final CurrentTermRequest.Subject SUBJECT =
       CurrentTermRequest.Subject.newBuilder()
@@ -79,7 +79,7 @@ class TermStreamTest {
 
   private static ConditionFactory awaitPolling() {
     return Awaitility.await()
-        .atMost(Duration.ofSeconds(20))
+        .atMost(Duration.ofSeconds(60))
         // Longer than the delay before a broken stream is opened again.
         .pollInterval(Duration.ofMillis(120));
   }

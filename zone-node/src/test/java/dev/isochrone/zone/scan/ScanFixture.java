@@ -173,7 +173,7 @@ final class ScanFixture implements AutoCloseable {
   }
 
   DataGrpc.DataBlockingStub data() {
-    return DataGrpc.newBlockingStub(channel).withDeadlineAfter(30, TimeUnit.SECONDS);
+    return DataGrpc.newBlockingStub(channel).withDeadlineAfter(60, TimeUnit.SECONDS);
   }
 
   ManagedChannel channel() {

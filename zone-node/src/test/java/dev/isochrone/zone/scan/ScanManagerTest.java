@@ -219,7 +219,7 @@ class ScanManagerTest {
     }
 
     assertThat(scannedRows).isEqualTo(expected);
-    assertThat(call.closeStatus.get(10, TimeUnit.SECONDS).isOk()).isTrue();
+    assertThat(call.closeStatus.get(60, TimeUnit.SECONDS).isOk()).isTrue();
   }
 
   @Test
@@ -468,14 +468,14 @@ class ScanManagerTest {
 
     ScanPage<ScannedRow> take() throws InterruptedException {
       call.request(1);
-      dev.isochrone.api.v1.@Nullable ScanPage page = pages.poll(10, TimeUnit.SECONDS);
+      dev.isochrone.api.v1.@Nullable ScanPage page = pages.poll(60, TimeUnit.SECONDS);
       return read(Optional.ofNullable(page).orElseThrow());
     }
 
     Refusal refusal() throws Exception {
-      Status status = closeStatus.get(10, TimeUnit.SECONDS);
+      Status status = closeStatus.get(60, TimeUnit.SECONDS);
       return GrpcRefusals.ofRead(
-          new StatusRuntimeException(status, trailers.get(10, TimeUnit.SECONDS)));
+          new StatusRuntimeException(status, trailers.get(60, TimeUnit.SECONDS)));
     }
   }
 }

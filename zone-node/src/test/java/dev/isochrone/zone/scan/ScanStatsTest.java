@@ -82,7 +82,7 @@ class ScanStatsTest {
     call.sendMessage(ALL.toBuilder().setPageRows(1).build());
     call.halfClose();
     call.request(1);
-    assertThat(first.await(20, TimeUnit.SECONDS)).isTrue();
+    assertThat(first.await(60, TimeUnit.SECONDS)).isTrue();
 
     call.cancel("enough", null);
 

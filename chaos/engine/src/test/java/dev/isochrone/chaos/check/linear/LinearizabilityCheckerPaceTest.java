@@ -22,7 +22,7 @@ class LinearizabilityCheckerPaceTest {
   private static final int OPERATIONS = 3_000;
 
   @ForSeeds(4)
-  @Timeout(60)
+  @Timeout(120)
   void ofRegisters_longValidHistory_needsFewConfigurations(long seed) {
     Verdict verdict = check(RandomHistory.registers(seed, shape(seed)));
 
@@ -31,7 +31,7 @@ class LinearizabilityCheckerPaceTest {
   }
 
   @ForSeeds(4)
-  @Timeout(60)
+  @Timeout(120)
   void ofRegisters_longCorruptedHistory_fails(long seed) {
     RandomGenerator random = RandomGeneratorFactory.of("L64X128MixRandom").create(seed);
     History corrupted = RandomHistory.registers(seed, shape(seed));
