@@ -93,6 +93,9 @@ final class SpaceUsage {
    */
   void onCountStarted() {
     isKnown = false;
+    if (!environment.getEnvironmentConfig().isGcEnabled()) {
+      return; // Xodus never counts, and the job would keep the closed environment in memory.
+    }
     long start = environment.getCreated() + environment.getEnvironmentConfig().getGcStartIn();
     var unused =
         environment

@@ -13,6 +13,7 @@ import dev.isochrone.zone.store.kv.KvEntry;
 import dev.isochrone.zone.store.kv.KvSnapshot;
 import dev.isochrone.zone.store.kv.StoreException;
 import java.io.IOException;
+import java.lang.ref.WeakReference;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -179,6 +180,28 @@ class XodusEngineTest extends KvEngineContract {
     long usedBytes = Long.parseLong(usage(engine).get(0).replaceFirst(".* ", ""));
     assertThat(usedBytes).isBetween(OVERWRITTEN_ROWS * 1_000L, OVERWRITTEN_ROWS * 1_100L);
     engine.close();
+  }
+
+  /** A node opens each checkpoint this way. */
+  @Test
+  void close_readOnlyEngine_isNotKeptByTheCleanersThread() {
+    KvEngine written = open();
+    written.close();
+    WeakReference<Environment> environment = openAndCloseReadOnly(at(written));
+
+    Awaitility.await()
+        .until(
+            () -> {
+              System.gc();
+              return environment.refersTo(null);
+            });
+  }
+
+  private static WeakReference<Environment> openAndCloseReadOnly(Path at) {
+    XodusEngine engine =
+        XodusEngine.openReadOnly(new XodusConfig(at, XodusConfig.CACHE_BYTES_MIN, true));
+    engine.close();
+    return new WeakReference<>(engine.environment());
   }
 
   /** The commit is a third of the work. Xodus 2.0.1 asks for each value's length during it. */
