@@ -5,7 +5,7 @@
   <parent>
     <groupId>dev.isochrone</groupId>
     <artifactId>isochrone</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>0.3.0-SNAPSHOT</version>
   </parent>
 
   <artifactId>isochrone-cli</artifactId>
@@ -129,12 +129,26 @@
           </execution>
         </executions>
       </plugin>
-      <!-- A class data archive reduces the start time of servers by a third (docs/adr/0004). If it fails, the build continues without it. -->
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>exec-maven-plugin</artifactId>
         <version>3.5.1</version>
         <executions>
+          <execution>
+            <id>install-for-the-launcher</id>
+            <goals>
+              <goal>exec</goal>
+            </goals>
+            <phase>package</phase>
+            <configuration>
+              <executable>${project.basedir}/src/main/launcher/install.sh</executable>
+              <arguments>
+                <argument>${project.parent.basedir}</argument>
+                <argument>${project.build.directory}/${project.build.finalName}.jar</argument>
+              </arguments>
+            </configuration>
+          </execution>
+          <!-- A class data archive reduces the start time of servers by a third (docs/adr/0004). If it fails, the build continues without it. -->
           <execution>
             <id>class-archive</id>
             <goals>
@@ -145,7 +159,7 @@
               <skip>${isochrone.archive.skip}</skip>
               <executable>${project.basedir}/src/main/launcher/class-archive.sh</executable>
               <arguments>
-                <argument>${project.build.directory}</argument>
+                <argument>${project.parent.basedir}/target/launcher</argument>
               </arguments>
             </configuration>
           </execution>

@@ -1,6 +1,5 @@
 // Start a cluster and load its env file (README.md). Then run this from the root of the checkout:
 //   java -cp 'target/launcher/*:target/launcher/lib/*' docs/examples/TwelveLines.java
-// If Maven built Isochrone, it is in cli/target instead of target/launcher.
 
 import dev.isochrone.client.ClientConfig;
 import dev.isochrone.client.IsochroneClient;

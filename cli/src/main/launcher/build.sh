@@ -2,12 +2,10 @@
 # Builds the command for the launcher of a checkout, quickly: Maven only collects the libraries and generates the protobuf
 # classes, and one javac compiles all modules at once. `mvn verify` is the build with lints, Error Prone and tests.
 #
-#   build.sh ROOT JAVA_HOME   leaves ROOT/target/launcher with a jar, lib/ and launcher.classpath, laid out like cli/target
+#   build.sh ROOT JAVA_HOME TARGET   replaces TARGET by a jar, lib/ and launcher.classpath, laid out like cli/target
 set -euo pipefail
-root=$1 java_home=$2
-target=$root/target/launcher
-log=$root/target/launcher-build.log
-lock=$root/target/launcher.lock
+root=$1 java_home=$2 target=$3
+log=$target.log
 class_path=$target/launcher.classpath
 
 die() {
@@ -15,31 +13,8 @@ die() {
   exit 1
 }
 
-# Only one build may write the files at a time.
-take_lock() {
-  mkdir -p "$root/target"
-  local waiting= holder
-  until mkdir "$lock" 2>/dev/null; do
-    holder=$(cat "$lock/pid" 2>/dev/null || true)
-    if [ -n "$holder" ] && ! kill -0 "$holder" 2>/dev/null; then
-      rm -rf "$lock"
-      continue
-    fi
-    [ -n "$waiting" ] || printf 'Waiting for another build of Isochrone.\n' >&2
-    waiting=yes
-    sleep 1
-  done
-  locked=yes
-  echo $$ >"$lock/pid"
-}
-
-locked=
 step=
-clean_up() {
-  [ -z "$step" ] || kill "$step" 2>/dev/null || true
-  [ -z "$locked" ] || rm -rf "$lock"
-}
-trap clean_up EXIT
+trap '[ -z "$step" ] || kill "$step" 2>/dev/null' EXIT
 trap 'exit 130' INT
 trap 'exit 143' TERM
 
@@ -75,8 +50,8 @@ compile() {
   mkdir -p "$classes" "$target/lib"
   tr : '\n' <"$target/libraries" | grep '\.jar$' | grep -vF "$root/" >"$target/jars"
   xargs -d '\n' cp -t "$target/lib" <"$target/jars"
-  find "$root" \( -path '*/src/main/java/*' -o -path '*/target/generated-sources/protobuf/*' \) -name '*.java' -print |
-    sed 's/.*/"&"/' >"$target/sources"
+  shopt -s nullglob
+  find "$root"/{*,chaos/*}/{src/main/java,target/generated-sources/protobuf} -name '*.java' | sed 's/.*/"&"/' >"$target/sources"
   # For such a short run, the JVM is faster with only its first compiler (C1).
   "$java_home/bin/javac" -J-XX:TieredStopAtLevel=1 -J-XX:+UseSerialGC --release 17 -encoding UTF-8 -parameters -proc:none -nowarn \
     -cp "$target/lib/*" -d "$classes" "@$target/sources"
@@ -87,13 +62,12 @@ compile() {
   version=$(sed -n 's|.*<version>\(.*\)</version>.*|\1|p' "$root/pom.xml" | head -n 1)
   echo "Implementation-Version: $version" >"$target/manifest"
   "$java_home/bin/jar" --create --no-compress --file "$target/isochrone-cli-$version.jar" --manifest "$target/manifest" -C "$classes" .
-  sed 's|.*/|lib/|' "$target/jars" | paste -s -d : - >"$class_path.new"
+  sed 's|.*/|lib/|' "$target/jars" | paste -s -d : - >"$class_path"
   rm -rf "$classes"
 }
 
 [ -x "$java_home/bin/javac" ] || die "$java_home has no compiler, and Isochrone is not built yet. Install a whole JDK 17 or newer (on Debian: openjdk-17-jdk-headless), or set JAVA_HOME to one."
 command -v mvn >/dev/null || die "Isochrone is not built yet, and Maven, which builds it, is not on the PATH. Install Maven 3.8 or newer (on Debian: apt-get install maven), then run this again."
-take_lock
 rm -rf "$target"
 mkdir -p "$target"
 started=$target/started
@@ -103,6 +77,5 @@ SECONDS=0
 run 'collecting libraries' collect_libraries
 run 'compiling' compile
 # The launcher compares the sources with the age of this file. A source edited during the build must be newer.
-touch -r "$started" "$class_path.new"
-mv "$class_path.new" "$class_path"
+touch -r "$started" "$class_path"
 printf 'Built Isochrone in %d s.\n' "$SECONDS" >&2

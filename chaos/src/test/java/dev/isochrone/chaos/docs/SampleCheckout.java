@@ -69,11 +69,8 @@ final class SampleCheckout {
     Files.createDirectories(checkout.tmp());
     Files.createDirectories(checkout.servers());
     Files.createSymbolicLink(checkout.directory().resolve("docs"), repository.resolve("docs"));
-    Path cli = Files.createDirectories(checkout.directory().resolve("cli"));
-    Files.createSymbolicLink(cli.resolve("target"), repository.resolve("cli/target"));
-    // The launcher's own build has the same layout as Maven's.
     Path target = Files.createDirectories(checkout.directory().resolve("target"));
-    Files.createSymbolicLink(target.resolve("launcher"), repository.resolve("cli/target"));
+    Files.createSymbolicLink(target.resolve("launcher"), repository.resolve("target/launcher"));
     checkout.writeCities();
     checkout.writeScript(checkout.directory().resolve("isochrone"));
     Path tools = Files.createDirectories(root.resolve("tools"));

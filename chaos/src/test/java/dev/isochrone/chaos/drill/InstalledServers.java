@@ -36,7 +36,11 @@ public final class InstalledServers {
   }
 
   private static Path target() {
-    return Path.of("..", "cli", "target").toAbsolutePath().normalize();
+    try {
+      return Path.of("..", "target", "launcher").toRealPath();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   /** Returns exactly the launcher's class path; otherwise the JVM would not use the archive. */
