@@ -1,47 +1,44 @@
 package dev.isochrone.testing;
 
 import java.io.IOException;
+import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 
 /**
- * Free ports for the servers of tests. They lie below the range that systems use for outgoing
- * connections. Otherwise a connection of another test could take a port before its server starts.
+ * Reserves ports for the servers of tests, until the JVM ends. The ports lie below those that Linux
+ * gives to outgoing connections. A reservation is a socket on the UDP port of the same number, so
+ * no other JVM gets the port while its server is down.
  */
 public final class TestPorts {
   private static final int FIRST = 10_000;
-  private static final int COUNT = 10_000;
+  private static final int END = 20_000;
 
-  /** Test runs at the same time begin at different ports. */
-  private static final AtomicInteger NEXT =
-      new AtomicInteger((int) (ProcessHandle.current().pid() * 101 % COUNT));
+  /** Keeps the sockets from the garbage collector, which would close them. */
+  private static final List<DatagramSocket> RESERVATIONS = new ArrayList<>();
 
   private TestPorts() {}
 
-  /** Returns a free port that no other test of this process gets. */
-  public static int free() {
-    for (int i = 0; i < COUNT; i++) {
-      int port = FIRST + NEXT.getAndIncrement() % COUNT;
-      if (isFree(port)) {
+  /** Returns a port that no other test gets, and on which no server listens. */
+  public static synchronized int free() {
+    InetAddress loopback = InetAddress.getLoopbackAddress();
+    for (int port = FIRST; port < END; port++) {
+      try {
+        RESERVATIONS.add(new DatagramSocket(port, loopback));
+        new ServerSocket(port, 1, loopback).close();
         return port;
+      } catch (IOException e) {
+        // Another test has reserved the port, or another program listens on it.
       }
     }
-    throw new IllegalStateException("no free port from " + FIRST + " to " + (FIRST + COUNT));
+    throw new IllegalStateException("no free port from " + FIRST + " to " + END);
   }
 
   /** Returns several free ports. */
   public static List<Integer> free(int count) {
     return Stream.generate(TestPorts::free).limit(count).toList();
-  }
-
-  private static boolean isFree(int port) {
-    try (ServerSocket probe = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
-      return probe.isBound();
-    } catch (IOException e) {
-      return false;
-    }
   }
 }

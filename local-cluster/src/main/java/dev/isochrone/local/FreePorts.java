@@ -1,55 +1,31 @@
 package dev.isochrone.local;
 
+import static dev.isochrone.local.InProcessClusterConfig.PORTS;
+import static dev.isochrone.local.InProcessClusterConfig.PORT_STRIDE;
+
 import java.io.IOException;
 import java.net.InetAddress;
-import java.net.ServerSocket;
-import java.util.concurrent.atomic.AtomicInteger;
 
-/**
- * Finds free ports below the range that systems use for outgoing connections. Another process may
- * take a port before it is used, so processes begin to look at different ones.
- */
+/** Reserves ports on the loopback address, below those that Linux gives to outgoing connections. */
 public final class FreePorts {
   private static final int FIRST = 20_000;
-  private static final int STEP = 100;
-  private static final int STEPS = 120;
+  private static final int END = 32_000;
 
-  private static final AtomicInteger NEXT_STEP =
-      new AtomicInteger((int) (ProcessHandle.current().pid() * 7 % STEPS));
+  /** One for each server. Four processes can hold this many at the same time. */
+  private static final PortReservations RESERVATIONS = new PortReservations(300);
 
   private FreePorts() {}
 
-  /**
-   * Returns a port base for this number of nodes, as {@link InProcessClusterConfig} uses it. No
-   * other caller in this process gets the same ports soon.
-   */
-  public static int baseFor(int nodes) throws IOException {
-    int ports = nodes * InProcessClusterConfig.PORT_STRIDE;
-    int steps = (ports + STEP - 1) / STEP;
-    for (int i = 0; i < STEPS; i++) {
-      int base = FIRST + Math.floorMod(NEXT_STEP.getAndAdd(steps), STEPS) * STEP;
-      if (areFree(base, base + ports)) {
+  /** Reserves the ports of this number of servers, and returns their base. */
+  public static synchronized int baseFor(int servers) throws IOException {
+    int base = FIRST;
+    for (int port = FIRST; port < END; port += PORT_STRIDE) {
+      if (!RESERVATIONS.tryReserve(InetAddress.getLoopbackAddress(), port, PORTS)) {
+        base = port + PORT_STRIDE;
+      } else if (port + PORT_STRIDE - base >= servers * PORT_STRIDE) {
         return base;
       }
     }
-    throw new IOException("no free ports from " + FIRST + " to " + (FIRST + STEPS * STEP));
-  }
-
-  private static boolean areFree(int from, int to) {
-    for (int port = from; port < to; port++) {
-      if (port % InProcessClusterConfig.PORT_STRIDE < InProcessClusterConfig.PORTS
-          && !isFree(port)) {
-        return false;
-      }
-    }
-    return true;
-  }
-
-  private static boolean isFree(int port) {
-    try (ServerSocket probe = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
-      return probe.isBound();
-    } catch (IOException e) {
-      return false;
-    }
+    throw new IOException("no free ports from " + FIRST + " to " + END);
   }
 }

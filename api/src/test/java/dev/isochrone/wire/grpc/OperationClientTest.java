@@ -13,6 +13,7 @@ import dev.isochrone.hlc.Ticker;
 import dev.isochrone.hlc.TimeLimit;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.testing.TestPorts;
 import dev.isochrone.wire.SharedHeader;
 import dev.isochrone.wire.grpc.GrpcRefusals.SendState;
 import io.grpc.Server;
@@ -182,10 +183,7 @@ class OperationClientTest {
 
   @Test
   void operation_noServerListens_isNotSent() throws Exception {
-    int port;
-    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      port = socket.getLocalPort();
-    }
+    int port = TestPorts.free();
 
     assertThat(send(operationClient(port), "a", AMPLE).get()).isEqualTo("UNAVAILABLE not sent");
   }

@@ -6,6 +6,7 @@ import dev.isochrone.api.v1.ClusterGrpc;
 import dev.isochrone.api.v1.StatusAnswer;
 import dev.isochrone.api.v1.StatusRequest;
 import dev.isochrone.hlc.Ticker;
+import dev.isochrone.testing.TestPorts;
 import dev.isochrone.wire.grpc.GrpcRefusals.SendState;
 import io.grpc.Server;
 import io.grpc.Status;
@@ -61,7 +62,7 @@ class UnaryCallTest {
     try (Channels channels = Channels.open(ChannelConfig.DEFAULT, Ticker.system())) {
       RecordedReply reply = new RecordedReply();
 
-      UnaryCall<?, ?> call = call(channels, freePort(), AMPLE, reply);
+      UnaryCall<?, ?> call = call(channels, TestPorts.free(), AMPLE, reply);
 
       assertThat(reply.get()).isEqualTo("UNAVAILABLE not sent");
       call.cancelUnlessSent(); // Has no effect on a call that has ended.
@@ -113,12 +114,6 @@ class UnaryCallTest {
   private static void answer(StreamObserver<StatusAnswer> answers, String region) {
     answers.onNext(StatusAnswer.newBuilder().setRegion(region).build());
     answers.onCompleted();
-  }
-
-  private static int freePort() throws IOException {
-    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      return socket.getLocalPort();
-    }
   }
 
   /** Records the result as text. */

@@ -49,7 +49,7 @@ record DrillTestCluster(LocalDeployment deployment) implements AutoCloseable {
       layout.put(new Region(region), zones);
     }
     int network = FreeLoopbackRange.find(RandomGenerator.getDefault());
-    int between = FreeLoopbackRange.find(RandomGenerator.getDefault(), network);
+    int between = FreeLoopbackRange.find(RandomGenerator.getDefault());
     DrillTestCluster cluster =
         new DrillTestCluster(
             LocalDeployment.create(

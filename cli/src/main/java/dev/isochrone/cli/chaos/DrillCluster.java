@@ -66,8 +66,7 @@ record DrillCluster(LocalDeployment deployment, boolean isOwn) implements AutoCl
     LocalDeploymentFile file =
         LocalDeploymentFile.plan("drills", regions(), /* partitions= */ 4, network);
     if (ToxiproxyProgram.find(System.getenv()).isPresent()) {
-      int proxyNetwork =
-          FreeLoopbackRange.find(RandomGenerator.getDefault(), /* excluded= */ network);
+      int proxyNetwork = FreeLoopbackRange.find(RandomGenerator.getDefault());
       file = file.with(new LocalDeploymentFile.ProxyPart(proxyNetwork, /* wan= */ null));
     }
     Path dir = Files.createTempDirectory("isochrone-drills-");

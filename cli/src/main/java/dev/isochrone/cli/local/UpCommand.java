@@ -226,7 +226,7 @@ final class UpCommand implements Callable<Integer> {
       LocalDeploymentFile file =
           LocalDeploymentFile.plan("local", layout, partitions == 0 ? 1 : partitions, network);
       if (proxies || !wan.isEmpty()) {
-        file = file.with(planProxies(network));
+        file = file.with(planProxies());
       }
       return LocalDeployment.create(
           localClusterOption.dir(), tls ? file.withTls() : file, LocalClusterOption.commandLine());
@@ -235,14 +235,13 @@ final class UpCommand implements Callable<Integer> {
     }
   }
 
-  private LocalDeploymentFile.ProxyPart planProxies(int servers)
-      throws IOException, InputException {
+  private LocalDeploymentFile.ProxyPart planProxies() throws IOException, InputException {
     if (ToxiproxyProgram.find(System.getenv()).isEmpty()) {
       throw new InputException("Toxiproxy is not installed: " + ToxiproxyProgram.HOW_TO_GET_IT);
     }
     List<LocalDeploymentFile.WanPart> distances = WanOption.parse(wan);
     return new LocalDeploymentFile.ProxyPart(
-        FreeLoopbackRange.find(RandomGenerator.getDefault(), /* excluded= */ servers),
+        FreeLoopbackRange.find(RandomGenerator.getDefault()),
         distances.isEmpty() ? null : distances);
   }
 }

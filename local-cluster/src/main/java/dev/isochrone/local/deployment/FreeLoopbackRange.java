@@ -1,40 +1,34 @@
 package dev.isochrone.local.deployment;
 
+import dev.isochrone.local.PortReservations;
 import java.io.IOException;
 import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.util.random.RandomGenerator;
 
-/**
- * Finds an unused part of the loopback network, 127.N.0.0. Another process may use it before the
- * caller does.
- */
+/** Reserves an unused part of the loopback network, 127.N.0.0. */
 public final class FreeLoopbackRange {
   private static final int FIRST = 10;
   private static final int LAST = 250;
   private static final int PORT = 7401;
 
+  /** Two for each part. */
+  private static final PortReservations RESERVATIONS = new PortReservations(64);
+
   private FreeLoopbackRange() {}
 
   /**
-   * Returns the second byte of the addresses of an unused part.
+   * Reserves a part, and returns the second byte of its addresses.
    *
-   * @param random selects where the search starts, so that parallel searches find different parts
+   * @param random selects where the search starts, so that the part of a stopped cluster is rarely
+   *     chosen
    * @throws IOException no part is unused, or this machine does not support such addresses
    */
   public static int find(RandomGenerator random) throws IOException {
-    return find(random, /* excluded= */ 0);
-  }
-
-  /** Returns an unused part other than {@code excluded}, which the caller is about to use. */
-  public static int find(RandomGenerator random, int excluded) throws IOException {
     int count = LAST - FIRST + 1;
     int begin = random.nextInt(count);
     for (int i = 0; i < count; i++) {
       int network = FIRST + (begin + i) % count;
-      if (network != excluded
-          && isFree("127." + network + ".1.1")
-          && isFree("127." + network + ".1.200")) {
+      if (tryReserve("127." + network + ".1.1") && tryReserve("127." + network + ".1.200")) {
         return network;
       }
     }
@@ -42,11 +36,7 @@ public final class FreeLoopbackRange {
         "no addresses from 127.10.1.1 to 127.250.1.1 are free, or there are none");
   }
 
-  private static boolean isFree(String address) {
-    try (ServerSocket probe = new ServerSocket(PORT, 1, InetAddress.getByName(address))) {
-      return probe.isBound();
-    } catch (IOException e) {
-      return false;
-    }
+  private static boolean tryReserve(String address) throws IOException {
+    return RESERVATIONS.tryReserve(InetAddress.getByName(address), PORT, /* count= */ 1);
   }
 }
