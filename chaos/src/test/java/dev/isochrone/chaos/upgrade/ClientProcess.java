@@ -48,11 +48,15 @@ record ClientProcess(Process process, Writer input, BufferedReader output, Path 
     return new ClientProcess(process, process.outputWriter(), process.inputReader(), historyFile);
   }
 
-  /** Waits until both clients have completed more requests. */
-  static void awaitProgress(ClientProcess first, ClientProcess second) throws IOException {
-    long secondSize = second.size();
-    first.awaitProgressAfter(first.size());
-    second.awaitProgressAfter(secondSize);
+  /** Waits until all clients have completed more requests. */
+  static void awaitProgress(List<ClientProcess> clients) throws IOException {
+    long[] sizes = new long[clients.size()];
+    for (int i = 0; i < sizes.length; i++) {
+      sizes[i] = clients.get(i).size();
+    }
+    for (int i = 0; i < sizes.length; i++) {
+      clients.get(i).awaitProgressAfter(sizes[i]);
+    }
   }
 
   private void awaitProgressAfter(long size) {

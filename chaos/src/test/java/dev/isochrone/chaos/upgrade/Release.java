@@ -3,6 +3,7 @@ package dev.isochrone.chaos.upgrade;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.Iterables;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -10,16 +11,27 @@ import java.util.ArrayList;
 import java.util.List;
 import org.opentest4j.TestAbortedException;
 
-/** The released version, built from this repository's history. */
+/** A released version, built from this repository's history. */
 record Release(Path dir) {
   private static final int COMMIT_MISSING = 3;
 
+  /** Returns the released versions, the oldest first. */
+  static List<String> versions() throws IOException {
+    return Files.readAllLines(Path.of("releases")).stream()
+        .map(line -> line.substring(0, line.indexOf(' ')))
+        .toList();
+  }
+
+  static Release latest() throws IOException, InterruptedException {
+    return build(Iterables.getLast(versions()));
+  }
+
   /**
-   * Builds the release unless that is done already. Without its commit, as in a shallow clone, the
+   * Builds a release unless that is done already. Without its commit, as in a shallow clone, the
    * test is skipped; .ci/run then says so.
    */
-  static Release build() throws IOException, InterruptedException {
-    Result result = run(List.of(Path.of("build-released.sh").toAbsolutePath().toString()));
+  static Release build(String version) throws IOException, InterruptedException {
+    Result result = run(List.of(Path.of("build-released.sh").toAbsolutePath().toString(), version));
     if (result.exitCode() == COMMIT_MISSING) {
       throw new TestAbortedException(result.errors());
     }

@@ -27,14 +27,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * A program that puts and gets rows. It uses only what the released client has, so it runs with the
- * jars of the release and with those of this build.
+ * A program that puts and gets rows. It uses only what the client of 0.1.0 has, so it runs with the
+ * jars of every release and with those of this build.
  *
  * <p>After a line on standard input, it finishes its requests and prints a line. After another
  * line, it reads all rows once and ends. It ends at once if standard input does. It appends every
  * operation to a history file (chaos/README.md).
  */
-@SuppressWarnings("deprecation") // The release has only these names.
+@SuppressWarnings("deprecation") // 0.1.0 has only these names.
 final class ReleasedApiClient {
   /** Rows have a home. Every client writes all of them. */
   static final String HOMED = "orders";

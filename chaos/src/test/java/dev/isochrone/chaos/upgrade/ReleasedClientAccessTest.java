@@ -10,12 +10,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The released client, which knows nothing of access control, at a cluster that has it. */
+/** The released commands at a cluster with access control, of which 0.1.0 knows nothing. */
 @Tag("ci")
 class ReleasedClientAccessTest {
   @Test
   void releasedClient_certificateWithGrant_goesOn(@TempDir Path dir) throws Exception {
-    Release release = Release.build();
     try (SecuredCluster cluster = new SecuredCluster(dir, security -> security)) {
       cluster.createOrders();
       TlsConfig tls = cluster.issue("old", Optional.empty());
@@ -32,13 +31,16 @@ class ReleasedClientAccessTest {
                   tls.cert(),
                   tls.key());
 
-      String unused =
-          release.isochrone(("put orders US/1 {\"city\":\"Boston\"}" + options).split(" ", -1));
+      for (String version : Release.versions()) {
+        Release release = Release.build(version);
+        String put = "put orders US/1 {\"by\":\"" + version + "\"}";
+        String unused = release.isochrone((put + options).split(" ", -1));
 
-      assertThat(release.isochrone(("get orders US/1" + options).split(" ", -1)))
-          .contains("Boston");
-      assertThat(release.failingIsochrone(("put orders FR/1 {}" + options).split(" ", -1)))
-          .contains("cert:old has no grant");
+        assertThat(release.isochrone(("get orders US/1" + options).split(" ", -1)))
+            .contains("\"by\":\"" + version);
+        assertThat(release.failingIsochrone(("put orders FR/1 {}" + options).split(" ", -1)))
+            .contains("cert:old has no grant");
+      }
     }
   }
 }

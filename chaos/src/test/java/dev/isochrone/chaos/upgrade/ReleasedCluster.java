@@ -27,6 +27,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
@@ -38,14 +39,30 @@ import org.awaitility.Awaitility;
 record ReleasedCluster(Release release, LocalDeployment deployment) implements AutoCloseable {
   private static final Duration TIMEOUT = Duration.ofMinutes(3);
 
+  private static final String TABLES =
+      """
+      %s:
+        key: [{name: region, type: string}, {name: id, type: int64}]
+        locality: regional-by-row
+        partitioning: hash
+      %s:
+        key: [{name: region, type: string}, {name: id, type: int64}]
+        locality: multi-master
+        policy: vector
+        partitioning: hash
+      """
+          .formatted(ReleasedApiClient.HOMED, ReleasedApiClient.MULTI_MASTER);
+
   /**
-   * Creates a cluster of two regions, with three nodes and with one, and starts it as a user of the
-   * release does.
+   * Creates a cluster and starts it as a user of the release does.
+   *
+   * @param zones the zones of each region, with one node each
    */
-  static ReleasedCluster create(Release release, Path dir) throws Exception {
+  static ReleasedCluster create(Release release, Path dir, Map<String, List<String>> zones)
+      throws Exception {
     SortedMap<Region, List<Zone>> regions = new TreeMap<>();
-    regions.put(new Region("eu-west"), List.of(new Zone("a"), new Zone("b"), new Zone("c")));
-    regions.put(new Region("us-east"), List.of(new Zone("a")));
+    zones.forEach(
+        (region, names) -> regions.put(new Region(region), names.stream().map(Zone::new).toList()));
     int network = FreeLoopbackRange.find(RandomGenerator.getDefault());
     ReleasedCluster cluster =
         new ReleasedCluster(
@@ -64,7 +81,7 @@ record ReleasedCluster(Release release, LocalDeployment deployment) implements A
   }
 
   /** Starts all stopped servers with the release. */
-  private void startReleased() throws Exception {
+  void startReleased() throws Exception {
     String unused = release.isochrone("local", "up", "--dir", deployment.directory().toString());
   }
 
@@ -81,6 +98,15 @@ record ReleasedCluster(Release release, LocalDeployment deployment) implements A
     awaitReady(server);
   }
 
+  /** Starts all stopped servers with this build. */
+  void start() throws Exception {
+    deployment.up(TIMEOUT, waitedFor -> {});
+  }
+
+  List<String> servers() {
+    return deployment.servers().stream().map(LocalDeployment.Server::name).toList();
+  }
+
   /** Replaces a server by the release, and waits until the next one may be replaced. */
   void downgrade(String server) throws Exception {
     deployment.stop(List.of(server));
@@ -93,8 +119,31 @@ record ReleasedCluster(Release release, LocalDeployment deployment) implements A
     return release.isochrone(withEndpoints(arguments));
   }
 
+  /** Creates the tables of {@link ReleasedApiClient} with the release. */
+  void createTables() throws Exception {
+    Path tables = Files.writeString(deployment.directory().resolve("tables.yaml"), TABLES);
+    String unused = releasedCommand("table", "create", "-f", tables.toString());
+  }
+
+  /**
+   * Ends the upgrade of a cluster of 0.1.0. From then on, the cluster uses new formats, and the
+   * release refuses the data directories.
+   */
+  void finalizeUpgrade() throws Exception {
+    assertThat(command("status")).contains("the upgrade is not final");
+    assertThat(command("upgrade", "finalize")).contains("finalized");
+    Awaitility.await()
+        .atMost(TIMEOUT)
+        .untilAsserted(
+            () -> assertThat(command("status")).doesNotContain("the upgrade is not final"));
+    for (String server : List.of("eu-west-a", "eu-west-controller")) {
+      awaitFinalized(server);
+      assertThat(startReleasedFails(server)).contains("keep this directory");
+    }
+  }
+
   /** Starts a server of the release, which must refuse to run, and returns its messages. */
-  String startReleasedFails(String server) throws Exception {
+  private String startReleasedFails(String server) throws Exception {
     deployment.stop(List.of(server));
     String kind = server.endsWith("-controller") ? "controller" : "node";
     Path config = deployment.directory().resolve(server).resolve("server.yaml");
@@ -105,7 +154,7 @@ record ReleasedCluster(Release release, LocalDeployment deployment) implements A
   }
 
   /** Waits until a server has noted the end of the upgrade, which each one learns by itself. */
-  void awaitFinalized(String server) {
+  private void awaitFinalized(String server) {
     Path identity = deployment.directory().resolve(server).resolve("data/identity.properties");
     Awaitility.await()
         .atMost(Duration.ofMinutes(1))
@@ -177,7 +226,7 @@ record ReleasedCluster(Release release, LocalDeployment deployment) implements A
   @Override
   public void close() throws IOException {
     try {
-      deployment.kill(deployment.servers().stream().map(LocalDeployment.Server::name).toList());
+      deployment.kill(servers());
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }

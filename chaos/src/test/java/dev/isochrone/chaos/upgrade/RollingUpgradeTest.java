@@ -1,7 +1,6 @@
 package dev.isochrone.chaos.upgrade;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import dev.isochrone.chaos.check.StrongReadChecker;
 import dev.isochrone.chaos.check.Verdict;
@@ -11,54 +10,49 @@ import dev.isochrone.chaos.history.Level;
 import dev.isochrone.chaos.history.Operation;
 import dev.isochrone.chaos.history.Provenance;
 import dev.isochrone.cli.ExitCode;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.Isolated;
+import org.junit.jupiter.api.parallel.ResourceLock;
 
 /**
- * Upgrades a cluster of the released version server by server, goes back, upgrades again, and ends
- * the upgrade, as docs/operating/upgrade.md describes. Meanwhile a client of the release and one of
- * this build put and get rows. Every request must be answered, and the answers must agree with all
- * writes.
+ * Upgrades a cluster of a released version server by server, and goes back, as
+ * docs/operating/upgrade.md describes. Meanwhile the clients of all releases and of this build put
+ * and get rows. Every request must be answered, and the answers must agree with all writes.
  */
 @Tag("ci")
-@Isolated
+@ResourceLock("worlds")
+@Timeout(1_800)
 class RollingUpgradeTest {
   private static final List<String> REGIONS = ReleasedApiClient.REGIONS;
-
-  private static final String TABLES =
-      """
-      %s:
-        key: [{name: region, type: string}, {name: id, type: int64}]
-        locality: regional-by-row
-        partitioning: hash
-      %s:
-        key: [{name: region, type: string}, {name: id, type: int64}]
-        locality: multi-master
-        policy: vector
-        partitioning: hash
-      """
-          .formatted(ReleasedApiClient.HOMED, ReleasedApiClient.MULTI_MASTER);
 
   /** A row that the clients don't write. */
   private static final String NOTE_KEY = REGIONS.get(0) + "/1000";
 
   private static final String NOTE = "written before the upgrade";
 
+  private static final Step[] UPGRADE_OF_ALL = {
+    Step.up("eu-west-controller"),
+    Step.up("eu-west-a"),
+    Step.up("eu-west-b"),
+    Step.up("eu-west-c"),
+    Step.up("us-east-a"),
+    Step.up("us-east-controller"),
+    Step.up("witness-controller")
+  };
+
   @TempDir(cleanup = CleanupMode.ON_SUCCESS)
   private Path dir;
 
   private final List<Operation> operations = new ArrayList<>();
-  private int clients;
+  private int clientsStarted;
 
   /** The replacement of a server, by this build or by the release. */
   private record Step(String server, boolean isUpgrade) {
@@ -80,34 +74,50 @@ class RollingUpgradeTest {
   }
 
   @Test
-  @Timeout(1_800)
-  void upgrade_serverByServerAndBack_answersAllRequestsAndKeepsAllRows() throws Exception {
-    try (ReleasedCluster cluster =
-        ReleasedCluster.create(Release.build(), dir.resolve("cluster"))) {
+  void upgrade_fromLatestReleaseAndBack_answersAllRequestsAndKeepsAllRows() throws Exception {
+    try (ReleasedCluster cluster = createCluster(Release.latest())) {
       createTables(cluster);
 
-      replace(
-          cluster,
-          Step.up("eu-west-controller"),
-          Step.up("eu-west-a"),
-          Step.up("eu-west-b"),
-          Step.up("eu-west-c"),
-          Step.up("us-east-a"),
-          Step.up("us-east-controller"),
-          Step.up("witness-controller"));
+      replace(cluster, UPGRADE_OF_ALL);
+      replace(cluster, Step.back("eu-west-a"), Step.back("eu-west-controller"));
+
+      requireNote(cluster);
+    }
+  }
+
+  /** This upgrade raises the format level at its end. */
+  @Tag("full")
+  @Test
+  void upgrade_fromFirstReleaseAndBackAndToItsEnd_answersAllRequestsAndKeepsAllRows()
+      throws Exception {
+    try (ReleasedCluster cluster = createCluster(Release.build("0.1.0"))) {
+      createTables(cluster);
+
+      replace(cluster, UPGRADE_OF_ALL);
       replace(
           cluster, Step.back("eu-west-a"), Step.back("eu-west-b"), Step.back("eu-west-controller"));
       assertThat(cluster.run("upgrade", "finalize").output()).contains("earlier release");
       replace(cluster, Step.up("eu-west-controller"), Step.up("eu-west-b"));
       requireNotFinal(cluster);
       replace(cluster, Step.up("eu-west-a"));
-      finalizeUpgrade(cluster);
+      cluster.finalizeUpgrade();
       replace(cluster, Step.up("eu-west-a"), Step.up("eu-west-controller"));
 
-      String[] getNote = {"get", ReleasedApiClient.HOMED, NOTE_KEY};
-      assertThat(cluster.releasedCommand(getNote)).contains(NOTE);
-      assertThat(cluster.command(getNote)).contains(NOTE);
+      requireNote(cluster);
     }
+  }
+
+  private ReleasedCluster createCluster(Release release) throws Exception {
+    return ReleasedCluster.create(
+        release,
+        dir.resolve("cluster"),
+        Map.of("eu-west", List.of("a", "b", "c"), "us-east", List.of("a")));
+  }
+
+  private static void requireNote(ReleasedCluster cluster) throws Exception {
+    String[] getNote = {"get", ReleasedApiClient.HOMED, NOTE_KEY};
+    assertThat(cluster.releasedCommand(getNote)).contains(NOTE);
+    assertThat(cluster.command(getNote)).contains(NOTE);
   }
 
   private static void requireNotFinal(ReleasedCluster cluster) {
@@ -118,42 +128,35 @@ class RollingUpgradeTest {
         .doesNotContain("eu-west-b");
   }
 
-  /** From then on, the release refuses the data directories, and the cluster uses new formats. */
-  private static void finalizeUpgrade(ReleasedCluster cluster) throws Exception {
-    assertThat(cluster.command("status")).contains("the upgrade is not final");
-    assertThat(cluster.command("upgrade", "finalize")).contains("finalized");
-    await()
-        .atMost(Duration.ofMinutes(1))
-        .untilAsserted(
-            () -> assertThat(cluster.command("status")).doesNotContain("the upgrade is not final"));
-    for (String server : List.of("eu-west-a", "eu-west-controller")) {
-      cluster.awaitFinalized(server);
-      assertThat(cluster.startReleasedFails(server)).contains("keep this directory");
-    }
-  }
-
-  private void createTables(ReleasedCluster cluster) throws Exception {
-    Path tables = Files.writeString(dir.resolve("tables.yaml"), TABLES);
-    String unused = cluster.releasedCommand("table", "create", "-f", tables.toString());
-    unused =
+  private static void createTables(ReleasedCluster cluster) throws Exception {
+    cluster.createTables();
+    String unused =
         cluster.releasedCommand(
             "put", ReleasedApiClient.HOMED, NOTE_KEY, "{\"note\": \"" + NOTE + "\"}");
   }
 
-  /** Replaces servers under load. Then reads all rows with both clients and checks all answers. */
+  /** Replaces servers under load. Then reads all rows with all clients and checks all answers. */
   private void replace(ReleasedCluster cluster, Step... steps) throws Exception {
-    try (ClientProcess released = startClient(cluster, cluster.release().jars());
-        ClientProcess current = startClient(cluster, InstalledServers.classPath())) {
-      ClientProcess.awaitProgress(released, current);
+    List<ClientProcess> clients = new ArrayList<>();
+    try {
+      for (String version : Release.versions()) {
+        clients.add(startClient(cluster, Release.build(version).jars()));
+      }
+      clients.add(startClient(cluster, InstalledServers.classPath()));
+      ClientProcess.awaitProgress(clients);
       for (Step step : steps) {
         step.run(cluster);
-        ClientProcess.awaitProgress(released, current);
+        ClientProcess.awaitProgress(clients);
       }
-      released.stopLoad();
-      current.stopLoad();
+      for (ClientProcess client : clients) {
+        client.stopLoad();
+      }
       cluster.awaitConvergence();
-      operations.addAll(released.readAll());
-      operations.addAll(current.readAll());
+      for (ClientProcess client : clients) {
+        operations.addAll(client.readAll());
+      }
+    } finally {
+      clients.forEach(ClientProcess::close);
     }
     assertThat(operations).filteredOn(operation -> !operation.isAnswered()).isEmpty();
     assertThat(
@@ -163,10 +166,11 @@ class RollingUpgradeTest {
         .isInstanceOf(Verdict.Passed.class);
   }
 
-  /** Starts a client. The clients of both releases take turns in the regions. */
+  /** Starts a client. The clients of each version take turns in the regions. */
   private ClientProcess startClient(ReleasedCluster cluster, String jars) throws Exception {
-    int number = clients++;
-    int region = (number + number / REGIONS.size()) % REGIONS.size();
+    int number = clientsStarted++;
+    int versions = Release.versions().size() + 1;
+    int region = (number / versions + number % versions) % REGIONS.size();
     return ClientProcess.start(jars, cluster.endpoints(), REGIONS.get(region), number, dir);
   }
 }

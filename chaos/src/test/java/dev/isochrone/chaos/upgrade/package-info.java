@@ -1,4 +1,4 @@
-/** Upgrades from the released version, and the way back. */
+/** Upgrades from the released versions, and the way back. */
 @NullMarked
 package dev.isochrone.chaos.upgrade;
 

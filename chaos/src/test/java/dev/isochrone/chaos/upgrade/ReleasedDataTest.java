@@ -1,0 +1,76 @@
+package dev.isochrone.chaos.upgrade;
+
+import static dev.isochrone.chaos.upgrade.ReleasedApiClient.HOMED;
+import static dev.isochrone.chaos.upgrade.ReleasedApiClient.MULTI_MASTER;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.CleanupMode;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Opens the data directories that each released version has written. */
+@Tag("ci")
+@Timeout(900)
+class ReleasedDataTest {
+  private static final int ROWS = 200;
+
+  @TempDir(cleanup = CleanupMode.ON_SUCCESS)
+  private Path dir;
+
+  /**
+   * The stop puts the first rows into the store. After the kill, the others are only in the log.
+   */
+  @ParameterizedTest
+  @MethodSource("dev.isochrone.chaos.upgrade.Release#versions")
+  void start_afterStopAndKillOfRelease_hasAllRowsWithTheirVersions(String version)
+      throws Exception {
+    try (ReleasedCluster cluster =
+        ReleasedCluster.create(
+            Release.build(version), dir.resolve("cluster"), Map.of("eu-west", List.of("a")))) {
+      cluster.createTables();
+      String unused = cluster.releasedCommand("import", HOMED, writeRows().toString());
+      unused = cluster.releasedCommand("put", MULTI_MASTER, "eu-west/1", "{\"item\":\"tea\"}");
+      cluster.deployment().stop(List.of("eu-west-a"));
+      cluster.startReleased();
+      unused = cluster.releasedCommand("delete", HOMED, "eu-west/7");
+      unused = cluster.releasedCommand("put", HOMED, "eu-west/8", "{\"note\":\"changed\"}");
+      String rows = scan(cluster);
+      assertThat(rows).contains("note 199", "changed", "tea").doesNotContain("\"note 7\"");
+      cluster.deployment().kill(cluster.servers());
+
+      cluster.start();
+
+      assertThat(scan(cluster)).isEqualTo(rows);
+      if (version.equals("0.1.0")) {
+        cluster.finalizeUpgrade();
+        assertThat(scan(cluster)).isEqualTo(rows);
+      }
+      unused = cluster.releasedCommand("put", HOMED, "eu-west/7", "{\"note\":\"again\"}");
+      assertThat(cluster.command("get", HOMED, "eu-west/7")).contains("again");
+    }
+  }
+
+  private Path writeRows() throws Exception {
+    String row = "{\"region\":\"eu-west\",\"id\":%1$d,\"note\":\"note %1$d\"}";
+    return Files.write(
+        dir.resolve("rows.jsonl"), IntStream.range(0, ROWS).mapToObj(row::formatted).toList());
+  }
+
+  /** Returns the rows of both tables, with their versions. */
+  private static String scan(ReleasedCluster cluster) {
+    return Stream.of(HOMED, MULTI_MASTER)
+        .flatMap(table -> cluster.command("scan", table, "-o", "json").lines())
+        .filter(line -> line.startsWith("{\"key\""))
+        .collect(Collectors.joining("\n"));
+  }
+}
