@@ -4,7 +4,7 @@
 
   <groupId>dev.isochrone</groupId>
   <artifactId>isochrone</artifactId>
-  <version>0.1.0-SNAPSHOT</version>
+  <version>0.3.0-SNAPSHOT</version>
   <packaging>pom</packaging>
   <name>isochrone</name>
   <description>A geo-distributed, multi-region database: rows that know their home, writes that know their time.</description>
@@ -42,8 +42,6 @@
 
     <!-- What every JVM that runs Isochrone needs; the launcher, surefire and the manifest say the same (docs/adr/0004). -->
     <isochrone.jvm.flags>--add-opens=java.base/sun.nio.ch=ALL-UNNAMED --enable-native-access=ALL-UNNAMED -Djava.util.concurrent.ForkJoinPool.common.parallelism=2</isochrone.jvm.flags>
-    <!-- Further flags for the JVMs of tests. -->
-    <tests.jvm.flags/>
 
     <!-- Modules that have benchmarks say false; jmh is a regular expression over their names. -->
     <isochrone.jmh.skip>true</isochrone.jmh.skip>
@@ -55,6 +53,7 @@
     <!-- What a build at one's desk leaves out, so that it takes minutes (CONTRIBUTING.md, Tests). -->
     <tests.excluded>ci | full</tests.excluded>
     <seeds.percent>20</seeds.percent>
+    <docs.pages>README.md|docs/first-hour.md</docs.pages>
 
     <!-- The class archive takes 18 s, and pays where tests start many servers. -->
     <isochrone.archive.skip>true</isochrone.archive.skip>
@@ -378,7 +377,7 @@
       </dependency>
       <dependency>
         <groupId>com.tngtech.archunit</groupId>
-        <artifactId>archunit-junit5</artifactId>
+        <artifactId>archunit</artifactId>
         <version>${archunit.version}</version>
       </dependency>
       <dependency>
@@ -525,14 +524,6 @@
             <formatAnnotations/>
           </java>
         </configuration>
-        <executions>
-          <execution>
-            <goals>
-              <goal>check</goal>
-            </goals>
-            <phase>verify</phase>
-          </execution>
-        </executions>
       </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
@@ -544,22 +535,8 @@
           <compilerArgs>
             <arg>-Xlint:all,-processing,-serial,-classfile,-cast</arg>
             <arg>-Werror</arg>
-            <arg>-XDcompilePolicy=simple</arg>
-            <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-            <arg>--should-stop=ifError=FLOW</arg>
-            <arg>-Xplugin:ErrorProne -XepExcludedPaths:.*/target/generated-.* -Xep:NullAway:ERROR -Xep:InlineMeSuggester:OFF -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:ExcludedFieldAnnotations=picocli.CommandLine.Spec</arg>
           </compilerArgs>
           <annotationProcessorPaths>
-            <path>
-              <groupId>com.google.errorprone</groupId>
-              <artifactId>error_prone_core</artifactId>
-              <version>${error-prone.version}</version>
-            </path>
-            <path>
-              <groupId>com.uber.nullaway</groupId>
-              <artifactId>nullaway</artifactId>
-              <version>${nullaway.version}</version>
-            </path>
             <path>
               <groupId>org.openjdk.jmh</groupId>
               <artifactId>jmh-generator-annprocess</artifactId>
@@ -567,20 +544,31 @@
             </path>
           </annotationProcessorPaths>
         </configuration>
+        <executions>
+          <execution>
+            <id>default-compile</id>
+            <configuration>
+              <!-- Only tests have benchmarks. -->
+              <proc>none</proc>
+            </configuration>
+          </execution>
+        </executions>
       </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
         <version>3.5.6</version>
         <configuration>
-          <!-- Test JVMs live for seconds: the second compiler costs more than it gives. -->
-          <argLine>${isochrone.jvm.flags} -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -Xmx2g ${tests.jvm.flags}</argLine>
+          <!-- Test JVMs live for seconds: the second compiler and a concurrent collector cost more than they give. -->
+          <argLine>${isochrone.jvm.flags} -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+UseParallelGC -Xmn256m -Xmx3g -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages</argLine>
           <trimStackTrace>false</trimStackTrace>
           <excludedGroups>${tests.excluded}</excludedGroups>
           <systemPropertyVariables>
             <java.io.tmpdir>${project.build.directory}</java.io.tmpdir>
             <chaos.required>${chaos.required}</chaos.required>
             <seeds.percent>${seeds.percent}</seeds.percent>
+            <docs.pages>${docs.pages}</docs.pages>
+            <junit.jupiter.extensions.autodetection.enabled>true</junit.jupiter.extensions.autodetection.enabled>
           </systemPropertyVariables>
           <environmentVariables>
             <!-- Where chaos/install-toxiproxy.sh puts the server. -->
@@ -593,16 +581,50 @@
 
   <profiles>
     <profile>
-      <!-- All seeds, tests with the tag ci, and limits on sizes: what .ci/run runs. -->
-      <id>ci</id>
-      <properties>
-        <tests.excluded>full</tests.excluded>
-        <seeds.percent>100</seeds.percent>
-        <isochrone.archive.skip>false</isochrone.archive.skip>
-      </properties>
+      <!-- Error Prone, NullAway, the format and the limits on sizes. They take longer than all tests of a plain build. -->
+      <id>lint</id>
       <build>
+        <defaultGoal>test-compile</defaultGoal>
+        <!-- Otherwise the compiler would skip the classes that a build without linters has left. -->
+        <directory>${project.basedir}/target/lint</directory>
         <plugins>
-          <!-- Once for all modules; takes 30 s. 12.3.1 is the last Checkstyle that runs on Java 17. -->
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <configuration>
+              <compilerArgs combine.children="append">
+                <arg>-XDcompilePolicy=simple</arg>
+                <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
+                <arg>--should-stop=ifError=FLOW</arg>
+                <arg>-Xplugin:ErrorProne -XepExcludedPaths:.*/target/lint/generated-.* -Xep:NullAway:ERROR -Xep:InlineMeSuggester:OFF -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:ExcludedFieldAnnotations=picocli.CommandLine.Spec</arg>
+              </compilerArgs>
+              <annotationProcessorPaths combine.children="append">
+                <path>
+                  <groupId>com.google.errorprone</groupId>
+                  <artifactId>error_prone_core</artifactId>
+                  <version>${error-prone.version}</version>
+                </path>
+                <path>
+                  <groupId>com.uber.nullaway</groupId>
+                  <artifactId>nullaway</artifactId>
+                  <version>${nullaway.version}</version>
+                </path>
+              </annotationProcessorPaths>
+            </configuration>
+          </plugin>
+          <plugin>
+            <groupId>com.diffplug.spotless</groupId>
+            <artifactId>spotless-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <goals>
+                  <goal>check</goal>
+                </goals>
+                <phase>test-compile</phase>
+              </execution>
+            </executions>
+          </plugin>
+          <!-- Once for all modules. 12.3.1 is the last Checkstyle that runs on Java 17. -->
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-checkstyle-plugin</artifactId>
@@ -627,7 +649,7 @@
                 <goals>
                   <goal>check</goal>
                 </goals>
-                <phase>verify</phase>
+                <phase>validate</phase>
               </execution>
             </executions>
           </plugin>
@@ -635,10 +657,20 @@
       </build>
     </profile>
     <profile>
+      <!-- All seeds, and tests with the tag ci. -->
+      <id>ci</id>
+      <properties>
+        <tests.excluded>full</tests.excluded>
+        <seeds.percent>100</seeds.percent>
+        <isochrone.archive.skip>false</isochrone.archive.skip>
+      </properties>
+    </profile>
+    <profile>
       <!-- What takes very long as well. -->
       <id>full</id>
       <properties>
         <tests.excluded>none</tests.excluded>
+        <docs.pages>.*</docs.pages>
         <seeds.percent>100</seeds.percent>
         <isochrone.archive.skip>false</isochrone.archive.skip>
       </properties>

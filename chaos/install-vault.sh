@@ -3,7 +3,7 @@
 # micromamba. Prints the path of the program. Exits with status 3 if micromamba is missing.
 set -euo pipefail
 version=2.0.1
-tools=$(cd -P "$(dirname "${BASH_SOURCE[0]}")" && pwd)/.tools
+tools=$(readlink -f "$(dirname "${BASH_SOURCE[0]}")/.tools")
 program=$tools/vault
 
 if [ -x "$program" ]; then

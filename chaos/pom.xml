@@ -5,7 +5,7 @@
   <parent>
     <groupId>dev.isochrone</groupId>
     <artifactId>isochrone</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>0.3.0-SNAPSHOT</version>
   </parent>
 
   <artifactId>isochrone-chaos</artifactId>
@@ -39,7 +39,7 @@
     </dependency>
     <dependency>
       <groupId>com.tngtech.archunit</groupId>
-      <artifactId>archunit-junit5</artifactId>
+      <artifactId>archunit</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>

@@ -5,7 +5,7 @@
 set -euo pipefail
 tflint=0.64.0
 checkov=3.3.30
-tools=$(cd -P "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)/chaos/.tools
+tools=$(readlink -f "$(dirname "${BASH_SOURCE[0]}")/../chaos/.tools")
 mkdir -p "$tools"
 
 need() {

@@ -9,7 +9,7 @@ set -euo pipefail
 helm=4.3.1
 promtool=0.316.0 # Prometheus 3.16
 validate=1.37.0
-tools=$(cd -P "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)/chaos/.tools
+tools=$(readlink -f "$(dirname "${BASH_SOURCE[0]}")/../../chaos/.tools")
 mkdir -p "$tools"
 
 need() {

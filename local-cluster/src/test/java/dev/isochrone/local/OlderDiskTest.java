@@ -59,11 +59,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.ResourceLock;
 
 /** Three nodes and a controller. One node gets an older copy of its disk. */
 @Tag("ci")
-@ResourceLock("ports")
 class OlderDiskTest {
   private static final Duration DEADLINE = Duration.ofMinutes(2);
   private static final Region EU = new Region("eu-west");

@@ -27,6 +27,7 @@ class RemovedVoterTest {
 
   @TempDir private Path dir;
 
+  @Tag("ci")
   @Test
   void remove_oneOfTwoVoters_itMayStopAsSoonAsNothingIsPending() throws IOException {
     try (Controllers controllers = start("w1")) {

@@ -40,11 +40,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.ResourceLock;
 
 /** Three real nodes without controllers. */
 @Tag("ci")
-@ResourceLock("ports")
 class FirstStartTest {
   private static final Duration DEADLINE = Duration.ofSeconds(60);
   private static final NodeId A = new NodeId("eu-west-a");

@@ -8,29 +8,15 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.Architectures.layeredArchitecture;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
-import com.tngtech.archunit.core.importer.ImportOption;
-import com.tngtech.archunit.core.importer.Location;
-import com.tngtech.archunit.junit.AnalyzeClasses;
-import com.tngtech.archunit.junit.ArchTest;
-import com.tngtech.archunit.lang.ArchRule;
 import java.io.File;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.util.Timer;
 import java.util.concurrent.Executor;
+import org.junit.jupiter.api.Test;
 
 /** Which packages may depend on which. Maven already checks the order of the modules. */
-@AnalyzeClasses(
-    packages = "dev.isochrone",
-    importOptions = {ImportOption.DoNotIncludeTests.class, ArchitectureTest.NoTestJars.class})
 class ArchitectureTest {
-  static final class NoTestJars implements ImportOption {
-    @Override
-    public boolean includes(Location location) {
-      return !location.contains("-tests.jar");
-    }
-  }
-
   /** Packages of functions and state machines: the same input gives the same output. */
   private static final String[] PURE = {
     "dev.isochrone.hlc..",
@@ -61,103 +47,117 @@ class ArchitectureTest {
   };
 
   /** The command lists all its subcommands, and the data model is one unit. */
-  @ArchTest
-  static final ArchRule packages_haveNoCycles =
-      slices()
-          .matching("dev.isochrone.(**)")
-          .should()
-          .beFreeOfCycles()
-          .ignoreDependency(resideInAnyPackage("dev.isochrone.cli.."), alwaysTrue())
-          .ignoreDependency(resideInAnyPackage("dev.isochrone.model.."), alwaysTrue());
+  @Test
+  void packages_haveNoCycles() {
+    slices()
+        .matching("dev.isochrone.(**)")
+        .should()
+        .beFreeOfCycles()
+        .ignoreDependency(resideInAnyPackage("dev.isochrone.cli.."), alwaysTrue())
+        .ignoreDependency(resideInAnyPackage("dev.isochrone.model.."), alwaysTrue())
+        .check(ProductClasses.ALL);
+  }
 
-  @ArchTest
-  static final ArchRule zoneNode_isLayered =
-      layeredArchitecture()
-          .consideringOnlyDependenciesInLayers()
-          .layer("node")
-          .definedBy("dev.isochrone.zone", "dev.isochrone.zone.config..")
-          .layer("grpc")
-          .definedBy("dev.isochrone.zone.grpc..")
-          .layer("gateway")
-          .definedBy(
-              "dev.isochrone.zone.gateway..",
-              "dev.isochrone.zone.idle..",
-              "dev.isochrone.zone.scan..",
-              "dev.isochrone.zone.comparison..")
-          .layer("partition")
-          .definedBy("dev.isochrone.zone.partition..")
-          .layer("store")
-          .definedBy("dev.isochrone.zone.store..")
-          .whereLayer("node")
-          .mayNotBeAccessedByAnyLayer()
-          .whereLayer("grpc")
-          .mayOnlyBeAccessedByLayers("node")
-          .whereLayer("gateway")
-          .mayOnlyBeAccessedByLayers("node", "grpc")
-          .whereLayer("partition")
-          .mayOnlyBeAccessedByLayers("node", "grpc", "gateway");
+  @Test
+  void zoneNode_isLayered() {
+    layeredArchitecture()
+        .consideringOnlyDependenciesInLayers()
+        .layer("node")
+        .definedBy("dev.isochrone.zone", "dev.isochrone.zone.config..")
+        .layer("grpc")
+        .definedBy("dev.isochrone.zone.grpc..")
+        .layer("gateway")
+        .definedBy(
+            "dev.isochrone.zone.gateway..",
+            "dev.isochrone.zone.idle..",
+            "dev.isochrone.zone.scan..",
+            "dev.isochrone.zone.comparison..")
+        .layer("partition")
+        .definedBy("dev.isochrone.zone.partition..")
+        .layer("store")
+        .definedBy("dev.isochrone.zone.store..")
+        .whereLayer("node")
+        .mayNotBeAccessedByAnyLayer()
+        .whereLayer("grpc")
+        .mayOnlyBeAccessedByLayers("node")
+        .whereLayer("gateway")
+        .mayOnlyBeAccessedByLayers("node", "grpc")
+        .whereLayer("partition")
+        .mayOnlyBeAccessedByLayers("node", "grpc", "gateway")
+        .check(ProductClasses.ALL);
+  }
 
-  @ArchTest
-  static final ArchRule ratis_staysInConsensus =
-      noClasses()
-          .that()
-          .resideOutsideOfPackage("dev.isochrone.consensus.ratis..")
-          .should()
-          .dependOnClassesThat()
-          .resideInAPackage("org.apache.ratis..");
+  @Test
+  void ratis_staysInConsensus() {
+    noClasses()
+        .that()
+        .resideOutsideOfPackage("dev.isochrone.consensus.ratis..")
+        .should()
+        .dependOnClassesThat()
+        .resideInAPackage("org.apache.ratis..")
+        .check(ProductClasses.ALL);
+  }
 
-  @ArchTest
-  static final ArchRule xodus_staysInItsStore =
-      noClasses()
-          .that()
-          .resideOutsideOfPackage("dev.isochrone.zone.store.xodus..")
-          .should()
-          .dependOnClassesThat()
-          .resideInAPackage("jetbrains.exodus..");
+  @Test
+  void xodus_staysInItsStore() {
+    noClasses()
+        .that()
+        .resideOutsideOfPackage("dev.isochrone.zone.store.xodus..")
+        .should()
+        .dependOnClassesThat()
+        .resideInAPackage("jetbrains.exodus..")
+        .check(ProductClasses.ALL);
+  }
 
-  @ArchTest
-  static final ArchRule grpcAndMessages_stayAtTheEdges =
-      noClasses()
-          .that()
-          .resideOutsideOfPackages(EDGES)
-          .should()
-          .dependOnClassesThat()
-          .resideInAnyPackage("io.grpc..", "dev.isochrone.api..", "com.google.protobuf..");
+  @Test
+  void grpcAndMessages_stayAtTheEdges() {
+    noClasses()
+        .that()
+        .resideOutsideOfPackages(EDGES)
+        .should()
+        .dependOnClassesThat()
+        .resideInAnyPackage("io.grpc..", "dev.isochrone.api..", "com.google.protobuf..")
+        .check(ProductClasses.ALL);
+  }
 
   /** Libraries of hashes are the exception: the JDK has no murmur3. */
-  @ArchTest
-  static final ArchRule purePackages_useOnlyTheJdk =
-      classes()
-          .that()
-          .resideInAnyPackage(PURE)
-          .should()
-          .onlyDependOnClassesThat()
-          .resideInAnyPackage(
-              "java..",
-              "dev.isochrone..",
-              "org.jspecify.annotations..",
-              "com.google.errorprone.annotations..",
-              "com.google.common.hash..",
-              "com.dynatrace.hash4j.hashing..");
+  @Test
+  void purePackages_useOnlyTheJdk() {
+    classes()
+        .that()
+        .resideInAnyPackage(PURE)
+        .should()
+        .onlyDependOnClassesThat()
+        .resideInAnyPackage(
+            "java..",
+            "dev.isochrone..",
+            "org.jspecify.annotations..",
+            "com.google.errorprone.annotations..",
+            "com.google.common.hash..",
+            "com.dynatrace.hash4j.hashing..")
+        .check(ProductClasses.ALL);
+  }
 
-  @ArchTest
-  static final ArchRule purePackages_haveNoThreadsFilesOrSockets =
-      noClasses()
-          .that()
-          .resideInAnyPackage(PURE)
-          .should()
-          .dependOnClassesThat(
-              resideInAnyPackage(
-                      "java.nio.file..",
-                      "java.nio.channels..",
-                      "java.net.http..",
-                      "java.util.logging..",
-                      "java.util.concurrent.locks..")
-                  .or(assignableTo(Thread.class))
-                  .or(assignableTo(Executor.class))
-                  .or(assignableTo(Timer.class))
-                  .or(assignableTo(File.class))
-                  .or(assignableTo(Socket.class))
-                  .or(assignableTo(ServerSocket.class))
-                  .as("are threads, executors, locks, files, sockets or loggers"));
+  @Test
+  void purePackages_haveNoThreadsFilesOrSockets() {
+    noClasses()
+        .that()
+        .resideInAnyPackage(PURE)
+        .should()
+        .dependOnClassesThat(
+            resideInAnyPackage(
+                    "java.nio.file..",
+                    "java.nio.channels..",
+                    "java.net.http..",
+                    "java.util.logging..",
+                    "java.util.concurrent.locks..")
+                .or(assignableTo(Thread.class))
+                .or(assignableTo(Executor.class))
+                .or(assignableTo(Timer.class))
+                .or(assignableTo(File.class))
+                .or(assignableTo(Socket.class))
+                .or(assignableTo(ServerSocket.class))
+                .as("are threads, executors, locks, files, sockets or loggers"))
+        .check(ProductClasses.ALL);
+  }
 }

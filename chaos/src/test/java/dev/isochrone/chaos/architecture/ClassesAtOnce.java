@@ -1,34 +1,34 @@
 package dev.isochrone.chaos.architecture;
 
 import java.util.concurrent.Semaphore;
-import org.junit.jupiter.api.extension.AfterAllCallback;
-import org.junit.jupiter.api.extension.BeforeAllCallback;
+import org.junit.jupiter.api.extension.ConditionEvaluationResult;
+import org.junit.jupiter.api.extension.ExecutionCondition;
 import org.junit.jupiter.api.extension.ExtensionContext;
+import org.junit.jupiter.api.extension.ExtensionContext.Namespace;
 import org.junit.jupiter.api.parallel.ResourceLock;
 
 /**
  * Limits the test classes that run at the same time. JUnit's parallelism does not: its pool adds a
  * thread for each test that waits for a future, until a dozen clusters starve each other. Classes
  * with a {@link ResourceLock} take turns anyway, and don't count.
+ *
+ * <p>JUnit evaluates conditions before it reports a class as started, so the time in the reports
+ * excludes the wait.
  */
-public final class ClassesAtOnce implements BeforeAllCallback, AfterAllCallback {
+public final class ClassesAtOnce implements ExecutionCondition {
 
-  private static final int CLASSES_MAX = 2;
+  private static final int CLASSES_MAX = 3;
 
   private final Semaphore permits = new Semaphore(CLASSES_MAX, /* fair= */ true);
 
   @Override
-  public void beforeAll(ExtensionContext context) {
-    if (isCounted(context.getRequiredTestClass())) {
+  public ConditionEvaluationResult evaluateExecutionCondition(ExtensionContext context) {
+    if (context.getTestMethod().isEmpty() && isCounted(context.getRequiredTestClass())) {
       permits.acquireUninterruptibly();
+      // JUnit closes the values of the store when the class has ended.
+      context.getStore(Namespace.GLOBAL).put(this, (AutoCloseable) permits::release);
     }
-  }
-
-  @Override
-  public void afterAll(ExtensionContext context) {
-    if (isCounted(context.getRequiredTestClass())) {
-      permits.release();
-    }
+    return ConditionEvaluationResult.enabled("its turn has come");
   }
 
   private static boolean isCounted(Class<?> tests) {

@@ -7,23 +7,18 @@ import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.AccessTarget.CodeUnitAccessTarget;
 import com.tngtech.archunit.core.domain.JavaAccess;
 import com.tngtech.archunit.core.domain.JavaClass;
-import com.tngtech.archunit.core.importer.ImportOption;
-import com.tngtech.archunit.junit.AnalyzeClasses;
-import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Predicate;
+import org.junit.jupiter.api.Test;
 
 /**
  * JDK methods that only listed classes may call. Time and randomness are passed in, so that the
  * simulator controls them. Calls and method references count alike.
  */
-@AnalyzeClasses(
-    packages = "dev.isochrone",
-    importOptions = {ImportOption.DoNotIncludeTests.class, ArchitectureTest.NoTestJars.class})
 class ForbiddenApiTest {
   /** Exceptions, as {@code class -> member}. Add one only with its reason in the commit. */
   private static final Set<String> ALLOWED =
@@ -69,68 +64,82 @@ class ForbiddenApiTest {
           "java.util.concurrent.LinkedBlockingQueue.<init>",
           "java.util.concurrent.LinkedBlockingDeque.<init>");
 
-  @ArchTest
-  static final ArchRule time_isPassedIn =
-      noClassAccesses(
-          "the current time",
-          access ->
-              TIME.contains(member(access))
-                  || (owner(access).getPackageName().startsWith("java.time")
-                      && Set.of("now", "systemUTC", "systemDefaultZone", "system")
-                          .contains(access.getName()))
-                  || (member(access).equals("java.util.Date.<init>")
-                      && parameters(access).isEmpty()));
+  @Test
+  void time_isPassedIn() {
+    noClassAccesses(
+            "the current time",
+            access ->
+                TIME.contains(member(access))
+                    || (owner(access).getPackageName().startsWith("java.time")
+                        && Set.of("now", "systemUTC", "systemDefaultZone", "system")
+                            .contains(access.getName()))
+                    || (member(access).equals("java.util.Date.<init>")
+                        && parameters(access).isEmpty()))
+        .check(ProductClasses.ALL);
+  }
 
-  @ArchTest
-  static final ArchRule randomness_isPassedIn =
-      noClassAccesses(
-          "randomness",
-          access ->
-              RANDOMNESS.contains(member(access)) || access.getName().equals("parallelStream"));
+  @Test
+  void randomness_isPassedIn() {
+    noClassAccesses(
+            "randomness",
+            access ->
+                RANDOMNESS.contains(member(access)) || access.getName().equals("parallelStream"))
+        .check(ProductClasses.ALL);
+  }
 
-  @ArchTest
-  static final ArchRule onlyMain_endsTheProcess =
-      noClassAccesses("the end of the process", access -> PROCESS_END.contains(member(access)));
+  @Test
+  void onlyMain_endsTheProcess() {
+    noClassAccesses("the end of the process", access -> PROCESS_END.contains(member(access)))
+        .check(ProductClasses.ALL);
+  }
 
-  @ArchTest
-  static final ArchRule asynchronousStages_nameTheirExecutor =
-      noClassAccesses(
-          "the common pool",
-          access ->
-              member(access).equals("java.util.concurrent.ForkJoinPool.commonPool")
-                  || (access.getName().endsWith("Async")
-                      && owner(access).isAssignableTo(CompletionStage.class)
-                      && parameters(access).stream()
-                          .noneMatch(type -> type.isAssignableTo(Executor.class))));
+  @Test
+  void asynchronousStages_nameTheirExecutor() {
+    noClassAccesses(
+            "the common pool",
+            access ->
+                member(access).equals("java.util.concurrent.ForkJoinPool.commonPool")
+                    || (access.getName().endsWith("Async")
+                        && owner(access).isAssignableTo(CompletionStage.class)
+                        && parameters(access).stream()
+                            .noneMatch(type -> type.isAssignableTo(Executor.class))))
+        .check(ProductClasses.ALL);
+  }
 
-  @ArchTest
-  static final ArchRule poolsAndQueues_areBounded =
-      noClassAccesses(
-          "an unbounded pool or queue",
-          access ->
-              member(access).equals("java.util.concurrent.Executors.newCachedThreadPool")
-                  || (UNBOUNDED_QUEUES.contains(member(access)) && parameters(access).isEmpty()));
+  @Test
+  void poolsAndQueues_areBounded() {
+    noClassAccesses(
+            "an unbounded pool or queue",
+            access ->
+                member(access).equals("java.util.concurrent.Executors.newCachedThreadPool")
+                    || (UNBOUNDED_QUEUES.contains(member(access)) && parameters(access).isEmpty()))
+        .check(ProductClasses.ALL);
+  }
 
-  @ArchTest
-  static final ArchRule staticFields_areFinal =
-      fields()
-          .that()
-          .areStatic()
-          .and()
-          .areDeclaredInClassesThat()
-          .resideOutsideOfPackage("dev.isochrone.api..")
-          .should()
-          .beFinal();
+  @Test
+  void staticFields_areFinal() {
+    fields()
+        .that()
+        .areStatic()
+        .and()
+        .areDeclaredInClassesThat()
+        .resideOutsideOfPackage("dev.isochrone.api..")
+        .should()
+        .beFinal()
+        .check(ProductClasses.ALL);
+  }
 
-  @ArchTest
-  static final ArchRule onlyTheCommand_prints =
-      noClasses()
-          .that()
-          .resideOutsideOfPackage("dev.isochrone.cli..")
-          .should()
-          .accessField(System.class, "out")
-          .orShould()
-          .accessField(System.class, "err");
+  @Test
+  void onlyTheCommand_prints() {
+    noClasses()
+        .that()
+        .resideOutsideOfPackage("dev.isochrone.cli..")
+        .should()
+        .accessField(System.class, "out")
+        .orShould()
+        .accessField(System.class, "err")
+        .check(ProductClasses.ALL);
+  }
 
   private static ArchRule noClassAccesses(String what, Predicate<JavaAccess<?>> forbidden) {
     return noClasses()

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Tests {@code terraform/aws} with the schema of the AWS provider, and the first boot of an
  * instance with its user data. Does not use AWS.
  */
-@Tag("ci")
+@Tag("full")
 class AwsTest {
   private static final Duration TIMEOUT = Duration.ofMinutes(5);
 

@@ -15,6 +15,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -24,6 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Checks the chart's objects with the schemas of the Kubernetes API, and compares its servers with
  * those of the Terraform module for the same file.
  */
+@Tag("ci")
 class ChartTest {
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
 

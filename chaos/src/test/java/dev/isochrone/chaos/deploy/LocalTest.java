@@ -18,7 +18,7 @@ import org.junit.jupiter.api.parallel.ResourceLock;
  * nothing remains after destroying it.
  */
 @ResourceLock("worlds")
-@Tag("ci")
+@Tag("full")
 class LocalTest {
   private static final Duration TIMEOUT = Duration.ofMinutes(4);
   private static final String EU_WEST =

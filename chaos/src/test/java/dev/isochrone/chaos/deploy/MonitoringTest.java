@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -41,6 +42,7 @@ class MonitoringTest {
   }
 
   /** Converts the expressions to rules, because promtool can check these. */
+  @Tag("ci")
   @Test
   void dashboard_expressionsAreValid(@TempDir Path scratch) throws Exception {
     ObjectNode file = Chart.YAML.createObjectNode();
@@ -65,6 +67,7 @@ class MonitoringTest {
   }
 
   /** Checks that each alert fires and has the expected text. */
+  @Tag("ci")
   @Test
   void alerts_fire(@TempDir Path scratch) throws Exception {
     Files.copy(OPERATING.resolve("alerts.yaml"), scratch.resolve("alerts.yaml"));

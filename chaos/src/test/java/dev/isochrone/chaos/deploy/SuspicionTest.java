@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Runs static analysis tools on the Terraform files and their scripts. */
-@Tag("ci")
+@Tag("full")
 class SuspicionTest {
   private static final Duration TIMEOUT = Duration.ofMinutes(5);
   private static final String HOW_TO_INSTALL = "terraform/install-checkers.sh installs it";

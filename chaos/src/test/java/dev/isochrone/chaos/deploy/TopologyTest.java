@@ -4,10 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the Terraform tests of the module that all deployments share. */
+@Tag("ci")
 class TopologyTest {
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
 

@@ -31,9 +31,9 @@ import org.junit.jupiter.params.provider.MethodSource;
  * code 0, or with the code that the page mentions ({@code # exit code 4}). A following block marked
  * {@code output} must match the output.
  *
- * <p>All pages share one cluster; the first page that needs it starts it. {@code
- * -Ddocs.pages=docs/cli.md} selects pages with a regular expression. With {@code -Ddocs.tmp=DIR}
- * the cluster remains in this directory for another run.
+ * <p>All pages share one cluster; the first page that needs it starts it. Only {@code -Pfull} runs
+ * all pages; {@code -Ddocs.pages=docs/cli.md} selects them with a regular expression. With {@code
+ * -Ddocs.tmp=DIR} the cluster remains in this directory for another run.
  */
 @Tag("ci")
 @ResourceLock("worlds")

@@ -2,35 +2,42 @@ package dev.isochrone.chaos.drill;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import dev.isochrone.chaos.check.PartitionLog;
+import dev.isochrone.chaos.history.History;
 import dev.isochrone.chaos.result.CheckResult;
 import dev.isochrone.chaos.run.DrillRun;
 import dev.isochrone.chaos.scenario.Drill;
 import dev.isochrone.chaos.scenario.DrillCatalogue;
 import dev.isochrone.chaos.scenario.RandomDrill;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.Isolated;
+import org.junit.jupiter.api.parallel.ResourceLock;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Runs the most productive drills on one cluster of three regions. {@code isochrone chaos run
- * --all} runs all of them. They check how long clients wait and servers take to recover, so no
- * other test may use the CPU at the same time.
+ * --all} runs all of them, and also checks how long clients wait. That depends on the machine, so
+ * here the waits are only figures in the reports.
  */
 @Tag("ci")
-@Isolated
+@ResourceLock("worlds")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Timeout(600)
 class DrillsTest {
+  private static final Duration RECOVERY_MAX = Duration.ofMinutes(3);
+
   private final List<PartitionLog.Leadership> leaderships = new ArrayList<>();
   private DrillTestCluster cluster;
 
@@ -59,8 +66,30 @@ class DrillsTest {
     }
   }
 
+  @Test
+  void regionIsolation_passesAndEveryRegionWritesMeanwhile() throws Exception {
+    History history = assertPasses(DrillCatalogue.find("region-isolation").orElseThrow());
+
+    long cut = history.faults().get(0).nanos();
+    long healed = history.faults().get(1).nanos();
+    for (String workload : List.of("documents/", "siblings/")) {
+      assertThat(history.operations())
+          .filteredOn(write -> write.isAcknowledgedWrite() && write.key().startsWith(workload))
+          .filteredOn(write -> write.invokedNanos() > (cut + healed) / 2)
+          .filteredOn(write -> write.endedNanos().orElseThrow() < healed)
+          .extracting(write -> write.client().region())
+          .contains("ap-south", "eu-west", "us-east");
+    }
+  }
+
+  @Test
+  void leaderKill_passes() throws Exception {
+    assertPasses(DrillCatalogue.find("leader-kill").orElseThrow().inOneRound());
+  }
+
+  @Tag("full")
   @ParameterizedTest
-  @ValueSource(strings = {"region-isolation", "leader-kill", "stale-leader", "empty-disk"})
+  @ValueSource(strings = {"stale-leader", "empty-disk"})
   void drill_passes(String name) throws Exception {
     assertPasses(DrillCatalogue.find(name).orElseThrow().inOneRound());
   }
@@ -73,12 +102,26 @@ class DrillsTest {
     assertPasses(RandomDrill.generate(seed, /* regions= */ 3, /* proxies= */ true));
   }
 
-  private void assertPasses(Drill drill) throws Exception {
-    DrillRun.DrillResult result = cluster.run(drill, drill.name());
+  @CanIgnoreReturnValue
+  private History assertPasses(Drill drill) throws Exception {
+    DrillRun.DrillResult result = cluster.run(withoutTimeLimits(drill), drill.name());
 
     leaderships.addAll(result.leaderships());
     List<CheckResult> results = result.record().checkResults();
     assertThat(DrillTestCluster.failed(results)).as("%s", results).isEmpty();
     assertThat(results).hasSizeGreaterThan(5);
+    return result.history();
+  }
+
+  /** The calibration only serves the limits. The remaining deadlines guard against a hang. */
+  private static Drill withoutTimeLimits(Drill drill) {
+    return new Drill(
+        drill.name(),
+        drill.about(),
+        drill.workloads(),
+        /* calibration= */ Duration.ofSeconds(2),
+        drill.rounds(),
+        drill.faults(),
+        new Drill.Limits(Collections.emptySortedMap(), RECOVERY_MAX, RECOVERY_MAX));
   }
 }

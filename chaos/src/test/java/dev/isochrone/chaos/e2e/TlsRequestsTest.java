@@ -36,6 +36,7 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -43,6 +44,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Three regions that use TLS on every port: clients with a valid certificate are served, all others
  * are rejected.
  */
+@Tag("ci")
 class TlsRequestsTest {
   private static final Document CITY = Document.of(Map.of("name", new Value.Text("Lyon")));
 

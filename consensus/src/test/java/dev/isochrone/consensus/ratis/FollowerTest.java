@@ -51,10 +51,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.ResourceLock;
 
 /** Tests a follower by sending it the messages of a simulated leader. */
-@ResourceLock("ratis") // tests that look for free ports run one at a time
 @Tag("ci")
 class FollowerTest {
   /**

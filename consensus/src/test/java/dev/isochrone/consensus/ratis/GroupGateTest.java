@@ -18,9 +18,7 @@ import org.apache.ratis.thirdparty.io.grpc.MethodDescriptor;
 import org.apache.ratis.thirdparty.io.grpc.ServerCall;
 import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.parallel.ResourceLock;
 
-@ResourceLock("ratis") // Awaitility sets the handler that RatisNodeTest checks.
 class GroupGateTest {
   private final GroupGate gate = new GroupGate(Duration.ZERO);
   private final List<String> processed = new CopyOnWriteArrayList<>();

@@ -14,10 +14,8 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.ResourceLock;
 
 /** Members find each other at IPv6 addresses, with and without a zone id. */
-@ResourceLock("ratis") // tests that look for free ports run one at a time
 @Tag("ci")
 class Ipv6Test {
   @Test

@@ -12,7 +12,6 @@ import java.util.concurrent.CountDownLatch;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.ResourceLock;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -23,7 +22,6 @@ import org.junit.jupiter.params.provider.CsvSource;
  * <p>Ratis only ends an install when the leader asks about it again. The next leader does not ask
  * if its own log has all that the member needs, and Ratis refused its entries for ever.
  */
-@ResourceLock("ratis") // tests that look for free ports run one at a time
 @Tag("ci")
 class LeaderDiesDuringInstallTest {
   /** Enough to fill several segments. */

@@ -26,12 +26,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestInstance.Lifecycle;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.ResourceLock;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Members of a group are replaced while it works. */
-@ResourceLock("ratis") // tests that look for free ports run one at a time
 @TestInstance(Lifecycle.PER_CLASS)
 class MemberChangesTest {
   private RatisNodes nodes;

@@ -34,10 +34,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestInstance.Lifecycle;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.ResourceLock;
 
 /** Reads a log of several segments from a copy that each test may damage. */
-@ResourceLock("ratis") // tests that look for free ports run one at a time
 @TestInstance(Lifecycle.PER_CLASS)
 @Tag("ci")
 class OfflineLogTest {

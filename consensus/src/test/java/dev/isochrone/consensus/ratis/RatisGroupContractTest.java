@@ -21,10 +21,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestInstance.Lifecycle;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.ResourceLock;
 
 /** Runs the contract on three Ratis servers in one process, with a new group for each test. */
-@ResourceLock("ratis") // tests that look for free ports run one at a time
 @TestInstance(Lifecycle.PER_CLASS)
 class RatisGroupContractTest extends GroupContract {
   /**

@@ -51,17 +51,16 @@ import org.apache.ratis.util.AwaitForSignal;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestInstance.Lifecycle;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.ResourceLock;
 
 /**
  * Tests a node with single-member groups, for cases that {@link
  * dev.isochrone.consensus.GroupContract} does not cover.
  */
-@ResourceLock("ratis") // tests that look for free ports run one at a time
 @TestInstance(Lifecycle.PER_CLASS)
 class RatisNodeTest {
   private static final GroupContext ALONE =
@@ -109,8 +108,9 @@ class RatisNodeTest {
           .isInstanceOf(AddressInUseException.class)
           .hasMessageContaining("127.0.0.1:" + taken.getLocalPort());
     }
-    // Ratis' own handler would exit the process.
-    assertThat(Thread.getDefaultUncaughtExceptionHandler()).isNull();
+    // Ratis' own handler would exit the process. Awaitility sets one while another test waits.
+    assertThat(String.valueOf(Thread.getDefaultUncaughtExceptionHandler()))
+        .doesNotContain("org.apache.ratis");
   }
 
   @Test
@@ -206,6 +206,7 @@ class RatisNodeTest {
   }
 
   /** Ratis deletes segments in the order of its writes, so a write shows what came before it. */
+  @Tag("ci")
   @Test
   void propose_afterCheckpointOfLongLog_doesNotWaitForWholePurge(@TempDir Path directory)
       throws IOException {
@@ -233,6 +234,7 @@ class RatisNodeTest {
     }
   }
 
+  @Tag("ci")
   @Test
   void join_longLogSinceCheckpoint_shelvesItUntilItIsNeededOrPurged(@TempDir Path directory)
       throws IOException {

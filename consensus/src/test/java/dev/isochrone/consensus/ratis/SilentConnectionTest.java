@@ -28,13 +28,11 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.ResourceLock;
 
 /**
  * Connections between members lose all bytes but stay open, as after a firewall restarted or a
  * machine lost its power. TCP reports this after many minutes.
  */
-@ResourceLock("ratis") // tests that look for free ports run one at a time
 @Tag("ci")
 class SilentConnectionTest {
   private static final Duration PATIENCE = Duration.ofSeconds(60);

@@ -9,15 +9,19 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("ci")
 class ServerClockTest {
   @TempDir Path dir;
 
   @Test
   void set_withLibrary_changesTimeOfTheProcessOnly() throws IOException {
-    assumeTrue(ServerClock.library(System.getenv()).isPresent(), ServerClock.HOW_TO_GET_IT);
+    assumeTrue(
+        Boolean.getBoolean("chaos.required") || ServerClock.library(System.getenv()).isPresent(),
+        ServerClock.HOW_TO_GET_IT);
     ServerClock clock = new ServerClock(dir.resolve("server").resolve("clock"));
     assertThat(clock.isAdjustable()).isFalse();
     assertThat(clock.variables()).isEmpty();

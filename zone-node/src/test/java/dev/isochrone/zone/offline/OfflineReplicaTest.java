@@ -70,10 +70,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.ResourceLock;
 
 /** Writes to a replica, stops or kills it, and reads its files. */
-@ResourceLock("ratis") // These tests search for free ports and must not run in parallel.
 class OfflineReplicaTest {
   private static final GroupId GROUP = new GroupId(new UUID(1, 2));
   private static final OriginPartition SELF = new OriginPartition(new Origin(3), 4);

@@ -10,6 +10,7 @@ import java.util.function.LongConsumer;
 import java.util.random.RandomGenerator;
 import java.util.random.RandomGeneratorFactory;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -77,12 +78,14 @@ class DeletionHorizonTest {
         .isGreaterThan(60);
   }
 
+  @Tag("ci")
   @ParameterizedTest
   @EnumSource
   void onSurvey_withSiblingsAndMistake_isDetected(Mistake mistake) {
     assertDetected(seed -> runVector(seed, mistake, VectorRows.Mistake.NONE));
   }
 
+  @Tag("ci")
   @ParameterizedTest
   @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "NONE")
   void forget_withSiblingsAndMistake_isDetected(VectorRows.Mistake mistake) {

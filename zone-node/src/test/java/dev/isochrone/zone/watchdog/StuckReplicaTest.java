@@ -47,14 +47,12 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.ResourceLock;
 
 /**
  * Three replicas on Ratis, each with a watchdog with short timeouts. A test can block a replica's
  * apply.
  */
 @Tag("ci")
-@ResourceLock("ratis") // These tests search for free ports and must not run in parallel.
 class StuckReplicaTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
   private static final GroupId GROUP = new GroupId(new UUID(7, 7));

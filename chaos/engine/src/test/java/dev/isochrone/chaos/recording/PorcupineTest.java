@@ -20,6 +20,7 @@ import java.util.random.RandomGenerator;
 import java.util.random.RandomGeneratorFactory;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -29,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
  * other one corrupted. Requires Go and, once, a download of the module. Without them the test is
  * skipped, unless {@code -Dchaos.required=true} is set.
  */
+@Tag("ci")
 class PorcupineTest {
   private static final int HISTORIES = 200;
   private static final long BUILD_SECONDS_MAX = 120;
