@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Builds the command for the launcher of a checkout, quickly: Maven only collects the libraries and generates the protobuf
-# classes, and one javac compiles all modules at once. `mvn verify` is the build with lints, Error Prone and tests.
+# classes, and one javac compiles all modules at once. `mvn verify` is the build with tests.
 #
 #   build.sh ROOT JAVA_HOME TARGET   replaces TARGET by a jar, lib/ and launcher.classpath, laid out like cli/target
 set -euo pipefail
