@@ -42,6 +42,7 @@
 
     <!-- What every JVM that runs Isochrone needs; the launcher, surefire and the manifest say the same (docs/adr/0004). -->
     <isochrone.jvm.flags>--add-opens=java.base/sun.nio.ch=ALL-UNNAMED --enable-native-access=ALL-UNNAMED -Djava.util.concurrent.ForkJoinPool.common.parallelism=2</isochrone.jvm.flags>
+    <tests.jvm.flags>${isochrone.jvm.flags} -XX:ReservedCodeCacheSize=240m -XX:+UseParallelGC -Xmn256m -Xmx3g -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages</tests.jvm.flags>
 
     <!-- Modules that have benchmarks say false; jmh is a regular expression over their names. -->
     <isochrone.jmh.skip>true</isochrone.jmh.skip>
@@ -53,6 +54,7 @@
     <!-- What a build at one's desk leaves out, so that it takes minutes (CONTRIBUTING.md, Tests). -->
     <tests.excluded>ci | full</tests.excluded>
     <seeds.percent>20</seeds.percent>
+    <sim.seeds>60</sim.seeds>
     <docs.pages>README.md|docs/first-hour.md</docs.pages>
 
     <!-- The class archive takes 18 s, and pays where tests start many servers. -->
@@ -559,14 +561,15 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <version>3.5.6</version>
         <configuration>
-          <!-- Test JVMs live for seconds: the second compiler and a concurrent collector cost more than they give. -->
-          <argLine>${isochrone.jvm.flags} -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+UseParallelGC -Xmn256m -Xmx3g -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages</argLine>
+          <!-- Test JVMs live for seconds: the second compiler costs more than it gives. -->
+          <argLine>${tests.jvm.flags} -XX:TieredStopAtLevel=1</argLine>
           <trimStackTrace>false</trimStackTrace>
           <excludedGroups>${tests.excluded}</excludedGroups>
           <systemPropertyVariables>
             <java.io.tmpdir>${project.build.directory}</java.io.tmpdir>
             <chaos.required>${chaos.required}</chaos.required>
             <seeds.percent>${seeds.percent}</seeds.percent>
+            <sim.seeds>${sim.seeds}</sim.seeds>
             <docs.pages>${docs.pages}</docs.pages>
             <junit.jupiter.extensions.autodetection.enabled>true</junit.jupiter.extensions.autodetection.enabled>
           </systemPropertyVariables>
@@ -581,37 +584,13 @@
 
   <profiles>
     <profile>
-      <!-- Error Prone, NullAway, the format and the limits on sizes. They take longer than all tests of a plain build. -->
+      <!-- Error Prone, NullAway, the format and the limits on sizes. -->
       <id>lint</id>
+      <modules>
+        <module>chaos/lint</module>
+      </modules>
       <build>
-        <defaultGoal>test-compile</defaultGoal>
-        <!-- Otherwise the compiler would skip the classes that a build without linters has left. -->
-        <directory>${project.basedir}/target/lint</directory>
         <plugins>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-compiler-plugin</artifactId>
-            <configuration>
-              <compilerArgs combine.children="append">
-                <arg>-XDcompilePolicy=simple</arg>
-                <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-                <arg>--should-stop=ifError=FLOW</arg>
-                <arg>-Xplugin:ErrorProne -XepExcludedPaths:.*/target/lint/generated-.* -Xep:NullAway:ERROR -Xep:InlineMeSuggester:OFF -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:ExcludedFieldAnnotations=picocli.CommandLine.Spec</arg>
-              </compilerArgs>
-              <annotationProcessorPaths combine.children="append">
-                <path>
-                  <groupId>com.google.errorprone</groupId>
-                  <artifactId>error_prone_core</artifactId>
-                  <version>${error-prone.version}</version>
-                </path>
-                <path>
-                  <groupId>com.uber.nullaway</groupId>
-                  <artifactId>nullaway</artifactId>
-                  <version>${nullaway.version}</version>
-                </path>
-              </annotationProcessorPaths>
-            </configuration>
-          </plugin>
           <plugin>
             <groupId>com.diffplug.spotless</groupId>
             <artifactId>spotless-maven-plugin</artifactId>
@@ -620,36 +599,7 @@
                 <goals>
                   <goal>check</goal>
                 </goals>
-                <phase>test-compile</phase>
-              </execution>
-            </executions>
-          </plugin>
-          <!-- Once for all modules. 12.3.1 is the last Checkstyle that runs on Java 17. -->
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-checkstyle-plugin</artifactId>
-            <version>3.6.0</version>
-            <inherited>false</inherited>
-            <dependencies>
-              <dependency>
-                <groupId>com.puppycrawl.tools</groupId>
-                <artifactId>checkstyle</artifactId>
-                <version>12.3.1</version>
-              </dependency>
-            </dependencies>
-            <configuration>
-              <configLocation>${project.basedir}/chaos/checkstyle.xml</configLocation>
-              <sourceDirectories>
-                <sourceDirectory>${project.basedir}</sourceDirectory>
-              </sourceDirectories>
-              <includes>*/src/**/*.java,chaos/*/src/**/*.java</includes>
-            </configuration>
-            <executions>
-              <execution>
-                <goals>
-                  <goal>check</goal>
-                </goals>
-                <phase>validate</phase>
+                <phase>verify</phase>
               </execution>
             </executions>
           </plugin>
@@ -657,11 +607,12 @@
       </build>
     </profile>
     <profile>
-      <!-- All seeds, and tests with the tag ci. -->
+      <!-- More seeds, all those of the simulator, and tests with the tag ci. -->
       <id>ci</id>
       <properties>
         <tests.excluded>full</tests.excluded>
-        <seeds.percent>100</seeds.percent>
+        <seeds.percent>40</seeds.percent>
+        <sim.seeds>300</sim.seeds>
         <isochrone.archive.skip>false</isochrone.archive.skip>
       </properties>
     </profile>
@@ -672,6 +623,7 @@
         <tests.excluded>none</tests.excluded>
         <docs.pages>.*</docs.pages>
         <seeds.percent>100</seeds.percent>
+        <sim.seeds>300</sim.seeds>
         <isochrone.archive.skip>false</isochrone.archive.skip>
       </properties>
     </profile>

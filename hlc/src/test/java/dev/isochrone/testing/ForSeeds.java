@@ -30,7 +30,7 @@ public @interface ForSeeds {
     private int count;
 
     /** How many of {@code all} seeds this build runs; at least one. */
-    public static int countFor(int all) {
+    private static int countFor(int all) {
       return Math.max(1, all * Integer.getInteger("seeds.percent", 100) / 100);
     }
 

@@ -27,9 +27,12 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Starts real controllers with an empty disk, either for the first time or after losing it. */
 @Tag("ci")
+@Execution(ExecutionMode.CONCURRENT) // The tests mostly wait for elections.
 class FirstStartTest {
   private static final Duration DEADLINE = Duration.ofSeconds(60);
   private static final List<String> VOTERS = List.of("eu-c0", "us-c0", "sa-c0");

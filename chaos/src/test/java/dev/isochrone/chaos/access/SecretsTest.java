@@ -41,14 +41,13 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.ResourceLock;
 
 /**
  * Plants secrets in a cluster of processes that log all they can, and searches everything that the
  * servers and commands have produced.
  */
 @Tag("ci")
-@ResourceLock("worlds")
+@Tag("processes")
 @Timeout(400)
 class SecretsTest {
 

@@ -5,12 +5,10 @@ import org.junit.jupiter.api.extension.ConditionEvaluationResult;
 import org.junit.jupiter.api.extension.ExecutionCondition;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.ExtensionContext.Namespace;
-import org.junit.jupiter.api.parallel.ResourceLock;
 
 /**
  * Limits the test classes that run at the same time. JUnit's parallelism does not: its pool adds a
- * thread for each test that waits for a future, until a dozen clusters starve each other. Classes
- * with a {@link ResourceLock} take turns anyway, and don't count.
+ * thread for each test that waits for a future, until a dozen clusters starve each other.
  *
  * <p>JUnit evaluates conditions before it reports a class as started, so the time in the reports
  * excludes the wait.
@@ -23,15 +21,11 @@ public final class ClassesAtOnce implements ExecutionCondition {
 
   @Override
   public ConditionEvaluationResult evaluateExecutionCondition(ExtensionContext context) {
-    if (context.getTestMethod().isEmpty() && isCounted(context.getRequiredTestClass())) {
+    if (context.getTestMethod().isEmpty() && !context.getRequiredTestClass().isMemberClass()) {
       permits.acquireUninterruptibly();
       // JUnit closes the values of the store when the class has ended.
       context.getStore(Namespace.GLOBAL).put(this, (AutoCloseable) permits::release);
     }
     return ConditionEvaluationResult.enabled("its turn has come");
-  }
-
-  private static boolean isCounted(Class<?> tests) {
-    return !tests.isMemberClass() && !tests.isAnnotationPresent(ResourceLock.class);
   }
 }

@@ -11,13 +11,12 @@ import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.ResourceLock;
 
 /**
  * Applies {@code terraform/local}, which runs servers as processes of this machine, and checks that
  * nothing remains after destroying it.
  */
-@ResourceLock("worlds")
+@Tag("processes")
 @Tag("full")
 class LocalTest {
   private static final Duration TIMEOUT = Duration.ofMinutes(4);

@@ -22,6 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * mvn verify -Pdist,full}.
  */
 @Tag("full")
+@Tag("processes")
 class ReleaseTest {
   private static final Duration TIMEOUT = Duration.ofMinutes(5);
 

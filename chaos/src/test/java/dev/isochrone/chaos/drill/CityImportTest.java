@@ -44,7 +44,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.ResourceLock;
 
 /**
  * Imports the demo's cities into a cluster of three regions and counts them by home in each region.
@@ -52,7 +51,7 @@ import org.junit.jupiter.api.parallel.ResourceLock;
  * checks that no acknowledged row is missing anywhere.
  */
 @Tag("full")
-@ResourceLock("worlds")
+@Tag("processes")
 class CityImportTest {
   private static final Duration TIMEOUT = Duration.ofMinutes(3);
   private static final ObjectMapper JSON = new ObjectMapper();

@@ -67,15 +67,14 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.ResourceLock;
 
 /**
  * Two regions with one and two partitions write, and one leader is killed permanently. Afterwards
  * their disks must pass all checks. Then one stored value is changed, and the checks must detect
  * it.
  */
-@Tag("ci")
-@ResourceLock("worlds")
+@Tag("full")
+@Tag("processes")
 class DiskCheckerTest {
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
   private static final Region EUROPE = new Region("eu-west");

@@ -22,7 +22,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.ResourceLock;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -32,7 +31,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * here the waits are only figures in the reports.
  */
 @Tag("ci")
-@ResourceLock("worlds")
+@Tag("processes")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Timeout(600)
 class DrillsTest {
@@ -82,14 +81,9 @@ class DrillsTest {
     }
   }
 
-  @Test
-  void leaderKill_passes() throws Exception {
-    assertPasses(DrillCatalogue.find("leader-kill").orElseThrow().inOneRound());
-  }
-
   @Tag("full")
   @ParameterizedTest
-  @ValueSource(strings = {"stale-leader", "empty-disk"})
+  @ValueSource(strings = {"leader-kill", "stale-leader", "empty-disk"})
   void drill_passes(String name) throws Exception {
     assertPasses(DrillCatalogue.find(name).orElseThrow().inOneRound());
   }

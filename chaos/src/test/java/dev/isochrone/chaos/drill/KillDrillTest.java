@@ -41,7 +41,8 @@ import org.junit.jupiter.api.io.TempDir;
  * <p>Runs three rounds by default; {@code -Ddrill.rounds=20} runs more, and {@code -Ddrill.seed=N}
  * selects other victims.
  */
-@Tag("full") // DrillsTest kills leaders in every build.
+@Tag("full")
+@Tag("processes")
 class KillDrillTest {
   private static final int ROUNDS = Integer.getInteger("drill.rounds", 3);
   private static final long SEED = Long.getLong("drill.seed", 1);

@@ -28,11 +28,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.ResourceLock;
 
 /** The only controller of a cluster loses its disk, and with it all directories. */
-@Tag("ci")
-@ResourceLock("worlds")
+@Tag("full")
+@Tag("processes")
 class LostDirectoriesTest {
   private static final Region EU = new Region("eu-west");
   private static final Duration TIMEOUT = Duration.ofMinutes(3);

@@ -13,7 +13,6 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.ResourceLock;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -22,7 +21,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * /READS_UNCONFIRMED} selects combinations of drill and bug with a regular expression.
  */
 @Tag("full")
-@ResourceLock("worlds")
+@Tag("processes")
 class MutatedClassDrillsTest {
   @ParameterizedTest
   @CsvSource({

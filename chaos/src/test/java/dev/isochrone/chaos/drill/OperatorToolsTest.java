@@ -38,14 +38,13 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.ResourceLock;
 
 /**
  * Tests the tools of an operator with a real controller and node: log levels, collected diagnostic
  * files, which must not contain any row, and {@code status} after the controller was killed.
  */
 @Tag("ci")
-@ResourceLock("worlds")
+@Tag("processes")
 class OperatorToolsTest {
   private static final String NODE = "eu-west-a";
   private static final String CONTROLLER = "eu-west-controller";

@@ -35,15 +35,14 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.ResourceLock;
 
 /**
  * Kills the controllers of a region, and then all other regions, with SIGKILL. The region must
  * serve its own rows strongly all the time, also from restarted nodes. Restarted servers must catch
  * up.
  */
-@Tag("ci")
-@ResourceLock("worlds")
+@Tag("full")
+@Tag("processes")
 class RegionAloneTest {
   private static final Region EU = new Region("eu-west");
   private static final Region US = new Region("us-east");

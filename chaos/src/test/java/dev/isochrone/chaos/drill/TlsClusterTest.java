@@ -42,14 +42,13 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.ResourceLock;
 
 /**
  * Starts a controller and a node with TLS. The cluster must work, and no port may answer in
  * plaintext.
  */
 @Tag("ci")
-@ResourceLock("worlds")
+@Tag("processes")
 class TlsClusterTest {
   private static final Region EU = new Region("eu-west");
   private static final Duration TIMEOUT = Duration.ofMinutes(2);

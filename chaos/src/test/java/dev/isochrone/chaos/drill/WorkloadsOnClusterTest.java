@@ -44,14 +44,13 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.ResourceLock;
 
 /**
  * Runs all workloads on two regions with one node each. No server fails, but replication is paused
  * for a while, so that there are conflicts.
  */
-@Tag("full") // DrillsTest runs the same workloads in every build.
-@ResourceLock("worlds")
+@Tag("full") // DrillsTest runs most of these workloads with -Pci.
+@Tag("processes")
 class WorkloadsOnClusterTest {
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
   private static final Region EU = DemoTable.EU_WEST;

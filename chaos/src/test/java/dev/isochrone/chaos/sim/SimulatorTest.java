@@ -29,7 +29,7 @@ class SimulatorTest {
   @Test
   void run_withFaults_keepsAllInvariants() {
     long from = Long.getLong("sim.from", 1);
-    long seeds = Long.getLong("sim.seeds", ForSeeds.Seeds.countFor(SEEDS));
+    long seeds = Long.getLong("sim.seeds", SEEDS);
     SimulationResult.Tally tally = run(from, seeds);
 
     assertThat(tally.operations()).isGreaterThan(50 * seeds);

@@ -20,6 +20,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Opens the data directories that each released version has written. */
 @Tag("ci")
+@Tag("processes")
 @Timeout(900)
 class ReleasedDataTest {
   private static final int ROWS = 200;
@@ -42,7 +43,7 @@ class ReleasedDataTest {
       unused = cluster.releasedCommand("put", MULTI_MASTER, "eu-west/1", "{\"item\":\"tea\"}");
       cluster.deployment().stop(List.of("eu-west-a"));
       cluster.startReleased();
-      unused = cluster.releasedCommand("delete", HOMED, "eu-west/7");
+      unused = cluster.releasedCommand("del", HOMED, "eu-west/7");
       unused = cluster.releasedCommand("put", HOMED, "eu-west/8", "{\"note\":\"changed\"}");
       String rows = scan(cluster);
       assertThat(rows).contains("note 199", "changed", "tea").doesNotContain("\"note 7\"");

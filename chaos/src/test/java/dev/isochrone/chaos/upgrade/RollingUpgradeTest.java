@@ -20,7 +20,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.ResourceLock;
 
 /**
  * Upgrades a cluster of a released version server by server, and goes back, as
@@ -28,7 +27,7 @@ import org.junit.jupiter.api.parallel.ResourceLock;
  * and get rows. Every request must be answered, and the answers must agree with all writes.
  */
 @Tag("ci")
-@ResourceLock("worlds")
+@Tag("processes")
 @Timeout(1_800)
 class RollingUpgradeTest {
   private static final List<String> REGIONS = ReleasedApiClient.REGIONS;

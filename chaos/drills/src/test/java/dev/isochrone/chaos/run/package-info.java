@@ -1,4 +1,0 @@
-@NullMarked
-package dev.isochrone.chaos.run;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package dev.isochrone.chaos.scenario;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package dev.isochrone.cli.bench;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Tests of {@link dev.isochrone.cli.table}. */
-@NullMarked
-package dev.isochrone.cli.table;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Tests of retry decisions. */
-@NullMarked
-package dev.isochrone.client.retry;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Tests of the write session. */
-@NullMarked
-package dev.isochrone.client.session;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Tests of documents. */
-@NullMarked
-package dev.isochrone.model.document;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Tests of keys and their bytes. */
-@NullMarked
-package dev.isochrone.model.key;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package dev.isochrone.server.certificate;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package dev.isochrone.server.config;
-
-import org.jspecify.annotations.NullMarked;

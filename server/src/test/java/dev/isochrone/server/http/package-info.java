@@ -1,4 +1,0 @@
-@NullMarked
-package dev.isochrone.server.http;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package dev.isochrone.zone.config;
-
-import org.jspecify.annotations.NullMarked;
