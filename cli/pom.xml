@@ -143,7 +143,6 @@
             <configuration>
               <executable>${project.basedir}/src/main/launcher/install.sh</executable>
               <arguments>
-                <argument>${project.parent.basedir}</argument>
                 <argument>${project.build.directory}/${project.build.finalName}.jar</argument>
               </arguments>
             </configuration>
@@ -159,7 +158,7 @@
               <skip>${isochrone.archive.skip}</skip>
               <executable>${project.basedir}/src/main/launcher/class-archive.sh</executable>
               <arguments>
-                <argument>${project.parent.basedir}/target/launcher</argument>
+                <argument>${project.basedir}/../target/launcher</argument>
               </arguments>
             </configuration>
           </execution>

@@ -1,13 +1,14 @@
 #!/usr/bin/env bash
 # Makes a finished build the one that the launcher runs. A JVM reads its jars as long as it runs, so each build is copied to a
-# directory of its own whose jars never change, ROOT/.builds/CHECKSUM. The link ROOT/target/launcher names the newest one.
+# directory of its own whose jars never change, .builds/CHECKSUM. The link target/launcher names the newest one.
 #
-#   install.sh ROOT JAR   the jar of cli, with lib/ and launcher.classpath beside it
+#   install.sh JAR   the jar of cli, with lib/ and launcher.classpath beside it
 set -euo pipefail
-root=$(readlink -f "$1") jar=$(basename "$2")
+root=$(cd -P "$(dirname "${BASH_SOURCE[0]}")/../../../.." && pwd)
+jar=$(basename "$1")
 builds=$root/.builds
 link=$root/target/launcher
-cd "$(dirname "$2")"
+cd "$(dirname "$1")"
 
 # Servers name their build on the command line. A program that was started through the link has its jars open.
 is_in_use() {

@@ -102,7 +102,7 @@ abstract class LauncherFixture {
     Path jar = Files.writeString(target.resolve("isochrone-cli-1.jar"), "Maven", CREATE, APPEND);
     Files.writeString(target.resolve("launcher.classpath"), "lib/hlc.jar");
     Path install = checkout.resolve(SCRIPTS).resolve("install.sh");
-    Run run = run(install, Map.of(), checkout.toString(), jar.toString());
+    Run run = run(install, Map.of(), jar.toString());
     assertThat(run.status()).as(run.err()).isZero();
     return build();
   }
