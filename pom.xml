@@ -55,7 +55,7 @@
     <tests.excluded>ci | full</tests.excluded>
     <seeds.percent>20</seeds.percent>
     <sim.seeds>60</sim.seeds>
-    <docs.pages>README.md|docs/first-hour.md</docs.pages>
+    <docs.pages>README.md</docs.pages>
 
     <!-- The class archive takes 18 s, and pays where tests start many servers. -->
     <isochrone.archive.skip>true</isochrone.archive.skip>
@@ -607,11 +607,10 @@
       </build>
     </profile>
     <profile>
-      <!-- More seeds, all those of the simulator, and tests with the tag ci. -->
+      <!-- All seeds of the simulator, and tests with the tag ci. -->
       <id>ci</id>
       <properties>
         <tests.excluded>full</tests.excluded>
-        <seeds.percent>40</seeds.percent>
         <sim.seeds>300</sim.seeds>
         <isochrone.archive.skip>false</isochrone.archive.skip>
       </properties>

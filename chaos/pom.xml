@@ -65,28 +65,28 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
         <executions>
+          <execution>
+            <id>default-test</id>
+            <configuration>
+              <excludedGroups>${tests.excluded} | processes</excludedGroups>
+              <!-- This JVM lives long enough for the second compiler. -->
+              <argLine>${tests.jvm.flags}</argLine>
+            </configuration>
+          </execution>
           <!--
             A cluster of processes runs alone. Each server has its own session, and Linux divides the processors equally among
             sessions (autogroup): beside twelve busy servers, all other tests together would get a thirteenth.
           -->
           <execution>
-            <id>default-test</id>
+            <id>clusters-of-processes</id>
+            <goals>
+              <goal>test</goal>
+            </goals>
             <configuration>
               <groups>processes</groups>
               <systemPropertyVariables>
                 <junit.jupiter.execution.parallel.enabled>false</junit.jupiter.execution.parallel.enabled>
               </systemPropertyVariables>
-            </configuration>
-          </execution>
-          <execution>
-            <id>in-one-process</id>
-            <goals>
-              <goal>test</goal>
-            </goals>
-            <configuration>
-              <excludedGroups>${tests.excluded} | processes</excludedGroups>
-              <!-- This JVM lives long enough for the second compiler. -->
-              <argLine>${tests.jvm.flags}</argLine>
             </configuration>
           </execution>
         </executions>

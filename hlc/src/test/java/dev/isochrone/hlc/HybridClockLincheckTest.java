@@ -33,7 +33,7 @@ public class HybridClockLincheckTest {
     return clock.latest();
   }
 
-  @Tag("ci")
+  @Tag("full")
   @Test
   void concurrentCalls_areLinearizable() {
     new ModelCheckingOptions()

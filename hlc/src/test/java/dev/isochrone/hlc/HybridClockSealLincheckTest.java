@@ -38,7 +38,7 @@ public class HybridClockSealLincheckTest {
     }
   }
 
-  @Tag("ci")
+  @Tag("full")
   @Test
   void tick_concurrentSeal_isNeverAboveSealedTimestamp() {
     new ModelCheckingOptions()

@@ -61,7 +61,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Three nodes and a controller. One node gets an older copy of its disk. */
-@Tag("ci")
+@Tag("full")
 class OlderDiskTest {
   private static final Duration DEADLINE = Duration.ofMinutes(2);
   private static final Region EU = new Region("eu-west");

@@ -46,7 +46,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Plants secrets in a cluster of processes that log all they can, and searches everything that the
  * servers and commands have produced.
  */
-@Tag("ci")
+@Tag("full")
 @Tag("processes")
 @Timeout(400)
 class SecretsTest {

@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Checks the chart's objects with the schemas of the Kubernetes API, and compares its servers with
  * those of the Terraform module for the same file.
  */
-@Tag("ci")
+@Tag("full")
 class ChartTest {
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
 

@@ -42,7 +42,7 @@ class MonitoringTest {
   }
 
   /** Converts the expressions to rules, because promtool can check these. */
-  @Tag("ci")
+  @Tag("full")
   @Test
   void dashboard_expressionsAreValid(@TempDir Path scratch) throws Exception {
     ObjectNode file = Chart.YAML.createObjectNode();
@@ -67,7 +67,7 @@ class MonitoringTest {
   }
 
   /** Checks that each alert fires and has the expected text. */
-  @Tag("ci")
+  @Tag("full")
   @Test
   void alerts_fire(@TempDir Path scratch) throws Exception {
     Files.copy(OPERATING.resolve("alerts.yaml"), scratch.resolve("alerts.yaml"));

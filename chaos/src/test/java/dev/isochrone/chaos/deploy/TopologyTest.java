@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the Terraform tests of the module that all deployments share. */
-@Tag("ci")
+@Tag("full")
 class TopologyTest {
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
 

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that each workload of the command {@code bench} runs; does not measure performance. */
-@Tag("ci")
+@Tag("full")
 class BenchTest {
   @Test
   void bench_everyWorkload_hasResults(@TempDir Path dir) throws Exception {

@@ -41,8 +41,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Nodes that are down for a long time or permanently: how they catch up, and how clients find the
@@ -123,9 +121,18 @@ class LongOutageTest {
         .orElseThrow();
   }
 
-  @ParameterizedTest
-  @ValueSource(ints = {1, 3})
-  void node_downForLong_fetchesStateIncludingDeletions(int partitions) throws Exception {
+  @Test
+  void node_downForLong_fetchesStateIncludingDeletions() throws Exception {
+    assertFetchesState(/* partitions= */ 3);
+  }
+
+  @Tag("full")
+  @Test
+  void node_downForLongWithOnePartition_fetchesStateIncludingDeletions() throws Exception {
+    assertFetchesState(/* partitions= */ 1);
+  }
+
+  private void assertFetchesState(int partitions) throws Exception {
     ThreeRegionCluster cluster = startWithShortLog(partitions);
     NodeId follower = follower(cluster);
     Table table = cluster.client(EU_WEST).table("letters");

@@ -230,7 +230,8 @@ class NearbyReadsTest {
                 .withTimeout(Duration.ofSeconds(2)));
     try (impatient) {
       Table america = impatient.table("pages");
-      ThreeRegionCluster.await().until(() -> america.get(KEY, Consistency.EVENTUAL).isFound());
+      Table patient = clientInAmerica().table("pages");
+      ThreeRegionCluster.await().until(() -> patient.get(KEY, Consistency.EVENTUAL).isFound());
       pause(true);
       session.table("pages").put(KEY, document(1));
       cluster().cluster.kill(cluster().leader(EU_WEST));
@@ -245,8 +246,8 @@ class NearbyReadsTest {
       assertThat(refusalOf(() -> scan(inSession, ScanRange.ALL, ScanOptions.DEFAULT)).refusal())
           .extracting(Refusal::kind)
           .isEqualTo(RefusalKind.LATER);
-      assertThat(number(america.get(KEY, Consistency.EVENTUAL))).isZero();
-      assertThat(number(america.getWithMaxStaleness(KEY, Duration.ofHours(1)))).isZero();
+      assertThat(number(patient.get(KEY, Consistency.EVENTUAL))).isZero();
+      assertThat(number(patient.getWithMaxStaleness(KEY, Duration.ofHours(1)))).isZero();
     }
   }
 

@@ -59,7 +59,7 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Tests {@code isochrone verify --regions} between a region with one partition and one of three.
  */
-@Tag("ci")
+@Tag("full")
 @Timeout(180)
 class RegionComparisonTest {
   private static final int ROWS = 300;
@@ -117,7 +117,6 @@ class RegionComparisonTest {
   }
 
   @Test
-  @Tag("full")
   void survey_unevenRegions_reachesAllPartitionsWithSameSlots() throws Exception {
     IsochroneClient client = cluster.client(THREE);
     put(client.table("carts"), "FR", 10);

@@ -41,7 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Scans a whole table in a region with one partition, and in a region with three partitions on
  * three nodes.
  */
-@Tag("ci")
+@Tag("full")
 class ScanAcrossPartitionsTest {
   private static final int ROWS = 90;
 

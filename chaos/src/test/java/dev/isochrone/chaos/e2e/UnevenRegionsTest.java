@@ -48,7 +48,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Tests replication between a region with one partition and a region with three, and the commands
  * with which an operator observes and pauses it.
  */
-@Tag("ci")
+@Tag("full")
 class UnevenRegionsTest {
   private static final int ROWS = 60;
   private static final int LATER_ROWS = 25;

@@ -3,7 +3,6 @@ package dev.isochrone.chaos.upgrade;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.common.collect.Iterables;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,7 +22,8 @@ record Release(Path dir) {
   }
 
   static Release latest() throws IOException, InterruptedException {
-    return build(Iterables.getLast(versions()));
+    List<String> versions = versions();
+    return build(versions.get(versions.size() - 1));
   }
 
   /**

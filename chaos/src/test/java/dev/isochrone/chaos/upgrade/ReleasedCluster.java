@@ -130,7 +130,9 @@ record ReleasedCluster(Release release, LocalDeployment deployment) implements A
    * release refuses the data directories.
    */
   void finalizeUpgrade() throws Exception {
-    assertThat(command("status")).contains("the upgrade is not final");
+    Awaitility.await() // A node that has just started does not know the format level yet.
+        .atMost(TIMEOUT)
+        .untilAsserted(() -> assertThat(command("status")).contains("the upgrade is not final"));
     assertThat(command("upgrade", "finalize")).contains("finalized");
     Awaitility.await()
         .atMost(TIMEOUT)

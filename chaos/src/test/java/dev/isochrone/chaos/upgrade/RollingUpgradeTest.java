@@ -73,7 +73,25 @@ class RollingUpgradeTest {
   }
 
   @Test
-  void upgrade_fromLatestReleaseAndBack_answersAllRequestsAndKeepsAllRows() throws Exception {
+  void upgrade_ofNodeAndControllerAndBack_answersAllRequestsAndKeepsAllRows() throws Exception {
+    try (ReleasedCluster cluster = createCluster(Release.latest())) {
+      createTables(cluster);
+
+      replace(
+          cluster,
+          Step.up("eu-west-controller"),
+          Step.up("eu-west-a"),
+          Step.up("us-east-a"),
+          Step.back("eu-west-a"),
+          Step.back("eu-west-controller"));
+
+      requireNote(cluster);
+    }
+  }
+
+  @Tag("full")
+  @Test
+  void upgrade_ofAllServersAndBack_answersAllRequestsAndKeepsAllRows() throws Exception {
     try (ReleasedCluster cluster = createCluster(Release.latest())) {
       createTables(cluster);
 

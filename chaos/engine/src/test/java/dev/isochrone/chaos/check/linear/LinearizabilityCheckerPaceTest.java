@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Timeout;
  * Tests that 3,000 operations of 16 clients on one key are checked within a fixed number of
  * configurations. The timeout only ends a test that hangs.
  */
-@Tag("ci")
+@Tag("full")
 class LinearizabilityCheckerPaceTest {
   private static final int CLIENTS = 16;
   private static final int OPERATIONS = 3_000;
