@@ -31,6 +31,8 @@ if ! [ -x "$release/isochrone" ]; then
   git -C "$root" archive "$commit" | tar -x -C "$sources"
   "$root/cli/src/main/launcher/build.sh" "$sources" "$JAVA_HOME" "$release/cli/target"
   "$sources/cli/src/main/launcher/class-archive.sh" "$release/cli/target" >&2
+  mkdir "$release/target"
+  ln -s ../cli/target "$release/target/launcher" # where launchers look from 0.2.0 on
   mv "$sources/isochrone" "$release" # last, because it marks the build as complete
   rm -rf "$sources"
 fi

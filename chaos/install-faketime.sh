@@ -4,6 +4,7 @@
 set -euo pipefail
 tools=$(readlink -f "$(dirname "${BASH_SOURCE[0]}")/.tools")
 library=$tools/libfaketimeMT.so.1
+[ ! -f "${FAKETIME_LIB:-}" ] || library=$FAKETIME_LIB
 
 if ! [ -f "$library" ]; then
   command -v apt-get >/dev/null || {

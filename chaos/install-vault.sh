@@ -6,7 +6,7 @@ version=2.0.1
 tools=$(readlink -f "$(dirname "${BASH_SOURCE[0]}")/.tools")
 program=$tools/vault
 
-if [ -x "$program" ]; then
+if [ "$program" -ef "$tools/vault-$version/bin/vault" ]; then
   echo "$program"
   exit
 fi

@@ -11,7 +11,7 @@ public final class FreePorts {
   private static final int FIRST = 20_000;
   private static final int END = 32_000;
 
-  /** One for each server. Four processes can hold this many at the same time. */
+  /** One reservation for each server. The range has room for four processes at this limit. */
   private static final PortReservations RESERVATIONS = new PortReservations(300);
 
   private FreePorts() {}

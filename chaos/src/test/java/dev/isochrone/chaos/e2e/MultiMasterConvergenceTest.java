@@ -45,7 +45,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Two regions write the same multi-master rows while replication between them is paused. One region
  * has one partition, the other three.
  */
-@Tag("ci")
+@Tag("full")
 class MultiMasterConvergenceTest {
   private static final int KEYS = 1_000;
   private static final Pattern RECORDED =

@@ -117,7 +117,7 @@ class WriteConcernTest {
   void get_severalRegions_returnsAcknowledgedWriteWithoutItsHome() throws Exception {
     Table letters = cluster.client(EU_WEST).table("letters");
     letters.with(WriteConcern.ALL).put(KEY, text("before"));
-    client.setLinkPaused(new LinkOrder(EU_WEST, AP_SOUTH, true));
+    cluster.client(EU_WEST).setLinkPaused(new LinkOrder(EU_WEST, AP_SOUTH, true));
     letters.with(TWO).put(KEY, text("two"));
     cluster.cluster.kill(cluster.leader(EU_WEST));
 
@@ -125,7 +125,8 @@ class WriteConcernTest {
     try (IsochroneClient reader = connect(AP_SOUTH, Duration.ofSeconds(5))) {
       Table nearby = reader.table("letters");
       KeyForm key = new KeyForm.Text(KEY);
-      assertThat(nearby.get(key, ReadLevel.regions(2)).document()).contains(text("two"));
+      Table patient = Objects.requireNonNull(elsewhere.get(AP_SOUTH));
+      assertThat(patient.get(key, ReadLevel.regions(2)).document()).contains(text("two"));
       RefusedException tooFew =
           catchThrowableOfType(RefusedException.class, () -> nearby.get(key, ReadLevel.regions(3)));
       assertThat(tooFew.refusal().code()).isEqualTo(RefusalCode.REGIONS_UNREACHABLE);

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The released commands at a cluster with access control, of which 0.1.0 knows nothing. */
-@Tag("ci")
+@Tag("full")
 class ReleasedClientAccessTest {
   @Test
   void releasedClient_certificateWithGrant_goesOn(@TempDir Path dir) throws Exception {

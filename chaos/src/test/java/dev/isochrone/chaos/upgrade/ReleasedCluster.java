@@ -125,10 +125,7 @@ record ReleasedCluster(Release release, LocalDeployment deployment) implements A
     String unused = releasedCommand("table", "create", "-f", tables.toString());
   }
 
-  /**
-   * Ends the upgrade of a cluster of 0.1.0. From then on, the cluster uses new formats, and the
-   * release refuses the data directories.
-   */
+  /** Ends the upgrade of a cluster of 0.1.0. From then on, the cluster uses new formats. */
   void finalizeUpgrade() throws Exception {
     Awaitility.await() // A node that has just started does not know the format level yet.
         .atMost(TIMEOUT)
@@ -138,14 +135,10 @@ record ReleasedCluster(Release release, LocalDeployment deployment) implements A
         .atMost(TIMEOUT)
         .untilAsserted(
             () -> assertThat(command("status")).doesNotContain("the upgrade is not final"));
-    for (String server : List.of("eu-west-a", "eu-west-controller")) {
-      awaitFinalized(server);
-      assertThat(startReleasedFails(server)).contains("keep this directory");
-    }
   }
 
   /** Starts a server of the release, which must refuse to run, and returns its messages. */
-  private String startReleasedFails(String server) throws Exception {
+  String startReleasedFails(String server) throws Exception {
     deployment.stop(List.of(server));
     String kind = server.endsWith("-controller") ? "controller" : "node";
     Path config = deployment.directory().resolve(server).resolve("server.yaml");
@@ -156,7 +149,7 @@ record ReleasedCluster(Release release, LocalDeployment deployment) implements A
   }
 
   /** Waits until a server has noted the end of the upgrade, which each one learns by itself. */
-  private void awaitFinalized(String server) {
+  void awaitFinalized(String server) {
     Path identity = deployment.directory().resolve(server).resolve("data/identity.properties");
     Awaitility.await()
         .atMost(Duration.ofMinutes(1))

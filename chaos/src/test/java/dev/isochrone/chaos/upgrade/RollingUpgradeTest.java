@@ -118,6 +118,10 @@ class RollingUpgradeTest {
       requireNotFinal(cluster);
       replace(cluster, Step.up("eu-west-a"));
       cluster.finalizeUpgrade();
+      for (String server : List.of("eu-west-a", "eu-west-controller")) {
+        cluster.awaitFinalized(server);
+        assertThat(cluster.startReleasedFails(server)).contains("keep this directory");
+      }
       replace(cluster, Step.up("eu-west-a"), Step.up("eu-west-controller"));
 
       requireNote(cluster);

@@ -42,7 +42,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Rows that follow their users, hot keys and uneven load, in a cluster with controllers. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@Tag("ci")
+@Tag("full")
 class FollowUsersTest {
   private static final String AP = "ap-south";
   private static final String EU = "eu-west";

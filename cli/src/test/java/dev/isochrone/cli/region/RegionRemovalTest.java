@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Regions leave a cluster of real controllers and nodes, while one client stays open. */
-@Tag("ci")
+@Tag("full")
 class RegionRemovalTest {
   private static final String AP = "ap-south";
   private static final String EU = "eu-west";

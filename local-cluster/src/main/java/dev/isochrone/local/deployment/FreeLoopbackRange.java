@@ -11,7 +11,7 @@ public final class FreeLoopbackRange {
   private static final int LAST = 250;
   private static final int PORT = 7401;
 
-  /** Two for each part. */
+  /** Each part takes two reservations, so a process keeps its latest 32 parts. */
   private static final PortReservations RESERVATIONS = new PortReservations(64);
 
   private FreeLoopbackRange() {}

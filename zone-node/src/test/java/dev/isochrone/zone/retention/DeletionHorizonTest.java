@@ -78,14 +78,14 @@ class DeletionHorizonTest {
         .isGreaterThan(60);
   }
 
-  @Tag("ci")
+  @Tag("full")
   @ParameterizedTest
   @EnumSource
   void onSurvey_withSiblingsAndMistake_isDetected(Mistake mistake) {
     assertDetected(seed -> runVector(seed, mistake, VectorRows.Mistake.NONE));
   }
 
-  @Tag("ci")
+  @Tag("full")
   @ParameterizedTest
   @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "NONE")
   void forget_withSiblingsAndMistake_isDetected(VectorRows.Mistake mistake) {
