@@ -56,6 +56,7 @@
     <seeds.percent>20</seeds.percent>
     <sim.seeds>60</sim.seeds>
     <docs.pages>README.md</docs.pages>
+    <tests.processes.phase>none</tests.processes.phase>
 
     <!-- The class archive takes 18 s, and pays where tests start many servers. -->
     <isochrone.archive.skip>true</isochrone.archive.skip>
@@ -612,6 +613,7 @@
       <properties>
         <tests.excluded>full</tests.excluded>
         <sim.seeds>300</sim.seeds>
+        <tests.processes.phase>test</tests.processes.phase>
         <isochrone.archive.skip>false</isochrone.archive.skip>
       </properties>
     </profile>
@@ -623,6 +625,7 @@
         <docs.pages>.*</docs.pages>
         <seeds.percent>100</seeds.percent>
         <sim.seeds>300</sim.seeds>
+        <tests.processes.phase>test</tests.processes.phase>
         <isochrone.archive.skip>false</isochrone.archive.skip>
       </properties>
     </profile>

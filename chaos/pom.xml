@@ -82,6 +82,7 @@
             <goals>
               <goal>test</goal>
             </goals>
+            <phase>${tests.processes.phase}</phase>
             <configuration>
               <groups>processes</groups>
               <systemPropertyVariables>

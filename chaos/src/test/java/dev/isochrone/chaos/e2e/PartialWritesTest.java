@@ -44,10 +44,12 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Changes some fields of a row, by command, Java client and gRPC. */
+@Tag("ci")
 class PartialWritesTest {
   private static final int WRITES = 40;
 

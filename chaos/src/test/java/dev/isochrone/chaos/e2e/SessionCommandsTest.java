@@ -33,10 +33,12 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the session and consistency options of commands in two regions. */
+@Tag("ci")
 class SessionCommandsTest {
   private static final String LYON = "FR/1";
   private static final ObjectMapper JSON = new ObjectMapper();

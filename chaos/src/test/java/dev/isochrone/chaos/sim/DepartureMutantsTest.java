@@ -19,10 +19,12 @@ import dev.isochrone.zone.store.record.Departures;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests that the simulator detects deliberate bugs in the departure of regions. */
+@Tag("ci")
 class DepartureMutantsTest {
   private static final int SEEDS = 200;
 

@@ -8,10 +8,12 @@ import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.HomeOverrides;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests that the simulator detects deliberate bugs in moves and failovers. */
+@Tag("ci")
 class HomeMutantsTest {
   private static final int SEEDS = 600;
 
