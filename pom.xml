@@ -57,6 +57,7 @@
     <sim.seeds>60</sim.seeds>
     <docs.pages>README.md</docs.pages>
     <tests.processes.phase>none</tests.processes.phase>
+    <tests.chaos.tier>1</tests.chaos.tier>
 
     <!-- The class archive takes 18 s, and pays where tests start many servers. -->
     <isochrone.archive.skip>true</isochrone.archive.skip>
@@ -614,6 +615,7 @@
         <tests.excluded>full</tests.excluded>
         <sim.seeds>300</sim.seeds>
         <tests.processes.phase>test</tests.processes.phase>
+        <tests.chaos.tier>4</tests.chaos.tier>
         <isochrone.archive.skip>false</isochrone.archive.skip>
       </properties>
     </profile>
@@ -626,6 +628,7 @@
         <seeds.percent>100</seeds.percent>
         <sim.seeds>300</sim.seeds>
         <tests.processes.phase>test</tests.processes.phase>
+        <tests.chaos.tier>4</tests.chaos.tier>
         <isochrone.archive.skip>false</isochrone.archive.skip>
       </properties>
     </profile>

@@ -69,8 +69,8 @@
             <id>default-test</id>
             <configuration>
               <excludedGroups>${tests.excluded} | processes</excludedGroups>
-              <!-- This JVM lives long enough for the second compiler. -->
-              <argLine>${tests.jvm.flags}</argLine>
+              <!-- With -Pci, this JVM lives long enough for the second compiler. -->
+              <argLine>${tests.jvm.flags} -XX:TieredStopAtLevel=${tests.chaos.tier}</argLine>
             </configuration>
           </execution>
           <!--
