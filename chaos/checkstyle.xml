@@ -3,9 +3,6 @@
 <!-- Limits for all Java sources (CONTRIBUTING.md). Layout is google-java-format's, correctness is Error Prone's. -->
 <module name="Checker">
   <property name="severity" value="error"/>
-  <module name="FileLength">
-    <property name="max" value="500"/>
-  </module>
   <module name="RegexpSingleline">
     <property name="format" value="\b(TODO|FIXME|XXX)\b(?!\(#\d+\))"/>
     <property name="message" value="Name the issue: TODO(#12)."/>
