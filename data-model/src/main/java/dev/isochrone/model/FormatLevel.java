@@ -6,11 +6,17 @@ package dev.isochrone.model;
  * upgrade. A new cluster begins with the newest level.
  */
 public final class FormatLevel {
-  /** What the first release can read. */
+  /** What the first release, 0.1.0, can read. */
   public static final int FIRST = 1;
 
+  /** What 0.2.0 can read. */
+  public static final int SECOND = 2;
+
+  /** What 0.3.0 can read. */
+  public static final int THIRD = 3;
+
   /** The highest level that this release can read. */
-  public static final int NEWEST = 2;
+  public static final int NEWEST = THIRD;
 
   private FormatLevel() {}
 }

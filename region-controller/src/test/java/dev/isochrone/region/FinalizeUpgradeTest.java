@@ -52,7 +52,8 @@ class FinalizeUpgradeTest {
     @Override
     public void readableFormats(
         ReadableFormatsRequest request, StreamObserver<ReadableFormatsAnswer> observer) {
-      observer.onNext(ReadableFormatsAnswer.newBuilder().setNewestFormatLevel(2).build());
+      observer.onNext(
+          ReadableFormatsAnswer.newBuilder().setNewestFormatLevel(FormatLevel.NEWEST).build());
       observer.onCompleted();
     }
   }

@@ -158,7 +158,7 @@ public record NodeContext(
   int formatLevel(DiskWatermarks disk) {
     return controllers
         .map(access -> access.formatLevel().getAsInt())
-        .orElse(disk.outbox().isPresent() ? FormatLevel.FIRST + 1 : FormatLevel.FIRST);
+        .orElse(disk.outbox().isPresent() ? FormatLevel.SECOND : FormatLevel.FIRST);
   }
 
   /**

@@ -172,18 +172,26 @@ public final class Diagnosis {
                     + " local up --dir DIR)"));
   }
 
-  /** Reports that servers may still go back to the first release, so that functions are missing. */
+  /**
+   * Reports that servers may still go back to an earlier release, so that functions are missing.
+   */
   private void checkUpgrade() {
-    boolean isUpgrading =
+    int level =
         directory.regions().keySet().stream()
             .flatMap(region -> responses.responding(region).stream())
-            .anyMatch(node -> node.around().formatLevel() == FormatLevel.FIRST);
-    if (isUpgrading) {
+            .mapToInt(node -> node.around().formatLevel())
+            .filter(known -> known >= FormatLevel.FIRST)
+            .min()
+            .orElse(FormatLevel.NEWEST);
+    if (level < FormatLevel.NEWEST) {
       add(
           Kind.UPGRADE_NOT_FINAL,
           "cluster",
-          "the upgrade is not final: servers can still go back to the first release, so lost nodes"
-              + " are not replaced, and older copies of disks are not always recognised",
+          level == FormatLevel.FIRST
+              ? "the upgrade is not final: servers can still go back to the first release, so lost"
+                  + " nodes are not replaced, and older copies of disks are not always recognised"
+              : "the upgrade is not final: servers can still go back to 0.2.0, so the functions"
+                  + " that it can't read are off",
           Optional.empty(),
           "when all servers run this release and all is well: isochrone upgrade finalize");
     }

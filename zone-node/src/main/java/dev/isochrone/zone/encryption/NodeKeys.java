@@ -127,7 +127,7 @@ public final class NodeKeys implements AutoCloseable {
     keys.loadAtStart();
     keys.keyring.markComplete();
     if (stored.isPresent()) { // The first release would take the stores for damaged ones.
-      data.raiseFormatLevel(FormatLevel.FIRST + 1);
+      data.raiseFormatLevel(FormatLevel.SECOND);
     }
     return keys;
   }
