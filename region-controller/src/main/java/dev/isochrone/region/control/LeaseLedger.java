@@ -83,6 +83,11 @@ final class LeaseLedger {
     return !revoked.isEmpty();
   }
 
+  /** A region that gets no more leases. */
+  Optional<Region> findRevoked() {
+    return revoked.keySet().stream().findFirst();
+  }
+
   /** A revoked region of which no node has a lease any more. */
   Optional<FailoverOrder> findFenced(LeasePolicy policy, long nowNanos) {
     long wait = length(policy) + length(policy) / MARGIN_DIVISOR;

@@ -23,6 +23,8 @@ import dev.isochrone.region.directory.GlobalDirectoryCommand.FailBack;
 import dev.isochrone.region.directory.GlobalDirectoryCommand.FailOver;
 import dev.isochrone.region.directory.GlobalDirectoryState;
 import dev.isochrone.region.directory.HomeRequest;
+import dev.isochrone.region.directory.Overlaps.Activity;
+import dev.isochrone.region.directory.Overlaps.Operation;
 import dev.isochrone.region.directory.RegionRecord;
 import dev.isochrone.wire.failover.Failback;
 import dev.isochrone.wire.failover.FailoverOrder;
@@ -164,10 +166,10 @@ public final class RegionFailovers {
 
   private CompletableFuture<Outcome<LeaseState>> setLeases(
       Round round, LeasePolicy.Settings settings) {
-    if (round.ledger().isRevoking()) {
-      return completed(
-          Outcome.refused(
-              Refusal.of(RefusalCode.REGION_BUSY, "a failover waits for a lease; try again")));
+    Optional<Refusal> overlap =
+        round.ledger().findRevoked().flatMap(r -> Operation.LEASES.check(Activity.FENCING, r));
+    if (overlap.isPresent()) {
+      return completed(Outcome.refused(overlap.get()));
     }
     return submit(round.state(), new GlobalDirectoryCommand.SetLeases(settings))
         .thenApply(outcome -> outcome.map(state -> leaseState(state, round.ledger())));

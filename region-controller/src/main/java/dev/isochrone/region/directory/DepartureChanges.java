@@ -14,6 +14,7 @@ import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.ResidencyDomain;
 import dev.isochrone.placement.Succession;
 import dev.isochrone.region.directory.GlobalDirectoryCommand.BeginDeparture;
+import dev.isochrone.region.directory.Overlaps.Operation;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -29,7 +30,7 @@ import java.util.TreeSet;
  * could change that.
  */
 record DepartureChanges(GlobalDirectoryState state) {
-  /** Refuses commands of removed regions, and additions while a departure is pending. */
+  /** Refuses commands of removed regions, and additions that {@link Overlaps} does not allow. */
   Optional<Refusal> checkAllowed(GlobalDirectoryCommand command) {
     Optional<Region> removed = subject(command).filter(state.departures()::isRemoved);
     if (removed.isPresent()) {
@@ -39,14 +40,12 @@ record DepartureChanges(GlobalDirectoryState state) {
               + removed.get()
               + " was removed, and its name can't be used again; stop its servers, and delete it from the cluster's file");
     }
-    List<Departure> pending = state.departures().pending();
-    return pending.isEmpty() || !isAddition(command)
-        ? Optional.empty()
-        : refuse(
-            RefusalCode.REGION_BUSY,
-            "region "
-                + pending.get(0).region()
-                + " is being removed; try again afterwards. 'isochrone status' says what the removal waits for");
+    boolean addsData =
+        command instanceof GlobalDirectoryCommand.AddRegion add
+            && add.spec().role() == RegionRole.DATA;
+    return isAddition(command)
+        ? (addsData ? Operation.ADD : Operation.CREATE).check(state)
+        : Optional.empty();
   }
 
   private static Optional<Region> subject(GlobalDirectoryCommand command) {
@@ -168,11 +167,9 @@ record DepartureChanges(GlobalDirectoryState state) {
   }
 
   private Optional<Refusal> checkRows(Region region) {
-    Optional<Region> joining = state.joiningRegion().map(other -> other.spec().region());
-    if (joining.isPresent()) {
-      return refuse(
-          RefusalCode.REGION_BUSY,
-          "region " + joining.get() + " is joining; start its nodes, or remove it first");
+    Optional<Refusal> overlap = Operation.REMOVE.check(state);
+    if (overlap.isPresent()) {
+      return overlap;
     }
     Directory directory = state.directory();
     for (TableSpec table : state.tables().values()) {

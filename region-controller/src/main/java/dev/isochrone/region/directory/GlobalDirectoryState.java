@@ -262,15 +262,6 @@ public record GlobalDirectoryState(
               + " can't be added while servers may go back to the first release; upgrade all of them,"
               + " then run 'isochrone upgrade finalize'");
     }
-    Optional<RegionRecord> joining = joiningRegion();
-    if (joinsLater && joining.isPresent()) {
-      return refused(
-          RefusalCode.NOT_READY,
-          "region "
-              + joining.get().spec().region()
-              + " is joining; start its nodes before you add "
-              + spec.region());
-    }
     RegionRecord added = new RegionRecord(spec, numbers.nextOrigin(), Optional.empty(), joinsLater);
     return withRegion(added, 1, numbers.withNextOrigin());
   }

@@ -14,6 +14,7 @@ import dev.isochrone.region.directory.GlobalDirectoryCommand.FailBack;
 import dev.isochrone.region.directory.GlobalDirectoryCommand.FailOver;
 import dev.isochrone.region.directory.GlobalDirectoryCommand.HomeCommand;
 import dev.isochrone.region.directory.GlobalDirectoryCommand.MoveHome;
+import dev.isochrone.region.directory.Overlaps.Operation;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -80,8 +81,8 @@ final class HomeChanges {
     }
     return unless(
         HomeChecks.checkUnmoved(move.request(), List.of(present))
-            .or(checks::checkNoRegionChanges)
-            .or(() -> checks.checkMove(table, present, move.to()))
+            .or(() -> Operation.MOVE.check(state))
+            .or(() -> checks.checkMove(Operation.MOVE, table, present, move.to()))
             .or(() -> checks.checkLimit(table, scope)),
         () ->
             commit(
@@ -147,7 +148,7 @@ final class HomeChanges {
       return CommandResult.done(state);
     }
     return unless(
-        checks.checkNoDeparture(),
+        Operation.END_FAILOVER.check(state),
         () ->
             CommandResult.done(
                 state.nextVersion().homes(homes.withoutFailovers(List.of(end.region()))).build()));
@@ -157,15 +158,15 @@ final class HomeChanges {
     Region region = command.region();
     HomeRequest request = command.request();
     List<MovedScope> taken = homes.takenFrom(region);
-    Optional<Refusal> refusal = checks.checkTarget(region);
+    Optional<Refusal> refusal = checks.checkTarget(Operation.FAIL_BACK, region);
     if (refusal.isPresent() || taken.isEmpty()) {
       return new CommandResult<>(state, refusal);
     }
-    refusal = HomeChecks.checkUnmoved(request, taken).or(checks::checkNoRegionChanges);
+    refusal = HomeChecks.checkUnmoved(request, taken).or(() -> Operation.FAIL_BACK.check(state));
     List<MovedScope> after = new ArrayList<>();
     for (MovedScope each : taken) {
       TableSpec table = checks.directory().table(each.table()).orElseThrow();
-      refusal = refusal.or(() -> checks.checkMove(table, each, region));
+      refusal = refusal.or(() -> checks.checkMove(Operation.FAIL_BACK, table, each, region));
       List<Region> takenFrom = before(each.takenFrom(), region);
       after.add(moved(each, each.scope(), region, MoveReason.FAILBACK, request, takenFrom));
     }

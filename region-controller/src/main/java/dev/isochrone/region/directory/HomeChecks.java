@@ -12,6 +12,8 @@ import dev.isochrone.model.table.HomeVersions;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.Succession;
+import dev.isochrone.region.directory.Overlaps.Activity;
+import dev.isochrone.region.directory.Overlaps.Operation;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
@@ -51,44 +53,19 @@ record HomeChecks(GlobalDirectoryState state, Directory directory) {
                     request.homeVersion()));
   }
 
-  Optional<Refusal> checkNoDeparture() {
-    return state.departures().pending().stream()
-        .findFirst()
-        .flatMap(
-            departure ->
-                refuse(
-                    RefusalCode.REGION_BUSY,
-                    "region %s is being removed; try again afterwards. 'isochrone status' says what the removal waits for",
-                    departure.region()));
-  }
-
-  Optional<Refusal> checkNoRegionChanges() {
-    return checkNoDeparture()
-        .or(
-            () ->
-                state
-                    .joiningRegion()
-                    .flatMap(
-                        joining ->
-                            refuse(
-                                RefusalCode.REGION_BUSY,
-                                "region %s is joining; start its nodes, or remove it, and try again",
-                                joining.spec().region())));
-  }
-
   /** Refuses a region that can't take any rows. */
-  Optional<Refusal> checkTarget(Region region) {
+  Optional<Refusal> checkTarget(Operation operation, Region region) {
     return checkHoldsData(region)
         .or(
             () ->
                 state.homes().isFailedOver(region)
-                    ? failedOver(region, "can take no rows")
+                    ? operation.check(Activity.FAILOVER, region)
                     : Optional.empty());
   }
 
   /** Checks an orderly move, whose new home waits for all former ones. */
-  Optional<Refusal> checkMove(TableSpec table, MovedScope present, Region to) {
-    Optional<Refusal> refusal = checkTarget(to);
+  Optional<Refusal> checkMove(Operation operation, TableSpec table, MovedScope present, Region to) {
+    Optional<Refusal> refusal = checkTarget(operation, to);
     if (refusal.isPresent()) {
       return refusal;
     } else if (!directory.mayHold(table, to)) {
@@ -101,11 +78,11 @@ record HomeChecks(GlobalDirectoryState state, Directory directory) {
           to,
           regions(region -> directory.mayHold(table, region)));
     } else if (state.homes().isFailedOver(present.home())) {
-      return failedOver(present.home(), "can't hand over these rows");
+      return operation.check(Activity.FAILOVER, present.home());
     }
     for (Map.Entry<Region, Integer> former : present.former().entrySet()) {
       if (state.homes().versions().isForced(former.getKey(), former.getValue())) {
-        return failedOver(former.getKey(), "may still have writes of these rows");
+        return operation.check(Activity.FAILOVER, former.getKey());
       }
     }
     return copies(table, present.home()).equals(copies(table, to))
@@ -137,7 +114,7 @@ record HomeChecks(GlobalDirectoryState state, Directory directory) {
   }
 
   Optional<Refusal> checkFailover(Region region, Optional<Region> heir) {
-    Optional<Refusal> refusal = checkHoldsData(region).or(this::checkNoDeparture);
+    Optional<Refusal> refusal = checkHoldsData(region).or(() -> Operation.FAIL_OVER.check(state));
     List<Region> others =
         regions(other -> !other.equals(region) && !state.homes().isFailedOver(other));
     if (refusal.isPresent()) {
@@ -201,15 +178,6 @@ record HomeChecks(GlobalDirectoryState state, Directory directory) {
 
   private List<Region> regions(Predicate<Region> filter) {
     return directory.regions().keySet().stream().filter(filter).toList();
-  }
-
-  private static Optional<Refusal> failedOver(Region region, String consequence) {
-    return refuse(
-        RefusalCode.REGION_BUSY,
-        "%s is failed over, and %s. Start it again and wait until its failover has ended, or remove it with 'isochrone region forget %s --lost'",
-        region,
-        consequence,
-        region);
   }
 
   @FormatMethod

@@ -1,11 +1,13 @@
 package dev.isochrone.region.directory;
 
 import dev.isochrone.model.NodeId;
+import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.placement.Layout;
 import dev.isochrone.placement.Move;
 import dev.isochrone.placement.PartitionEntry;
 import dev.isochrone.placement.SlotRange;
+import dev.isochrone.region.directory.Overlaps.Operation;
 import dev.isochrone.region.directory.RegionDirectoryCommand.MergePartition;
 import dev.isochrone.region.directory.RegionDirectoryCommand.StartMove;
 import dev.isochrone.wire.cluster.PartitionMerge;
@@ -25,9 +27,12 @@ public final class PartitionMerges {
     if (find(state, command).isPresent()) {
       return CommandResult.done(state);
     }
-    Optional<String> problem = findProblem(state, command.partition());
-    if (problem.isPresent()) {
-      return CommandResult.refused(state, RefusalCode.INVALID_REQUEST, problem.get());
+    Optional<Refusal> refusal =
+        findProblem(state, command.partition())
+            .map(problem -> Refusal.of(RefusalCode.INVALID_REQUEST, problem))
+            .or(() -> Operation.MERGE.check(state));
+    if (refusal.isPresent()) {
+      return new CommandResult<>(state, refusal);
     }
     Layout layout = state.layout().orElseThrow();
     PartitionEntry child = layout.partition(command.partition());
@@ -81,7 +86,7 @@ public final class PartitionMerges {
               + id
               + "; only a partition that was split from another one can merge");
     }
-    return state.moves().isEmpty() ? Optional.empty() : Optional.of(PartitionSplits.BUSY);
+    return Optional.empty();
   }
 
   private static RegionDirectoryState begin(RegionDirectoryState state, int id, long version) {

@@ -1,10 +1,12 @@
 package dev.isochrone.region.directory;
 
+import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.placement.Layout;
 import dev.isochrone.placement.Move;
 import dev.isochrone.placement.PartitionEntry;
 import dev.isochrone.placement.SlotRange;
+import dev.isochrone.region.directory.Overlaps.Operation;
 import dev.isochrone.region.directory.RegionDirectoryCommand.SplitPartition;
 import dev.isochrone.wire.cluster.PartitionSplit;
 import java.util.ArrayList;
@@ -16,10 +18,6 @@ import java.util.TreeMap;
 
 /** Splits partitions: docs/adr/0038. Pure functions, with the same result on each member. */
 public final class PartitionSplits {
-  static final String BUSY =
-      "a partition of the region is being moved, split or merged; repeat the request when"
-          + " 'isochrone node list' shows its end";
-
   private PartitionSplits() {}
 
   /**
@@ -31,9 +29,12 @@ public final class PartitionSplits {
     if (find(state, command).isPresent()) {
       return CommandResult.done(state);
     }
-    Optional<String> problem = findProblem(state, command);
-    if (problem.isPresent()) {
-      return CommandResult.refused(state, RefusalCode.INVALID_REQUEST, problem.get());
+    Optional<Refusal> refusal =
+        findProblem(state, command)
+            .map(problem -> Refusal.of(RefusalCode.INVALID_REQUEST, problem))
+            .or(() -> Operation.SPLIT.check(state));
+    if (refusal.isPresent()) {
+      return new CommandResult<>(state, refusal);
     }
     Layout layout = halve(state.layout().orElseThrow(), command.partition());
     PartitionEntry parent = layout.partition(command.partition());
@@ -83,8 +84,6 @@ public final class PartitionSplits {
     Layout layout = state.layout().orElseThrow();
     if (layout.nextSplit() != command.number()) {
       return Optional.of("another partition was split meanwhile; repeat the request");
-    } else if (!state.moves().isEmpty()) {
-      return Optional.of(BUSY);
     } else if (layout.entries().size() >= RegionTopology.PARTITIONS_MAX) {
       return Optional.of(
           "a region has at most "

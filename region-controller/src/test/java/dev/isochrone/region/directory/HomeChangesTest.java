@@ -153,12 +153,13 @@ class HomeChangesTest {
     assertThat(homes.state.directory().overrides().versions().failovers()).isEqualTo(Map.of(US, 4));
     assertHome(key("NL", 1), EU, 4, Map.of(US, 4));
     assertHome(key("FR", 1), EU, 4, Map.of(US, 4));
-    homes.assertRefused(homes.move("users", NL, ASIA), RefusalCode.REGION_BUSY, "may still have");
+    homes.assertRefused(
+        homes.move("users", NL, ASIA), RefusalCode.REGION_BUSY, "us-east is failed over");
     homes.assertRefused(
         homes.move("users", HomeScope.value("IN"), US),
         RefusalCode.REGION_BUSY,
-        "can take no rows");
-    homes.assertRefused(homes.failBack(US), RefusalCode.REGION_BUSY, "can take no rows");
+        "us-east is failed over");
+    homes.assertRefused(homes.failBack(US), RefusalCode.REGION_BUSY, "us-east is failed over");
     homes.assertRefused(homes.failOver(EU, US), RefusalCode.INVALID_REQUEST, "[ap-south]");
     homes.apply(homes.failOver(US, ASIA));
     homes.apply(new EndFailover(US, 3));

@@ -107,7 +107,7 @@ class PartitionMergesTest {
     assertThat(refusal(split, new MergePartition(1))).contains("the region began with partition 1");
     assertThat(refusal(split, new MergePartition(3))).contains("no partition 3");
     assertThat(refusal(placed.apply(new SplitPartition(1, 1)).state(), MERGE))
-        .contains("being moved");
+        .contains("splits or merges");
   }
 
   private RegionDirectoryState withChildElsewhere() {

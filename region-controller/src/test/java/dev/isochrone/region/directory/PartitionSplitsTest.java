@@ -45,7 +45,7 @@ class PartitionSplitsTest {
   void split_whileAnotherIsUnderWayOrByAnOlderLayout_isRefused() {
     RegionDirectoryState begun = placed.apply(FIRST).state();
 
-    assertThat(refusal(begun, new SplitPartition(0, 2))).contains("being moved, split or merged");
+    assertThat(refusal(begun, new SplitPartition(0, 2))).contains("splits or merges a partition");
     assertThat(refusal(ended(begun), new SplitPartition(0, 1))).contains("split meanwhile");
   }
 
