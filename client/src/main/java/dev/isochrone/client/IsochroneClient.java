@@ -302,7 +302,7 @@ public final class IsochroneClient implements AutoCloseable {
 
   /**
    * Returns the status of every node, asked in parallel; a node that did not answer has a refusal
-   * instead.
+   * instead. So has a node whose server answers as another node, because it has a new disk.
    */
   public SortedMap<NodeId, Outcome<NodeStatus>> status() {
     SortedMap<NodeId, CompletableFuture<NodeStatus>> pending = new TreeMap<>();
@@ -321,8 +321,16 @@ public final class IsochroneClient implements AutoCloseable {
       }
     }
     SortedMap<NodeId, Outcome<NodeStatus>> statuses = new TreeMap<>();
-    pending.forEach((node, status) -> statuses.put(node, outcome(status)));
+    pending.forEach((node, status) -> statuses.put(node, requireFrom(node, outcome(status))));
     return statuses;
+  }
+
+  private static Outcome<NodeStatus> requireFrom(NodeId node, Outcome<NodeStatus> answer) {
+    return answer instanceof Outcome.Done<NodeStatus> done && !done.value().node().equals(node)
+        ? Outcome.refused(
+            Refusal.of(
+                RefusalCode.HOME_UNREACHABLE, done.value().node() + " answers at its address"))
+        : answer;
   }
 
   /**

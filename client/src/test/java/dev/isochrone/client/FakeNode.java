@@ -64,6 +64,7 @@ final class FakeNode implements AutoCloseable {
   static final long SESSION = 77;
 
   private final NodeId id;
+  volatile NodeId idInStatus;
   private final Region region;
   private final Supplier<Directory> directory;
   private final Server server;
@@ -79,6 +80,7 @@ final class FakeNode implements AutoCloseable {
 
   private FakeNode(NodeId id, Region region, Supplier<Directory> directory) throws IOException {
     this.id = id;
+    this.idInStatus = id;
     this.region = region;
     this.directory = directory;
     this.sessionSource = () -> Outcome.done(SESSION);
@@ -304,7 +306,7 @@ final class FakeNode implements AutoCloseable {
     public void status(StatusRequest request, StreamObserver<StatusAnswer> answers) {
       complete(
           answers,
-          StatusWire.toProto(new NodeStatus(region, id, HlcTimestamp.of(1, 0), List.of())));
+          StatusWire.toProto(new NodeStatus(region, idInStatus, HlcTimestamp.of(1, 0), List.of())));
     }
   }
 

@@ -409,6 +409,19 @@ class IsochroneClientTest {
   }
 
   @Test
+  void status_anotherNodeAtTheAddress_isNotCountedAsThisOne() throws Exception {
+    try (IsochroneClient client = connect(cluster.config())) {
+      cluster.node("us-2").idInStatus = new NodeId("us-2-disk2");
+
+      Awaitility.await()
+          .until(
+              () ->
+                  client.status().get(new NodeId("us-2")) instanceof Outcome.Refused<?> refused
+                      && refused.refusal().message().equals("us-2-disk2 answers at its address"));
+    }
+  }
+
+  @Test
   void status_nodeDown_containsRefusal() throws Exception {
     try (IsochroneClient client = connect(cluster.config())) {
       cluster.crash("us-2");

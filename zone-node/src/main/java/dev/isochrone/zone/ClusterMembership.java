@@ -27,6 +27,7 @@ import dev.isochrone.wire.grpc.Channels;
 import dev.isochrone.wire.tls.Credentials;
 import dev.isochrone.zone.disk.DataDirectory;
 import dev.isochrone.zone.encryption.NodeKeys;
+import dev.isochrone.zone.grpc.CloneCheck;
 import dev.isochrone.zone.grpc.LogReporter;
 import dev.isochrone.zone.grpc.NodeRegistrar;
 import java.io.IOException;
@@ -64,6 +65,7 @@ public final class ClusterMembership implements AutoCloseable {
   /** The same while a controller answers. After a power failure they elect a leader soon. */
   static final Duration START_WITHOUT_LEADER_AFTER = Duration.ofSeconds(60);
 
+  private static final Duration FIRST_ANSWER_MAX = Duration.ofSeconds(3);
   private static final Duration DIRECTORY_FETCH_INTERVAL = Duration.ofMillis(500);
   private static final Duration HEALTH_CHECK_INTERVAL = Duration.ofSeconds(2);
 
@@ -86,7 +88,8 @@ public final class ClusterMembership implements AutoCloseable {
   private final Region region;
   private final boolean isNew;
 
-  @GuardedBy("this") private @Nullable RegionLease lease;
+  @GuardedBy("this")
+  private @Nullable RegionLease lease;
 
   /** What servers may write; 0 until a controller has said it. */
   private volatile int formatLevel;
@@ -189,7 +192,7 @@ public final class ClusterMembership implements AutoCloseable {
               firstDirectory,
               ticker,
               onFailure);
-      membership.scheduler.execute(membership::register);
+      membership.registerUnlessCloned();
       membership.startPeriodicTasks();
       cleanup.release();
       return membership;
@@ -338,6 +341,27 @@ public final class ClusterMembership implements AutoCloseable {
       LOG.warn("could not write to {}; not reporting its logs", data.root(), e);
       return false;
     }
+  }
+
+  /** A clone must not register, because its addresses would replace those of the node. */
+  private void registerUnlessCloned() {
+    var unused =
+        cache
+            .firstAnswer()
+            .completeOnTimeout(null, FIRST_ANSWER_MAX.toMillis(), TimeUnit.MILLISECONDS)
+            .thenCompose(
+                answered ->
+                    cache
+                        .newest()
+                        .filter(copy -> !isNew)
+                        .map(copy -> new CloneCheck(data, channels).run(copy.directory()))
+                        .orElse(CompletableFuture.completedFuture(Optional.empty())))
+            .thenAcceptAsync(
+                clone ->
+                    clone.ifPresentOrElse(
+                        refusal -> acceptance.completeExceptionally(refusal.asException()),
+                        this::register),
+                scheduler);
   }
 
   private void register() {

@@ -19,6 +19,7 @@ import dev.isochrone.wire.grpc.Channels;
 import dev.isochrone.wire.tls.Credentials;
 import dev.isochrone.zone.disk.DataDirectory;
 import dev.isochrone.zone.encryption.NodeKeys;
+import dev.isochrone.zone.grpc.CloneCheck;
 import dev.isochrone.zone.grpc.MemberRegistryService;
 import dev.isochrone.zone.grpc.NodeRegistrar;
 import java.io.IOException;
@@ -58,12 +59,13 @@ public final class FirstStart implements AutoCloseable {
    * key is not new.
    *
    * @param onStarted receives the running check, so that another thread can close it
-   * @throws RefusedException another member knows this node with another disk or has another key,
-   *     or the check was closed
+   * @throws RefusedException the node runs elsewhere, another member knows this node with another
+   *     disk or has another key, or the check was closed
    */
   public static void await(
       ZoneNodeConfig config, NodeContext context, Ticker ticker, Consumer<FirstStart> onStarted)
       throws IOException, InterruptedException, RefusedException {
+    refuseClone(config, context, ticker);
     if (context.data().isAccepted()
         && !NodeKeys.hasNewKey(context.data(), config.security().encryption())) {
       return;
@@ -81,6 +83,18 @@ public final class FirstStart implements AutoCloseable {
       Refusal explained = DiskRefusal.withAdvice(config.node(), e.refusal());
       LOG.error("{}", explained.message());
       throw explained.asException();
+    }
+  }
+
+  private static void refuseClone(ZoneNodeConfig config, NodeContext context, Ticker ticker)
+      throws IOException, RefusedException {
+    try (Channels channels =
+        Channels.open(ChannelConfig.DEFAULT, ticker, Credentials.openIfAny(config.tls()))) {
+      Optional<Refusal> clone =
+          new CloneCheck(context.data(), channels).run(context.directory().get()).join();
+      if (clone.isPresent()) {
+        throw clone.get().asException();
+      }
     }
   }
 

@@ -276,7 +276,12 @@ record NodeServices(
             List.of(
                 new ForwardingService(gateway, streams),
                 new StatesService(groupMembers(params, replicas)),
-                new ClocksService(cluster, self, params.physicalClock(), clocks.ticker()),
+                new ClocksService(
+                    cluster,
+                    self,
+                    params.nodeContext().data().location(),
+                    params.physicalClock(),
+                    clocks.ticker()),
                 new DeparturesService(
                     params.region(), gateway, replicas, replicas::hasHandedOver, view),
                 new TrafficServices.ForControllers(params.region().region(), gateway, replicas),

@@ -9,6 +9,7 @@ import dev.isochrone.hlc.PhysicalClock;
 import dev.isochrone.hlc.Ticker;
 import dev.isochrone.model.Endpoint;
 import dev.isochrone.model.Region;
+import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.NodeEntry;
 import dev.isochrone.placement.PartitionEntry;
@@ -38,6 +39,7 @@ import dev.isochrone.zone.disk.RestartLimitException;
 import dev.isochrone.zone.disk.WatchdogExits;
 import dev.isochrone.zone.encryption.NodeKeys;
 import dev.isochrone.zone.gateway.Gateway;
+import dev.isochrone.zone.grpc.CloneCheck;
 import dev.isochrone.zone.grpc.GrpcRemoteClocks;
 import dev.isochrone.zone.grpc.MoveCalls;
 import dev.isochrone.zone.metrics.NodeMetrics;
@@ -70,6 +72,7 @@ public final class ZoneNode implements AutoCloseable {
 
   private static final long TICK_MILLIS = 200;
   private static final long DISK_MILLIS = 1_000;
+  private static final long CLONE_CHECK_MILLIS = 10_000;
 
   /**
    * The controllers record a report at the node's next one, so they know after a minute at most how
@@ -136,7 +139,6 @@ public final class ZoneNode implements AutoCloseable {
     ZoneNodeConfig config = configured.named(nodeContext.self().id());
     WriteLimits.DEFAULT.requireWithin(
         config.group(), ListenConfig.Limits.DEFAULT.messageBytesMax());
-    WriteLimits.DEFAULT.requireWithin(config.group(), ChannelConfig.DEFAULT.messageBytesMax());
     config.warnIfTemporary();
     nodeContext.directory().get().warnings().forEach(warning -> LOG.warn("{}", warning));
     RegionEntry region = nodeContext.region(config);
@@ -383,6 +385,15 @@ public final class ZoneNode implements AutoCloseable {
         services.comparisons().rounds()::tick,
         services.scans()::endExpired);
     tasks.every(DISK_MILLIS, replicas.disk()::check, replicas::checkSafeguards);
+    CloneCheck cloneCheck = new CloneCheck(nodeContext.data(), resources.channels());
+    tasks.every(
+        CLONE_CHECK_MILLIS,
+        () -> {
+          var unused =
+              cloneCheck
+                  .run(nodeContext.directory().get())
+                  .thenAccept(clone -> clone.map(Refusal::asException).ifPresent(onFailure));
+        });
     nodeContext
         .controllers()
         .ifPresent(

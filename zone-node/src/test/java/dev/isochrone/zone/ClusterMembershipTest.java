@@ -4,10 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import dev.isochrone.api.internal.v1.ClocksGrpc;
 import dev.isochrone.api.internal.v1.DirectoriesGrpc;
 import dev.isochrone.api.internal.v1.FetchAnswer;
 import dev.isochrone.api.internal.v1.FetchRequest;
 import dev.isochrone.api.internal.v1.LogPositions;
+import dev.isochrone.api.internal.v1.ReadClockAnswer;
+import dev.isochrone.api.internal.v1.ReadClockRequest;
 import dev.isochrone.api.internal.v1.RegisterNodeAnswer;
 import dev.isochrone.api.internal.v1.RegisterNodeRequest;
 import dev.isochrone.api.internal.v1.ReportLogsAnswer;
@@ -15,12 +18,17 @@ import dev.isochrone.api.internal.v1.ReportLogsRequest;
 import dev.isochrone.consensus.LogPosition;
 import dev.isochrone.model.Endpoint;
 import dev.isochrone.model.NodeId;
+import dev.isochrone.model.Origin;
 import dev.isochrone.model.Zone;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.placement.Directory;
+import dev.isochrone.placement.Layout;
 import dev.isochrone.placement.NodeEntry;
+import dev.isochrone.placement.PartitionEntry;
+import dev.isochrone.placement.RegionEntry;
+import dev.isochrone.placement.SlotRange;
 import dev.isochrone.server.ListenConfig;
 import dev.isochrone.server.RpcServer;
 import dev.isochrone.server.directory.FetchedDirectory;
@@ -62,13 +70,25 @@ class ClusterMembershipTest {
   private final Controller controller = new Controller();
   private final Queue<Throwable> failures = new ConcurrentLinkedQueue<>();
   private volatile long skippedNanos;
+  private volatile String originalDisk = "";
   private RpcServer server;
+
+  /** The process that answers at the node's address in the directory. */
+  private final class Original extends ClocksGrpc.ClocksImplBase {
+    @Override
+    public void read(ReadClockRequest request, StreamObserver<ReadClockAnswer> observer) {
+      observer.onNext(ReadClockAnswer.newBuilder().setDiskLocation(originalDisk).build());
+      observer.onCompleted();
+    }
+  }
 
   /** A controller that gives every node the directory, and refuses or accepts its disk. */
   private static final class Controller extends DirectoriesGrpc.DirectoriesImplBase {
     private final AtomicInteger registrations = new AtomicInteger();
     private final AtomicInteger logReports = new AtomicInteger();
     private volatile Optional<Refusal> refusal = Optional.empty();
+
+    private volatile Directory directory = TwoRegions.directory();
 
     /** The id that new disks get; empty: the requested one. */
     private volatile String name = "";
@@ -105,15 +125,15 @@ class ClusterMembershipTest {
     @Override
     public void fetch(FetchRequest request, StreamObserver<FetchAnswer> observer) {
       observer.onNext(
-          FetchedDirectoryWire.toProto(
-              new FetchedDirectory(TwoRegions.directory(), TwoRegions.EU, 1, 1)));
+          FetchedDirectoryWire.toProto(new FetchedDirectory(directory, TwoRegions.EU, 1, 1)));
       observer.onCompleted();
     }
   }
 
   @BeforeEach
   void listen() throws IOException {
-    server = RpcServer.listen(ListenConfig.loopback(0), List.of(controller));
+    server = RpcServer.listen(ListenConfig.loopback(0), List.of(controller, new Original()));
+    controller.directory = directoryWithNodeAt(server.port());
   }
 
   @AfterEach
@@ -238,6 +258,45 @@ class ClusterMembershipTest {
       membership.controllers().reports().accept(new LogReporter.Report(before, Set.of()));
       await().atMost(DEADLINE).until(() -> controller.logReports.get() > 0);
     }
+  }
+
+  @Test
+  void awaitDirectory_nodeRunsFromAnotherCopy_failsWithoutRegistering(@TempDir Path other)
+      throws Exception {
+    try (ClusterMembership membership = open()) {
+      membership.awaitDirectory();
+    }
+    originalDisk = DataDirectory.open(other, TwoRegions.SELF, TwoRegions.EU).location();
+
+    try (ClusterMembership membership = open()) {
+      assertThatThrownBy(membership::awaitDirectory)
+          .isInstanceOfSatisfying(
+              RefusedException.class,
+              thrown -> assertThat(thrown.refusal().message()).contains("already runs at"));
+    }
+    assertThat(controller.registrations).hasValue(1);
+
+    originalDisk = disk().location(); // The previous process is still stopping.
+    try (ClusterMembership membership = open()) {
+      membership.awaitDirectory();
+    }
+  }
+
+  private static Directory directoryWithNodeAt(int port) {
+    Endpoint at = new Endpoint(TwoRegions.SELF, "127.0.0.1", port);
+    NodeEntry node = new NodeEntry(TwoRegions.SELF, new Zone("a"), at, at, Optional.of(at), 1);
+    PartitionEntry partition = new PartitionEntry(0, List.of(SlotRange.ALL), List.of(node.id()));
+    RegionEntry region =
+        new RegionEntry(
+            TwoRegions.EU,
+            new Origin(1),
+            new Layout(1, List.of(partition)),
+            new TreeMap<>(Map.of(node.id(), node)));
+    return new Directory(
+        1,
+        TwoRegions.directory().cluster(),
+        new TreeMap<>(Map.of(TwoRegions.EU, region)),
+        new TreeMap<>());
   }
 
   private void awaitRegistrations(int count) {

@@ -7,7 +7,8 @@ import java.time.Duration;
  *
  * @param channelsMax maximum number of servers with an open channel: all nodes of a cluster, with a
  *     margin
- * @param messageBytesMax maximum size of a message from a server
+ * @param messageBytesMax maximum size of a message from a server; the largest is a directory with
+ *     the controllers' states
  * @param metadataBytesMax maximum size of headers or trailers from a server
  * @param keepAlive interval of pings on an idle connection
  * @param keepAliveTimeout how long to wait for the answer to a ping before the connection and its
@@ -27,7 +28,7 @@ public record ChannelConfig(
   public static final ChannelConfig DEFAULT =
       new ChannelConfig(
           1_024,
-          4 << 20,
+          16 << 20,
           16 << 10,
           Duration.ofSeconds(10),
           Duration.ofSeconds(5),

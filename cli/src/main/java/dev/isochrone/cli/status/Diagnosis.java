@@ -37,6 +37,9 @@ public final class Diagnosis {
   /** Lag from which a link is reported; the lag of an idle link is about half a second. */
   static final Duration LAG_HIGH = Duration.ofSeconds(10);
 
+  private static final String START_NODE =
+      "isochrone node --config FILE, on its machine (a local cluster: isochrone local up --dir DIR)";
+
   private final Directory directory;
   private final StatusResponses responses;
   private final List<Problem> problems = new ArrayList<>();
@@ -92,7 +95,11 @@ public final class Diagnosis {
             + " nodes answers"
             + silent.values().stream().findFirst().map(reason -> " (" + reason + ")").orElse(""),
         lastAcknowledgement(region.region()),
-        startNode());
+        directory.regions().size() == 1
+            ? START_NODE
+            : START_NODE
+                + ". To write its rows meanwhile: isochrone region failover %s. If it is lost for good: isochrone region forget %s --lost"
+                    .formatted(region.region(), region.region()));
   }
 
   /** A region that doesn't respond was last seen when it acknowledged changes of another region. */
@@ -111,13 +118,34 @@ public final class Diagnosis {
     responses
         .notResponding(region)
         .forEach(
-            (node, reason) ->
+            (node, reason) -> {
+              if (!isReplaced(region, node)) {
                 add(
                     Kind.NODE_SILENT,
                     node.name(),
                     "node " + node + " of " + region.region() + " does not answer (" + reason + ")",
                     lastContact(region, node),
-                    startNode()));
+                    bringBack(region, node));
+              }
+            });
+  }
+
+  /** Whether its server's new disk has taken over. The controllers then remove the node. */
+  private boolean isReplaced(RegionEntry region, NodeId node) {
+    return responses.successor(region, node).isPresent() && !stores(region, node);
+  }
+
+  private static boolean stores(RegionEntry region, NodeId node) {
+    return region.layout().partitions().stream()
+        .anyMatch(partition -> partition.replicas().contains(node));
+  }
+
+  /** The step that ends the absence of a node. */
+  private String bringBack(RegionEntry region, NodeId node) {
+    String giveUp = "isochrone node " + (stores(region, node) ? "replace " : "remove ") + node;
+    return responses.successor(region, node).isPresent()
+        ? giveUp
+        : START_NODE + ". If it is lost for good: " + giveUp;
   }
 
   /** Returns when a partition leader last received a message of the node. */
@@ -223,7 +251,7 @@ public final class Diagnosis {
           leaderlessSince(region, partition),
           missing(region, partition, Optional.empty()).isEmpty()
               ? "isochrone debug collect, if this lasts for more than a few seconds"
-              : startNode());
+              : START_NODE);
     } else {
       reportMissingReplicas(region, partition, leader.get());
       leader
@@ -311,7 +339,7 @@ public final class Diagnosis {
         missing.stream()
             .flatMap(node -> unreachableSince(leader, node).stream())
             .min(Comparator.naturalOrder()),
-        startNode());
+        bringBack(region, missing.first()));
   }
 
   private static String names(Collection<NodeId> nodes) {
@@ -467,10 +495,5 @@ public final class Diagnosis {
           Optional.empty(),
           "isochrone residency list");
     }
-  }
-
-  private static String startNode() {
-    return "isochrone node --config FILE, on its machine (a local cluster: isochrone local up --dir"
-        + " DIR)";
   }
 }

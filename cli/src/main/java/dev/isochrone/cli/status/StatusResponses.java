@@ -7,9 +7,11 @@ import dev.isochrone.model.Region;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.placement.Directory;
+import dev.isochrone.placement.NodeEntry;
 import dev.isochrone.placement.RegionEntry;
 import dev.isochrone.wire.cluster.NodeStatus;
 import dev.isochrone.wire.cluster.ReplicaStatus;
+import dev.isochrone.wire.grpc.Address;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -84,6 +86,17 @@ public record StatusResponses(Directory directory, SortedMap<NodeId, Outcome<Nod
       }
     }
     return reasons;
+  }
+
+  /** Returns the node that responded at the address of this one: its server has a new disk. */
+  Optional<NodeId> successor(RegionEntry region, NodeId node) {
+    Optional<Address> address =
+        Optional.ofNullable(region.nodes().get(node)).map(entry -> Address.of(entry.client()));
+    return region.nodes().values().stream()
+        .filter(other -> address.equals(Optional.of(Address.of(other.client()))))
+        .map(NodeEntry::id)
+        .filter(other -> !other.equals(node) && find(other).isPresent())
+        .findFirst();
   }
 
   /** Returns whether no node of the region responded. */

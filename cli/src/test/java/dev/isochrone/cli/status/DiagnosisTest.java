@@ -46,6 +46,14 @@ class DiagnosisTest {
   }
 
   @Test
+  void serverWithNewDisk_isReportedUntilTheOldNodeIsReplaced() {
+    assertThat(new HealthyCluster().newDisk(/* hasTakenOver= */ false).problems())
+        .extracting(Problem::next)
+        .containsOnly("isochrone node replace eu-west-b");
+    assertThat(new HealthyCluster().newDisk(/* hasTakenOver= */ true).problems()).isEmpty();
+  }
+
+  @Test
   void memberUnreachableForLeader_isReported() {
     Problem degraded = singleProblem(new HealthyCluster().missed("eu-west-a", "eu-west-c", MINUTE));
 

@@ -32,6 +32,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -48,6 +49,7 @@ final class HealthyCluster {
   static final Region US = new Region("us-east");
   static final Instant NOW = Instant.parse("2026-11-22T05:00:00Z");
   private static final List<String> EU_NODES = List.of("eu-west-a", "eu-west-b", "eu-west-c");
+  private static final NodeId NEW_DISK = new NodeId("eu-west-b-disk2");
   private static final Address CONTROLLER = new Address("127.10.1.200", 7_401);
 
   private final Set<String> silent = new HashSet<>();
@@ -67,11 +69,18 @@ final class HealthyCluster {
   private LinkState link = LinkState.STREAMING;
   private Optional<Duration> lag = Optional.of(Duration.ofMillis(500));
   private int wrongCopies;
+  private Optional<Boolean> hasTakenOver = Optional.empty();
   private boolean singleRegionDomain;
 
   HealthyCluster silent(String... nodes) {
     silent.addAll(List.of(nodes));
     return this;
+  }
+
+  /** The server of eu-west-b has a new disk, which may already have taken over. */
+  HealthyCluster newDisk(boolean hasTakenOver) {
+    this.hasTakenOver = Optional.of(hasTakenOver);
+    return silent("eu-west-b");
   }
 
   /** The leader can't reach a member. */
@@ -165,6 +174,7 @@ final class HealthyCluster {
     SortedMap<NodeId, Outcome<NodeStatus>> responses = new TreeMap<>();
     EU_NODES.forEach(node -> responses.put(new NodeId(node), response(node, EU)));
     responses.put(new NodeId("us-east-a"), response("us-east-a", US));
+    hasTakenOver.ifPresent(any -> responses.put(NEW_DISK, response(NEW_DISK.name(), EU)));
     return Diagnosis.of(new StatusResponses(directory(), responses));
   }
 
@@ -250,8 +260,8 @@ final class HealthyCluster {
             : new TreeMap<>());
   }
 
-  private static RegionEntry region(Region region, int origin, List<String> names) {
-    List<NodeId> ids = names.stream().map(NodeId::new).toList();
+  private RegionEntry region(Region region, int origin, List<String> names) {
+    List<NodeId> ids = new ArrayList<>(names.stream().map(NodeId::new).toList());
     TreeMap<NodeId, NodeEntry> nodes = new TreeMap<>();
     for (NodeId id : ids) {
       String host = "127.10." + origin + "." + (nodes.size() + 1);
@@ -263,6 +273,10 @@ final class HealthyCluster {
               new Endpoint(id, host, 7_400),
               new Endpoint(id, host, 7_401),
               Optional.empty()));
+    }
+    if (region.equals(EU) && hasTakenOver.isPresent()) {
+      nodes.put(NEW_DISK, Objects.requireNonNull(nodes.get(ids.get(1))).named(NEW_DISK));
+      ids.set(1, hasTakenOver.get() ? NEW_DISK : ids.get(1));
     }
     return new RegionEntry(
         region,

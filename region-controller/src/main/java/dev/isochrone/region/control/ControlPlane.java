@@ -41,6 +41,7 @@ public final class ControlPlane {
 
   private final RegionNodes nodes;
   private final RevertGuard revertGuard;
+  private final SizeLimit sizeLimit = new SizeLimit();
   private final LostCluster lostCluster = new LostCluster();
 
   /**
@@ -201,16 +202,7 @@ public final class ControlPlane {
     if (refusal.isPresent()) {
       return refused(refusal.get());
     } else if (TableCheck.check(globalDirectory.state(), command).isEmpty()) {
-      MovedHomes before = global().homes();
-      return revertGuard
-          .propose(command)
-          .thenApply(
-              outcome -> {
-                if (outcome instanceof Outcome.Done<GlobalDirectoryState> done) {
-                  HomeEvents.between(before, done.value().homes()).forEach(LOG::info);
-                }
-                return outcome;
-              });
+      return submit(command);
     }
     return revertGuard // This controller's state may be old.
         .confirm()
@@ -220,15 +212,15 @@ public final class ControlPlane {
                     state ->
                         TableCheck.check(state, command)
                             .map(ControlPlane::<GlobalDirectoryState>refused)
-                            .orElseGet(() -> revertGuard.propose(command)),
+                            .orElseGet(() -> submit(command)),
                     ControlPlane::refused));
   }
 
   /** Changes the global directory on behalf of another controller. */
   public CompletableFuture<Outcome<GlobalDirectoryState>> submit(GlobalDirectoryCommand command) {
     MovedHomes before = global().homes();
-    return revertGuard
-        .propose(command)
+    return sizeLimit
+        .guard(global(), command, () -> revertGuard.propose(command))
         .thenApply(
             outcome -> {
               if (outcome instanceof Outcome.Done<GlobalDirectoryState> done) {

@@ -13,10 +13,7 @@ import java.util.Optional;
 
 /** Applies commands that change tables. Pure functions that return the next state. */
 final class TableChanges {
-  /**
-   * Maximum number of columns and mapped values in all tables, so that a directory fits into one
-   * message.
-   */
+  /** Maximum number of columns and mapped values in all tables. */
   static final int NAMES_MAX = 20_000;
 
   private final GlobalDirectoryState state;

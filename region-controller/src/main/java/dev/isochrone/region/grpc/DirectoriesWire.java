@@ -56,7 +56,8 @@ public final class DirectoriesWire {
   private static final GlobalDirectoryCommandCodec COMMANDS = new GlobalDirectoryCommandCodec();
 
   /**
-   * So that the answer stays within the limit of a message, and a restored state within an entry's.
+   * The size up to which servers of earlier releases get the states, within their limit of a
+   * message.
    */
   private static final int STATES_BYTES_MAX = 1 << 20;
 
@@ -212,7 +213,9 @@ public final class DirectoriesWire {
     FetchedDirectory.States states =
         new FetchedDirectory.States(
             GLOBAL_STATES.encode(view.global()), REGION_STATES.encode(view.region()));
-    boolean fits = states.global().length() + states.region().length() <= STATES_BYTES_MAX;
+    boolean fits =
+        view.global().formatLevel() >= FormatLevel.THIRD
+            || states.global().length() + states.region().length() <= STATES_BYTES_MAX;
     return isKnown && !fits
         ? current(view, region)
         : FetchedDirectoryWire.toProto(

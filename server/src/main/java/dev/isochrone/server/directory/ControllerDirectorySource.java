@@ -20,8 +20,9 @@ public final class ControllerDirectorySource implements DirectorySource {
   private static final Duration WAIT = Duration.ofSeconds(2);
 
   /**
-   * Once a minute, the caller gets the states also if its copy is current. That of the region has
-   * grown: if the controllers lose it, they must still recognise older copies of disks.
+   * At first and once a minute, the caller at once gets the states also if its copy is current.
+   * That of the region has grown: if the controllers lose it, they must still recognise older
+   * copies of disks.
    */
   private static final int CALLS_PER_STATE = 30;
 
@@ -59,7 +60,7 @@ public final class ControllerDirectorySource implements DirectorySource {
                 .setKnownTable(copy.directory().lastTableId())
                 .setLacksState(
                     copy.states().global().isEmpty()
-                        || calls.incrementAndGet() % CALLS_PER_STATE == 0));
+                        || calls.getAndIncrement() % CALLS_PER_STATE == 0));
     return controllers
         .callAny(DirectoriesGrpc.getFetchMethod(), request.build())
         .thenApply(answer -> answer.fold(FetchedDirectoryWire::fromProto, Outcome::refused));

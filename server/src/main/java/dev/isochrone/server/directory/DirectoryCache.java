@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Delayed;
 import java.util.concurrent.Executors;
@@ -41,6 +42,7 @@ public final class DirectoryCache implements AutoCloseable {
   private final List<Runnable> onChange = new CopyOnWriteArrayList<>();
   private final ScheduledExecutorService thread;
   private final Duration interval;
+  private final CompletableFuture<Void> firstAnswer = new CompletableFuture<>();
   private volatile Optional<FetchedDirectory> newest;
   private volatile Optional<Refusal> refusal = Optional.empty();
 
@@ -121,6 +123,11 @@ public final class DirectoryCache implements AutoCloseable {
     return newest;
   }
 
+  /** Completes when {@link #newest} has the result of the first request, also after a refusal. */
+  public CompletableFuture<Void> firstAnswer() {
+    return firstAnswer.copy();
+  }
+
   /** Runs a task on the cache's thread after each newer directory. */
   public void onChange(Runnable task) {
     onChange.add(task);
@@ -145,6 +152,7 @@ public final class DirectoryCache implements AutoCloseable {
             try {
               handle(answer);
             } finally {
+              firstAnswer.complete(null);
               fetchAgain(versions() != before, next.getDelay(TimeUnit.NANOSECONDS));
             }
           });

@@ -6,9 +6,11 @@ import dev.isochrone.model.Region;
 import dev.isochrone.server.disk.DurableFile;
 import dev.isochrone.server.disk.IdentityFile;
 import dev.isochrone.server.disk.MemberDisks;
+import dev.isochrone.zone.store.checkpoint.BootId;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -26,12 +28,17 @@ public final class DataDirectory {
   private final IdentityFile identity;
   private final MemberDisks members;
   private final LogNotes logNotes;
+  private final String location;
 
   private DataDirectory(Path root, IdentityFile identity) throws IOException {
     this.root = root;
     this.identity = identity;
     this.members = new MemberDisks(root);
     this.logNotes = new LogNotes(root.resolve("logs.properties"));
+    this.location =
+        BootId.ofThisMachine().get()
+            + " "
+            + Files.readAttributes(root, BasicFileAttributes.class).fileKey();
   }
 
   /**
@@ -161,6 +168,11 @@ public final class DataDirectory {
   /** The random id of this directory: 32 lower-case hexadecimal digits. */
   public String instanceId() {
     return identity.instance();
+  }
+
+  /** The running machine and the directory's inode there. Unlike the id, it differs in a copy. */
+  public String location() {
+    return location;
   }
 
   /** The disks of the other nodes of a region without controllers. */

@@ -16,12 +16,19 @@ import io.grpc.stub.StreamObserver;
 public final class ClocksService extends ClocksGrpc.ClocksImplBase {
   private final ClusterId cluster;
   private final NodeId self;
+  private final String diskLocation;
   private final PhysicalClock physicalClock;
   private final Ticker ticker;
 
-  public ClocksService(ClusterId cluster, NodeId self, PhysicalClock physicalClock, Ticker ticker) {
+  public ClocksService(
+      ClusterId cluster,
+      NodeId self,
+      String diskLocation,
+      PhysicalClock physicalClock,
+      Ticker ticker) {
     this.cluster = cluster;
     this.self = self;
+    this.diskLocation = diskLocation;
     this.physicalClock = physicalClock;
     this.ticker = ticker;
   }
@@ -41,6 +48,7 @@ public final class ClocksService extends ClocksGrpc.ClocksImplBase {
         ReadClockAnswer.newBuilder()
             .setReceivedMillis(millis)
             .setHeldNanos(ticker.nanos() - nanos)
+            .setDiskLocation(diskLocation)
             .build());
     observer.onCompleted();
   }

@@ -6,6 +6,7 @@ import dev.isochrone.model.NodeId;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.placement.Directory;
+import dev.isochrone.region.directory.DiskName;
 import dev.isochrone.wire.cluster.NodeStatus;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -62,11 +63,25 @@ public final class ClusterObserver implements AutoCloseable {
     return view.client().directory();
   }
 
-  /** Returns the status of every node; one that did not answer has a refusal instead. */
+  /**
+   * Returns the status of every node, by the name of its server. One that did not answer has a
+   * refusal instead.
+   */
   SortedMap<NodeId, Outcome<NodeStatus>> status() {
     View current = view;
-    SortedMap<NodeId, Outcome<NodeStatus>> statuses = new TreeMap<>(current.client().status());
-    statuses.keySet().retainAll(current.nodes());
+    SortedMap<NodeId, Outcome<NodeStatus>> statuses = new TreeMap<>();
+    current
+        .client()
+        .status()
+        .forEach(
+            (node, status) ->
+                DiskName.of(node, current.nodes())
+                    .ifPresent(
+                        disk ->
+                            statuses.merge(
+                                disk.server(),
+                                status,
+                                (one, other) -> one instanceof Outcome.Done<?> ? one : other)));
     return statuses;
   }
 
