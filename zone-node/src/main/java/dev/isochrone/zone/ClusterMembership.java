@@ -261,8 +261,7 @@ public final class ClusterMembership implements AutoCloseable {
   private void startPeriodicTasks() {
     long nanos = HEALTH_CHECK_INTERVAL.toNanos();
     var unusedChecks =
-        scheduler.scheduleWithFixedDelay(
-            controllerHealth::checkAll, 0, nanos, TimeUnit.NANOSECONDS);
+        scheduler.scheduleWithFixedDelay(this::checkControllers, 0, nanos, TimeUnit.NANOSECONDS);
     var unusedLog =
         scheduler.scheduleWithFixedDelay(
             this::logWaiting,
@@ -310,10 +309,7 @@ public final class ClusterMembership implements AutoCloseable {
             // Only after a controller has checked the disk: it would otherwise be compared with
             // entries that this run has added.
             if (isConfirmed && deleteStartNote()) {
-              var unused =
-                  logReporter
-                      .send(data.cluster().orElseThrow(), data.node(), running)
-                      .thenAccept(this::onFormatLevel);
+              logReporter.send(data.cluster().orElseThrow(), data.node(), running);
             }
           });
     } catch (RejectedExecutionException e) {
@@ -321,14 +317,21 @@ public final class ClusterMembership implements AutoCloseable {
     }
   }
 
-  private void onFormatLevel(int level) {
+  private void checkControllers() {
+    controllerHealth.checkAll();
+    adoptFormatLevel();
+  }
+
+  /** Only controllers that have accepted the disk are known to be those of its cluster. */
+  private void adoptFormatLevel() {
+    int level = controllerHealth.formatLevel();
     try {
-      if (level > 0) {
+      if (isConfirmed && level > formatLevel) {
         data.raiseFormatLevel(level);
         formatLevel = level;
       }
     } catch (IOException e) {
-      LOG.warn("could not write to {}", data.root(), e); // The next answer repeats the level.
+      LOG.warn("could not write to {}", data.root(), e); // The next check tries again.
     }
   }
 
@@ -387,6 +390,7 @@ public final class ClusterMembership implements AutoCloseable {
         data.accept(done.value().cluster());
         data.startNote().delete();
         isConfirmed = true;
+        adoptFormatLevel();
         acceptance.complete(data);
         LOG.info("node {} registered in region {}", data.node(), report.region());
       }

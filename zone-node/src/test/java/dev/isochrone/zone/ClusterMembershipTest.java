@@ -17,6 +17,7 @@ import dev.isochrone.api.internal.v1.ReportLogsAnswer;
 import dev.isochrone.api.internal.v1.ReportLogsRequest;
 import dev.isochrone.consensus.LogPosition;
 import dev.isochrone.model.Endpoint;
+import dev.isochrone.model.FormatLevel;
 import dev.isochrone.model.NodeId;
 import dev.isochrone.model.Origin;
 import dev.isochrone.model.Zone;
@@ -118,7 +119,7 @@ class ClusterMembershipTest {
       if (!request.getNode().isEmpty()) { // Otherwise the node asks about the controller.
         logReports.incrementAndGet();
       }
-      observer.onNext(ReportLogsAnswer.getDefaultInstance());
+      observer.onNext(ReportLogsAnswer.newBuilder().setFormatLevel(FormatLevel.NEWEST).build());
       observer.onCompleted();
     }
 
@@ -279,6 +280,15 @@ class ClusterMembershipTest {
     originalDisk = disk().location(); // The previous process is still stopping.
     try (ClusterMembership membership = open()) {
       membership.awaitDirectory();
+    }
+  }
+
+  @Test
+  void formatLevel_isKnownWithoutAReport() throws Exception {
+    try (ClusterMembership membership = open()) {
+      membership.awaitDirectory();
+
+      await().until(() -> membership.controllers().formatLevel().getAsInt() == FormatLevel.NEWEST);
     }
   }
 

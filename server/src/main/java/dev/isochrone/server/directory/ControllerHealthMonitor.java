@@ -16,10 +16,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Records when each controller last answered a health check, and when its certificate expires.
- * Thread-safe; never blocks.
+ * Records when each controller last answered a health check, when its certificate expires, and the
+ * format level. Thread-safe; never blocks.
  */
 public final class ControllerHealthMonitor {
   private final ControllerClient controllers;
@@ -28,6 +29,8 @@ public final class ControllerHealthMonitor {
 
   /** When the certificates expire. A controller of an earlier release does not say so. */
   private final Map<Address, Instant> certificates = new ConcurrentHashMap<>();
+
+  private final AtomicInteger formatLevel = new AtomicInteger();
 
   /**
    * The result of the last health check of a controller.
@@ -59,15 +62,26 @@ public final class ControllerHealthMonitor {
             DirectoriesGrpc.getReportLogsMethod(), ReportLogsRequest.getDefaultInstance())
         .forEach(
             (controller, response) -> {
-              var unused = response.thenAccept(answer -> recordCertificate(controller, answer));
+              var unused =
+                  response.thenAccept(
+                      outcome -> {
+                        if (outcome instanceof Outcome.Done<ReportLogsAnswer> done) {
+                          recordFacts(controller, done.value());
+                        }
+                      });
             });
   }
 
-  private void recordCertificate(Address controller, Outcome<ReportLogsAnswer> answer) {
-    if (answer instanceof Outcome.Done<ReportLogsAnswer> done
-        && done.value().hasCertificateExpires()) {
-      certificates.put(controller, Instant.ofEpochSecond(done.value().getCertificateExpires()));
+  private void recordFacts(Address controller, ReportLogsAnswer answer) {
+    formatLevel.accumulateAndGet(answer.getFormatLevel(), Math::max);
+    if (answer.hasCertificateExpires()) {
+      certificates.put(controller, Instant.ofEpochSecond(answer.getCertificateExpires()));
     }
+  }
+
+  /** The highest format level that a controller has named; 0 if none has. */
+  public int formatLevel() {
+    return formatLevel.get();
   }
 
   private void record(Address controller, Outcome<HealthCheckResponse> answer) {

@@ -11,7 +11,6 @@ import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.server.directory.ControllerClient;
 import java.util.Set;
 import java.util.SortedMap;
-import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -32,8 +31,7 @@ public record LogReporter(ControllerClient controllers, String instanceId) {
    */
   public record Report(SortedMap<Integer, LogPosition> logs, Set<NodeId> answering) {}
 
-  /** Sends a report, and returns the cluster's format level; 0 if no controller says it. */
-  public CompletableFuture<Integer> send(ClusterId cluster, NodeId node, Report report) {
+  public void send(ClusterId cluster, NodeId node, Report report) {
     ReportLogsRequest request =
         ReportLogsRequest.newBuilder()
             .setClusterId(cluster.hex())
@@ -42,15 +40,15 @@ public record LogReporter(ControllerClient controllers, String instanceId) {
             .setLogs(toProto(report.logs()))
             .addAllAnswering(report.answering().stream().map(NodeId::name).toList())
             .build();
-    return controllers
-        .callLeader(DirectoriesGrpc.getReportLogsMethod(), request)
-        .thenApply(
-            outcome -> {
-              if (outcome instanceof Outcome.Refused<ReportLogsAnswer> refused) {
-                LOG.debug("the controllers did not take the report: {}", refused.refusal());
-              }
-              return outcome.fold(ReportLogsAnswer::getFormatLevel, refusal -> 0);
-            });
+    var unused =
+        controllers
+            .callLeader(DirectoriesGrpc.getReportLogsMethod(), request)
+            .thenAccept(
+                outcome -> {
+                  if (outcome instanceof Outcome.Refused<ReportLogsAnswer> refused) {
+                    LOG.debug("the controllers did not take the report: {}", refused.refusal());
+                  }
+                });
   }
 
   static LogPositions toProto(SortedMap<Integer, LogPosition> logs) {

@@ -1,6 +1,7 @@
 package dev.isochrone.zone.grpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import dev.isochrone.api.internal.v1.DirectoriesGrpc;
 import dev.isochrone.api.internal.v1.ReportLogsAnswer;
@@ -14,7 +15,6 @@ import dev.isochrone.wire.grpc.Address;
 import dev.isochrone.wire.grpc.ChannelConfig;
 import dev.isochrone.wire.grpc.Channels;
 import dev.isochrone.zone.TwoRegions;
-import io.grpc.BindableService;
 import io.grpc.stub.StreamObserver;
 import java.util.List;
 import java.util.Map;
@@ -24,47 +24,36 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 class LogReporterTest {
-  /** A controller of the first release, which does not know the call. */
-  private static final class OldController extends DirectoriesGrpc.DirectoriesImplBase {}
-
   private static final class Controller extends DirectoriesGrpc.DirectoriesImplBase {
     private volatile ReportLogsRequest request = ReportLogsRequest.getDefaultInstance();
 
     @Override
     public void reportLogs(ReportLogsRequest received, StreamObserver<ReportLogsAnswer> observer) {
       request = received;
-      observer.onNext(ReportLogsAnswer.newBuilder().setFormatLevel(2).build());
+      observer.onNext(ReportLogsAnswer.getDefaultInstance());
       observer.onCompleted();
     }
   }
 
   @Test
-  void send_returnsTheFormatLevel() throws Exception {
+  void send_reachesTheController() throws Exception {
     Controller controller = new Controller();
-
-    assertThat(sendTo(controller)).isEqualTo(2);
-    assertThat(controller.request.getLogs().getLogList())
-        .singleElement()
-        .satisfies(log -> assertThat(log.getIndex()).isEqualTo(77));
-  }
-
-  @Test
-  void send_controllerOfTheFirstRelease_leavesTheLevelUnknown() throws Exception {
-    assertThat(sendTo(new OldController())).isZero();
-  }
-
-  private static int sendTo(BindableService controller) throws Exception {
     try (Channels channels =
             Channels.open(ChannelConfig.DEFAULT, Ticker.system(), Optional.empty());
         RpcServer server = RpcServer.listen(ListenConfig.loopback(0), List.of(controller))) {
       Address address = new Address("127.0.0.1", server.port());
-      return new LogReporter(
+
+      new LogReporter(
               new ControllerClient(channels, List.of(address)), "0123456789abcdef0123456789abcdef")
           .send(
               TwoRegions.CLUSTER,
               TwoRegions.SELF,
-              new LogReporter.Report(new TreeMap<>(Map.of(0, new LogPosition(3, 77))), Set.of()))
-          .get();
+              new LogReporter.Report(new TreeMap<>(Map.of(0, new LogPosition(3, 77))), Set.of()));
+
+      await().until(() -> controller.request.hasLogs());
+      assertThat(controller.request.getLogs().getLogList())
+          .singleElement()
+          .satisfies(log -> assertThat(log.getIndex()).isEqualTo(77));
     }
   }
 }
