@@ -166,8 +166,8 @@ public final class RegionController implements AutoCloseable {
       cleanup.add(monitoring.servers());
       DirectoryWaits waits = createWaits(resources, globalDirectory, regionDirectory, ticker);
       cleanup.add(waits);
-      RegionRemover remover = createRemover(resources, controlPlane);
       RegionFailovers failovers = createFailovers(resources, controlPlane, ticker);
+      RegionRemover remover = createRemover(resources, controlPlane, failovers);
       LoadControl load =
           LoadControl.of(
               controlPlane, regionDirectory, config.balance(), resources.channels(), ticker);
@@ -216,9 +216,11 @@ public final class RegionController implements AutoCloseable {
         createRestore(resources, controlPlane, copies, ticker));
   }
 
-  private static RegionRemover createRemover(Resources resources, ControlPlane controlPlane) {
+  private static RegionRemover createRemover(
+      Resources resources, ControlPlane controlPlane, RegionFailovers failovers) {
     return new RegionRemover(
         controlPlane,
+        failovers,
         resources.config().voters().stream()
             .collect(Collectors.toMap(ControllerEntry::id, ControllerEntry::region)),
         new GrpcDepartureCalls(resources.channels()),

@@ -6,7 +6,6 @@ import dev.isochrone.placement.Departure;
 import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.RegionEntry;
 import dev.isochrone.region.directory.FlushRounds;
-import dev.isochrone.region.directory.GlobalDirectoryCommand;
 import dev.isochrone.region.directory.GlobalDirectoryState;
 import java.util.List;
 import java.util.NavigableMap;
@@ -35,6 +34,7 @@ final class DepartureDriver {
   private static final long RETRY_MILLIS_MAX = 1_000;
 
   private final ControlPlane controlPlane;
+  private final RegionFailovers failovers;
   private final DepartureCalls calls;
   private final ScheduledExecutorService thread;
 
@@ -48,7 +48,11 @@ final class DepartureDriver {
 
   /** Creates a driver that does its work on this single thread. */
   DepartureDriver(
-      ControlPlane controlPlane, DepartureCalls calls, ScheduledExecutorService thread) {
+      ControlPlane controlPlane,
+      RegionFailovers failovers,
+      DepartureCalls calls,
+      ScheduledExecutorService thread) {
+    this.failovers = failovers;
     this.controlPlane = controlPlane;
     this.calls = calls;
     this.thread = thread;
@@ -172,16 +176,20 @@ final class DepartureDriver {
     }
 
     private void end() {
-      waitsFor = "the change of the global directory";
+      waitsFor =
+          controlPlane.global().leases().isOn()
+                  && rounds.departures().stream().anyMatch(Departure::isSealed)
+              ? "the lease of the lost region to run out"
+              : "the change of the global directory";
       var unused =
-          controlPlane
-              .submit(new GlobalDirectoryCommand.EndDepartures(rounds.departures()))
-              .thenAccept(
-                  outcome -> {
-                    if (outcome instanceof Outcome.Refused<GlobalDirectoryState>) {
-                      resume(RETRY_MILLIS_MAX, this::end);
-                    } else {
+          failovers
+              .endDepartures(rounds.departures())
+              .whenComplete(
+                  (outcome, failure) -> {
+                    if (outcome instanceof Outcome.Done<GlobalDirectoryState>) {
                       advance();
+                    } else {
+                      resume(RETRY_MILLIS_MAX, this::end);
                     }
                   });
     }

@@ -90,10 +90,14 @@ final class LeaseLedger {
 
   /** A revoked region of which no node has a lease any more. */
   Optional<FailoverOrder> findFenced(LeasePolicy policy, long nowNanos) {
-    long wait = length(policy) + length(policy) / MARGIN_DIVISOR;
     return revoked.values().stream()
-        .filter(order -> policy.isInForce() && silence(order.region(), nowNanos) >= wait)
+        .filter(order -> policy.isInForce() && !mayHoldLease(order.region(), policy, nowNanos))
         .findFirst();
+  }
+
+  /** Whether a node of the region may still have a lease of this or an earlier leader. */
+  boolean mayHoldLease(Region region, LeasePolicy policy, long nowNanos) {
+    return silence(region, nowNanos) < length(policy) + length(policy) / MARGIN_DIVISOR;
   }
 
   /**

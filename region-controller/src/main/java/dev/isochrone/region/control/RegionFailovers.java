@@ -15,6 +15,7 @@ import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.refusal.RefusalKind;
 import dev.isochrone.model.table.LeasePolicy;
 import dev.isochrone.model.table.TableName;
+import dev.isochrone.placement.Departure;
 import dev.isochrone.region.control.LeaderRounds.Round;
 import dev.isochrone.region.directory.DirectoryVersion;
 import dev.isochrone.region.directory.FailoverHeirs;
@@ -140,6 +141,7 @@ public final class RegionFailovers {
                 round -> {
                   GlobalDirectoryState state = round.state();
                   if (!state.regions().containsKey(region)
+                      || state.departures().hasReached(region, Departure.Stage.LOST)
                       || !round.ledger().grant(region, state.leases(), round.nowNanos())) {
                     return Outcome.refused(
                         Refusal.of(RefusalCode.REGION_BUSY, region + " gets no lease now"));
@@ -164,12 +166,43 @@ public final class RegionFailovers {
                 : rounds.change(round -> setLeases(round, settings.get())));
   }
 
+  /**
+   * Gives the rows of departed regions their new homes, once no lost one can serve them any more.
+   */
+  CompletableFuture<Outcome<GlobalDirectoryState>> endDepartures(List<Departure> departures) {
+    return rounds.change(
+        round ->
+            checkLostAreFenced(round)
+                .map(refusal -> completed(Outcome.<GlobalDirectoryState>refused(refusal)))
+                .orElseGet(
+                    () ->
+                        submit(
+                            round.state(), new GlobalDirectoryCommand.EndDepartures(departures))));
+  }
+
+  private static Optional<Refusal> checkLostAreFenced(Round round) {
+    return round.state().departures().pending().stream()
+        .filter(Departure::isSealed)
+        .map(Departure::region)
+        .filter(lost -> round.ledger().mayHoldLease(lost, round.state().leases(), round.nowNanos()))
+        .findFirst()
+        .map(
+            lost ->
+                Refusal.of(
+                    RefusalCode.REGION_BUSY,
+                    "the lease of " + lost + " has not run out yet; try again"));
+  }
+
   private CompletableFuture<Outcome<LeaseState>> setLeases(
       Round round, LeasePolicy.Settings settings) {
     Optional<Refusal> overlap =
         round.ledger().findRevoked().flatMap(r -> Operation.LEASES.check(Activity.FENCING, r));
     if (overlap.isPresent()) {
       return completed(Outcome.refused(overlap.get()));
+    }
+    Optional<Refusal> unfenced = checkLostAreFenced(round);
+    if (unfenced.isPresent()) {
+      return completed(Outcome.refused(unfenced.get()));
     }
     return submit(round.state(), new GlobalDirectoryCommand.SetLeases(settings))
         .thenApply(outcome -> outcome.map(state -> leaseState(state, round.ledger())));

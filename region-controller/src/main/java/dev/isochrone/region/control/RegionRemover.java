@@ -41,13 +41,14 @@ public final class RegionRemover {
    */
   public RegionRemover(
       ControlPlane controlPlane,
+      RegionFailovers failovers,
       Map<NodeId, Region> voters,
       DepartureCalls calls,
       ScheduledExecutorService thread) {
     this.controlPlane = controlPlane;
     this.voters = Map.copyOf(voters);
     this.calls = calls;
-    this.driver = new DepartureDriver(controlPlane, calls, thread);
+    this.driver = new DepartureDriver(controlPlane, failovers, calls, thread);
   }
 
   /** A checked command, and what it does. */
