@@ -32,9 +32,10 @@ public record FailoverPreview(
    *
    * @param heir the new home; empty if the rows stay, and can't be written until the region is back
    * @param staysBecause the reason for people; empty if there is an heir
-   * @param completeUpTo the heir has all writes of the region up to this time; empty if there is no
-   *     heir or no such time is known
-   * @param lost the writes that the heir lacks. They become conflict records if the region returns
+   * @param completeUpTo the heir, and the homes to which rows are still moving, have all writes up
+   *     to this time; empty if there is no heir or no such time is known
+   * @param lost the writes that these regions lack. They become conflict records if the region
+   *     returns
    */
   public record TableChange(
       TableName table,

@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Concludes from the nodes' status what a failover loses. Pure.
@@ -58,14 +59,66 @@ record FailoverSurvey(
         warnings());
   }
 
+  /** The same survey with the moves of a later directory. */
+  FailoverSurvey with(Directory later) {
+    return new FailoverSurvey(later, failed, plan, nodes);
+  }
+
   private UnreceivedQuery query(int partition) {
     return new UnreceivedQuery(
         partition,
-        plan.tables().stream()
-            .flatMap(table -> table.heir().stream())
-            .distinct()
+        allHeirs().stream()
             .map(heir -> new UnreceivedQuery.Heir(heir, tableIds(heir), positions(heir, partition)))
-            .toList());
+            .toList(),
+        Optional.of(directory).filter(any -> !directory.overrides().byTable().isEmpty()));
+  }
+
+  private List<Region> allHeirs() {
+    return plan.tables().stream().flatMap(table -> heirs(table).stream()).distinct().toList();
+  }
+
+  /** The regions that will serve rows of the table without waiting for the failed region. */
+  private List<Region> heirs(FailoverPlan.TableHeir table) {
+    return Stream.concat(table.heir().stream(), waitingHomes(table, failed.region()).stream())
+        .distinct()
+        .toList();
+  }
+
+  /** The homes to which rows have moved from a region, and that still lack its last writes. */
+  private List<Region> waitingHomes(FailoverPlan.TableHeir table, Region former) {
+    return directory.table(table.table()).stream()
+        .flatMap(spec -> directory.overrides().homesAfter(spec, former).entrySet().stream())
+        .filter(home -> !hasFreeze(home.getKey(), former, home.getValue()))
+        .map(Map.Entry::getKey)
+        .toList();
+  }
+
+  private boolean hasFreeze(Region home, Region former, int version) {
+    return partitions(home).stream()
+        .allMatch(
+            partition ->
+                source(home, partition.id()).stream()
+                    .flatMap(source -> source.replica().arrived().stream())
+                    .anyMatch(
+                        from -> from.region().equals(former) && from.receivedFreeze() >= version));
+  }
+
+  /**
+   * The regions that were failed over before, and whose rows of the table the failed region has
+   * taken. The next heir may lack writes of theirs that have survived so far, and the failed region
+   * can't count these.
+   */
+  private List<RegionEntry> earlierFailed(FailoverPlan.TableHeir table) {
+    return directory.overrides().versions().failovers().keySet().stream()
+        .filter(region -> table.heir().isPresent() && !region.equals(failed.region()))
+        .filter(
+            region ->
+                directory
+                    .table(table.table())
+                    .filter(spec -> !directory.overrides().homesAfter(spec, region).isEmpty())
+                    .isPresent())
+        .flatMap(region -> directory.region(region).stream())
+        .toList();
   }
 
   private Set<Integer> tableIds(Region heir) {
@@ -81,7 +134,9 @@ record FailoverSurvey(
     Map<Integer, Long> positions = new HashMap<>();
     for (PartitionEntry partition : partitions(heir)) {
       source(heir, partition.id())
-          .map(source -> arrived(source, from).map(ReplicaStatus.Arrived::sequence).orElse(0L))
+          .map(
+              source ->
+                  arrived(source, failed, from).map(ReplicaStatus.Arrived::sequence).orElse(0L))
           .ifPresent(position -> positions.put(partition.id(), position));
     }
     return positions;
@@ -89,12 +144,27 @@ record FailoverSurvey(
 
   private FailoverPreview.TableChange change(
       FailoverPlan.TableHeir table, Map<Integer, UnreceivedWrites> counts) {
+    List<Region> heirs = heirs(table);
+    List<RegionEntry> earlier = earlierFailed(table);
+    FailoverPreview.Loss uncounted =
+        new FailoverPreview.Loss(0, Optional.empty(), earlier.isEmpty() && !hasUnknownPartition());
     return new FailoverPreview.TableChange(
         table.table(),
         table.heir(),
         table.staysBecause(),
-        table.heir().map(this::frontier).filter(time -> !time.equals(HlcTimestamp.MIN)),
-        table.heir().isEmpty() ? FailoverPreview.Loss.NONE : loss(table.table(), counts));
+        Stream.concat(Stream.of(failed), earlier.stream())
+            .flatMap(writer -> heirs.stream().map(heir -> frontier(heir, writer)))
+            .min(Comparator.naturalOrder())
+            .filter(time -> !time.equals(HlcTimestamp.MIN)),
+        heirs.isEmpty() ? FailoverPreview.Loss.NONE : loss(table.table(), counts).plus(uncounted));
+  }
+
+  /** The failed region may have split a partition since it last reached the others. */
+  private boolean hasUnknownPartition() {
+    return nodes.stream()
+        .filter(node -> node.region().equals(failed.region()))
+        .flatMap(node -> node.replicas().stream())
+        .anyMatch(replica -> replica.partition() >= failed.layout().entries().size());
   }
 
   private FailoverPreview.Loss loss(TableName name, Map<Integer, UnreceivedWrites> counts) {
@@ -121,14 +191,14 @@ record FailoverSurvey(
     return loss;
   }
 
-  /** The time up to which all partitions of the heir have the failed region's changes. */
-  private HlcTimestamp frontier(Region heir) {
+  /** The time up to which all partitions of the heir have the writer's changes. */
+  private HlcTimestamp frontier(Region heir, RegionEntry writer) {
     return partitions(heir).stream()
         .map(partition -> source(heir, partition.id()))
         .flatMap(
             source ->
-                failed.layout().partitions().stream()
-                    .map(from -> source.flatMap(answered -> arrived(answered, from.id()))))
+                writer.layout().partitions().stream()
+                    .map(from -> source.flatMap(answered -> arrived(answered, writer, from.id()))))
         .map(arrived -> arrived.map(ReplicaStatus.Arrived::frontier).orElse(HlcTimestamp.MIN))
         .min(Comparator.naturalOrder())
         .orElse(HlcTimestamp.MIN);
@@ -141,9 +211,8 @@ record FailoverSurvey(
           "the controllers of %s answer. If it works, use 'isochrone home move', which loses no writes"
               .formatted(failed.region()));
     }
-    plan.tables().stream()
-        .flatMap(table -> table.heir().stream())
-        .distinct()
+    plan.tables().forEach(table -> warnings.addAll(warnings(table)));
+    allHeirs().stream()
         .filter(
             heir -> partitions(heir).stream().anyMatch(each -> source(heir, each.id()).isEmpty()))
         .forEach(
@@ -166,12 +235,29 @@ record FailoverSurvey(
     return warnings;
   }
 
+  private List<String> warnings(FailoverPlan.TableHeir table) {
+    return Stream.concat(
+            waitingHomes(table, failed.region()).stream()
+                .filter(home -> !table.heir().equals(Optional.of(home)))
+                .map(
+                    home ->
+                        "rows of %s are on their way to %s. They stay there, and lose the writes that it lacks"
+                            .formatted(table.table(), home)),
+            earlierFailed(table).stream()
+                .map(
+                    earlier ->
+                        "%s is failed over, too. Its writes to %s that the heir lacks are lost, and not counted"
+                            .formatted(earlier.region(), table.table())))
+        .toList();
+  }
+
   private static boolean isFollowedByFirstRelease(HomeRule rule) {
     return rule instanceof HomeRule.ByValue || rule instanceof HomeRule.ByRegionColumn;
   }
 
-  private Optional<ReplicaStatus.Arrived> arrived(Source source, int from) {
-    OriginPartition origin = new OriginPartition(failed.origin(), from);
+  private static Optional<ReplicaStatus.Arrived> arrived(
+      Source source, RegionEntry writer, int from) {
+    OriginPartition origin = new OriginPartition(writer.origin(), from);
     return source.replica().arrived().stream()
         .filter(arrived -> arrived.origin().equals(origin))
         .findAny();

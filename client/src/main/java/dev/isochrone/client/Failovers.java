@@ -13,6 +13,7 @@ import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.refusal.RefusalKind;
 import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.model.table.HomeVersions;
 import dev.isochrone.model.table.LeasePolicy;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.placement.Directory;
@@ -102,7 +103,10 @@ public final class Failovers {
       plan = send(request, nodes);
     }
     awaitHomes(nodes, plan.homeVersion());
-    return preview;
+    // Rows that have left the region since the survey lose what their new homes lack.
+    boolean hasMoved =
+        plan.homeVersion() > Math.max(HomeVersions.FIRST, survey.plan().homeVersion() + 1);
+    return hasMoved ? preview(survey.with(client.directory())) : preview;
   }
 
   /**

@@ -114,6 +114,22 @@ public record HomeOverrides(
     return Optional.ofNullable(moved == null ? null : moved.get(tokenOfRuleHome(table, ruleHome)));
   }
 
+  /**
+   * The present homes of the table's rows that have left a region, each with the last home version
+   * at which the region lost some of them.
+   */
+  public SortedMap<Region, Integer> homesAfter(TableSpec table, Region former) {
+    SortedMap<Region, Integer> homes = new TreeMap<>();
+    for (MovedHome moved :
+        byTable.getOrDefault(table.id(), Collections.emptySortedMap()).values()) {
+      Integer lostAt = moved.former().get(former);
+      if (lostAt != null) {
+        homes.merge(moved.home(), lostAt, Math::max);
+      }
+    }
+    return homes;
+  }
+
   /** A copy in which the home of one partition key is moved. */
   public HomeOverrides withPartitionKey(TableSpec table, Key key, MovedHome to) {
     return with(table, tokenOfPartitionKey(table, key), to);

@@ -6,6 +6,7 @@ import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.table.HomeVersions;
 import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.placement.Departure;
 import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.PartitionEntry;
 import dev.isochrone.placement.RegionEntry;
@@ -114,26 +115,59 @@ record RemovalSurvey(Directory directory, RegionEntry departing, List<NodeStatus
   /** Every region that is not lost has the lost region's versions up to this time. */
   HlcTimestamp sharedUpTo() {
     return DepartureCalls.survivors(directory).stream()
-        .map(this::frontier)
+        .map(region -> frontier(region, departing))
         .min(Comparator.naturalOrder())
         .orElse(HlcTimestamp.MIN);
   }
 
-  /** The consequences for each table that the region may write. */
+  /** The consequences for each table with writes that may depend on the region. */
   List<RemovalPreview.TableChange> changes(Function<TableSpec, List<Region>> newHomes) {
     return directory.tables().values().stream()
-        .filter(table -> directory.homes(table).contains(departing.region()))
+        .filter(table -> !writersAtRisk(table).isEmpty())
         .map(table -> change(table, newHomes.apply(table)))
         .toList();
   }
 
+  /**
+   * The departing region if it writes the table, or has done so. If it is lost, also the regions
+   * that were lost or failed over before it, because it may have had more of their writes than all
+   * others.
+   */
+  private List<RegionEntry> writersAtRisk(TableSpec table) {
+    return directory.regions().values().stream()
+        .filter(region -> region.equals(departing) || (isLost(departing) && isSilenced(region)))
+        .filter(
+            region ->
+                directory.homes(table).contains(region.region())
+                    || (isLost(departing)
+                        && !directory.overrides().homesAfter(table, region.region()).isEmpty()))
+        .toList();
+  }
+
+  private boolean isLost(RegionEntry region) {
+    return directory.departure(region.region()).filter(Departure::isSealed).isPresent();
+  }
+
+  private boolean isSilenced(RegionEntry region) {
+    return isLost(region)
+        || directory.overrides().versions().failovers().containsKey(region.region());
+  }
+
+  /** The time up to which a remaining region has the writer's changes of the table. */
+  private HlcTimestamp keptUpTo(TableSpec table, RegionEntry writer) {
+    return holders(table, writer).stream()
+        .map(holder -> frontier(holder, writer))
+        .reduce(HlcTimestamp.MIN, HlcTimestamp::max);
+  }
+
+  private List<RegionEntry> holders(TableSpec table, RegionEntry writer) {
+    return DepartureCalls.survivors(directory).stream()
+        .filter(region -> directory.holds(table, writer.region(), region.region()))
+        .toList();
+  }
+
   private RemovalPreview.TableChange change(TableSpec table, List<Region> newHomes) {
-    List<RegionEntry> holders =
-        DepartureCalls.survivors(directory).stream()
-            .filter(region -> directory.holds(table, departing.region(), region.region()))
-            .toList();
-    boolean isLost = directory.departure(departing.region()).orElseThrow().isSealed();
-    List<RegionEntry> counting = isLost ? holders : List.of(departing);
+    List<RegionEntry> counting = isLost(departing) ? holders(table, departing) : List.of(departing);
     return new RemovalPreview.TableChange(
         table.name(),
         newHomes,
@@ -141,9 +175,10 @@ record RemovalSurvey(Directory directory, RegionEntry departing, List<NodeStatus
             ? Optional.empty()
             : count(counting, table, departing.region()::equals),
         count(counting, table, writer -> directory.region(writer).isEmpty()).orElse(0L),
-        isLost
-            ? Optional.of(
-                holders.stream().map(this::frontier).reduce(HlcTimestamp.MIN, HlcTimestamp::max))
+        isLost(departing)
+            ? writersAtRisk(table).stream()
+                .map(writer -> keptUpTo(table, writer))
+                .min(Comparator.naturalOrder())
             : Optional.empty());
   }
 
@@ -175,21 +210,20 @@ record RemovalSurvey(Directory directory, RegionEntry departing, List<NodeStatus
         .max(Comparator.naturalOrder());
   }
 
-  /** The time up to which all partitions of a region have the departing region's changes. */
-  private HlcTimestamp frontier(RegionEntry region) {
+  /** The time up to which all partitions of a region have the writer's changes. */
+  private HlcTimestamp frontier(RegionEntry region, RegionEntry writer) {
     return newestReplicas(region).stream()
-        .map(this::frontierOfReplica)
+        .map(replica -> frontierOfReplica(replica, writer))
         .min(Comparator.naturalOrder())
         .orElse(HlcTimestamp.MIN);
   }
 
-  private HlcTimestamp frontierOfReplica(ReplicaStatus replica) {
+  private static HlcTimestamp frontierOfReplica(ReplicaStatus replica, RegionEntry writer) {
     Map<Integer, HlcTimestamp> frontiers = new HashMap<>();
     replica.arrived().stream()
-        .filter(arrived -> arrived.origin().origin().equals(departing.origin()))
+        .filter(arrived -> arrived.origin().origin().equals(writer.origin()))
         .forEach(arrived -> frontiers.put(arrived.origin().partition(), arrived.frontier()));
-    return departing.layout().partitions().stream()
-            .allMatch(each -> frontiers.containsKey(each.id()))
+    return writer.layout().partitions().stream().allMatch(each -> frontiers.containsKey(each.id()))
         ? Collections.min(frontiers.values())
         : HlcTimestamp.MIN;
   }

@@ -57,6 +57,45 @@ class RemovalSurveyTest {
   }
 
   @Test
+  void changes_rowsAreStillOnTheirWayFromTheLostRegion_namesTheirTable() {
+    TableSpec table = Places.pinned("rows", EU);
+    HomeOverrides homes =
+        new HomeOverrides(
+            Bytes.wrap(new byte[HomeOverrides.SECRET_BYTES_MIN]),
+            new TreeMap<>(
+                Map.of(
+                    table.id(),
+                    new TreeMap<>(
+                        Map.of(
+                            Bytes.wrap(new byte[HomeOverrides.TOKEN_BYTES]),
+                            new HomeOverrides.MovedHome(
+                                US, 4, new TreeMap<>(Map.of(EU, 3, ASIA, 4))))))),
+            new HomeVersions(4, new TreeMap<>()));
+
+    assertThat(
+            survey(table, homes, node(US, replica(0, 90, 80), replica(1, 70, 20)))
+                .changes(any -> List.of()))
+        .extracting(RemovalPreview.TableChange::lostAfter)
+        .containsExactly(Optional.of(new HlcTimestamp(20)));
+  }
+
+  @Test
+  void changes_anotherRegionIsFailedOver_namesItsWritesThatOnlyTheLostOneMayHave() {
+    HomeOverrides homes =
+        new HomeOverrides(
+            Bytes.EMPTY, new TreeMap<>(), new HomeVersions(3, new TreeMap<>(Map.of(EU, 3))));
+
+    assertThat(
+            survey(
+                    Places.pinned("rows", EU),
+                    homes,
+                    node(US, replica(0, 90, 80), replica(1, 70, 20)))
+                .changes(any -> List.of()))
+        .extracting(RemovalPreview.TableChange::lostAfter)
+        .containsExactly(Optional.of(HlcTimestamp.MIN));
+  }
+
+  @Test
   void sharedUpTo_aFrontierIsUnknown_isTheLeastTime() {
     NodeStatus eu = node(EU, replica(0, 50, 40), replica(1, 30, 60));
 
@@ -90,7 +129,10 @@ class RemovalSurveyTest {
   }
 
   private static RemovalSurvey survey(HomeOverrides homes, NodeStatus... nodes) {
-    TableSpec table = Places.pinned("rows", ASIA);
+    return survey(Places.pinned("rows", ASIA), homes, nodes);
+  }
+
+  private static RemovalSurvey survey(TableSpec table, HomeOverrides homes, NodeStatus... nodes) {
     return new RemovalSurvey(
         new Directory(
             1,

@@ -1,15 +1,20 @@
 package dev.isochrone.zone.failover;
 
 import dev.isochrone.hlc.TimeLimit;
+import dev.isochrone.model.Region;
 import dev.isochrone.model.bytes.FormatException;
+import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.model.row.Change;
 import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.Layout;
 import dev.isochrone.placement.RegionEntry;
+import dev.isochrone.placement.Succession;
 import dev.isochrone.replication.Outbox;
 import dev.isochrone.replication.OutboxSlice;
 import dev.isochrone.wire.failover.UnreceivedQuery;
 import dev.isochrone.wire.failover.UnreceivedWrites;
+import dev.isochrone.zone.partition.LinkedOutbox;
+import dev.isochrone.zone.partition.PartitionReplica;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
@@ -20,12 +25,14 @@ import java.util.Optional;
 public final class UnreceivedCounter {
   private static final int SLICE_BYTES_MAX = 1 << 20;
 
+  private final Region region;
   private final Directory directory;
   private final Outbox outbox;
   private final TimeLimit limit;
   private final Map<Integer, UnreceivedWrites.Writes> byTable = new HashMap<>();
 
-  private UnreceivedCounter(Directory directory, Outbox outbox, TimeLimit limit) {
+  private UnreceivedCounter(Region region, Directory directory, Outbox outbox, TimeLimit limit) {
+    this.region = region;
     this.directory = directory;
     this.outbox = outbox;
     this.limit = limit;
@@ -34,15 +41,27 @@ public final class UnreceivedCounter {
   /**
    * Counts for all heirs.
    *
-   * @param outbox numbered as the heirs' positions are, and without copies of rows
+   * @param replica of a partition of the failed region
    * @param limit the count ends then, and is incomplete
    */
   public static UnreceivedWrites count(
-      Directory directory, Outbox outbox, List<UnreceivedQuery.Heir> heirs, TimeLimit limit) {
-    UnreceivedCounter counter = new UnreceivedCounter(directory, outbox, limit);
-    boolean isComplete = true;
+      Region region,
+      Directory directory,
+      PartitionReplica replica,
+      List<UnreceivedQuery.Heir> heirs,
+      TimeLimit limit) {
+    LinkedOutbox outbox = new LinkedOutbox(replica, () -> false);
+    UnreceivedCounter counter =
+        new UnreceivedCounter(region, directory, outbox.withoutCopies(), limit);
+    boolean isComplete = replica.metadata().lineage().loss().isEmpty();
     for (UnreceivedQuery.Heir heir : heirs) {
       isComplete &= counter.add(heir);
+      // The position of an heir that gets a copy of all rows says nothing about what it lacks.
+      isComplete &=
+          directory
+              .region(heir.region())
+              .filter(entry -> outbox.forPeer(entry.origin()).hasPeerAllRows())
+              .isPresent();
     }
     return new UnreceivedWrites(counter.byTable, isComplete);
   }
@@ -60,7 +79,7 @@ public final class UnreceivedCounter {
       OutboxSlice slice = outbox.read(position, SLICE_BYTES_MAX);
       isComplete &= slice.from() == position;
       for (Change change : slice.changes()) {
-        if (change.kind() == Change.Kind.ROW && heir.tables().contains(change.key().tableId())) {
+        if (change.kind() == Change.Kind.ROW && isInherited(change.key(), heir)) {
           isComplete &= add(change, heir, layout.get());
         }
       }
@@ -70,6 +89,16 @@ public final class UnreceivedCounter {
       position = slice.to();
     }
     return isComplete;
+  }
+
+  /** A row that has left the region stays with its new home. */
+  private boolean isInherited(StoredKey key, UnreceivedQuery.Heir heir) {
+    return directory
+        .table(key.tableId())
+        .flatMap(table -> Succession.locate(directory, table, key))
+        .filter(home -> home.former().containsKey(region))
+        .map(home -> home.region().equals(heir.region()))
+        .orElseGet(() -> heir.tables().contains(key.tableId()));
   }
 
   /** Returns whether it is known if the heir has the change. */

@@ -462,7 +462,7 @@ public final class Gateway {
     return locator.checkResidency(table);
   }
 
-  private Region localRegion() {
+  public Region localRegion() {
     return localNode.region().region();
   }
 

@@ -24,7 +24,6 @@ import dev.isochrone.wire.failover.UnreceivedWrites;
 import dev.isochrone.zone.comparison.ComparisonThreads;
 import dev.isochrone.zone.failover.UnreceivedCounter;
 import dev.isochrone.zone.gateway.Gateway;
-import dev.isochrone.zone.partition.LinkedOutbox;
 import dev.isochrone.zone.partition.PartitionReplica;
 import io.grpc.stub.StreamObserver;
 import java.time.Duration;
@@ -106,8 +105,9 @@ public final class FailoversService extends FailoversGrpc.FailoversImplBase {
     }
     return Outcome.done(
         UnreceivedCounter.count(
-            gateway.directory(),
-            new LinkedOutbox(replica.get(), () -> false).withoutCopies(),
+            gateway.localRegion(),
+            query.directory().orElseGet(gateway::directory),
+            replica.get(),
             query.heirs(),
             TimeLimit.in(COUNT_MAX, gateway.ticker())));
   }

@@ -11,6 +11,8 @@ import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.Origin;
 import dev.isochrone.model.Stamp;
 import dev.isochrone.model.Version;
+import dev.isochrone.model.key.Key;
+import dev.isochrone.model.key.KeyPart;
 import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
@@ -23,17 +25,20 @@ import dev.isochrone.model.row.Change;
 import dev.isochrone.model.row.ChangeBatch;
 import dev.isochrone.model.row.RecordCodec;
 import dev.isochrone.model.row.RowVersion;
+import dev.isochrone.placement.Directory;
+import dev.isochrone.placement.HomeOverrides;
 import dev.isochrone.wire.failover.UnreceivedQuery;
 import dev.isochrone.wire.failover.UnreceivedWrites;
 import dev.isochrone.zone.TwoRegions;
 import dev.isochrone.zone.failover.UnreceivedCounter;
-import dev.isochrone.zone.partition.LinkedOutbox;
+import dev.isochrone.zone.partition.Command;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -156,10 +161,48 @@ class GatewayFailoverTest {
         .containsExactly(1L);
   }
 
+  @Test
+  void count_rowsAreOnTheirWayToAnotherHome_countsWhatThatHomeLacks() {
+    done(node.write("FR/1", header()));
+    done(node.write("FR/2", header()));
+    Directory before = node.gateway.directory();
+    HomeOverrides moved =
+        HomeOverrides.of(before.cluster().id())
+            .withHomeValue(
+                before.table(1).orElseThrow(),
+                Key.of(new KeyPart.Text("FR"), new KeyPart.Int64(1)),
+                new HomeOverrides.MovedHome(
+                    TwoRegions.ASIA, 3, new TreeMap<>(Map.of(TwoRegions.EU, 3))));
+    Directory after =
+        new Directory(
+            2, before.cluster(), before.regions(), before.tables(), before.domains(), moved);
+
+    UnreceivedWrites counted =
+        UnreceivedCounter.count(
+            TwoRegions.EU,
+            after,
+            node.replica,
+            List.of(new UnreceivedQuery.Heir(TwoRegions.ASIA, Set.of(), Map.of(0, 0L))),
+            DEADLINE);
+
+    assertThat(counted.byTable().values())
+        .extracting(UnreceivedWrites.Writes::count)
+        .containsExactly(2L);
+  }
+
+  @Test
+  void count_heirNeedsCopyOfAllRows_isIncomplete() {
+    done(node.write("FR/1", header()));
+    done(node.replica.record(new Command.PeerBehind(new Origin(2))));
+
+    assertThat(count(Map.of(0, 1L)).isComplete()).isFalse();
+  }
+
   private UnreceivedWrites count(Map<Integer, Long> positions) {
     return UnreceivedCounter.count(
+        TwoRegions.EU,
         node.gateway.directory(),
-        new LinkedOutbox(node.replica, () -> false).withoutCopies(),
+        node.replica,
         List.of(new UnreceivedQuery.Heir(TwoRegions.ASIA, Set.of(1), positions)),
         DEADLINE);
   }
