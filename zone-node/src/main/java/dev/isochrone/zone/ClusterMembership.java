@@ -3,6 +3,7 @@ package dev.isochrone.zone;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.isochrone.consensus.LogPosition;
 import dev.isochrone.hlc.Ticker;
+import dev.isochrone.model.FormatLevel;
 import dev.isochrone.model.NodeId;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.refusal.Outcome;
@@ -91,7 +92,10 @@ public final class ClusterMembership implements AutoCloseable {
   @GuardedBy("this")
   private @Nullable RegionLease lease;
 
-  /** What servers may write; 0 until a controller has said it. */
+  /**
+   * What servers may write; 0 until a controller has said it. From level 3 on, the disk remembers
+   * it.
+   */
   private volatile int formatLevel;
 
   // Accessed by the scheduler's thread only.
@@ -125,6 +129,7 @@ public final class ClusterMembership implements AutoCloseable {
       Ticker ticker,
       Consumer<Throwable> onFailure) {
     this.data = data;
+    this.formatLevel = data.formatLevel() >= FormatLevel.THIRD ? data.formatLevel() : 0;
     this.ticker = ticker;
     this.openedNanos = ticker.nanos();
     this.report = report;

@@ -1,5 +1,7 @@
 package dev.isochrone.zone;
 
+import dev.isochrone.model.FormatLevel;
+import dev.isochrone.model.Origin;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.Departure;
 import dev.isochrone.placement.Directory;
@@ -10,6 +12,8 @@ import dev.isochrone.zone.partition.LogPreamble;
 import dev.isochrone.zone.partition.SplitPlan;
 import dev.isochrone.zone.store.record.ActiveRule;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -17,9 +21,10 @@ import java.util.function.Supplier;
  *
  * @param region its origin never changes
  * @param layouts supplies its newest layout
- * @param hasControllers without them, an operator can use the id of a removed table again
+ * @param formatLevel empty without controllers; then an operator can use the id of a removed table
+ *     again
  */
-record Preambles(RegionEntry region, Supplier<Layout> layouts, boolean hasControllers) {
+record Preambles(RegionEntry region, Supplier<Layout> layouts, Optional<IntSupplier> formatLevel) {
 
   LogPreamble of(int partition, Directory directory) {
     Layout layout = layouts.get();
@@ -27,11 +32,21 @@ record Preambles(RegionEntry region, Supplier<Layout> layouts, boolean hasContro
         SplitPlan.identity(region.origin(), layout, partition),
         peers(directory).stream().map(Peer::origin).toList(),
         directory.tables().values().stream().map(Preambles::rule).toList(),
-        hasControllers ? directory.lastTableId() : 0,
+        formatLevel.isPresent() ? directory.lastTableId() : 0,
         directory.departures(),
         directory.overrides().versions(),
         directory.overrides().versions().failovers().getOrDefault(region.region(), 0),
-        SplitPlan.of(region.origin(), layout, partition));
+        SplitPlan.of(region.origin(), layout, partition),
+        failed(directory));
+  }
+
+  private List<Origin> failed(Directory directory) {
+    return formatLevel.filter(level -> level.getAsInt() >= FormatLevel.THIRD).isEmpty()
+        ? List.of()
+        : directory.overrides().versions().failovers().keySet().stream()
+            .flatMap(failed -> directory.region(failed).stream())
+            .map(RegionEntry::origin)
+            .toList();
   }
 
   /** The regions that receive this one's changes. */

@@ -116,7 +116,7 @@ final class ReplicaManager implements Gateway.Replicas {
     this.linkContext = linkContext;
     this.stores = new ReplicaStores(context);
     this.preambles =
-        new Preambles(context.region(), () -> region().layout(), context.formatLevel().isPresent());
+        new Preambles(context.region(), () -> region().layout(), context.formatLevel());
     this.directory = context.directory().get();
     this.logs =
         new PartitionLogs(

@@ -1,9 +1,12 @@
 package dev.isochrone.model.row;
 
 import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.Origin;
 import dev.isochrone.model.bytes.ByteReader;
 import dev.isochrone.model.bytes.ByteWriter;
 import dev.isochrone.model.bytes.FormatException;
+import java.util.ArrayList;
+import java.util.List;
 
 /**
  * A partition's promise to take no more writes that were routed by an older home version:
@@ -11,22 +14,35 @@ import dev.isochrone.model.bytes.FormatException;
  *
  * @param at a closed timestamp that covers all such writes that it took
  * @param hasFailovers whether the directory of this version marks a region as failed over
+ * @param failed the marked regions; empty below format level 3
  */
-public record Freeze(int homeVersion, HlcTimestamp at, boolean hasFailovers) {
+public record Freeze(int homeVersion, HlcTimestamp at, boolean hasFailovers, List<Origin> failed) {
   /** No home has moved yet. */
   public static final Freeze NONE = new Freeze(0, HlcTimestamp.MIN);
 
   private static final int HAS_FAILOVERS = 1 << 31;
+  private static final int NAMES_FAILED = 1 << 30;
 
   /** The freeze of a version that marks no failover. */
   public Freeze(int homeVersion, HlcTimestamp at) {
     this(homeVersion, at, /* hasFailovers= */ false);
   }
 
+  /** A freeze that names no regions. */
+  public Freeze(int homeVersion, HlcTimestamp at, boolean hasFailovers) {
+    this(homeVersion, at, hasFailovers, List.of());
+  }
+
   public Freeze {
-    if (homeVersion < 0) {
-      throw new IllegalArgumentException("negative home version " + homeVersion);
+    failed = List.copyOf(failed);
+    if (homeVersion < 0 || homeVersion >= NAMES_FAILED) {
+      throw new IllegalArgumentException("invalid home version " + homeVersion);
     }
+  }
+
+  /** Whether the version marks this region as failed over, or marks regions without naming them. */
+  public boolean mayMark(Origin region) {
+    return hasFailovers && (failed.isEmpty() || failed.contains(region));
   }
 
   /** The freeze with the greater version. */
@@ -35,11 +51,23 @@ public record Freeze(int homeVersion, HlcTimestamp at, boolean hasFailovers) {
   }
 
   public ByteWriter write(ByteWriter out) {
-    return out.u32(homeVersion | (hasFailovers ? HAS_FAILOVERS : 0)).hlc(at);
+    int flags = (hasFailovers ? HAS_FAILOVERS : 0) | (failed.isEmpty() ? 0 : NAMES_FAILED);
+    out.u32(homeVersion | flags).hlc(at);
+    if (!failed.isEmpty()) {
+      out.varint(failed.size());
+      failed.forEach(out::origin);
+    }
+    return out;
   }
 
   public static Freeze read(ByteReader in) throws FormatException {
     int word = in.u32();
-    return new Freeze(word & ~HAS_FAILOVERS, in.hlc(), (word & HAS_FAILOVERS) != 0);
+    HlcTimestamp at = in.hlc();
+    List<Origin> failed = new ArrayList<>();
+    for (int left = (word & NAMES_FAILED) == 0 ? 0 : in.count(4); left > 0; left--) {
+      failed.add(in.origin());
+    }
+    return new Freeze(
+        word & ~(HAS_FAILOVERS | NAMES_FAILED), at, (word & HAS_FAILOVERS) != 0, failed);
   }
 }

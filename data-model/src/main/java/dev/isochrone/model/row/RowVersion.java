@@ -8,7 +8,8 @@ import dev.isochrone.model.bytes.Bytes;
  *
  * @param tombstone whether this version deletes the row; the payload is empty then
  * @param writtenBy the versions of schema and conflict policy that were current when it was written
- * @param context what the writer had seen of the row; empty in tables with home regions
+ * @param context what the writer had seen of the row; in tables with home regions, only of failed
+ *     regions (docs/adr/0058)
  * @param payload the encoded document
  */
 public record RowVersion(

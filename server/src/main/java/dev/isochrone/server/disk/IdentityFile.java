@@ -135,7 +135,8 @@ public final class IdentityFile {
     identity.setProperty(key, value);
   }
 
-  private int formatLevel() {
+  /** The highest level that was raised to. */
+  public synchronized int formatLevel() {
     return Integer.parseInt(
         identity.getProperty(FORMAT_LEVEL, Integer.toString(FormatLevel.FIRST)));
   }

@@ -142,6 +142,11 @@ public final class DataDirectory {
     identity.raiseFormatLevel(level);
   }
 
+  /** The highest format level that a controller has named to this disk. */
+  public int formatLevel() {
+    return identity.formatLevel();
+  }
+
   /** Notes durably that there are logs, if so. A later start without them fails. */
   public void noteLogs() throws IOException {
     if (hasLogs()) {

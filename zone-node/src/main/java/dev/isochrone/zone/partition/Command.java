@@ -371,8 +371,19 @@ public sealed interface Command {
    * Refuses later writes of rows with a home that an older home version routed: docs/adr/0035.
    *
    * @param failedOverAt the version of this region's open failover; 0 if it has none
+   * @param failed the regions that are failed over; empty below format level 3
    */
-  record FreezeHomes(int homeVersion, boolean hasFailovers, int failedOverAt) implements Command {
+  record FreezeHomes(int homeVersion, boolean hasFailovers, int failedOverAt, List<Origin> failed)
+      implements Command {
+    public FreezeHomes {
+      failed = List.copyOf(failed);
+    }
+
+    /** A freeze that names no regions. */
+    public FreezeHomes(int homeVersion, boolean hasFailovers, int failedOverAt) {
+      this(homeVersion, hasFailovers, failedOverAt, List.of());
+    }
+
     /** The freeze in a region that is not failed over. */
     public FreezeHomes(int homeVersion, boolean hasFailovers) {
       this(homeVersion, hasFailovers, 0);

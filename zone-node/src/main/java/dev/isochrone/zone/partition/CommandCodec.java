@@ -48,6 +48,7 @@ final class CommandCodec {
   private static final int SETTLE = 34;
   private static final int SPLIT = 35;
   private static final int REMOTE_PART = 36;
+  private static final int FREEZE_NAMING_FAILED = 85;
 
   private static final Encoder ENCODER = new Encoder();
 
@@ -92,6 +93,12 @@ final class CommandCodec {
                     body.nonNegativeInt("home version"),
                     kind != FREEZE,
                     kind == FREEZE || body.remaining() == 0 ? 0 : body.nonNegativeInt("failover"));
+            case FREEZE_NAMING_FAILED ->
+                new Command.FreezeHomes(
+                    body.nonNegativeInt("home version"),
+                    /* hasFailovers= */ true,
+                    body.nonNegativeInt("failover"),
+                    origins(body));
             case CLASSIFIED_REMOTE -> classifiedRemote(body, 0);
             case REMOTE_PART -> classifiedRemote(body, body.nonNegativeLong("layout version"));
             case SETTLE -> settle(body);
@@ -138,12 +145,16 @@ final class CommandCodec {
     for (int i = 0; i < ranges; i++) {
       slots.add(new SlotRange(in.u16(), in.u16()));
     }
+    return new Command.Init(new PartitionIdentity(self, layoutVersion, slots), origins(in));
+  }
+
+  private static List<Origin> origins(ByteReader in) throws FormatException {
     int count = in.count(4);
-    List<Origin> peers = new ArrayList<>(count);
+    List<Origin> origins = new ArrayList<>(count);
     for (int i = 0; i < count; i++) {
-      peers.add(in.origin());
+      origins.add(in.origin());
     }
-    return new Command.Init(new PartitionIdentity(self, layoutVersion, slots), peers);
+    return origins;
   }
 
   private static RowStep step(ByteReader in) throws FormatException {
@@ -330,6 +341,11 @@ final class CommandCodec {
     @Override
     public Bytes freeze(Command.FreezeHomes freeze) {
       ByteWriter out = new ByteWriter().u32(freeze.homeVersion());
+      if (!freeze.failed().isEmpty()) {
+        out.u32(freeze.failedOverAt()).varint(freeze.failed().size());
+        freeze.failed().forEach(out::origin);
+        return framed(FREEZE_NAMING_FAILED, out);
+      }
       return framed(
           freeze.hasFailovers() ? FREEZE_WITH_FAILOVERS : FREEZE,
           freeze.failedOverAt() == 0 ? out : out.u32(freeze.failedOverAt()));

@@ -17,6 +17,13 @@ public final class HomeRefusals {
           "homes have moved, and this node does not know yet where to",
           DIRECTORY_DELAY);
 
+  /** For requests at a node that has heard of its region's failover from links alone. */
+  public static final Refusal FAILED_OVER =
+      Refusal.later(
+          RefusalCode.HOME_MOVING,
+          "this region may have been failed over, and this node does not know yet where to; start the region's controllers, or use an endpoint in another region",
+          DIRECTORY_DELAY);
+
   /** For requests that need a freeze which the leader is about to log. */
   public static final Refusal NOT_FROZEN =
       Refusal.later(

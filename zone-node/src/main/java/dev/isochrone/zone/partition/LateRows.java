@@ -7,7 +7,6 @@ import dev.isochrone.model.Version;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.model.key.StoredKey;
-import dev.isochrone.model.row.CausalContext;
 import dev.isochrone.model.row.Change;
 import dev.isochrone.model.row.ConflictId;
 import dev.isochrone.model.row.ConflictRecord;
@@ -134,13 +133,14 @@ final class LateRows {
 
   private Version rewrite(
       StoredKey key, Optional<RowVersion> own, RowVersion late, Candidate candidate) {
+    Version version = new Version(candidate.epoch(), now);
     RowVersion rewritten =
         new RowVersion(
-            new Version(candidate.epoch(), now),
+            version,
             own.map(RowVersion::tombstone).orElse(true),
             own.orElse(late).writtenBy(),
             RepeatedVersions.rewriteOf(own.map(RowVersion::version)),
-            CausalContext.EMPTY,
+            HeirContext.with(HeirContext.of(key, version, changes.newest(key), rules), late),
             own.map(RowVersion::payload).orElse(Bytes.EMPTY));
     StoredRow row = new StoredRow(rewritten.version(), RecordCodec.encode(key, rewritten));
     changes.putLocalVersion(key, row, changes.newest(key));

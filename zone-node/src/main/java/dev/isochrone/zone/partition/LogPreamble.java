@@ -21,6 +21,7 @@ import java.util.TreeSet;
  * @param lastTableId tables up to this id that have no rule here were dropped; 0: unknown
  * @param homeVersions the log must freeze the current one
  * @param failedOverAt the version of the open failover of the partition's region; 0 if it has none
+ * @param failed the regions that are failed over; empty while servers of 0.2.0 may read the log
  */
 public record LogPreamble(
     PartitionIdentity identity,
@@ -30,8 +31,10 @@ public record LogPreamble(
     List<Departure> departures,
     HomeVersions homeVersions,
     int failedOverAt,
-    SplitPlan split) {
+    SplitPlan split,
+    List<Origin> failed) {
   public LogPreamble {
+    failed = List.copyOf(failed);
     peers = List.copyOf(peers);
     rules = List.copyOf(rules);
     departures = List.copyOf(departures);
@@ -65,6 +68,28 @@ public record LogPreamble(
         homeVersions,
         failedOverAt,
         SplitPlan.NONE);
+  }
+
+  /** A preamble whose freeze names no regions. */
+  public LogPreamble(
+      PartitionIdentity identity,
+      List<Origin> peers,
+      List<ActiveRule> rules,
+      int lastTableId,
+      List<Departure> departures,
+      HomeVersions homeVersions,
+      int failedOverAt,
+      SplitPlan split) {
+    this(
+        identity,
+        peers,
+        rules,
+        lastTableId,
+        departures,
+        homeVersions,
+        failedOverAt,
+        split,
+        List.of());
   }
 
   /** A preamble that does not say which tables were dropped and which regions departed. */
@@ -128,7 +153,7 @@ public record LogPreamble(
     if (metadata.tables().freeze().homeVersion() < homeVersions.current()) {
       commands.add(
           new Command.FreezeHomes(
-              homeVersions.current(), !homeVersions.failovers().isEmpty(), failedOverAt));
+              homeVersions.current(), !homeVersions.failovers().isEmpty(), failedOverAt, failed));
     }
     return commands;
   }

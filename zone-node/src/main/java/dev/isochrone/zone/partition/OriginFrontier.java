@@ -23,8 +23,12 @@ public final class OriginFrontier {
    * this partition has received a batch from each of them.
    */
   public static Cursor of(PartitionMetadata metadata, Origin origin) {
+    return of(metadata.tables(), origin);
+  }
+
+  static Cursor of(PartitionMetadata.Tables tables, Origin origin) {
     List<Cursor> cursors =
-        metadata.tables().cursors().entrySet().stream()
+        tables.cursors().entrySet().stream()
             .filter(entry -> entry.getKey().origin().equals(origin))
             .map(Map.Entry<OriginPartition, Cursor>::getValue)
             .toList();

@@ -35,6 +35,8 @@ public record Ownership(Region region, Directory directory, PartitionMetadata me
   public Optional<Refusal> check(Home home) {
     if (frozen() > versions().current()) {
       return Optional.of(HomeRefusals.ROUTED_BEFORE_FREEZE);
+    } else if (hasHeardOfOwnFailover()) {
+      return Optional.of(HomeRefusals.FAILED_OVER);
     }
     for (Map.Entry<Region, Integer> former : home.former().entrySet()) {
       if (!hasLastWrites(home, former.getKey(), former.getValue())) {
@@ -80,6 +82,21 @@ public record Ownership(Region region, Directory directory, PartitionMetadata me
     return heard > versions().current();
   }
 
+  /**
+   * Whether a link has brought a version that the directory lacks, and that may have failed this
+   * region over. No other change takes rows without waiting for this replica's freeze.
+   */
+  private boolean hasHeardOfOwnFailover() {
+    int known = versions().current();
+    for (Cursor cursor : metadata.tables().cursors().values()) {
+      if (cursor.heardFreeze() > known
+          && cursor.freezes().mayMark(metadata.identity().orElseThrow().self().origin())) {
+        return true;
+      }
+    }
+    return false;
+  }
+
   /** A time after all writes that the replica has got from former homes. */
   public HlcTimestamp lastFreeze() {
     HlcTimestamp last = metadata.tables().freeze().at();
@@ -95,7 +112,8 @@ public record Ownership(Region region, Directory directory, PartitionMetadata me
       return frozen() >= version;
     }
     if (home.region().equals(region) && versions().isForced(former, version)) {
-      return frozen() >= versions().failovers().getOrDefault(former, 0);
+      // Before the freeze of its epoch, a leader with an older directory could apply late writes.
+      return frozen() >= Math.max(home.epoch(), versions().failovers().getOrDefault(former, 0));
     }
     RegionEntry entry = directory.regions().get(former);
     return entry == null // It was removed, after all regions had got its writes.

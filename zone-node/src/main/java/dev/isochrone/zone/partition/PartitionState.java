@@ -213,7 +213,8 @@ public final class PartitionState {
     }
 
     private RoutingRules routingRules() {
-      return new RoutingRules(rules, identity.orElseThrow(), peers.values(), departures, freeze);
+      return new RoutingRules(
+          rules, identity.orElseThrow(), peers.values(), departures, freeze, metadata.tables());
     }
 
     private ApplyResult writeInSession(
@@ -454,7 +455,9 @@ public final class PartitionState {
         sessions.forgetResults(); // The heir may lack these writes; never confirm them again.
       }
       freeze =
-          freeze.later(new Freeze(command.homeVersion(), time.closed(), command.hasFailovers()));
+          freeze.later(
+              new Freeze(
+                  command.homeVersion(), time.closed(), command.hasFailovers(), command.failed()));
       return ApplyResult.Acknowledged.NOTED;
     }
 

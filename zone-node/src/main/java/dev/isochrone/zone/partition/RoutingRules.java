@@ -24,13 +24,15 @@ import java.util.SortedMap;
  *
  * @param peers the other regions, also removed ones, whose siblings stay in rows
  * @param freeze the last one in the log
+ * @param received has the cursors before the present entry
  */
 record RoutingRules(
     SortedMap<Integer, ActiveRule> rules,
     PartitionIdentity identity,
     Collection<PeerProgress> peers,
     Departures departures,
-    Freeze freeze) {
+    Freeze freeze,
+    PartitionMetadata.Tables received) {
   /** The leader writes the rule to the log as soon as its directory has the table. */
   private static final Refusal NEW_TABLE =
       Refusal.later(
@@ -46,7 +48,8 @@ record RoutingRules(
         metadata.identity().orElseThrow(),
         tables.peers().values(),
         tables.departures(),
-        tables.freeze());
+        tables.freeze(),
+        tables);
   }
 
   /** The rule of the row's table; empty if the table has none here yet. */

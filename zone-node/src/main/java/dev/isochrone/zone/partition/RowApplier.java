@@ -161,7 +161,8 @@ final class RowApplier {
     }
     ActiveRule rule = rules.forRow(key).orElseThrow();
     if (rule.policy().isEmpty()) {
-      changes.putLocalVersion(key, newRow(mutation, version, cause), newest);
+      CausalContext context = HeirContext.of(key, version, newest, rules);
+      changes.putLocalVersion(key, newRow(mutation, version, cause, context), newest);
       return Optional.empty();
     }
     NewVersion newVersion =
@@ -207,21 +208,23 @@ final class RowApplier {
     if (arrived.isEmpty() || outdated.isPresent()) {
       return arrived.isEmpty() ? Optional.empty() : outdated;
     } else if (remote.late().candidates().isEmpty()) {
-      return applyChanges(remote.batch(), arrived, rules);
+      return applyChanges(remote.batch(), arrived, rules, at);
     }
     RowChangeSet late = new RowChangeSet(rows, outbox, rules.hasPeers());
     Optional<List<Change>> others = new LateRows(late, rules, before, at).add(remote, arrived);
     late.apply();
     return others.isPresent()
-        ? applyChanges(remote.batch(), others.get(), rules)
+        ? applyChanges(remote.batch(), others.get(), rules, at)
         : Optional.of(MORE_LATE_CHANGES);
   }
 
   private Optional<Refusal> applyChanges(
-      ChangeBatch batch, List<Change> arrived, RoutingRules rules) throws FormatException {
+      ChangeBatch batch, List<Change> arrived, RoutingRules rules, HlcTimestamp at)
+      throws FormatException {
     RowChangeSet changes = new RowChangeSet(rows, outbox, rules.hasPeers());
     for (Change change : arrived) {
-      Optional<Refusal> refusal = addRemoteChange(changes, batch, change, rules);
+      Optional<Refusal> refusal =
+          addRemoteChange(changes, batch.source().origin().origin(), change, rules, at);
       if (refusal.isPresent()) {
         return refusal;
       }
@@ -236,7 +239,7 @@ final class RowApplier {
   }
 
   private Optional<Refusal> addRemoteChange(
-      RowChangeSet changes, ChangeBatch batch, Change change, RoutingRules rules)
+      RowChangeSet changes, Origin sender, Change change, RoutingRules rules, HlcTimestamp at)
       throws FormatException {
     Optional<ActiveRule> rule = rules.forRow(change.key());
     if (rule.isEmpty()) {
@@ -249,14 +252,12 @@ final class RowApplier {
       return invalid("the change is for a row of another partition");
     }
     return rule.get().policy().isPresent()
-        ? rules
-            .multiMaster(forgotten)
-            .mergeRemote(changes, rule.get(), batch.source().origin().origin(), change)
-        : addHomedChange(changes, change);
+        ? rules.multiMaster(forgotten).mergeRemote(changes, rule.get(), sender, change)
+        : addHomedChange(changes, change, at);
   }
 
-  private static Optional<Refusal> addHomedChange(RowChangeSet changes, Change change)
-      throws FormatException {
+  private static Optional<Refusal> addHomedChange(
+      RowChangeSet changes, Change change, HlcTimestamp at) throws FormatException {
     if (change.kind() == Change.Kind.CONFLICT_COPY) {
       ConflictRecord conflict = ConflictCodec.decode(change.key(), change.record());
       if (conflict.arrivedLate().isPresent()) {
@@ -272,8 +273,13 @@ final class RowApplier {
     Optional<StoredRow> newest = changes.newest(key);
     HomedVersionOrder.Comparison comparison =
         HomedVersionOrder.compare(newest.map(StoredRow::version), version);
+    StoredRow arrived = new StoredRow(version, change.record());
+    newest
+        .flatMap(stored -> HeirContext.findLoss(key, stored, arrived, at))
+        .filter(loss -> changes.conflict(loss.id()).isEmpty())
+        .ifPresent(changes::shareConflict);
     if (comparison == HomedVersionOrder.Comparison.NEWEST) {
-      changes.replace(key, new StoredRow(version, change.record()), newest);
+      changes.replace(key, arrived, newest);
     } else if (comparison == HomedVersionOrder.Comparison.SAME
         && !newest.orElseThrow().record().equals(change.record())) {
       // Two regions used the same origin number, so neither version can be trusted.
@@ -340,14 +346,15 @@ final class RowApplier {
         Optional.of(new ApplyResult.ConditionRow(mutationIndex, mutation.key(), newest)));
   }
 
-  private static StoredRow newRow(Mutation mutation, Version version, RowVersion.CauseOf cause) {
+  private static StoredRow newRow(
+      Mutation mutation, Version version, RowVersion.CauseOf cause, CausalContext context) {
     RowVersion row =
         new RowVersion(
             version,
             mutation.document().isEmpty(),
             mutation.writtenBy(),
             cause,
-            CausalContext.EMPTY,
+            context,
             mutation.document().orElse(Bytes.EMPTY));
     return new StoredRow(version, RecordCodec.encode(mutation.key(), row));
   }

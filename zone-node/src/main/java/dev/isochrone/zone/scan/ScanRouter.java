@@ -299,10 +299,7 @@ final class ScanRouter {
    * @throws StoreException the partition's store can't be read at the moment
    */
   Outcome<Scan.OpenSegment> open(LocatedScan scan, ServingReplica serving) {
-    Optional<Refusal> notOwned =
-        scan.isLeaderRequired() && isHome(scan)
-            ? scanStaleness.checkOwned(scan, serving.replica().metadata())
-            : Optional.empty();
+    Optional<Refusal> notOwned = checkOwned(scan, serving.replica().metadata());
     if (notOwned.isPresent()) {
       return Outcome.refused(notOwned.get());
     }
@@ -325,13 +322,26 @@ final class ScanRouter {
       return Outcome.refused(OwnSlots.SPLITTING);
     }
     StoreSnapshot snapshot = serving.replica().store().snapshot();
-    if (OwnSlots.check(snapshot.metadata(), scan.segment().keys()).isPresent()) {
+    Optional<Refusal> overtaken =
+        OwnSlots.check(snapshot.metadata(), scan.segment().keys())
+            .map(any -> OwnSlots.SPLITTING)
+            .or(
+                () ->
+                    checkOwned(
+                        scan, snapshot.metadata())); // The next home's rows may just have arrived.
+    if (overtaken.isPresent()) {
       snapshot.close();
-      return Outcome.refused(OwnSlots.SPLITTING);
+      return Outcome.refused(overtaken.get());
     }
     return Outcome.done(
         new Scan.OpenSegment(
             scan.segment(), header(scan, snapshot.metadata(), staleness), snapshot, freshUntil));
+  }
+
+  private Optional<Refusal> checkOwned(LocatedScan scan, PartitionMetadata metadata) {
+    return scan.isLeaderRequired() && isHome(scan)
+        ? scanStaleness.checkOwned(scan, metadata)
+        : Optional.empty();
   }
 
   /** The header of the segment's pages. */

@@ -208,7 +208,11 @@ final class FailoverHarness implements AutoCloseable {
     void follow(Directory next) {
       directory = next;
       HomeVersions versions = next.overrides().versions();
-      apply(new Command.FreezeHomes(versions.current(), !versions.failovers().isEmpty()));
+      List<Origin> failed =
+          versions.failovers().keySet().stream()
+              .map(each -> next.region(each).orElseThrow().origin())
+              .toList();
+      apply(new Command.FreezeHomes(versions.current(), !failed.isEmpty(), 0, failed));
     }
 
     /** Whether a gateway lets this leader write the rows and read them strongly. */

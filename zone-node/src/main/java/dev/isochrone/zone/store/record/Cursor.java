@@ -1,6 +1,7 @@
 package dev.isochrone.zone.store.record;
 
 import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.Origin;
 import dev.isochrone.model.row.ChangeBatch;
 import dev.isochrone.model.row.Freeze;
 
@@ -85,6 +86,14 @@ public record Cursor(
    */
   public record Freezes(int heard, Freeze awaited, Freeze received) {
     public static final Freezes NONE = new Freezes(0, Freeze.NONE, Freeze.NONE);
+
+    /**
+     * Whether the newest freeze may mark a region as failed over. Behind a backlog only its version
+     * is kept.
+     */
+    public boolean mayMark(Origin region) {
+      return heard > awaited.homeVersion() || awaited.mayMark(region);
+    }
 
     Freezes after(Freeze named, HlcTimestamp frontier) {
       if (named.homeVersion() <= received.homeVersion() && awaited.equals(received)) {
