@@ -20,7 +20,6 @@ import javax.net.ssl.TrustManager;
  * @param pendingBytesMax maximum size of these proposals in bytes
  * @param confirmationsMax maximum number of requests that wait for a group's next confirmation
  *     round; further ones get NOT_CONFIRMED
- * @param freeBytesMin the server does not start with less free disk space
  * @param tls for the Raft port and for connections to other members; if empty, both use plaintext
  *     and the port must be on the loopback interface
  */
@@ -32,7 +31,6 @@ public record RatisConfig(
     int pendingMax,
     long pendingBytesMax,
     int confirmationsMax,
-    long freeBytesMin,
     Optional<Tls> tls) {
   private static final int MIB = 1024 * 1024;
 
@@ -49,18 +47,15 @@ public record RatisConfig(
     if (segmentBytesMax < 1
         || pendingMax < 1
         || confirmationsMax < 1
-        || pendingBytesMax < groups.entryBytesMax()
-        || freeBytesMin < 0) {
+        || pendingBytesMax < groups.entryBytesMax()) {
       throw new IllegalArgumentException(
-          "segmentBytesMax %d, pendingMax %d, pendingBytesMax %d, confirmationsMax %d, freeBytesMin %d"
-              .formatted(
-                  segmentBytesMax, pendingMax, pendingBytesMax, confirmationsMax, freeBytesMin));
+          "segmentBytesMax %d, pendingMax %d, pendingBytesMax %d, confirmationsMax %d"
+              .formatted(segmentBytesMax, pendingMax, pendingBytesMax, confirmationsMax));
     }
   }
 
   /**
-   * Default limits for a node with few groups. Pending proposals use a small part of a 1 GiB heap,
-   * and the server does not start if the disk is nearly full.
+   * Default limits for a node with few groups. Pending proposals use a small part of a 1 GiB heap.
    */
   public static RatisConfig of(Member listen, Path directory, GroupConfig groups) {
     return new RatisConfig(
@@ -71,7 +66,6 @@ public record RatisConfig(
         4_096,
         Math.max(64L * MIB, groups.entryBytesMax()),
         65_536,
-        512L * MIB,
         Optional.empty());
   }
 
@@ -85,7 +79,6 @@ public record RatisConfig(
         pendingMax,
         pendingBytesMax,
         confirmationsMax,
-        freeBytesMin,
         secured);
   }
 }

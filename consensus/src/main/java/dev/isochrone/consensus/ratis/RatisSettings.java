@@ -63,8 +63,8 @@ final class RatisSettings {
     File root = config.directory().toFile();
     RaftServerConfigKeys.setStorageDir(properties, List.of(new File(root, "none")));
     RaftServerConfigKeys.setRemovedGroupsDir(properties, new File(root, "removed"));
-    RaftServerConfigKeys.setStorageFreeSpaceMin(
-        properties, SizeInBytes.valueOf(config.freeBytesMin()));
+    // A node with a full disk must start, because only its deletions can free the disk.
+    RaftServerConfigKeys.setStorageFreeSpaceMin(properties, SizeInBytes.ZERO);
   }
 
   private static void log(RaftProperties properties, RatisConfig config) {

@@ -193,7 +193,6 @@ class RatisGroupContractTest extends GroupContract {
         config.pendingMax(),
         config.pendingBytesMax(),
         config.confirmationsMax(),
-        config.freeBytesMin(),
         config.tls());
   }
 

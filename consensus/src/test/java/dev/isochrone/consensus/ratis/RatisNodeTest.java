@@ -336,7 +336,6 @@ class RatisNodeTest {
         PENDING_MAX,
         wide.pendingBytesMax(),
         wide.confirmationsMax(),
-        wide.freeBytesMin(),
         wide.tls());
   }
 

@@ -34,7 +34,6 @@ class RatisSettingsTest {
     assertThat(Log.useMemory(properties)).isFalse();
     assertThat(Log.appendEntriesComposeEnabled(properties)).isFalse();
     assertThat(Log.corruptionPolicy(properties)).isEqualTo(Log.CorruptionPolicy.EXCEPTION);
-    assertThat(RaftServerConfigKeys.storageFreeSpaceMin(properties).getSize()).isPositive();
   }
 
   @Test
@@ -66,10 +65,8 @@ class RatisSettingsTest {
   }
 
   @Test
-  void freeSpaceMin_isApplied() {
-    assertThat(RaftServerConfigKeys.storageFreeSpaceMin(properties).getSize())
-        .isEqualTo(config.freeBytesMin())
-        .isEqualTo(512L << 20);
+  void freeSpaceMin_isZeroSoThatFullDisksStart() {
+    assertThat(RaftServerConfigKeys.storageFreeSpaceMin(properties).getSize()).isZero();
   }
 
   @Test
@@ -114,7 +111,6 @@ class RatisSettingsTest {
                     1,
                     1,
                     1,
-                    0,
                     Optional.empty()))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("pendingBytesMax");
