@@ -73,7 +73,7 @@ final class CheckpointFiles {
       try {
         return readManifest(checkpoint).position();
       } catch (StoreException e) {
-        // Use an older checkpoint; the next rebuild of the store removes this one.
+        // Use an older checkpoint; the next rebuild of the store sets this one aside.
       }
     }
     return LogPosition.START;
@@ -220,10 +220,6 @@ final class CheckpointFiles {
         checkpoint.resolve(names.get(names.size() - 1)),
         live);
     sync(live);
-  }
-
-  void remove(Path checkpoint) throws IOException {
-    disk.delete(checkpoint);
   }
 
   private static CheckpointManifest readManifest(Path checkpoint) throws IOException {

@@ -78,9 +78,11 @@ public final class CheckpointManager implements RecoveryPoints {
 
   private final Object verifierLock = new Object();
 
-  @GuardedBy("verifierLock") private @Nullable Thread verifier;
+  @GuardedBy("verifierLock")
+  private @Nullable Thread verifier;
 
-  @GuardedBy("verifierLock") private boolean isVerifierAwaited;
+  @GuardedBy("verifierLock")
+  private boolean isVerifierAwaited;
 
   private CheckpointManager(
       ReplicaFiles replica,
@@ -160,6 +162,15 @@ public final class CheckpointManager implements RecoveryPoints {
     return CheckpointFiles.newestPosition(replicaDirectory.resolve("checkpoints"));
   }
 
+  /**
+   * Lets the next start replace a replica's store by its checkpoint, which that start verifies. The
+   * replica may be open.
+   */
+  public static void requestRebuild(Path replicaDirectory) throws IOException {
+    FileOperations.ofThisMachine()
+        .replace(replicaDirectory.resolve(ReplicaFiles.REBUILD_REQUEST), new byte[0]);
+  }
+
   /** The growth of the log after which a store of this size gets its next checkpoint. */
   public static long intervalBytes(long everyBytes, long storedBytes) {
     return LongMath.saturatedMultiply(
@@ -219,7 +230,7 @@ public final class CheckpointManager implements RecoveryPoints {
     }
   }
 
-  private void onFailed(LogPosition position, IOException cause) {
+  private void onFailed(LogPosition position, Exception cause) {
     failing = true;
     LOG.warn(
         "{}: could not create a checkpoint at {}; trying again when the log has grown",
@@ -262,8 +273,12 @@ public final class CheckpointManager implements RecoveryPoints {
     } catch (CancellationException e) {
       LOG.debug("{}: checkpoint at {} cancelled", replica.root(), position);
     } catch (StoreException | SyncFailedException e) {
-      invalidate();
-      onFailure.accept(e);
+      if (e instanceof StoreException store && store.isDiskError()) {
+        onFailed(position, e);
+      } else {
+        invalidate();
+        onFailure.accept(e);
+      }
     } catch (IOException e) {
       onFailed(position, e);
     } catch (Throwable failure) { // Any failure must reach the replica.
@@ -288,6 +303,7 @@ public final class CheckpointManager implements RecoveryPoints {
     failing = false;
     LOG.info("{}: checkpoint at {}", replica.root(), lastCheckpoint);
     replica.disk().delete(replica.untrustedStore());
+    replica.disk().delete(replica.damagedCheckpoint());
   }
 
   @Override

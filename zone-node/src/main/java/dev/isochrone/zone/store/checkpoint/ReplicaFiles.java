@@ -11,6 +11,8 @@ import java.nio.file.Path;
  * @param engines opens the engines in it
  */
 public record ReplicaFiles(Path root, FileOperations disk, EngineOpener engines) {
+  static final String REBUILD_REQUEST = "rebuild";
+
   /** The engine's directory. */
   Path liveStore() {
     return root.resolve("store");
@@ -19,6 +21,16 @@ public record ReplicaFiles(Path root, FileOperations disk, EngineOpener engines)
   /** Files of an engine that are not trusted, kept until their replacement has a checkpoint. */
   Path untrustedStore() {
     return root.resolve("store.aside");
+  }
+
+  /** The last checkpoint that failed its verification, kept until there is a new one. */
+  Path damagedCheckpoint() {
+    return root.resolve("checkpoint.aside");
+  }
+
+  /** Exists if the next start shall not trust the engine's files. */
+  Path rebuildRequest() {
+    return root.resolve(REBUILD_REQUEST);
   }
 
   Path shutdownMarker() {

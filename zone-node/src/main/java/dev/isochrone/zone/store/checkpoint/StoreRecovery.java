@@ -1,5 +1,6 @@
 package dev.isochrone.zone.store.checkpoint;
 
+import com.google.common.base.Throwables;
 import dev.isochrone.consensus.LogPosition;
 import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.zone.store.StoreLoader;
@@ -28,6 +29,9 @@ import org.slf4j.LoggerFactory;
  * <p>A recovery that is interrupted at any point can start again. The marker of untrusted files is
  * deleted first, durably. A new marker is written last, once the replacement is complete and
  * durable. Engine files without a marker are moved or deleted, never read.
+ *
+ * <p>An error of the disk ends the start, and the next one tries the same files again. Only files
+ * whose content is wrong are given up, and they are set aside.
  */
 public final class StoreRecovery {
   private static final Logger LOG = LoggerFactory.getLogger(StoreRecovery.class);
@@ -57,14 +61,25 @@ public final class StoreRecovery {
    *
    * @throws StoreException if a newer release wrote the files, or if the JVM lacks an option that
    *     the engine needs
+   * @throws IOException if the disk refuses a read or a write
    */
   static RecoveredStore open(ReplicaFiles replica, BootId boot) throws IOException {
-    return new StoreRecovery(replica, boot).open();
+    try {
+      return new StoreRecovery(replica, boot).open();
+    } catch (StoreException e) {
+      if (e.isDiskError()) {
+        throw new IOException(
+            "the disk of %s fails: %s. Its checkpoint is kept. Make room or repair the disk, and start again"
+                .formatted(replica.root(), Throwables.getRootCause(e).getMessage()),
+            e);
+      }
+      throw e;
+    }
   }
 
   private RecoveredStore open() throws IOException {
     checkpointFiles.deleteIncomplete();
-    if (canTrustLiveStore()) {
+    if (!Files.exists(replica.rebuildRequest()) && canTrustLiveStore()) {
       writeMarker();
       Optional<RecoveredStore> recovered = openLiveStore();
       if (recovered.isPresent()) {
@@ -106,7 +121,7 @@ public final class StoreRecovery {
         throw e;
       }
     } catch (StoreException e) {
-      if (e.problem() != Problem.DAMAGED && e.problem() != Problem.IO) {
+      if (!e.isDamage()) {
         throw e;
       }
       LOG.warn("{}: store is damaged; rebuilding it from checkpoint and log", replica.root(), e);
@@ -138,6 +153,7 @@ public final class StoreRecovery {
     disk.makeDirectory(replica.checkpoints());
     disk.delete(replica.shutdownMarker());
     disk.sync(replica.root());
+    disk.delete(replica.rebuildRequest());
     boolean hadStore = moveStoreAside();
     Optional<Path> checkpoint = findValidCheckpoint();
     if (checkpoint.isPresent()) {
@@ -183,11 +199,12 @@ public final class StoreRecovery {
         checkpointFiles.verify(checkpoint, () -> true);
         return Optional.of(checkpoint);
       } catch (StoreException e) {
-        if (e.problem() == Problem.NEWER_FORMAT || e.problem() == Problem.SETTING) {
+        if (!e.isDamage()) {
           throw e;
         }
-        LOG.warn("{} is damaged; deleting it", checkpoint, e);
-        checkpointFiles.remove(checkpoint);
+        LOG.warn("{} is damaged; moving it to {}", checkpoint, replica.damagedCheckpoint(), e);
+        disk.delete(replica.damagedCheckpoint());
+        disk.move(checkpoint, replica.damagedCheckpoint());
       }
     }
     return Optional.empty();

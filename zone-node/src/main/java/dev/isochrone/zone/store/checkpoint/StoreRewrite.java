@@ -40,9 +40,11 @@ public final class StoreRewrite {
         if (position.isAfter(LogPosition.START)) {
           checkpoints.build(position, target -> copy(engine, target));
           checkpoints.replaceAll(checkpoints.verifyCopy(() -> true));
-        } else if (Files.exists(replica.untrustedStore())) {
+        } else if (Files.exists(replica.untrustedStore())
+            || Files.exists(replica.damagedCheckpoint())) {
           throw new IOException(
-              replica.untrustedStore()
+              "what is set aside in "
+                  + replica.root()
                   + " may be the only copy of its rows, because no checkpoint is left. Let the"
                   + " replica recover, and stop the node cleanly");
         }
@@ -51,6 +53,7 @@ public final class StoreRewrite {
       disk.sync(replica.root());
       disk.delete(replica.liveStore());
       disk.delete(replica.untrustedStore());
+      disk.delete(replica.damagedCheckpoint());
       if (position.isAfter(LogPosition.START)) {
         checkpoints.restore(checkpoints.newestFirst().get(0), replica.liveStore());
         disk.replace(

@@ -1,6 +1,9 @@
 package dev.isochrone.zone.store.kv;
 
+import com.google.common.base.Throwables;
 import dev.isochrone.model.bytes.FormatException;
+import java.io.EOFException;
+import java.io.IOException;
 
 /**
  * A store can't do what was requested. {@code INSTALLING} and {@code BUSY} are temporary. Any other
@@ -56,5 +59,20 @@ public final class StoreException extends RuntimeException {
 
   public Problem problem() {
     return problem;
+  }
+
+  /**
+   * Whether the operating system refused a call, for instance because the disk is full. Such a
+   * failure says nothing about the content.
+   */
+  public boolean isDiskError() {
+    return problem == Problem.IO
+        && Throwables.getCausalChain(this).stream()
+            .anyMatch(cause -> cause instanceof IOException && !(cause instanceof EOFException));
+  }
+
+  /** Whether the content is wrong: it fails a check, or the engine can't make sense of it. */
+  public boolean isDamage() {
+    return problem == Problem.DAMAGED || (problem == Problem.IO && !isDiskError());
   }
 }

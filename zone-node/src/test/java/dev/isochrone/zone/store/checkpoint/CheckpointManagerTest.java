@@ -15,6 +15,7 @@ import dev.isochrone.zone.store.record.PartitionMetadata;
 import dev.isochrone.zone.store.record.SessionCodec;
 import dev.isochrone.zone.store.xodus.XodusCleaner;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -279,7 +280,61 @@ class CheckpointManagerTest extends CheckpointedReplica {
       boot = boot + "+";
 
       assertThat(reopenedAt()).as(file).isEqualTo(-1);
+      assertThat(root.resolve("checkpoint.aside").resolve(file)).exists();
     }
+    metadata = PartitionMetadata.EMPTY;
+    CheckpointManager last = open();
+    checkpoint(last, 20);
+    awaitGone(root.resolve("checkpoint.aside"));
+    stop(last);
+  }
+
+  @Test
+  void open_writeErrorAfterPowerLoss_keepsCheckpoint() throws IOException {
+    CheckpointManager first = open();
+    checkpoint(first, 10);
+    crash(first);
+    boot = "second";
+
+    assertOpenFailsWithoutLockFile(root.resolve("checkpoints/00000000000000000010"));
+
+    assertThat(reopenedAt()).isEqualTo(10);
+  }
+
+  @Test
+  void open_writeErrorAfterCleanShutdown_keepsLiveFiles() throws IOException {
+    CheckpointManager first = open();
+    fill(first, 10);
+    stop(first);
+
+    assertOpenFailsWithoutLockFile(root.resolve("store"));
+
+    assertThat(reopenedAt()).isEqualTo(10);
+  }
+
+  /** The engine writes a lock file also where it only reads. */
+  private void assertOpenFailsWithoutLockFile(Path engine) throws IOException {
+    Path lock = engine.resolve("xd.lck");
+    Files.deleteIfExists(lock);
+    Files.createDirectory(lock);
+    assertThatThrownBy(this::open).isInstanceOf(IOException.class).hasMessageContaining("is kept");
+    Files.delete(lock);
+  }
+
+  @Test
+  void open_rebuildRequested_restoresCheckpointOnce() throws IOException {
+    CheckpointManager first = open();
+    checkpoint(first, 10);
+    fill(first, 20);
+    CheckpointManager.requestRebuild(root);
+    stop(first);
+
+    CheckpointManager second = open();
+    metadata = verified(second);
+    assertThat(metadata.applied().index()).isEqualTo(10);
+    fill(second, 30);
+    stop(second);
+    assertThat(reopenedAt()).isEqualTo(30);
   }
 
   /** Only the digest in the metadata reveals that a row is missing; no checksum can. */
