@@ -42,6 +42,7 @@ import dev.isochrone.region.store.DirectoryType;
 import dev.isochrone.region.store.ReplicatedDirectory;
 import dev.isochrone.server.CallerCertificatePolicy;
 import dev.isochrone.server.CloseOnFailure;
+import dev.isochrone.server.Connections;
 import dev.isochrone.server.ListenConfig;
 import dev.isochrone.server.RpcServer;
 import dev.isochrone.server.diagnostics.ProcessDiagnostics;
@@ -86,6 +87,7 @@ public final class RegionController implements AutoCloseable {
       ScheduledExecutorService reconcileScheduler,
       Channels channels,
       RatisNode ratis,
+      Connections connections,
       Optional<Credentials> tls,
       Consumer<Throwable> failureListener) {}
 
@@ -163,6 +165,7 @@ public final class RegionController implements AutoCloseable {
       Monitoring monitoring =
           Monitoring.of(self, process, controlPlane, globalDirectory, regionDirectory);
       resources.tls().ifPresent(tls -> CertificateMeter.bind(monitoring.metrics().registry(), tls));
+      resources.connections().bindInternalPorts(monitoring.metrics().registry());
       cleanup.add(monitoring.servers());
       DirectoryWaits waits = createWaits(resources, globalDirectory, regionDirectory, ticker);
       cleanup.add(waits);
@@ -189,7 +192,9 @@ public final class RegionController implements AutoCloseable {
                   new SubjectDirectoryService(controlPlane),
                   new KeyDirectoryService(controlPlane),
                   load.service(),
-                  monitoring.servers()));
+                  monitoring.servers()),
+              Optional.empty(),
+              resources.connections().internal());
       cleanup.add(server);
       RegionController controller =
           new RegionController(resources, controlPlane, regionDirectory, monitoring, waits, server);
@@ -401,14 +406,16 @@ public final class RegionController implements AutoCloseable {
             controllers -> createPeerClient(channels, controllers),
             stop)
         .await();
+    Connections connections = Connections.ofProcess();
     RatisNode ratis =
         RatisNode.start(
             RatisConfig.of(localMember(config, disk), disk.raft(), config.group())
                 .withTls(tls.map(RegionController::raftTls)),
-            scheduler);
+            scheduler,
+            connections.raft()::admit);
     cleanup.add(ratis);
     return new Resources(
-        current, disk, scheduler, reconcileScheduler, channels, ratis, tls, onFailure);
+        current, disk, scheduler, reconcileScheduler, channels, ratis, connections, tls, onFailure);
   }
 
   private static ListenConfig listenConfig(

@@ -32,6 +32,12 @@ public final class RpcServer implements AutoCloseable {
   /** How long to wait for the sockets to close after all calls were cancelled. */
   private static final long CANCEL_MILLIS = 1_000;
 
+  /**
+   * A connection that has not begun HTTP/2 after this time is closed. A TLS handshake around the
+   * world takes about a second.
+   */
+  private static final long HANDSHAKE_MAX_SECONDS = 10;
+
   private final ListenConfig config;
   private final Server server;
   private final int port;
@@ -77,6 +83,16 @@ public final class RpcServer implements AutoCloseable {
   public static RpcServer listen(
       ListenConfig config, List<BindableService> services, Optional<CallGuard> guard)
       throws CannotListenException {
+    return listen(config, services, guard, Connections.ofProcess().internal());
+  }
+
+  /** The same with a limit of connections other than that of a port for servers. */
+  public static RpcServer listen(
+      ListenConfig config,
+      List<BindableService> services,
+      Optional<CallGuard> guard,
+      ConnectionLimit connections)
+      throws CannotListenException {
     InetSocketAddress address = config.socketAddress();
     Limits limits = config.limits();
     ScheduledThreadPoolExecutor deadlines =
@@ -98,7 +114,9 @@ public final class RpcServer implements AutoCloseable {
                 tls ->
                     TlsServerSockets.open(
                         tls, () -> guard.isPresent() && guard.get().isCertificateOptional()));
-    sockets.ifPresent(opened -> opened.configure(builder));
+    sockets.ifPresentOrElse(
+        opened -> opened.configure(builder, connections),
+        () -> LimitedSockets.configurePlaintext(builder, connections));
     List<String> names = new ArrayList<>();
     for (BindableService service : services) {
       ServerServiceDefinition definition = service.bindService();
@@ -179,6 +197,7 @@ public final class RpcServer implements AutoCloseable {
 
   private static NettyServerBuilder applyLimits(Limits limits, NettyServerBuilder builder) {
     return builder
+        .handshakeTimeout(HANDSHAKE_MAX_SECONDS, TimeUnit.SECONDS)
         .maxInboundMessageSize(limits.messageBytesMax())
         .maxInboundMetadataSize(limits.metadataBytesMax())
         .maxConcurrentCallsPerConnection(limits.callsPerConnectionMax())

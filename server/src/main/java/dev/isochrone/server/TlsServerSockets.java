@@ -12,17 +12,10 @@ import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
 import io.grpc.netty.shaded.io.netty.channel.ChannelInboundHandlerAdapter;
 import io.grpc.netty.shaded.io.netty.channel.ChannelPromise;
 import io.grpc.netty.shaded.io.netty.channel.EventLoopGroup;
-import io.grpc.netty.shaded.io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.grpc.netty.shaded.io.netty.channel.ServerChannel;
-import io.grpc.netty.shaded.io.netty.channel.epoll.Epoll;
-import io.grpc.netty.shaded.io.netty.channel.epoll.EpollIoHandler;
-import io.grpc.netty.shaded.io.netty.channel.epoll.EpollServerSocketChannel;
-import io.grpc.netty.shaded.io.netty.channel.nio.NioIoHandler;
 import io.grpc.netty.shaded.io.netty.channel.socket.DuplexChannel;
-import io.grpc.netty.shaded.io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslHandler;
 import io.grpc.netty.shaded.io.netty.util.ReferenceCountUtil;
-import io.grpc.netty.shaded.io.netty.util.concurrent.DefaultThreadFactory;
 import java.net.InetSocketAddress;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -37,9 +30,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class TlsServerSockets implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(TlsServerSockets.class);
-
-  /** A handshake around the world takes about a second. Slower connections are closed. */
-  private static final long HANDSHAKE_MAX_SECONDS = 10;
 
   /** How long a rejected caller has to read the TLS alert; more than a round trip. */
   private static final long LINGER_MILLIS = 500;
@@ -73,22 +63,16 @@ public final class TlsServerSockets implements AutoCloseable {
    */
   public static TlsServerSockets open(ListenConfig.Tls tls, BooleanSupplier isCertificateOptional) {
     return new TlsServerSockets(
-        tls,
-        isCertificateOptional,
-        new MultiThreadIoEventLoopGroup(
-            Runtime.getRuntime().availableProcessors(),
-            new DefaultThreadFactory("isochrone-tls", /* daemon= */ true),
-            Epoll.isAvailable() ? EpollIoHandler.newFactory() : NioIoHandler.newFactory()));
+        tls, isCertificateOptional, LimitedSockets.newLoops("isochrone-tls"));
   }
 
   /** Configures the server to use these sockets. */
-  public void configure(NettyServerBuilder builder) {
+  public void configure(NettyServerBuilder builder, ConnectionLimit limit) {
     builder
         .sslContext(TlsContexts.forServer(tls.credentials(), CallerCertificatePolicy.forPort(tls)))
         .bossEventLoopGroup(loops)
         .workerEventLoopGroup(loops)
-        .channelFactory(this::createServerChannel)
-        .handshakeTimeout(HANDSHAKE_MAX_SECONDS, TimeUnit.SECONDS);
+        .channelFactory(() -> createServerChannel(limit));
   }
 
   @Override
@@ -97,9 +81,8 @@ public final class TlsServerSockets implements AutoCloseable {
         loops.shutdownGracefully(LOOP_QUIET_MILLIS, LOOP_END_MILLIS, TimeUnit.MILLISECONDS);
   }
 
-  private ServerChannel createServerChannel() {
-    ServerChannel channel =
-        Epoll.isAvailable() ? new EpollServerSocketChannel() : new NioServerSocketChannel();
+  private ServerChannel createServerChannel(ConnectionLimit limit) {
+    ServerChannel channel = LimitedSockets.newChannel(limit);
     channel.pipeline().addLast(new ConnectionInitializer());
     return channel;
   }

@@ -11,6 +11,7 @@ import dev.isochrone.placement.NodeEntry;
 import dev.isochrone.placement.RegionEntry;
 import dev.isochrone.replication.grpc.ReplicationService;
 import dev.isochrone.server.CloseOnFailure;
+import dev.isochrone.server.Connections;
 import dev.isochrone.server.ListenConfig;
 import dev.isochrone.server.RpcServer;
 import dev.isochrone.server.audit.AuditService;
@@ -72,6 +73,7 @@ import dev.isochrone.zone.stats.RequestStats;
 import dev.isochrone.zone.stats.SlowRequestLog;
 import dev.isochrone.zone.watchdog.Watchdog;
 import io.grpc.BindableService;
+import io.micrometer.core.instrument.MeterRegistry;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -101,10 +103,17 @@ record NodeServices(
       ScheduledExecutorService scheduler,
       Channels channels,
       RatisNode ratis,
+      Connections connections,
       Optional<Credentials> tls,
       RemoteClockProber clockProber,
       NodeStats stats,
-      NodeKeys keys) {}
+      NodeKeys keys) {
+    /** Registers their metrics. */
+    void bind(MeterRegistry registry) {
+      tls.ifPresent(credentials -> CertificateMeter.bind(registry, credentials));
+      connections.bind(registry);
+    }
+  }
 
   /** Parameters of {@link NodeServices#listen}. */
   record Params(
@@ -179,7 +188,7 @@ record NodeServices(
             replicas::stats,
             resources.stats(),
             metricCounts(clockRejections, replicas));
-    resources.tls().ifPresent(tls -> CertificateMeter.bind(metrics.registry(), tls));
+    resources.bind(metrics.registry());
     security.audit().bind(metrics.registry());
     ServersService diagnostics = diagnostics(params, view, metrics);
     cleanup.add(diagnostics);
@@ -309,7 +318,9 @@ record NodeServices(
     return RpcServer.listen(
         listenConfig(params.nodeContext().listenAt().internal())
             .withTls(resources.tls(), ListenConfig.Callers.NODES),
-        services);
+        services,
+        Optional.empty(),
+        resources.connections().internal());
   }
 
   /** Starts the server for clients and operators. */
@@ -369,7 +380,8 @@ record NodeServices(
             comparisons.forClients(),
             new LinksService(
                 new LinkPauseHandler(localNode, gateway, replicas, replicas::applyPauses))),
-        Optional.of(new AccessInterceptor(security.access(), gateway::directory)));
+        Optional.of(new AccessInterceptor(security.access(), gateway::directory)),
+        resources.connections().client());
   }
 
   private static EncryptionService encryptionService(

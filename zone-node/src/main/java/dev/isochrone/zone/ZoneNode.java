@@ -20,6 +20,7 @@ import dev.isochrone.replication.driver.LinkListener;
 import dev.isochrone.replication.grpc.GrpcLinkTransport;
 import dev.isochrone.server.CallerCertificatePolicy;
 import dev.isochrone.server.CloseOnFailure;
+import dev.isochrone.server.Connections;
 import dev.isochrone.server.ListenConfig;
 import dev.isochrone.server.RpcServer;
 import dev.isochrone.server.access.AccessControl;
@@ -451,6 +452,7 @@ public final class ZoneNode implements AutoCloseable {
     Optional<Credentials> tls = Credentials.openIfAny(config.tls());
     Channels channels = Channels.open(ChannelConfig.DEFAULT, clocks.ticker(), tls);
     cleanup.add(channels);
+    Connections connections = Connections.ofProcess();
     Address raft = nodeContext.listenAt().raft();
     RatisNode ratis =
         RatisNode.start(
@@ -459,13 +461,15 @@ public final class ZoneNode implements AutoCloseable {
                     nodeContext.data().raft(),
                     config.groupWithRoomForEncryption())
                 .withTls(tls.map(ZoneNode::raftTls)),
-            scheduler);
+            scheduler,
+            connections.raft()::admit);
     cleanup.add(ratis);
     return new NodeServices.NodeResources(
         bound,
         scheduler,
         channels,
         ratis,
+        connections,
         tls,
         clockProber(config, nodeContext, steadyClock, clocks.ticker(), channels),
         NodeStats.of(clocks.ticker()),

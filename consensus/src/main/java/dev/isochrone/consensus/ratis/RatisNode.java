@@ -126,6 +126,13 @@ public final class RatisNode implements AutoCloseable {
    */
   public static RatisNode start(RatisConfig config, ScheduledExecutorService scheduler)
       throws IOException {
+    return start(config, scheduler, ConnectionGate.OPEN);
+  }
+
+  /** The same with a limit of the port's connections. */
+  public static RatisNode start(
+      RatisConfig config, ScheduledExecutorService scheduler, ConnectionGate connections)
+      throws IOException {
     if (config.tls().isEmpty()) {
       InsecureAddressException.requireLoopback(config.listen());
     }
@@ -145,6 +152,7 @@ public final class RatisNode implements AutoCloseable {
             .setParameters(
                 parameters(
                     callExecutor,
+                    connections,
                     List.of(
                         new CommitIndexGuard(),
                         matchIndexGuard,
@@ -382,7 +390,10 @@ public final class RatisNode implements AutoCloseable {
   }
 
   private static Parameters parameters(
-      Executor callExecutor, List<ServerInterceptor> guards, Optional<RatisConfig.Tls> tls) {
+      Executor callExecutor,
+      ConnectionGate connections,
+      List<ServerInterceptor> guards,
+      Optional<RatisConfig.Tls> tls) {
     Parameters parameters = new Parameters();
     tls.ifPresent(
         secured ->
@@ -394,7 +405,9 @@ public final class RatisNode implements AutoCloseable {
         (server, types) -> {
           // The keep-alive closes connections that other nodes have silently replaced (PeerProbe).
           NettyServerBuilder builder =
-              server.executor(callExecutor).keepAliveTime(30, TimeUnit.SECONDS);
+              GatedSockets.configure(server, connections)
+                  .executor(callExecutor)
+                  .keepAliveTime(30, TimeUnit.SECONDS);
           for (ServerInterceptor guard : guards) { // The last one sees requests first.
             builder = builder.intercept(guard);
           }

@@ -23,6 +23,7 @@ import java.io.File;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -31,6 +32,7 @@ import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -97,6 +99,29 @@ class RatisNodeTest {
   void stop() {
     node.close();
     scheduler.shutdownNow();
+  }
+
+  @Test
+  void start_withGate_closesWhatTheGateRefusesOrDrops(@TempDir Path other) throws Exception {
+    record Kept(CompletionStage<?> spoken, CompletionStage<?> closed, Runnable close) {}
+    CompletableFuture<Kept> first = new CompletableFuture<>();
+    ConnectionGate onlyOne =
+        (spoken, closed, close) -> first.complete(new Kept(spoken, closed, close));
+    int port = TestPorts.free();
+
+    RatisNode gated = RatisNode.start(config(other, port), scheduler, onlyOne);
+    try (gated;
+        Socket kept = new Socket(InetAddress.getLoopbackAddress(), port);
+        Socket refused = new Socket(InetAddress.getLoopbackAddress(), port)) {
+      refused.setSoTimeout(60_000);
+      assertThat(refused.getInputStream().read()).as("closed before gRPC greets").isEqualTo(-1);
+      assertThat(first.join().spoken()).isNotDone();
+
+      kept.getOutputStream().write('P');
+      assertThat(first.join().spoken()).succeedsWithin(Duration.ofMinutes(1));
+      first.join().close().run();
+      assertThat(first.join().closed()).succeedsWithin(Duration.ofMinutes(1));
+    }
   }
 
   @Test

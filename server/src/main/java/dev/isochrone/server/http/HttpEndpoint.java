@@ -9,6 +9,7 @@ import com.sun.net.httpserver.HttpsServer;
 import dev.isochrone.model.access.Action;
 import dev.isochrone.server.CallerCertificatePolicy;
 import dev.isochrone.server.CannotListenException;
+import dev.isochrone.server.Connections;
 import dev.isochrone.server.ListenConfig;
 import dev.isochrone.server.access.AccessControl;
 import dev.isochrone.server.access.Demand;
@@ -37,9 +38,12 @@ public final class HttpEndpoint implements AutoCloseable {
   private static final int NOT_ALLOWED = 405;
 
   // By default the JDK's server waits indefinitely for a request or handshake, on the threads that
-  // serve the pages, so two silent callers would block it. The property is read when the first
-  // server is created.
+  // serve the pages, so two silent callers would block it. It would also accept any number of
+  // connections, and look for silent ones only every ten seconds. The properties are read when the
+  // first server is created.
   static {
+    System.setProperty("jdk.httpserver.maxConnections", String.valueOf(Connections.httpMax()));
+    System.setProperty("sun.net.httpserver.clockTick", "1000");
     System.setProperty("sun.net.httpserver.maxReqTime", "5");
   }
 

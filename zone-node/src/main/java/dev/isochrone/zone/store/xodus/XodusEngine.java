@@ -2,6 +2,7 @@ package dev.isochrone.zone.store.xodus;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.server.Connections;
 import dev.isochrone.zone.store.kv.ColumnFamily;
 import dev.isochrone.zone.store.kv.FileEngine;
 import dev.isochrone.zone.store.kv.KvBatch;
@@ -61,7 +62,8 @@ public final class XodusEngine implements FileEngine {
   private final CountDownLatch drained = new CountDownLatch(1);
 
   /** Whether the engine is read-only, or a write or sync is running or has failed. */
-  @GuardedBy("this") private boolean refusesWrites;
+  @GuardedBy("this")
+  private boolean refusesWrites;
 
   private XodusEngine(
       EnvironmentImpl environment, Map<ColumnFamily, Store> stores, boolean refusesWrites) {
@@ -151,6 +153,8 @@ public final class XodusEngine implements FileEngine {
         // Xodus 2.0.1 hashes all pages within 64 KiB to the same set of its cache. With the default
         // of two pages for a set, neighbours would evict each other.
         .setLogCacheGenerationCount((64 << 10) / PAGE_BYTES)
+        // All environments share these files. Xodus keeps up to 500 open by default.
+        .setLogCacheOpenFilesCount(Math.min(500, Connections.cachedFilesMax()))
         // write() syncs each batch itself, outside of the commit's lock.
         .setLogDurableWrite(false)
         // "Clearing" an invalid log deletes the whole database.

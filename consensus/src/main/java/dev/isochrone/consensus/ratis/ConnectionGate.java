@@ -1,0 +1,19 @@
+package dev.isochrone.consensus.ratis;
+
+import java.util.concurrent.CompletionStage;
+
+/** Decides which connections the Raft port keeps. Thread-safe; must not block. */
+@FunctionalInterface
+public interface ConnectionGate {
+  /** Keeps all connections. */
+  ConnectionGate OPEN = (spoken, closed, close) -> true;
+
+  /**
+   * Whether to keep a new connection.
+   *
+   * @param spoken completes with its first byte
+   * @param closed completes when a connection that was kept has ended
+   * @param close closes it later
+   */
+  boolean admit(CompletionStage<?> spoken, CompletionStage<?> closed, Runnable close);
+}
