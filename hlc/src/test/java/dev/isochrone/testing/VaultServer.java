@@ -15,6 +15,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.opentest4j.TestAbortedException;
 
@@ -84,13 +85,10 @@ public final class VaultServer implements AutoCloseable {
   }
 
   private static Path program() {
-    Stream<Path> tools =
-        Stream.iterate(Path.of("").toAbsolutePath(), Objects::nonNull, Path::getParent)
-            .map(directory -> directory.resolve("chaos/.tools"));
     Stream<Path> path =
         Arrays.stream(System.getenv().getOrDefault("PATH", "").split(":", -1)).map(Path::of);
     Optional<Path> found =
-        Stream.concat(tools, path)
+        Stream.concat(above("chaos/.tools"), path)
             .map(directory -> directory.resolve("vault"))
             .filter(Files::isExecutable)
             .findFirst();
@@ -101,12 +99,18 @@ public final class VaultServer implements AutoCloseable {
     return found.orElseThrow(() -> new TestAbortedException(reason));
   }
 
+  /** The path in the working directory and in each one above it. */
+  private static Stream<Path> above(String path) {
+    return Stream.iterate(Path.of("").toAbsolutePath(), Objects::nonNull, Path::getParent)
+        .map(directory -> directory.resolve(path));
+  }
+
   /** Returns {@code http://127.0.0.1:PORT}. */
   public URI address() {
     return address;
   }
 
-  /** Returns a file that holds the root token. */
+  /** Returns a file that holds a token, at first the root token. */
   public Path tokenFile() {
     return tokenFile;
   }
@@ -139,6 +143,26 @@ public final class VaultServer implements AutoCloseable {
       call("POST", "sys/mounts/transit", "{\"type\":\"transit\"}");
     }
     call("POST", "transit/keys/" + name, "{}");
+  }
+
+  /**
+   * Replaces the content of {@link #tokenFile} by a token that has only the policy of
+   * docs/operating/encryption.md, for this key.
+   */
+  public void useDocumentedPolicy(String key) throws IOException, InterruptedException {
+    String page =
+        Files.readString(
+            above("docs/operating/encryption.md").filter(Files::exists).findFirst().orElseThrow());
+    String policy = find("(?s)```hcl\n(.*?)```", page).replace("eu-west", key);
+    String quoted = policy.replace("\"", "\\\"").replace("\n", "\\n");
+    call("PUT", "sys/policies/acl/node", "{\"policy\":\"" + quoted + "\"}");
+    String token =
+        call("POST", "auth/token/create", "{\"policies\":[\"node\"],\"no_default_policy\":true}");
+    Files.writeString(tokenFile, find("\"client_token\":\"([^\"]+)", token));
+  }
+
+  private static String find(String regex, String text) {
+    return Pattern.compile(regex).matcher(text).results().findFirst().orElseThrow().group(1);
   }
 
   /** Destroys a key of {@link #createTransitKey}. */

@@ -2,6 +2,8 @@ package dev.isochrone.server.encryption;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
 import dev.isochrone.server.encryption.WrappingKeyException.Kind;
 import java.io.IOException;
 import java.io.InputStream;
@@ -22,7 +24,6 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A key of Vault's transit engine, 1.13 or newer. It must be of an AEAD type, as the default is.
@@ -31,11 +32,20 @@ final class VaultWrappingKey implements WrappingKey {
 
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
   private static final Pattern TOKEN = Pattern.compile("\\p{Graph}+");
+  private static final ObjectMapper JSON = new ObjectMapper();
 
-  private final ObjectMapper json = new ObjectMapper();
+  /**
+   * A client has a thread until it is collected, so all keys of one server share it. It expires so
+   * that a changed file of authorities counts.
+   */
+  private static final Cache<KeyServiceConfig.Vault, HttpClient> CLIENTS =
+      Caffeine.newBuilder()
+          .expireAfterWrite(Duration.ofMinutes(10))
+          .executor(Runnable::run)
+          .build();
+
   private final WrappingKeyUri.Vault uri;
   private final Optional<KeyServiceConfig.Vault> server;
-  private @Nullable HttpClient client;
 
   VaultWrappingKey(WrappingKeyUri.Vault uri, Optional<KeyServiceConfig.Vault> server) {
     this.uri = uri;
@@ -44,11 +54,7 @@ final class VaultWrappingKey implements WrappingKey {
 
   @Override
   public byte[] wrap(byte[] secret, byte[] associatedData) throws WrappingKeyException {
-    // With a token that may create keys, "encrypt" would create a mistyped or destroyed one.
-    Answer key = call("keys", Map.of());
-    if (key.status() == 404 && key.body().path("errors").isEmpty()) {
-      throw new WrappingKeyException(Kind.MISSING, uri, "Vault has no such key");
-    }
+    requireKey();
     Answer answer =
         call(
             "encrypt",
@@ -65,6 +71,19 @@ final class VaultWrappingKey implements WrappingKey {
     return Base64.getDecoder().decode(field(answer, "plaintext"));
   }
 
+  /**
+   * Vault takes "encrypt" on a missing key for its creation: it creates the key or denies the call,
+   * depending on the token. Only "decrypt" says that the key is missing, and needs no further
+   * right.
+   */
+  private void requireKey() throws WrappingKeyException {
+    Answer answer = call("decrypt", Map.of("ciphertext", "not a ciphertext"));
+    WrappingKeyException failure = failure(answer);
+    if (answer.status() != 400 || failure.kind() == Kind.MISSING) {
+      throw failure;
+    }
+  }
+
   private record Answer(int status, JsonNode body) {}
 
   private String field(Answer answer, String name) throws WrappingKeyException {
@@ -72,6 +91,10 @@ final class VaultWrappingKey implements WrappingKey {
     if (answer.status() == 200 && value.isTextual()) {
       return value.asText();
     }
+    throw failure(answer);
+  }
+
+  private WrappingKeyException failure(Answer answer) {
     String error = answer.body().path("errors").path(0).asText().replaceAll("\\s+", " ").strip();
     Kind kind = Kind.UNAVAILABLE;
     if (answer.status() == 400 && error.contains("key not found")) {
@@ -80,10 +103,9 @@ final class VaultWrappingKey implements WrappingKey {
         && (error.contains("authentication failed") || error.contains("invalid ciphertext"))) {
       kind = Kind.WRONG;
     }
-    throw new WrappingKeyException(kind, uri, "Vault answers " + answer.status() + " " + error);
+    return new WrappingKeyException(kind, uri, "Vault answers " + answer.status() + " " + error);
   }
 
-  /** Posts the fields, or gets the resource if there are none. */
   private Answer call(String operation, Map<String, String> fields) throws WrappingKeyException {
     KeyServiceConfig.Vault vault =
         server.orElseThrow(() -> unavailable("security.encryption.vault is not configured"));
@@ -92,16 +114,15 @@ final class VaultWrappingKey implements WrappingKey {
       if (!TOKEN.matcher(token).matches()) {
         throw unavailable(vault.tokenFile() + " does not hold a token");
       }
-      HttpRequest.Builder request =
+      HttpRequest request =
           HttpRequest.newBuilder(
                   vault.address().resolve("/v1/" + uri.mount() + "/" + operation + "/" + uri.key()))
               .header("X-Vault-Token", token)
-              .timeout(TIMEOUT);
-      if (!fields.isEmpty()) {
-        request.POST(HttpRequest.BodyPublishers.ofByteArray(json.writeValueAsBytes(fields)));
-      }
+              .timeout(TIMEOUT)
+              .POST(HttpRequest.BodyPublishers.ofByteArray(JSON.writeValueAsBytes(fields)))
+              .build();
       HttpResponse<byte[]> response =
-          client(vault).send(request.build(), HttpResponse.BodyHandlers.ofByteArray());
+          client(vault).send(request, HttpResponse.BodyHandlers.ofByteArray());
       return new Answer(response.statusCode(), parse(response.body()));
     } catch (IOException | GeneralSecurityException e) {
       throw unavailable("the call to " + vault.address() + " failed: " + e);
@@ -114,14 +135,15 @@ final class VaultWrappingKey implements WrappingKey {
   /** Drops the parser's message, which may quote a key. */
   private JsonNode parse(byte[] body) throws WrappingKeyException {
     try {
-      return json.readTree(body);
+      return JSON.readTree(body);
     } catch (IOException e) {
       throw unavailable("the answer is not JSON");
     }
   }
 
-  private synchronized HttpClient client(KeyServiceConfig.Vault vault)
+  private static HttpClient client(KeyServiceConfig.Vault vault)
       throws IOException, GeneralSecurityException {
+    HttpClient client = CLIENTS.getIfPresent(vault);
     if (client == null) {
       HttpClient.Builder builder =
           HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).connectTimeout(TIMEOUT);
@@ -129,6 +151,7 @@ final class VaultWrappingKey implements WrappingKey {
         builder.sslContext(trusting(vault.caFile().get()));
       }
       client = builder.build();
+      CLIENTS.put(vault, client);
     }
     return client;
   }

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.isochrone.server.encryption.WrappingKeyException.Kind;
 import dev.isochrone.testing.VaultServer;
 import java.net.URI;
@@ -13,7 +12,6 @@ import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.util.Map;
 import java.util.Optional;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Tag;
@@ -102,32 +100,21 @@ class WrappingKeysTest {
       vault.call("POST", "transit/keys/a/rotate", "{}");
       assertThat(key.unwrap(wrapped, PURPOSE)).isEqualTo(SECRET);
 
-      Files.writeString(vault.tokenFile(), tokenWithLeastRights(vault));
+      vault.useDocumentedPolicy("a");
       assertThat(key.unwrap(roundTrip(key), PURPOSE)).isEqualTo(SECRET);
 
       Files.writeString(vault.tokenFile(), "expired");
       assertFails(Kind.UNAVAILABLE, () -> key.unwrap(wrapped, PURPOSE));
       Files.writeString(vault.tokenFile(), VaultServer.ROOT_TOKEN);
       vault.deleteTransitKey("a");
+      assertFails(Kind.MISSING, () -> key.wrap(SECRET, PURPOSE)); // Root could create it.
+      vault.useDocumentedPolicy("a");
       assertFails(Kind.MISSING, () -> key.wrap(SECRET, PURPOSE));
       assertFails(Kind.MISSING, () -> key.unwrap(wrapped, PURPOSE));
       vault.createTransitKey("a");
       assertFails(Kind.WRONG, () -> key.unwrap(wrapped, PURPOSE));
     }
     assertFails(Kind.UNAVAILABLE, () -> key.unwrap(wrapped, PURPOSE));
-  }
-
-  /** Has the policy of docs/operating/encryption.md. */
-  private static String tokenWithLeastRights(VaultServer vault) throws Exception {
-    ObjectMapper json = new ObjectMapper();
-    String policy =
-        """
-        path "transit/encrypt/a" { capabilities = ["update"] }
-        path "transit/decrypt/a" { capabilities = ["update"] }
-        """;
-    vault.call("PUT", "sys/policies/acl/node", json.writeValueAsString(Map.of("policy", policy)));
-    String answer = vault.call("POST", "auth/token/create", "{\"policies\":[\"node\"]}");
-    return json.readTree(answer).at("/auth/client_token").asText();
   }
 
   private static byte[] roundTrip(WrappingKey key) throws WrappingKeyException {

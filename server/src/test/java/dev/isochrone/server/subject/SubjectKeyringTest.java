@@ -120,7 +120,7 @@ class SubjectKeyringTest {
 
   @Test
   @Tag("ci")
-  void wrappingKeyExists_inVault_followsItsDeletionAndCreatesNone() throws Exception {
+  void wrappingKeyExists_withTheDocumentedPolicyOfVault_followsItsDeletion() throws Exception {
     try (VaultServer vault = VaultServer.start(dir)) {
       KeyServiceConfig services =
           new KeyServiceConfig(
@@ -131,6 +131,7 @@ class SubjectKeyringTest {
           new SubjectKeyring(
               () -> subjects, subject -> true, uri -> WrappingKeys.open(uri, services))) {
         vault.createTransitKey("c42");
+        vault.useDocumentedPolicy("c42");
         Subject subject = create(keyring, WrappingKeyUri.parse("vault:transit/c42"));
         assertThat(keyring.wrappingKeyExists(subject)).isTrue();
 
