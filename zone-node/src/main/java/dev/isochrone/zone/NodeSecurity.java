@@ -30,6 +30,7 @@ record NodeSecurity(AuditLog audit, AccessControl access, SubjectKeyring subject
               new AccessControl.Context(
                   node.directory().get().cluster().id(),
                   node::accessPolicy,
+                  () -> node.formatLevel(config.disk()),
                   audit,
                   params.physicalClock(),
                   ticker),

@@ -9,6 +9,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.isochrone.api.v1.DataGrpc;
+import dev.isochrone.api.v1.DeleteRequest;
+import dev.isochrone.api.v1.Fields;
+import dev.isochrone.api.v1.OpenSessionAnswer;
+import dev.isochrone.api.v1.OpenSessionRequest;
+import dev.isochrone.api.v1.PutRequest;
 import dev.isochrone.cli.ExitCode;
 import dev.isochrone.client.Access;
 import dev.isochrone.client.IsochroneClient;
@@ -28,6 +33,7 @@ import dev.isochrone.wire.RequestWire;
 import dev.isochrone.wire.grpc.Channels;
 import dev.isochrone.wire.tls.TlsConfig;
 import dev.isochrone.wire.traffic.KeyTraffic;
+import dev.isochrone.zone.ZoneNode;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -164,6 +170,50 @@ class GrantsTest {
     assertThat(cluster.runAs("paris", "scan orders US --region us-east").exit()).isZero();
     assertThat(cluster.runAs("boston", "scan orders US --region eu-west").output())
         .contains("NOT_PERMITTED");
+  }
+
+  @Test
+  void writeSession_ofAnotherCaller_isRefused_andGoesOnAtEveryNode() throws Exception {
+    cluster.administer("grant writer to cert:ann", "grant writer to cert:bob");
+    ZoneNode first = cluster.servers().node(cluster.node(EU).id()).orElseThrow();
+    await().atMost(DEADLINE).until(() -> first.status().around().formatLevel() > 0);
+    try (Channels ann = cluster.channels(Optional.of(cluster.issue("ann", Optional.empty())), "");
+        Channels bob = cluster.channels(Optional.of(cluster.issue("bob", Optional.empty())), "")) {
+      OpenSessionAnswer session =
+          data(ann, EU).openSession(OpenSessionRequest.getDefaultInstance());
+      PutRequest put = putIn(session, 1_000);
+      DeleteRequest delete =
+          DeleteRequest.newBuilder()
+              .setHeader(put.getHeader())
+              .setTable(put.getTable())
+              .setKey(put.getKey())
+              .build();
+      var batch = dev.isochrone.api.v1.WriteRequest.newBuilder().setHeader(put.getHeader());
+      batch.setTable(put.getTable()).addRowBuilder().setKey(put.getKey());
+
+      assertThat(refusalOf(() -> data(bob, EU).put(put))).contains(RefusalCode.SESSION_EXPIRED);
+      assertThat(refusalOf(() -> data(bob, EU).delete(delete)))
+          .contains(RefusalCode.SESSION_EXPIRED);
+      assertThat(refusalOf(() -> data(bob, EU).write(batch.build())))
+          .contains(RefusalCode.SESSION_EXPIRED);
+      assertThat(refusalOf(() -> data(ann, US).put(putIn(session, 1)))).isEmpty();
+    }
+  }
+
+  private DataGrpc.DataBlockingStub data(Channels caller, Region region) {
+    return DataGrpc.newBlockingStub(caller.to(cluster.node(region).client()));
+  }
+
+  private static PutRequest putIn(OpenSessionAnswer session, long sequence) {
+    PutRequest.Builder put = PutRequest.newBuilder().setTable("orders");
+    put.getKeyBuilder().setText("US/70");
+    put.getDocumentBuilder().setFields(Fields.getDefaultInstance());
+    put.getHeaderBuilder()
+        .setSession(session.getSession())
+        .setSessionTime(session.getSessionTime())
+        .setSequence(sequence)
+        .setLowestUnanswered(sequence);
+    return put.build();
   }
 
   @Test

@@ -5,6 +5,7 @@ import com.github.benmanes.caffeine.cache.Caffeine;
 import dev.isochrone.hlc.PhysicalClock;
 import dev.isochrone.hlc.Ticker;
 import dev.isochrone.model.ClusterId;
+import dev.isochrone.model.FormatLevel;
 import dev.isochrone.model.access.AccessPolicy;
 import dev.isochrone.model.access.Identity;
 import dev.isochrone.model.access.Rights;
@@ -18,6 +19,7 @@ import java.net.SocketAddress;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.util.Optional;
+import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
@@ -49,6 +51,7 @@ public final class AccessControl implements AutoCloseable {
   public record Context(
       ClusterId cluster,
       Supplier<AccessPolicy> policy,
+      IntSupplier formatLevel,
       AuditTrail audit,
       PhysicalClock clock,
       Ticker ticker) {}
@@ -112,6 +115,11 @@ public final class AccessControl implements AutoCloseable {
 
   public Usage usage() {
     return usage;
+  }
+
+  /** Earlier releases open sessions that belong to no caller. */
+  boolean areAllSessionsBound() {
+    return context.formatLevel().getAsInt() >= FormatLevel.THIRD;
   }
 
   long nowMillis() {

@@ -1,5 +1,8 @@
 package dev.isochrone.server.access;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.google.common.hash.Hashing;
 import dev.isochrone.model.access.AccessPolicy;
 import dev.isochrone.model.access.Action;
 import dev.isochrone.model.access.Identity;
@@ -29,6 +32,14 @@ public final class Caller {
   /** Any caller can cause refusals, so their records must be small. */
   private static final int REFUSED_KEYS_MAX = 16;
 
+  /** The bits of a session's id that depend on its caller. The other 44 keep it unique. */
+  private static final long SESSION_TAG = (1 << 20) - 1;
+
+  /** With this code clients open a new session, as they must after a change of their user. */
+  private static final Refusal FOREIGN_SESSION =
+      Refusal.of(
+          RefusalCode.SESSION_EXPIRED, "this caller has not opened the session; open a new one");
+
   private static final Refusal NO_CREDENTIALS =
       Refusal.of(
           RefusalCode.NOT_AUTHENTICATED, "this cluster requires a token or a client certificate");
@@ -48,6 +59,9 @@ public final class Caller {
   private final Connection connection;
   private String token;
   private volatile @Nullable Standing standing;
+
+  /** The last session that proved to be this caller's, to spare each write of a stream the hash. */
+  private long ownSession;
 
   /**
    * The connection of a caller.
@@ -110,12 +124,36 @@ public final class Caller {
       control.usage().add(now.identity(), demand);
     } else if (!demand.isMetBy(now.rights().get())) {
       return Optional.of(recorded(call, demand, notPermitted(call, demand)));
+    } else if (isForeign(demand.session())) {
+      return Optional.of(recorded(call, demand, FOREIGN_SESSION));
     }
     AuditTrail audit = control.audit();
     boolean isRecordedHere = demand.level() != AuditLevel.ADMIN && audit.records(demand.level());
     return isRecordedHere && !audit.tryAppend(event(call, demand, AuditEvent.STARTED))
         ? Optional.of(AUDIT_IS_BEHIND)
         : Optional.empty();
+  }
+
+  /**
+   * Turns random bits into the id of a write session that only this caller may use. Every node can
+   * check that without any state. The hash needs no secret: another caller can compute ids of its
+   * own, but only the very same id would disturb the session.
+   */
+  public long bindSession(long random) {
+    long unique = random & ~SESSION_TAG;
+    long hash =
+        Hashing.sha256().newHasher().putLong(unique).putString(name(), UTF_8).hash().asLong();
+    return unique | (hash & SESSION_TAG);
+  }
+
+  private boolean isForeign(long session) {
+    if (session == 0 || session == ownSession) {
+      return false;
+    } else if (bindSession(session) != session) {
+      return control.areAllSessionsBound();
+    }
+    ownSession = session;
+    return false;
   }
 
   /** Whether the caller may make such a request. Records nothing. */
@@ -174,6 +212,7 @@ public final class Caller {
         || (!token.isEmpty() && control.nowMillis() >= last.untilMillis())) {
       last = token.isEmpty() ? byCertificate(policy, Long.MAX_VALUE) : byToken(policy);
       standing = last;
+      ownSession = 0;
     }
     return last;
   }

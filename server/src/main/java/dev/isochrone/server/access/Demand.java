@@ -20,16 +20,28 @@ import java.util.stream.Stream;
  * @param keys encodes the keys of at most this many of its first rows; called only for the audit
  *     log
  * @param detail see {@link AuditEvent}
+ * @param session the id of its write session, which must be the caller's; 0 if it has none
  */
 public record Demand(
     Set<Action> actions,
     Target target,
     AuditLevel level,
     IntFunction<List<Bytes>> keys,
-    String detail) {
+    String detail,
+    long session) {
   /** Any caller with valid credentials. */
   public static final Demand KNOWN_CALLER =
       new Demand(Set.of(), Target.CLUSTER, AuditLevel.ALL, max -> List.of(), "");
+
+  /** A request without a write session. */
+  public Demand(
+      Set<Action> actions,
+      Target target,
+      AuditLevel level,
+      IntFunction<List<Bytes>> keys,
+      String detail) {
+    this(actions, target, level, keys, detail, /* session= */ 0);
+  }
 
   /** A request that shows only that a table exists, or its definition. */
   public static Demand toSee(Target table) {
@@ -56,12 +68,17 @@ public record Demand(
 
   /** The same for a table or some of its rows. */
   public Demand on(Target other) {
-    return new Demand(actions, other, level, keys, detail);
+    return new Demand(actions, other, level, keys, detail, session);
   }
 
   /** The same with the keys of its rows. */
   public Demand withKeys(IntFunction<List<Bytes>> others) {
-    return new Demand(actions, target, level, others, detail);
+    return new Demand(actions, target, level, others, detail, session);
+  }
+
+  /** The same in a write session; 0 for none. */
+  public Demand inSession(long id) {
+    return new Demand(actions, target, level, keys, detail, id);
   }
 
   boolean isMetBy(Rights rights) {

@@ -83,7 +83,8 @@ record ProviderTokens(OidcConfig config, ProviderKeys keys) {
         && millis(claims.getNotBeforeTime()) > nowMillis + CLOCKS_DIFFER.toMillis()) {
       return refused("the token is not valid yet");
     } else if (config.userClaim().equals("email") && !isEmailVerified(claims)) {
-      return refused("the provider has not verified the token's email address");
+      return refused(
+          "the token lacks email_verified: true; let the provider verify the address, or set security.oidc.user-claim to sub");
     }
     Optional<Region> region =
         config.regionClaim().stream()
@@ -102,10 +103,9 @@ record ProviderTokens(OidcConfig config, ProviderKeys keys) {
             Optional.empty()));
   }
 
-  /** Providers that don't let users choose their address omit the claim. */
+  /** Some providers send the claim as text. Without it, a user may have chosen any address. */
   private static boolean isEmailVerified(JWTClaimsSet claims) {
-    Object verified = claims.getClaim("email_verified");
-    return verified == null || verified.toString().equals("true");
+    return String.valueOf(claims.getClaim("email_verified")).equals("true");
   }
 
   /** A claim can be one text or a list. */

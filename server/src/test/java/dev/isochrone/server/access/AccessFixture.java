@@ -1,6 +1,7 @@
 package dev.isochrone.server.access;
 
 import dev.isochrone.model.ClusterId;
+import dev.isochrone.model.FormatLevel;
 import dev.isochrone.model.access.AccessPolicy;
 import dev.isochrone.model.access.Grant;
 import dev.isochrone.model.access.PasswordKey;
@@ -34,6 +35,7 @@ final class AccessFixture implements AuditTrail, AutoCloseable {
   final AccessControl control;
   volatile AccessPolicy policy = policy(Map.of("alice", KEY), "reader to alice");
   volatile AuditLevel level = AuditLevel.ADMIN;
+  volatile int formatLevel = FormatLevel.THIRD;
   volatile boolean isAuditBroken;
 
   AccessFixture(Path dir, Optional<OidcConfig> oidc) throws IOException {
@@ -42,6 +44,7 @@ final class AccessFixture implements AuditTrail, AutoCloseable {
             new AccessControl.Context(
                 CLUSTER,
                 () -> policy,
+                () -> formatLevel,
                 this,
                 millis::get,
                 () -> (millis.get() - 1_800_000_000_000L) * 1_000_000),

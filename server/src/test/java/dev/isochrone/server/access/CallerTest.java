@@ -17,6 +17,7 @@ import com.nimbusds.jwt.JWTClaimsSet;
 import com.nimbusds.jwt.PlainJWT;
 import com.nimbusds.jwt.SignedJWT;
 import dev.isochrone.model.ClusterId;
+import dev.isochrone.model.FormatLevel;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.access.AccessPolicy;
 import dev.isochrone.model.access.Action;
@@ -153,12 +154,38 @@ class CallerTest {
         ofProvider(claims -> claims.claim("email", null)),
         ofProvider(claims -> claims.claim("email", List.of("ann"))),
         ofProvider(claims -> claims.claim("email_verified", false)),
+        ofProvider(claims -> claims.claim("email_verified", null)),
         new PlainJWT(valid).serialize(),
         sign(JWSAlgorithm.HS256, valid, new MACSigner(providerKey.toECPublicKey().getEncoded())),
         sign(
             JWSAlgorithm.ES256,
             valid,
             new ECDSASigner(new ECKeyGenerator(Curve.P_256).generate())));
+  }
+
+  @Test
+  void admit_sessionOfAnotherCaller_isRefusedOnceAllNodesBindSessions() throws Exception {
+    node.policy =
+        AccessFixture.policy(
+            Map.of("alice", AccessFixture.KEY), "reader to alice", "reader to group:sales");
+    Caller alice = node.caller(node.login());
+    Caller ann = node.caller(ofProvider(claims -> claims));
+    Demand inSession = READ.inSession(alice.bindSession(0x0123_4567_89ab_cdefL));
+
+    assertThat(node.caller(node.login()).admit("Data/Put", inSession)).isEmpty();
+    assertThat(ann.admit("Data/Put", inSession).map(Refusal::code))
+        .contains(RefusalCode.SESSION_EXPIRED);
+    assertThat(ann.admit("Data/Put", READ.inSession(ann.bindSession(inSession.session()))))
+        .isEmpty();
+
+    node.formatLevel = FormatLevel.SECOND;
+    assertThat(ann.admit("Data/Put", inSession)).isEmpty();
+  }
+
+  @Test
+  void bindSession_isTheSameInEveryRelease() throws Exception {
+    assertThat(node.caller(node.login()).bindSession(0x0123_4567_89ab_cdefL))
+        .isEqualTo(0x0123_4567_89ad_5d07L);
   }
 
   @Test
@@ -247,6 +274,7 @@ class CallerTest {
             .audience("isochrone")
             .expirationTime(in(300))
             .claim("email", "ann@example.org")
+            .claim("email_verified", true)
             .claim("groups", List.of("sales", 7, ""))
             .claim("region", "eu");
     return sign(JWSAlgorithm.ES256, change.apply(claims).build(), new ECDSASigner(providerKey));

@@ -15,9 +15,11 @@ import dev.isochrone.api.v1.RequestHeader;
 import dev.isochrone.api.v1.ScanPage;
 import dev.isochrone.api.v1.ScanRequest;
 import dev.isochrone.model.refusal.Outcome;
+import dev.isochrone.model.request.OpenedSession;
 import dev.isochrone.model.request.ReadRequest;
 import dev.isochrone.model.request.WriteAnswer;
 import dev.isochrone.model.request.WriteRequest;
+import dev.isochrone.server.access.Caller;
 import dev.isochrone.wire.AnswerWire;
 import dev.isochrone.wire.RequestWire;
 import dev.isochrone.zone.gateway.Gateway;
@@ -130,10 +132,19 @@ public final class DataService extends DataGrpc.DataImplBase {
             () ->
                 CompletableFuture.completedFuture(
                     RequestWire.fromProto(request, () -> id)
-                        .fold(gateway::openSession, Outcome::refused))),
+                        .fold(
+                            header -> gateway.openSession(header).map(DataService::bindToCaller),
+                            Outcome::refused))),
         observer,
         id,
         AnswerWire::toOpenSession);
+  }
+
+  private static OpenedSession bindToCaller(OpenedSession opened) {
+    Caller caller = AccessInterceptor.CALLER.get();
+    return caller == null
+        ? opened
+        : new OpenedSession(opened.header(), caller.bindSession(opened.session()), opened.opened());
   }
 
   @Override

@@ -56,10 +56,11 @@ record RowDemands(Directory directory) {
 
   Demand put(PutRequest put) {
     return rows(
-        reads(put.getCondition()) ? READ_AND_WRITE : WRITE,
-        AuditLevel.WRITES,
-        put.getTable(),
-        List.of(put.getKey()));
+            reads(put.getCondition()) ? READ_AND_WRITE : WRITE,
+            AuditLevel.WRITES,
+            put.getTable(),
+            List.of(put.getKey()))
+        .inSession(put.getHeader().getSession());
   }
 
   Demand merge(PutRequest merge) {
@@ -68,10 +69,11 @@ record RowDemands(Directory directory) {
 
   Demand delete(DeleteRequest delete) {
     return rows(
-        reads(delete.getCondition()) ? READ_AND_DELETE : DELETE,
-        AuditLevel.WRITES,
-        delete.getTable(),
-        List.of(delete.getKey()));
+            reads(delete.getCondition()) ? READ_AND_DELETE : DELETE,
+            AuditLevel.WRITES,
+            delete.getTable(),
+            List.of(delete.getKey()))
+        .inSession(delete.getHeader().getSession());
   }
 
   Demand write(WriteRequest write) {
@@ -84,7 +86,8 @@ record RowDemands(Directory directory) {
       }
       keys.add(row.getKey());
     }
-    return rows(actions.isEmpty() ? WRITE : actions, AuditLevel.WRITES, write.getTable(), keys);
+    return rows(actions.isEmpty() ? WRITE : actions, AuditLevel.WRITES, write.getTable(), keys)
+        .inSession(write.getHeader().getSession());
   }
 
   /** A failed condition returns the row. */

@@ -12,6 +12,7 @@ import dev.isochrone.api.v1.TransferRequest;
 import dev.isochrone.hlc.PhysicalClock;
 import dev.isochrone.hlc.Ticker;
 import dev.isochrone.model.ClusterId;
+import dev.isochrone.model.FormatLevel;
 import dev.isochrone.model.access.AccessPolicy;
 import dev.isochrone.placement.Directory;
 import dev.isochrone.server.ListenConfig;
@@ -61,6 +62,7 @@ class GuardedCallTest implements AuditTrail {
             new AccessControl.Context(
                 directory.cluster().id(),
                 () -> AccessPolicy.NONE,
+                () -> FormatLevel.THIRD,
                 this,
                 PhysicalClock.system(),
                 Ticker.system()),
