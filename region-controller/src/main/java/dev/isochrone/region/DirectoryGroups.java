@@ -5,8 +5,10 @@ import dev.isochrone.consensus.GroupContext;
 import dev.isochrone.consensus.GroupId;
 import dev.isochrone.consensus.Member;
 import dev.isochrone.consensus.MemberId;
+import dev.isochrone.consensus.ratis.LogDamagedException;
 import dev.isochrone.consensus.ratis.LogLostException;
 import dev.isochrone.consensus.ratis.RatisNode;
+import dev.isochrone.model.FormatLevel;
 import dev.isochrone.model.NodeId;
 import dev.isochrone.model.Region;
 import dev.isochrone.region.RegionControllerConfig.ControllerEntry;
@@ -113,7 +115,13 @@ record DirectoryGroups(
           @Override
           public Group<DirectoryProposal<S>> join(DirectoryStateMachine<?, S> state)
               throws IOException {
-            return ratis.join(fetcher.group(), founders, state, context);
+            try {
+              return ratis.join(fetcher.group(), founders, state, context);
+            } catch (LogDamagedException e) {
+              disk.raiseFormatLevel(FormatLevel.THIRD);
+              ratis.repair(fetcher.group(), founders, state);
+              return ratis.join(fetcher.group(), founders, state, context);
+            }
           }
         });
   }

@@ -48,7 +48,7 @@ final class DiskLogs {
         PartitionEntry local =
             partition.withLog(data.logNotes().log(partition.id()).orElse(partition.log()));
         OfflineLog log = logs.get(groupOf(directory.get().cluster().id(), entry.get(), local));
-        LogPosition end = log == null ? LogPosition.START : log.end();
+        LogPosition end = log == null ? LogPosition.START : log.reached();
         LogPosition checkpoint = CheckpointManager.newestCheckpoint(data.partition(partition.id()));
         LogPosition reached = data.logNotes().reached(partition.id()).orElse(LogPosition.START);
         LogPosition last = Collections.max(List.of(end, checkpoint, reached));

@@ -9,10 +9,13 @@ import dev.isochrone.consensus.MemberId;
 import dev.isochrone.consensus.Proposal;
 import dev.isochrone.consensus.ReplicatedStateMachine;
 import dev.isochrone.consensus.StateTransfer;
+import dev.isochrone.consensus.ratis.LogDamagedException;
+import dev.isochrone.consensus.ratis.LogLostException;
 import dev.isochrone.consensus.ratis.RatisNode;
 import dev.isochrone.consensus.shared.SharedLog;
 import dev.isochrone.model.ClusterId;
 import dev.isochrone.model.Endpoint;
+import dev.isochrone.model.FormatLevel;
 import dev.isochrone.model.NodeId;
 import dev.isochrone.placement.NodeEntry;
 import dev.isochrone.placement.PartitionEntry;
@@ -298,7 +301,15 @@ final class PartitionLogs {
             new GrpcPeerTermClient(subject(partition), this::server, context.channels()),
             states,
             (group, cause) -> context.onFailure().onStopped(all, cause));
-    return context.ratis().join(group(partition), members(partition), state, groupContext);
+    GroupId group = group(partition);
+    List<Member> members = members(partition);
+    try {
+      return context.ratis().join(group, members, state, groupContext);
+    } catch (LogDamagedException | LogLostException e) {
+      context.node().data().raiseFormatLevel(FormatLevel.THIRD);
+      context.ratis().repair(group, members, state);
+      return context.ratis().join(group, members, state, groupContext);
+    }
   }
 
   private GroupId group(PartitionEntry partition) {

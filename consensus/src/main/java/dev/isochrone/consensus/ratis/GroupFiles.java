@@ -1,15 +1,16 @@
 package dev.isochrone.consensus.ratis;
 
+import static dev.isochrone.consensus.ratis.LogFiles.MEMBERS;
+import static dev.isochrone.consensus.ratis.LogFiles.VOTES;
+import static dev.isochrone.consensus.ratis.LogFiles.sync;
+
 import dev.isochrone.consensus.GroupId;
 import dev.isochrone.consensus.LogPosition;
-import dev.isochrone.consensus.Proposal;
+import dev.isochrone.consensus.Member;
 import dev.isochrone.consensus.ReplicatedStateMachine;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
@@ -25,12 +26,6 @@ import org.slf4j.LoggerFactory;
 record GroupFiles(Path directory, GroupId id) {
   private static final Logger LOG = LoggerFactory.getLogger(GroupFiles.class);
 
-  /** Ratis' file with the term and the vote. */
-  private static final String VOTES = "raft-meta";
-
-  /** Ratis' file with the last applied change of the members. */
-  private static final String MEMBERS = VOTES + ".conf";
-
   /** Exists from the moment at which the deletion of a former member's files may begin. */
   private static final String LEFT = "left";
 
@@ -41,7 +36,8 @@ record GroupFiles(Path directory, GroupId id) {
     return directory.resolve(id.toString());
   }
 
-  private Path log() {
+  /** The directory of the log and the votes. */
+  Path log() {
     return root().resolve("current");
   }
 
@@ -80,11 +76,7 @@ record GroupFiles(Path directory, GroupId id) {
         && LogEntryProto.parseFrom(Files.readAllBytes(members)).getIndex() <= end.index()) {
       Files.copy(members, log().resolve(MEMBERS));
     }
-    Path votes = log().resolve(VOTES + ".new");
-    Files.writeString(votes, "term=" + end.term() + "\nvotedFor=\n");
-    sync(votes);
-    Files.move(votes, log().resolve(VOTES), StandardCopyOption.ATOMIC_MOVE);
-    sync(log());
+    LogFiles.beginTerm(log(), end.term());
     sync(root());
     sync(directory);
   }
@@ -94,15 +86,32 @@ record GroupFiles(Path directory, GroupId id) {
    *
    * @return the shelf of the log, which has only segments before a purged part
    * @throws LogLostException if there is a state, but its log is missing or begins after it
+   * @throws LogDamagedException if the log needs a {@link #repair}
    */
-  <P extends Proposal> LogShelf prepare(ReplicatedStateMachine<P> state) throws IOException {
+  LogShelf prepare(List<Member> founders, ReplicatedStateMachine<?> state) throws IOException {
     checkLogExists(state.highestDurable());
     LogShelf shelf = new LogShelf(log());
     shelf.restore();
-    removeIncompleteEntry(state.durableUpTo());
-    deleteOutdatedLog(state.checkpointedUpTo());
     checkNoGap(state.durableUpTo());
+    if (Files.isDirectory(log())) {
+      LogRepair repair = new LogRepair(log());
+      repair.check(state);
+      repair.checkSoleMember(founders, state);
+    }
+    deleteOutdatedLog(state.checkpointedUpTo());
     return shelf;
+  }
+
+  /** Cuts the log that {@link #prepare} has refused. */
+  void repair(List<Member> founders, ReplicatedStateMachine<?> state) throws IOException {
+    checkLogExists(state.highestDurable());
+    LogRepair repair = new LogRepair(log());
+    if (repair.isSoleMember(founders)) {
+      checkNoGap(state.durableUpTo()); // No other member can send the state.
+    }
+    while (repair.cut(state)) {
+      new LogShelf(log()).restore(); // Segments before a purged part may be the whole log now.
+    }
   }
 
   private void checkLogExists(LogPosition durable) throws IOException {
@@ -141,15 +150,6 @@ record GroupFiles(Path directory, GroupId id) {
       }
       LOG.info(
           "{}: the log ends before checkpoint {}; starting a new log after it", id, checkpointed);
-    }
-  }
-
-  /** The previous run of the member may have ended during a write. */
-  private void removeIncompleteEntry(LogPosition durable) throws IOException {
-    for (LogSegmentReader file : segments()) {
-      if (file.removeIncompleteEntry(durable.index())) {
-        LOG.warn("{}: removed an incomplete entry at the end of {}", id, file.path());
-      }
     }
   }
 
@@ -197,12 +197,6 @@ record GroupFiles(Path directory, GroupId id) {
   private static void create(Path file) throws IOException {
     if (!Files.exists(file)) {
       Files.createFile(file);
-    }
-  }
-
-  private static void sync(Path directory) throws IOException {
-    try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
-      channel.force(true);
     }
   }
 }

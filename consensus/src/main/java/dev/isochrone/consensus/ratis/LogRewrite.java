@@ -1,5 +1,7 @@
 package dev.isochrone.consensus.ratis;
 
+import static dev.isochrone.consensus.ratis.LogFiles.sync;
+
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -53,7 +55,7 @@ public final class LogRewrite {
 
   private static void rewriteLog(Path log, Function<ByteBuffer, byte[]> entries)
       throws IOException {
-    Path temporary = log.resolve("rewritten");
+    Path temporary = log.resolve(LogFiles.TEMPORARY);
     for (Path file : list(log)) {
       Optional<LogSegmentReader> segment =
           LogSegmentReader.parse(file, "").or(() -> LogSegmentReader.parse(file, LogShelf.PREFIX));
@@ -62,6 +64,7 @@ public final class LogRewrite {
         Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
       }
     }
+    new LogRepair(log).deleteAside(); // They have the former bytes.
     sync(log);
   }
 
@@ -103,12 +106,6 @@ public final class LogRewrite {
     }
     try (Stream<Path> files = Files.list(directory)) {
       return files.sorted().toList();
-    }
-  }
-
-  private static void sync(Path path) throws IOException {
-    try (FileChannel channel = FileChannel.open(path)) {
-      channel.force(/* metaData= */ true);
     }
   }
 }

@@ -90,6 +90,18 @@ final class LogShelf {
     }
   }
 
+  /**
+   * Shelves the segments before this index up to the last damaged one, so that Ratis reads none.
+   * Ratis must not be using the log.
+   */
+  synchronized void shelveDamagedBefore(long index) throws IOException {
+    for (LogSegmentReader segment : find("")) {
+      if (!segment.mayContain(index) && segment.read().rest() != SegmentContent.Rest.NONE) {
+        shelveBefore(segment.end() + 1, /* keptBytes= */ 0);
+      }
+    }
+  }
+
   /** Deletes a few of the segments that end before this index. */
   synchronized void deleteBefore(long index) throws IOException {
     for (int i = 0; i < DELETIONS_AT_ONCE_MAX; i++) {

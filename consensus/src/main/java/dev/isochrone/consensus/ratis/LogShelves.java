@@ -29,6 +29,7 @@ final class LogShelves {
     shelves.put(id, new Shelved(shelf, state));
     try {
       shelf.shelveBefore(state.durableUpTo().index(), keptBytes);
+      shelf.shelveDamagedBefore(state.durableUpTo().index());
     } catch (IOException e) {
       LOG.warn("{}: old log segments were not shelved, so the start takes longer", id, e);
     }

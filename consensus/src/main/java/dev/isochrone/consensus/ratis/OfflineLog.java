@@ -2,18 +2,22 @@ package dev.isochrone.consensus.ratis;
 
 import dev.isochrone.consensus.GroupId;
 import dev.isochrone.consensus.LogPosition;
+import dev.isochrone.consensus.MemberId;
+import dev.isochrone.consensus.ratis.SegmentContent.Rest;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 
 /**
- * Reads the Raft log of a member that is not running. Does not change any file.
+ * Reads the Raft log of a member that is not running. Only {@link #acceptDamage} changes a file.
  *
  * <p>The last entries may never have been committed; the files do not tell which ones were.
  */
@@ -74,14 +78,53 @@ public final class OfflineLog {
    * committed entry.
    */
   public LogPosition end() throws IOException {
-    List<LogSegmentReader> files = new LogShelf(directory).wholeLog();
+    return end(directory);
+  }
+
+  /** The last sound entry in the directory of a log. */
+  static LogPosition end(Path log) throws IOException {
+    List<LogSegmentReader> files = new LogShelf(log).wholeLog();
     for (int i = files.size() - 1; i >= 0; i--) {
-      List<LogEntryProto> entries = files.get(i).entries();
-      if (!entries.isEmpty()) {
-        return position(entries.get(entries.size() - 1));
+      Optional<LogPosition> last = files.get(i).read().last();
+      if (last.isPresent()) {
+        return last.get();
       }
     }
     return LogPosition.START;
+  }
+
+  /**
+   * How far the log may have reached: its {@link #end}, or any index of the member's term if damage
+   * hides the end. A torn end hides nothing, because a snapshot of a running disk can have one.
+   */
+  public LogPosition reached() throws IOException {
+    LogPosition end = end();
+    List<LogSegmentReader> files = new LogShelf(directory).wholeLog();
+    boolean isHidden =
+        (!files.isEmpty() && files.get(files.size() - 1).read().rest() == Rest.DAMAGED)
+            || CutNote.read(directory).filter(note -> note.hidesEnd(end)).isPresent();
+    return isHidden ? new LogPosition(LogFiles.term(directory), Long.MAX_VALUE) : end;
+  }
+
+  /** Whether no other member has this log. */
+  public boolean isSoleMember() throws IOException {
+    return new LogRepair(directory).isSoleMember(/* founders= */ List.of());
+  }
+
+  /**
+   * Lets a member whose log was cut help to elect the member with the best log. Acknowledged
+   * entries that none of them has any more are lost then. The member may be running.
+   *
+   * @param without members that never return, and whose logs don't count
+   * @return false if the log was not cut, or has caught up since
+   */
+  public boolean acceptDamage(Set<MemberId> without) throws IOException {
+    Optional<CutNote> note = CutNote.read(directory);
+    if (note.isEmpty() || note.get().isOvercomeBy(end())) {
+      return false;
+    }
+    new CutNote(note.get().term(), CutNote.Cause.ACCEPTED, without).write(directory);
+    return true;
   }
 
   private static Entry entry(LogEntryProto entry) {

@@ -68,6 +68,7 @@ public final class RatisNode implements AutoCloseable {
   private final Map<RaftGroupId, StateMachine> machines;
   private final RaftServer server;
   private final GroupGate gate;
+  private final CutLogGuard cutLogs;
   private final ExecutorService callExecutor;
   private final PeerProbe probe;
   private final ScheduledExecutorService watch;
@@ -83,6 +84,7 @@ public final class RatisNode implements AutoCloseable {
       Map<RaftGroupId, StateMachine> machines,
       RaftServer server,
       GroupGate gate,
+      CutLogGuard cutLogs,
       ExecutorService callExecutor) {
     this.config = config;
     this.timeouts = timeouts;
@@ -90,6 +92,7 @@ public final class RatisNode implements AutoCloseable {
     this.machines = machines;
     this.server = server;
     this.gate = gate;
+    this.cutLogs = cutLogs;
     this.callExecutor = callExecutor;
     this.probe = new PeerProbe(server);
     this.watch =
@@ -111,6 +114,7 @@ public final class RatisNode implements AutoCloseable {
       probe.onInterval();
       groups.values().forEach(RatisGroup::stepDownWithoutMajority);
       shelves.deleteOutdated();
+      cutLogs.deleteOutdated();
     } catch (RuntimeException e) { // An exception would end the schedule.
       LOG.debug("not watched in this interval", e);
     }
@@ -144,6 +148,7 @@ public final class RatisNode implements AutoCloseable {
     GroupGate gate = new GroupGate(config.groups().electionTimeoutMin());
     MatchIndexGuard matchIndexGuard = new MatchIndexGuard();
     InstallGuard installGuard = new InstallGuard(machines);
+    CutLogGuard cutLogs = new CutLogGuard();
     ExecutorService callExecutor = callExecutor(config.listen().id());
     RaftServer server =
         RaftServer.newBuilder()
@@ -153,7 +158,9 @@ public final class RatisNode implements AutoCloseable {
                 parameters(
                     callExecutor,
                     connections,
+                    cutLogs,
                     List.of(
+                        cutLogs,
                         new CommitIndexGuard(),
                         matchIndexGuard,
                         installGuard,
@@ -165,6 +172,7 @@ public final class RatisNode implements AutoCloseable {
             .build();
     matchIndexGuard.setServer(server);
     installGuard.setServer(server);
+    cutLogs.setServer(server);
     // While it is built, Ratis starts every group in its storage directory, even if the group's
     // state machine does not exist yet. Therefore it is built with an empty directory and gets the
     // real one afterwards.
@@ -177,7 +185,14 @@ public final class RatisNode implements AutoCloseable {
       throw new AddressInUseException(config.listen(), e);
     }
     return new RatisNode(
-        config, timeoutsOn(scheduler), groupsDirectory, machines, server, gate, callExecutor);
+        config,
+        timeoutsOn(scheduler),
+        groupsDirectory,
+        machines,
+        server,
+        gate,
+        cutLogs,
+        callExecutor);
   }
 
   /** The directory that contains one directory per group. */
@@ -223,6 +238,7 @@ public final class RatisNode implements AutoCloseable {
    *     election
    * @param state used only by this member until the group is closed
    * @throws LogLostException if there is a state, but its log is missing or begins after it
+   * @throws LogDamagedException if the log needs a {@link #repair}
    */
   public <P extends Proposal> Group<P> join(
       GroupId id, List<Member> members, ReplicatedStateMachine<P> state, GroupContext context)
@@ -239,7 +255,7 @@ public final class RatisNode implements AutoCloseable {
     if (machines.containsKey(raftId)) { // before its files are touched
       throw alreadyJoined(id);
     }
-    LogShelf shelf = files(id).prepare(state);
+    LogShelf shelf = files(id).prepare(members, state);
     shelves.shelve(id, shelf, state, (long) KEPT_SEGMENTS * config.segmentBytesMax());
     RatisGroup<P> group =
         new RatisGroup<>(
@@ -252,16 +268,33 @@ public final class RatisNode implements AutoCloseable {
       throw alreadyJoined(id);
     }
     try {
+      cutLogs.add(id, files(id).log(), state);
       add(raftId, files(id).hasLeft() ? List.of() : members);
       ApplySignal.replace(group.division(), new LastingSignal(id));
     } catch (IOException | RuntimeException | LinkageError e) {
       machines.remove(raftId);
+      cutLogs.remove(raftId);
       group.beginClose();
       group.endClose();
       throw e;
     }
     groups.put(id, group);
     return group;
+  }
+
+  /**
+   * Cuts a log that {@link #join} has refused because it is damaged, or begins after the state. The
+   * member then gets the rest from a leader; until it has, it helps to elect no candidate that may
+   * lack what was cut. Releases up to 0.2.0 would, so the caller must lock them out first.
+   *
+   * @throws LogLostException if the votes are lost, or the state is and there is no other member
+   */
+  public void repair(GroupId id, List<Member> members, ReplicatedStateMachine<?> state)
+      throws IOException {
+    if (machines.containsKey(RaftGroupId.valueOf(id.value()))) {
+      throw alreadyJoined(id);
+    }
+    files(id).repair(members, state);
   }
 
   private static IllegalArgumentException alreadyJoined(GroupId id) {
@@ -329,6 +362,7 @@ public final class RatisNode implements AutoCloseable {
               /* renameDirectory= */ false));
       shelves.restore(id);
     } finally {
+      cutLogs.remove(raftId);
       machines.remove(raftId);
       groups.remove(id);
     }
@@ -392,9 +426,11 @@ public final class RatisNode implements AutoCloseable {
   private static Parameters parameters(
       Executor callExecutor,
       ConnectionGate connections,
+      CutLogGuard cutLogs,
       List<ServerInterceptor> guards,
       Optional<RatisConfig.Tls> tls) {
     Parameters parameters = new Parameters();
+    ThriftyGrpc.setGuard(parameters, cutLogs);
     tls.ifPresent(
         secured ->
             GrpcConfigKeys.TLS.setConf(

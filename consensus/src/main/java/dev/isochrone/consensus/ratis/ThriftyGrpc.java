@@ -1,5 +1,9 @@
 package dev.isochrone.consensus.ratis;
 
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.Map;
@@ -9,6 +13,10 @@ import java.util.concurrent.locks.LockSupport;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.grpc.GrpcFactory;
 import org.apache.ratis.grpc.server.GrpcLogAppender;
+import org.apache.ratis.grpc.server.GrpcServices;
+import org.apache.ratis.grpc.server.GrpcServicesImpl;
+import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.rpc.RpcFactory;
 import org.apache.ratis.rpc.RpcType;
 import org.apache.ratis.server.RaftServer;
@@ -16,6 +24,7 @@ import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.leader.LogAppender;
 import org.apache.ratis.util.AwaitForSignal;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Ratis' gRPC transport, except that one follower that the majority does not need gets its entries
@@ -26,6 +35,8 @@ import org.apache.ratis.util.AwaitForSignal;
  * follower stalls, commits wait until this one has answered for its last batch. From then on they
  * need it, so it no longer pauses. The idea is that of "thrifty" in Moraru et al., <i>There Is More
  * Consensus in Egalitarian Parliaments</i>, 2013.
+ *
+ * <p>It also shows the answers to this node's requests for votes to {@link CutLogGuard}.
  */
 public final class ThriftyGrpc implements RpcType {
   private static final Duration PAUSE = Duration.ofMillis(10);
@@ -40,13 +51,48 @@ public final class ThriftyGrpc implements RpcType {
     return new Factory(parameters);
   }
 
+  /** Passes the guard to the server that is built with these parameters. */
+  static void setGuard(Parameters parameters, CutLogGuard guard) {
+    parameters.put(CutLogGuard.class.getName(), guard, CutLogGuard.class);
+  }
+
+  /** Wraps Ratis' transport, which is a final class without interceptors for its own calls. */
+  private record Guarded(GrpcServicesImpl transport, CutLogGuard guard)
+      implements InvocationHandler {
+    @Override
+    public @Nullable Object invoke(Object proxy, Method method, Object @Nullable [] arguments)
+        throws Throwable {
+      try {
+        Object result = method.invoke(transport, arguments);
+        if (result instanceof RequestVoteReplyProto answer && arguments != null) {
+          guard.onAnswer((RequestVoteRequestProto) arguments[0], answer);
+        }
+        return result;
+      } catch (InvocationTargetException e) {
+        throw e.getTargetException();
+      }
+    }
+  }
+
   private static final class Factory extends GrpcFactory {
+    private final CutLogGuard guard;
+
     /** Whether a follower of this leader pauses. */
     private final Map<LeaderState, AtomicBoolean> isPausing =
         Collections.synchronizedMap(new WeakHashMap<>());
 
     Factory(Parameters parameters) {
       super(parameters);
+      this.guard = parameters.getNonNull(CutLogGuard.class.getName(), CutLogGuard.class);
+    }
+
+    @Override
+    public GrpcServices newRaftServerRpc(RaftServer server) {
+      return (GrpcServices)
+          Proxy.newProxyInstance(
+              GrpcServices.class.getClassLoader(),
+              new Class<?>[] {GrpcServices.class},
+              new Guarded((GrpcServicesImpl) super.newRaftServerRpc(server), guard));
     }
 
     @Override
@@ -68,6 +114,12 @@ public final class ThriftyGrpc implements RpcType {
         AtomicBoolean isAnyPausing) {
       super(member, leader, follower);
       this.pauses = new FollowerPauses(isAnyPausing);
+    }
+
+    @Override
+    public GrpcServicesImpl getServerRpc() {
+      return ((Guarded) Proxy.getInvocationHandler(getServer().getRaftServer().getServerRpc()))
+          .transport();
     }
 
     @Override

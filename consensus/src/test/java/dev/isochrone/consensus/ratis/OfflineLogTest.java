@@ -157,7 +157,7 @@ class OfflineLogTest {
     damage(open, file -> flip(file, end - 50));
 
     assertThatThrownBy(() -> restartFromCopy(new RecordingStateMachine()))
-        .isInstanceOf(IOException.class);
+        .isInstanceOf(LogDamagedException.class);
   }
 
   /** Leaves the last entry incomplete, with the zeros that Ratis preallocates after it. */

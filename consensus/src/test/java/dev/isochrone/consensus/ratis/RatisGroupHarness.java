@@ -125,6 +125,12 @@ final class RatisGroupHarness implements GroupTestHarness {
     }
   }
 
+  /** Starts a member whose log must be cut first. */
+  void repairAndStart(MemberId member, RecordingStateMachine stateMachine) throws IOException {
+    nodes.of(member).repair(id, founders, stateMachine);
+    start(member, stateMachine);
+  }
+
   private PeerTermClient peerTermsFor(MemberId asker) {
     return (memberId, answer) -> {
       if (running.contains(memberId)

@@ -1,0 +1,202 @@
+package dev.isochrone.consensus.ratis;
+
+import dev.isochrone.consensus.GroupId;
+import dev.isochrone.consensus.LogPosition;
+import dev.isochrone.consensus.MemberId;
+import dev.isochrone.consensus.ReplicatedStateMachine;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import org.apache.ratis.proto.RaftProtos.RaftRpcReplyProto;
+import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
+import org.apache.ratis.proto.RaftProtos.TermIndexProto;
+import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.thirdparty.io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
+import org.apache.ratis.thirdparty.io.grpc.Metadata;
+import org.apache.ratis.thirdparty.io.grpc.ServerCall;
+import org.apache.ratis.thirdparty.io.grpc.ServerCallHandler;
+import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
+import org.apache.ratis.thirdparty.io.grpc.Status;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Lets a member whose log was cut vote, for others or for itself, only as its {@link CutNote}
+ * admits.
+ *
+ * <p>The member still asks for pre-votes, because the answers say where the other logs end. The
+ * note is read for each vote, because an operator may change it. Thread-safe.
+ */
+final class CutLogGuard implements ServerInterceptor {
+  private static final Logger LOG = LoggerFactory.getLogger(CutLogGuard.class);
+
+  private final Map<RaftGroupId, CutLog> logs = new ConcurrentHashMap<>();
+  private volatile @Nullable RaftServer server;
+
+  /**
+   * A log with a note.
+   *
+   * @param ends where the logs of the other members end
+   */
+  private record CutLog(
+      Path directory, ReplicatedStateMachine<?> state, Map<MemberId, LogPosition> ends) {
+    /** The last entry that this member has, in its log or in a state. */
+    LogPosition last(RaftServer.Division self) {
+      TermIndex last = self.getRaftLog().getLastEntryTermIndex();
+      LogPosition logged = last == null ? LogPosition.START : position(last.toProto());
+      return Collections.max(List.of(logged, state.highestDurable()), CutNote.UP_TO_DATE);
+    }
+
+    boolean refuses(RequestVoteRequestProto request, RaftServer.Division self) throws IOException {
+      Optional<CutNote> note = CutNote.read(directory);
+      LogPosition last = last(self);
+      if (note.isEmpty() || note.get().isOvercomeBy(state.durableUpTo())) {
+        return false;
+      }
+      List<MemberId> others =
+          self.getRaftConf().getAllPeers().stream()
+              .filter(peer -> !peer.getId().equals(self.getId()))
+              .map(peer -> new MemberId(peer.getId().toString()))
+              .toList();
+      LogPosition candidate = position(request.getCandidateLastEntry());
+      return CutNote.UP_TO_DATE.compare(candidate, last) < 0
+          || !note.get().admits(candidate, others, ends);
+    }
+  }
+
+  /** Sets the server, before any group is added. */
+  void setServer(RaftServer newServer) {
+    server = newServer;
+  }
+
+  /** Guards a group that is about to start, if its log was cut. */
+  void add(GroupId group, Path log, ReplicatedStateMachine<?> state) throws IOException {
+    if (CutNote.read(log).isPresent()) {
+      logs.put(
+          RaftGroupId.valueOf(group.value()), new CutLog(log, state, new ConcurrentHashMap<>()));
+    }
+  }
+
+  /** The group has stopped. */
+  void remove(RaftGroupId group) {
+    logs.remove(group);
+  }
+
+  /** Deletes the notes, and what was set aside, of the members with a checkpoint after the cut. */
+  void deleteOutdated() {
+    logs.forEach(
+        (group, log) -> {
+          try {
+            LogPosition checkpoint = log.state().checkpointedUpTo();
+            if (CutNote.read(log.directory()).filter(n -> n.isOvercomeBy(checkpoint)).isPresent()) {
+              new LogRepair(log.directory()).deleteAside();
+              CutNote.delete(log.directory());
+              logs.remove(group, log);
+            }
+          } catch (IOException e) {
+            LOG.debug("{}: damaged segments are deleted later", group, e);
+          }
+        });
+  }
+
+  /**
+   * Notes the answer to this member's own request for a vote.
+   *
+   * @throws IOException if the answer must not count. A refusal in its place would end the round
+   *     before the slowest member has answered
+   */
+  void onAnswer(RequestVoteRequestProto request, RequestVoteReplyProto answer) throws IOException {
+    CutLog log = logs.get(group(request));
+    if (log != null && !answer.getShouldShutdown()) {
+      MemberId member = new MemberId(request.getServerRequest().getReplyId().toStringUtf8());
+      log.ends().put(member, position(answer.getLastEntry()));
+      if (log.refuses(request, division(request))) {
+        throw new IOException("this member's log was cut, so it may not lead yet");
+      }
+    }
+  }
+
+  @Override
+  public <Q, A> ServerCall.Listener<Q> interceptCall(
+      ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
+    return new SimpleForwardingServerCallListener<>(next.startCall(call, headers)) {
+      private @Nullable RequestVoteRequestProto vote;
+
+      @Override
+      public void onMessage(Q message) {
+        vote = message instanceof RequestVoteRequestProto request ? request : null;
+        super.onMessage(message);
+      }
+
+      /** Ratis processes a vote request here. */
+      @Override
+      public void onHalfClose() {
+        try {
+          Optional<RequestVoteReplyProto> refusal = vote == null ? Optional.empty() : refuse(vote);
+          if (refusal.isEmpty()) {
+            super.onHalfClose();
+            return;
+          }
+          call.sendHeaders(new Metadata());
+          call.sendMessage(
+              call.getMethodDescriptor().parseResponse(refusal.get().toByteString().newInput()));
+          call.close(Status.OK, new Metadata());
+        } catch (IOException e) {
+          call.close(Status.UNAVAILABLE.withDescription(e.getMessage()), new Metadata());
+        }
+      }
+    };
+  }
+
+  /** The answer in place of Ratis' own; empty if Ratis may decide. */
+  private Optional<RequestVoteReplyProto> refuse(RequestVoteRequestProto request)
+      throws IOException {
+    CutLog log = logs.get(group(request));
+    if (log == null || !log.refuses(request, division(request))) {
+      return Optional.empty();
+    }
+    RaftServer.Division self = division(request);
+    RaftRpcRequestProto from = request.getServerRequest();
+    LogPosition last = log.last(self);
+    return Optional.of(
+        RequestVoteReplyProto.newBuilder()
+            .setServerReply(
+                RaftRpcReplyProto.newBuilder()
+                    .setRequestorId(from.getRequestorId())
+                    .setReplyId(from.getReplyId())
+                    .setRaftGroupId(from.getRaftGroupId())
+                    .setCallId(from.getCallId())
+                    .setSuccess(false))
+            .setTerm(self.getInfo().getCurrentTerm())
+            .setLastEntry(TermIndexProto.newBuilder().setTerm(last.term()).setIndex(last.index()))
+            .build());
+  }
+
+  private RaftServer.Division division(RequestVoteRequestProto request) throws IOException {
+    RaftServer current = server;
+    if (current == null) {
+      throw new IllegalStateException("a group was added before the server was set");
+    }
+    return current.getDivision(group(request));
+  }
+
+  private static RaftGroupId group(RequestVoteRequestProto request) {
+    return RaftGroupId.valueOf(request.getServerRequest().getRaftGroupId().getId());
+  }
+
+  /** Ratis has several ways to say that a log is empty. */
+  private static LogPosition position(TermIndexProto entry) {
+    return entry.getTerm() > 0
+        ? new LogPosition(entry.getTerm(), entry.getIndex())
+        : LogPosition.START;
+  }
+}

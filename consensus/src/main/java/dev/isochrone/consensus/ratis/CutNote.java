@@ -1,0 +1,104 @@
+package dev.isochrone.consensus.ratis;
+
+import dev.isochrone.consensus.LogPosition;
+import dev.isochrone.consensus.MemberId;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Properties;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Says that a member's log was cut, so that it may lack entries that it acknowledged. Raft relies
+ * on such a member to refuse a candidate that lacks them: docs/adr/0054.
+ *
+ * @param term the member's term at the cut; no lost entry has a later one
+ * @param without members that an operator has declared lost for good
+ */
+record CutNote(long term, Cause cause, Set<MemberId> without) {
+  private static final String NAME = "cut";
+
+  /** Raft's order of logs by their last entries. */
+  static final Comparator<LogPosition> UP_TO_DATE =
+      Comparator.comparingLong(LogPosition::term).thenComparingLong(LogPosition::index);
+
+  /** Why the log was cut. */
+  enum Cause {
+    /** It looked like a write that was never acknowledged. */
+    TORN,
+    /** Entries that were completely written are gone. */
+    DAMAGED,
+    /** An operator has accepted that entries which no other member has are lost. */
+    ACCEPTED
+  }
+
+  /**
+   * Whether a log that ends here has all committed entries that the member lost. The leader of a
+   * later term had them, and its entries follow them.
+   */
+  boolean isOvercomeBy(LogPosition last) {
+    return last.term() > term;
+  }
+
+  /** Whether a log that now ends here may have had committed entries with greater indexes. */
+  boolean hidesEnd(LogPosition last) {
+    return cause == Cause.ACCEPTED || (cause == Cause.DAMAGED && !isOvercomeBy(last));
+  }
+
+  /**
+   * Whether the member may help to elect a candidate, which may be the member itself. Without a
+   * later term, the candidate must have the best log of all members: then it has each committed
+   * entry that any member still has.
+   *
+   * @param others the other members
+   * @param ends where their logs end, as they have said since the cut
+   */
+  boolean admits(
+      LogPosition candidate, Collection<MemberId> others, Map<MemberId, LogPosition> ends) {
+    return isOvercomeBy(candidate)
+        || (cause != Cause.DAMAGED
+            && !others.isEmpty()
+            && others.stream()
+                .filter(member -> !without.contains(member))
+                .map(ends::get)
+                .allMatch(end -> end != null && UP_TO_DATE.compare(candidate, end) >= 0));
+  }
+
+  /** The note in the directory of a log. */
+  static Optional<CutNote> read(Path log) throws IOException {
+    Path file = log.resolve(NAME);
+    if (!Files.exists(file)) {
+      return Optional.empty();
+    }
+    try {
+      Properties note = LogFiles.properties(file);
+      return Optional.of(
+          new CutNote(
+              Long.parseLong(note.getProperty("term", "")),
+              Cause.valueOf(note.getProperty("cause", "")),
+              Stream.of(note.getProperty("without", "").split(","))
+                  .filter(name -> !name.isEmpty())
+                  .map(MemberId::new)
+                  .collect(Collectors.toSet())));
+    } catch (IllegalArgumentException e) {
+      throw new IOException(file + " is damaged", e);
+    }
+  }
+
+  /** Writes the note durably. */
+  void write(Path log) throws IOException {
+    String lost = without.stream().map(MemberId::name).sorted().collect(Collectors.joining(","));
+    LogFiles.replace(
+        log.resolve(NAME), "term=" + term + "\ncause=" + cause + "\nwithout=" + lost + "\n");
+  }
+
+  static void delete(Path log) throws IOException {
+    Files.deleteIfExists(log.resolve(NAME));
+  }
+}
