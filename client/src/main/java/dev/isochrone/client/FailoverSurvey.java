@@ -31,13 +31,13 @@ import java.util.stream.Stream;
  * @param failed a region of the directory
  * @param nodes those that answered
  */
-record FailoverSurvey(
+public record FailoverSurvey(
     Directory directory, RegionEntry failed, FailoverPlan plan, List<NodeStatus> nodes) {
   /** The replica of a partition that knows most, and its node. */
   private record Source(NodeId node, ReplicaStatus replica) {}
 
   /** For each partition of the failed region that answered: the question, and the node to ask. */
-  Map<UnreceivedQuery, NodeId> queries() {
+  public Map<UnreceivedQuery, NodeId> queries() {
     Map<UnreceivedQuery, NodeId> queries = new HashMap<>();
     for (PartitionEntry partition : failed.layout().partitions()) {
       source(failed.region(), partition.id())
@@ -51,7 +51,7 @@ record FailoverSurvey(
    *
    * @param counts the answers to {@link #queries} that arrived, by partition
    */
-  FailoverPreview preview(Map<Integer, UnreceivedWrites> counts) {
+  public FailoverPreview preview(Map<Integer, UnreceivedWrites> counts) {
     return new FailoverPreview(
         plan.stage() == FailoverPlan.Stage.DONE,
         plan.tables().stream().map(table -> change(table, counts)).toList(),

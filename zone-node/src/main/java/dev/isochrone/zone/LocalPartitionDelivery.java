@@ -26,7 +26,7 @@ import java.util.function.IntFunction;
 import java.util.function.Supplier;
 
 /** Delivers incoming changes to the partitions that this node leads. Thread-safe; never blocks. */
-final class LocalPartitionDelivery implements PartitionDelivery {
+public final class LocalPartitionDelivery implements PartitionDelivery {
   private final Region region;
   private final Supplier<Directory> directory;
   private final Layout layout;
@@ -39,7 +39,7 @@ final class LocalPartitionDelivery implements PartitionDelivery {
    * @param layout the one by which the batches were split
    * @param leaders finds the leader of a partition that this node does not lead, if known
    */
-  LocalPartitionDelivery(
+  public LocalPartitionDelivery(
       Region region,
       Layout layout,
       Supplier<Directory> directory,
@@ -53,7 +53,7 @@ final class LocalPartitionDelivery implements PartitionDelivery {
   }
 
   /** Delivers locally if this node leads the partition, otherwise through the given delivery. */
-  PartitionDelivery orElse(PartitionDelivery remote) {
+  public PartitionDelivery orElse(PartitionDelivery remote) {
     return (partition, origin, batch) ->
         leadingReplica(partition).isPresent()
             ? deliver(partition, origin, batch)

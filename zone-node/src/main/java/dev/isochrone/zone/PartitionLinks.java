@@ -30,6 +30,7 @@ import dev.isochrone.zone.store.kv.StoreException;
 import dev.isochrone.zone.store.record.PartitionMetadata;
 import dev.isochrone.zone.store.record.PeerProgress;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -46,7 +47,7 @@ import org.slf4j.LoggerFactory;
  * The replication links of one partition to all peer regions; they run only while this node leads
  * the partition. Thread-safe; only {@link #close} blocks.
  */
-final class PartitionLinks implements PartitionReplica.Listener, AutoCloseable {
+public final class PartitionLinks implements PartitionReplica.Listener, AutoCloseable {
   private static final Duration LIMIT_CHECK_INTERVAL = Duration.ofSeconds(5);
 
   /** How long one partition may copy rows before the next one continues. */
@@ -58,7 +59,7 @@ final class PartitionLinks implements PartitionReplica.Listener, AutoCloseable {
    * @param outboxLimits what the outboxes keep for peers that are away; empty while nothing may be
    *     dropped, because servers of the first release can't read what follows
    */
-  record Context(
+  public record Context(
       LinkTransport transport,
       Residency residency,
       PeerCopier.Owners owners,
@@ -67,6 +68,14 @@ final class PartitionLinks implements PartitionReplica.Listener, AutoCloseable {
       LinkListener listener,
       Supplier<Optional<OutboxLimits>> outboxLimits) {}
 
+  /**
+   * Work that puts rows into the outbox.
+   *
+   * @param next proposes a step, like {@link PeerCopier#next}
+   */
+  public record CopyTask(
+      String name, Supplier<Optional<CompletableFuture<Outcome<ApplyResult.Acknowledged>>>> next) {}
+
   private static final Logger LOG = LoggerFactory.getLogger(PartitionLinks.class);
 
   private final PartitionReplica replica;
@@ -74,6 +83,7 @@ final class PartitionLinks implements PartitionReplica.Listener, AutoCloseable {
   private final LinkSource source;
   private final Supplier<List<Peer>> peers;
   private final Context context;
+  private final LinkSet.Starter starter;
 
   /** Used by the thread that copies rows. */
   private final Map<Origin, PeerCopier> copiers = new HashMap<>();
@@ -89,11 +99,14 @@ final class PartitionLinks implements PartitionReplica.Listener, AutoCloseable {
   /** Used by the thread that calls {@link #tick}. */
   private long limitsCheckedNanos;
 
-  @GuardedBy("this") private @Nullable LinkSet links;
+  @GuardedBy("this")
+  private @Nullable LinkSet links;
 
-  @GuardedBy("this") private List<Peer> linked = List.of();
+  @GuardedBy("this")
+  private List<Peer> linked = List.of();
 
-  @GuardedBy("this") private boolean closed;
+  @GuardedBy("this")
+  private boolean closed;
 
   /**
    * Creates the links of a partition.
@@ -106,6 +119,18 @@ final class PartitionLinks implements PartitionReplica.Listener, AutoCloseable {
       Supplier<List<Peer>> peers,
       Supplier<Directory> directory,
       Context context) {
+    this(replica, source, peers, directory, context, LinkSet::start);
+  }
+
+  /** The same with another way to run links than by threads of their own. */
+  public PartitionLinks(
+      PartitionReplica replica,
+      LinkSource source,
+      Supplier<List<Peer>> peers,
+      Supplier<Directory> directory,
+      Context context,
+      LinkSet.Starter starter) {
+    this.starter = starter;
     this.replica = replica;
     this.outbox = new LinkedOutbox(replica, () -> context.outboxLimits().get().isPresent());
     this.limitsCheckedNanos = context.ticker().nanos();
@@ -150,7 +175,7 @@ final class PartitionLinks implements PartitionReplica.Listener, AutoCloseable {
               context.ticker(),
               context.listener());
       links =
-          LinkSet.start(
+          starter.start(
               source,
               linked,
               pausedPeers(),
@@ -177,7 +202,7 @@ final class PartitionLinks implements PartitionReplica.Listener, AutoCloseable {
   }
 
   /** The status of the links; empty if this node does not lead the partition. */
-  List<ReplicaStatus.Link> statuses() {
+  public List<ReplicaStatus.Link> statuses() {
     @Nullable LinkSet running = runningLinks();
     return running == null
         ? List.of()
@@ -186,7 +211,7 @@ final class PartitionLinks implements PartitionReplica.Listener, AutoCloseable {
   }
 
   /** Pauses and resumes the links as the partition's log says. */
-  void applyPauses() {
+  public void applyPauses() {
     @Nullable LinkSet running = runningLinks();
     if (running == null) {
       return;
@@ -209,7 +234,7 @@ final class PartitionLinks implements PartitionReplica.Listener, AutoCloseable {
    * Applies pauses, and proposes acknowledgements of peers again that the log does not contain yet,
    * because an earlier proposal may have been refused.
    */
-  void tick() {
+  public void tick() {
     if (hasMissingLinks()) {
       restartLinks(replica.isLeader());
     }
@@ -286,18 +311,25 @@ final class PartitionLinks implements PartitionReplica.Listener, AutoCloseable {
    * Blocks; called by one thread. Never throws, so that other partitions continue.
    */
   void copyRows() {
-    takeTurn("relay rows of departed regions", relay::next);
-    takeTurn("hand over rows", handOver::next);
+    copyTasks().forEach(task -> takeTurn(task.name(), task.next()));
+  }
+
+  /** The tasks of {@link #copyRows}. Never blocks; called by the same thread. */
+  public List<CopyTask> copyTasks() {
+    List<CopyTask> tasks = new ArrayList<>();
+    tasks.add(new CopyTask("relay rows of departed regions", relay::next));
+    tasks.add(new CopyTask("hand over rows", handOver::next));
     for (Peer peer : peers.get()) {
       PeerCopier copier =
           copiers.computeIfAbsent(
               peer.origin(), origin -> new PeerCopier(replica, peer, residency, context.owners()));
-      takeTurn("copy rows to another region", copier::next);
+      tasks.add(new CopyTask("copy rows to another region", copier::next));
     }
+    return tasks;
   }
 
   /** Whether the outbox has got the rows that learners need for these departures. */
-  boolean hasHandedOver(List<Departure> departures) {
+  public boolean hasHandedOver(List<Departure> departures) {
     return handOver.isComplete(departures);
   }
 

@@ -24,9 +24,9 @@ import java.util.function.Supplier;
  * @param formatLevel empty without controllers; then an operator can use the id of a removed table
  *     again
  */
-record Preambles(RegionEntry region, Supplier<Layout> layouts, Optional<IntSupplier> formatLevel) {
+public record Preambles(RegionEntry region, Supplier<Layout> layouts, Optional<IntSupplier> formatLevel) {
 
-  LogPreamble of(int partition, Directory directory) {
+  public LogPreamble of(int partition, Directory directory) {
     Layout layout = layouts.get();
     return new LogPreamble(
         SplitPlan.identity(region.origin(), layout, partition),
@@ -50,7 +50,7 @@ record Preambles(RegionEntry region, Supplier<Layout> layouts, Optional<IntSuppl
   }
 
   /** The regions that receive this one's changes. */
-  List<Peer> peers(Directory directory) {
+  public List<Peer> peers(Directory directory) {
     return directory.regions().values().stream()
         .filter(other -> !other.origin().equals(region.origin()))
         .filter(other -> directory.departure(other.region()).filter(Departure::isSealed).isEmpty())

@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
@@ -27,9 +28,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Carries out the region's split or merge as far as this node leads its partitions: docs/adr/0038
- * and 0040. The next leader continues from the logs alone. Blocks; used by one thread.
+ * and 0040. The next leader continues from the logs alone. Used by one thread.
  */
-final class SplitRunner {
+public final class SplitRunner {
   private static final Logger LOG = LoggerFactory.getLogger(SplitRunner.class);
   private static final Duration TURN = Duration.ofSeconds(1);
 
@@ -40,6 +41,20 @@ final class SplitRunner {
   private record Transfer(int giver, int taker) {
     boolean isMerge() {
       return taker < giver;
+    }
+  }
+
+  /**
+   * A step for the log of a partition that this node leads.
+   *
+   * @param onApplied to be run by the runner's thread once the log has applied the step
+   */
+  public record Step(PartitionReplica leader, SplitStep step, Runnable onApplied) {
+    /** Completes with whether the log has applied the step. */
+    public CompletableFuture<Boolean> propose() {
+      return leader
+          .record(new Command.Split(step))
+          .thenApply(outcome -> outcome instanceof Outcome.Done<?>);
     }
   }
 
@@ -55,7 +70,7 @@ final class SplitRunner {
 
   private final Set<String> logged = new HashSet<>();
 
-  SplitRunner(
+  public SplitRunner(
       IntFunction<Optional<PartitionReplica>> replicas, BooleanSupplier isDiskFull, Ticker ticker) {
     this.replicas = replicas;
     this.isDiskFull = isDiskFull;
@@ -66,7 +81,7 @@ final class SplitRunner {
    * Whether this log must stay on its nodes. In a split or merge, each leader needs a local replica
    * of the other partition. A partition that merges stays too, because it is deleted, not moved.
    */
-  boolean mustKeepMembers(Layout layout, int log) {
+  public boolean mustKeepMembers(Layout layout, int log) {
     return layout.partition(log).isMerging()
         || find(layout)
             .filter(
@@ -102,31 +117,38 @@ final class SplitRunner {
     return replicas.apply(partition).map(replica -> replica.metadata().tables().split());
   }
 
-  /** Takes steps for about a second, or until it has to wait. */
+  /** Takes steps for about a second, or until it has to wait. Blocks. */
   void run(Layout layout) {
+    long start = ticker.nanos();
+    boolean isAdvancing = true;
+    while (isAdvancing && ticker.nanos() - start < TURN.toNanos()) {
+      Optional<Step> applied = next(layout).filter(SplitRunner::await);
+      applied.ifPresent(step -> step.onApplied().run());
+      isAdvancing = applied.isPresent();
+    }
+  }
+
+  /** The next step; empty if this node has to wait. Never blocks. */
+  public Optional<Step> next(Layout layout) {
     Optional<Transfer> found = find(layout);
     Optional<PartitionReplica> giver = found.map(Transfer::giver).flatMap(replicas::apply);
     Optional<PartitionReplica> taker = found.map(Transfer::taker).flatMap(replicas::apply);
     if (giver.isEmpty() || taker.isEmpty()) {
-      return;
+      return Optional.empty();
     }
     if (!found.orElseThrow().equals(transfer)) {
       transfer = found.get();
       released = Bytes.EMPTY;
       logged.clear();
     }
-    long start = ticker.nanos();
-    boolean isAdvancing = true;
-    while (isAdvancing && ticker.nanos() - start < TURN.toNanos()) {
-      isAdvancing = step(giver.get(), taker.get());
-    }
+    return next(giver.get(), taker.get());
   }
 
-  private boolean step(PartitionReplica giver, PartitionReplica taker) {
+  private Optional<Step> next(PartitionReplica giver, PartitionReplica taker) {
     Optional<SplitProgress.Gift> gift =
         giver.metadata().tables().split().gift().filter(this::isForTaker);
     if (gift.isEmpty()) {
-      return false;
+      return Optional.empty();
     }
     if (giver.isLeader()) {
       log(
@@ -139,14 +161,18 @@ final class SplitRunner {
         log(
             transfer.taker(),
             "waits for disk space to copy its rows, which are unavailable until then");
-        return false;
+        return Optional.empty();
       }
       boolean isReady =
           !transfer.isMerge() || taker.metadata().knowsDirectoryOf(gift.get().giver());
-      return taker.isLeader() && isReady && !taker.store().isFull() && adopt(giver, taker);
+      return taker.isLeader() && isReady && !taker.store().isFull()
+          ? adopt(giver, taker)
+          : Optional.empty();
     }
     // A partition that merges is deleted with its rows.
-    return !transfer.isMerge() && giver.isLeader() && !giver.store().isFull() && release(giver);
+    return !transfer.isMerge() && giver.isLeader() && !giver.store().isFull()
+        ? release(giver)
+        : Optional.empty();
   }
 
   private boolean isForTaker(SplitProgress.Gift gift) {
@@ -160,11 +186,11 @@ final class SplitRunner {
         : metadata.identity().isPresent();
   }
 
-  private boolean adopt(PartitionReplica giver, PartitionReplica taker) {
+  private Optional<Step> adopt(PartitionReplica giver, PartitionReplica taker) {
     Bytes after = taker.metadata().tables().split().adopted();
     Optional<SplitStep> step = read(giver, reader -> reader.adopt(after));
     if (step.isEmpty()) {
-      return false;
+      return Optional.empty();
     }
     log(
         transfer.taker(),
@@ -175,7 +201,10 @@ final class SplitRunner {
     } else if (step.get() instanceof SplitStep.Take) {
       log(transfer.taker(), "has taken back all rows of partition " + transfer.giver());
     }
-    boolean isDone = propose(taker, step.get());
+    return Optional.of(new Step(taker, step.get(), () -> onAdopted(taker)));
+  }
+
+  private void onAdopted(PartitionReplica taker) {
     if (isTaken(taker)) {
       log(
           transfer.taker(),
@@ -184,23 +213,22 @@ final class SplitRunner {
               : "serves its slots");
       taker.closeTimestamp();
     }
-    return isDone;
   }
 
-  private boolean release(PartitionReplica parent) {
+  private Optional<Step> release(PartitionReplica parent) {
     Optional<GiftReader.Removal> removal = read(parent, reader -> reader.release(released));
     if (removal.isEmpty()) {
-      return false;
+      return Optional.empty();
     }
     log(transfer.giver(), "removes the rows of partition " + transfer.taker());
-    if (!propose(parent, removal.get().step())) {
-      return false;
-    }
-    released = removal.get().upTo();
-    if (removal.get().step().isLast()) {
+    return Optional.of(new Step(parent, removal.get().step(), () -> onReleased(removal.get())));
+  }
+
+  private void onReleased(GiftReader.Removal removal) {
+    released = removal.upTo();
+    if (removal.step().isLast()) {
       log(transfer.giver(), "split is complete");
     }
-    return true;
   }
 
   /** Empty until the giver has flushed the entry that gave the slots away. */
@@ -217,10 +245,8 @@ final class SplitRunner {
     }
   }
 
-  private static boolean propose(PartitionReplica replica, SplitStep step) {
-    return replica
-        .record(new Command.Split(step))
-        .thenApply(outcome -> outcome instanceof Outcome.Done<?>)
+  private static boolean await(Step step) {
+    return step.propose()
         .completeOnTimeout(false, STEP_MAX.toMillis(), TimeUnit.MILLISECONDS)
         .join();
   }

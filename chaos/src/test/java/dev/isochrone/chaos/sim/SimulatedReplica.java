@@ -1,7 +1,6 @@
 package dev.isochrone.chaos.sim;
 
 import dev.isochrone.consensus.Group;
-import dev.isochrone.consensus.LogPosition;
 import dev.isochrone.consensus.Proposal;
 import dev.isochrone.consensus.ReplicatedStateMachine;
 import dev.isochrone.model.key.StoredKey;
@@ -15,7 +14,6 @@ import dev.isochrone.zone.partition.PartitionReplica;
 import dev.isochrone.zone.retention.PartitionSweeper;
 import dev.isochrone.zone.retention.RetentionConfig;
 import dev.isochrone.zone.store.PartitionStore;
-import dev.isochrone.zone.store.RecoveryPoints;
 import dev.isochrone.zone.store.StoreConfig;
 import dev.isochrone.zone.store.kv.MemoryEngine;
 import dev.isochrone.zone.store.record.PartitionMetadata;
@@ -44,38 +42,6 @@ final class SimulatedReplica {
   private @Nullable SimulatedLinks links;
   private @Nullable PartitionSweeper sweeper;
   private PartitionMetadata partitionMetadata = PartitionMetadata.EMPTY;
-
-  /**
-   * Recovery points for a simulated disk, which never loses flushed data and needs no checkpoints.
-   */
-  private static final class FlushedRecoveryPoints implements RecoveryPoints {
-    private LogPosition logPosition = LogPosition.START;
-
-    @Override
-    public void onFlushed(PartitionMetadata metadata, long logBytes) {
-      logPosition = metadata.applied();
-    }
-
-    @Override
-    public void onInstalled(PartitionMetadata metadata) {
-      logPosition = metadata.applied();
-    }
-
-    @Override
-    public LogPosition checkpointed() {
-      return logPosition;
-    }
-
-    @Override
-    public void invalidate() {
-      throw new AssertionError("the simulated disk does not fail");
-    }
-
-    @Override
-    public void onClosed(boolean inOrder) {
-      // Nothing to close.
-    }
-  }
 
   SimulatedReplica(SimulatedCluster cluster, SimulatedPartition partition, SimulatedNode node) {
     this.cluster = cluster;

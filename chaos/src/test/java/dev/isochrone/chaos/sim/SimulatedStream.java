@@ -7,25 +7,17 @@ import dev.isochrone.hlc.ObserveResult;
 import dev.isochrone.hlc.TickResult;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.refusal.Outcome;
-import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.row.ChangeBatch;
 import dev.isochrone.model.row.ChangeBatchCodec;
 import dev.isochrone.replication.BatchValidator;
 import dev.isochrone.replication.ClockSkewGuard;
 import dev.isochrone.replication.FeatureLevels;
 import dev.isochrone.replication.Hello;
-import dev.isochrone.replication.Inbox;
-import dev.isochrone.replication.LinkReceiver;
 import dev.isochrone.replication.LinkTarget;
-import dev.isochrone.replication.ReceiverAction;
 import dev.isochrone.replication.ReceiverEvent;
 import dev.isochrone.replication.SenderEvent;
 import dev.isochrone.replication.driver.PartitionDelivery;
 import dev.isochrone.replication.driver.RegionInbox;
-import java.util.ArrayDeque;
-import java.util.Deque;
-import java.util.concurrent.CompletableFuture;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A replication stream with both of its ends, as {@code OutgoingStream} and {@code IncomingStream}
@@ -43,12 +35,10 @@ final class SimulatedStream {
   private final SimulatedNode receiverNode;
   private final SimulatedWan.Lane toReceiver;
   private final SimulatedWan.Lane toSender;
-  private final LinkReceiver receiver;
+  private final SimulatedReceiver receiver;
   private final BatchValidator validator;
-  private final Deque<ReceiverEvent> events = new ArrayDeque<>();
+
   private int receiverIncarnation;
-  private @Nullable Inbox inbox;
-  private boolean isHandling;
 
   SimulatedStream(
       SimulatedCluster cluster,
@@ -65,12 +55,16 @@ final class SimulatedStream {
     this.toReceiver = cluster.wan().lane(senderNode.region(), receiverNode.region());
     this.toSender = cluster.wan().lane(receiverNode.region(), senderNode.region());
     this.receiver =
-        new LinkReceiver(
+        new SimulatedReceiver(
+            cluster.scheduler(),
             new LinkTarget(
                 SimulatedCluster.CLUSTER,
                 receiverNode.region().peer(),
                 FeatureLevels.SUPPORTED,
-                CREDITS));
+                CREDITS),
+            hello,
+            task -> cluster.scheduler().after(0, () -> atReceiver(task)),
+            this::reply);
     this.validator =
         new BatchValidator(
             ClockSkewGuard.of(receiverNode.wallClock(), HybridClock.OFFSET_MAX),
@@ -94,7 +88,7 @@ final class SimulatedStream {
   }
 
   private void sendHello() {
-    Inbox newInbox =
+    receiver.onHello(
         new RegionInbox(
             hello.from().source().origin(),
             receiverNode.region().layout(),
@@ -102,22 +96,7 @@ final class SimulatedStream {
                 cluster
                     .mutationPoints()
                     .delivery(
-                        new SimulatedDelivery(cluster, receiverNode), receiverNode.region())));
-    CompletableFuture<?> unused =
-        newInbox
-            .progress()
-            .thenAccept(
-                outcome ->
-                    cluster
-                        .scheduler()
-                        .after(
-                            0,
-                            () -> {
-                              if (inbox == null) { // Only the first hello counts.
-                                inbox = newInbox;
-                              }
-                              handle(new ReceiverEvent.HelloReceived(hello, outcome));
-                            }));
+                        new SimulatedDelivery(cluster, receiverNode), receiverNode.region()))));
   }
 
   /** Checks that no batch is delivered after the stream has ended. */
@@ -200,77 +179,19 @@ final class SimulatedStream {
     }
   }
 
-  /** Handles events one after the other, also if handling one creates another. */
   private void handle(ReceiverEvent event) {
-    if (!receiverNode.isRunning(receiverIncarnation)) {
-      return;
-    }
-    events.add(event);
-    if (!isHandling) {
-      isHandling = true;
-      while (!events.isEmpty()) {
-        receiver.on(events.remove()).forEach(this::perform);
-      }
-      isHandling = false;
+    atReceiver(() -> receiver.handle(event));
+  }
+
+  private void atReceiver(Runnable task) {
+    if (receiverNode.isRunning(receiverIncarnation)) {
+      task.run();
     }
   }
 
-  private void perform(ReceiverAction action) {
-    if (action instanceof ReceiverAction.Propose propose) {
-      propose(propose);
-      return;
-    }
-    trace(String.valueOf(action));
-    cluster.scheduler().count(action.getClass().getSimpleName());
-    if (action instanceof ReceiverAction.DropPending) {
-      requireInbox().endStream();
-      return;
-    }
-    SenderEvent.OnStream answer = answer(action);
+  private void reply(SenderEvent.OnStream answer) {
+    trace(String.valueOf(answer));
     toSender.send(() -> notifySender(answer));
-  }
-
-  private void propose(ReceiverAction.Propose propose) {
-    CompletableFuture<?> unused =
-        requireInbox()
-            .propose(propose.batch())
-            .whenComplete(
-                (outcome, failure) -> {
-                  if (failure != null) {
-                    cluster.scheduler().fail("an inbox failed", failure);
-                  } else {
-                    // Scheduled separately, because the callers in the log would misinterpret an
-                    // exception.
-                    cluster
-                        .scheduler()
-                        .after(
-                            0,
-                            () -> handle(new ReceiverEvent.Applied(propose.proposal(), outcome)));
-                  }
-                });
-  }
-
-  private Inbox requireInbox() {
-    Inbox opened = inbox;
-    if (opened == null) {
-      throw new IllegalStateException("received a batch before the hello");
-    }
-    return opened;
-  }
-
-  private SenderEvent.OnStream answer(ReceiverAction action) {
-    if (action instanceof ReceiverAction.Welcome welcome) {
-      return new SenderEvent.Welcomed(welcome.session(), welcome.applied(), welcome.credits());
-    } else if (action instanceof ReceiverAction.Ack ack) {
-      return new SenderEvent.Acked(ack.session(), ack.sequence(), ack.frontier());
-    } else if (action instanceof ReceiverAction.Resume resume) {
-      return new SenderEvent.Resumed(resume.session(), resume.sequence());
-    } else if (action instanceof ReceiverAction.Refuse refuse) {
-      Refusal refusal = refuse.refusal();
-      cluster.scheduler().count("peer refused: " + refusal.code());
-      return new SenderEvent.Refused(hello.session(), refusal);
-    }
-    throw new AssertionError(action);
   }
 
   private void trace(String event) {

@@ -72,7 +72,7 @@ public final class SimulationScheduler implements SimulatedScheduler {
   }
 
   /** Returns a random element. */
-  <T> T oneOf(List<T> choices) {
+  public <T> T oneOf(List<T> choices) {
     return choices.get(random.nextInt(choices.size()));
   }
 

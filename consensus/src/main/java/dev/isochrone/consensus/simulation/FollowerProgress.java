@@ -18,11 +18,17 @@ final class FollowerProgress {
   private final Map<MemberId, View> views = new TreeMap<>();
 
   FollowerProgress(Collection<MemberId> members, long next, long nowMillis) {
+    setMembers(members, next, nowMillis);
+  }
+
+  /** Keeps what is known of the members that stay. */
+  void setMembers(Collection<MemberId> members, long next, long nowMillis) {
+    views.keySet().retainAll(members);
     for (MemberId member : members) {
       View view = new View();
       view.next = next;
       view.heardMillis = nowMillis;
-      views.put(member, view);
+      views.putIfAbsent(member, view);
     }
   }
 

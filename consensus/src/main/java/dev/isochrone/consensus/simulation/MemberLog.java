@@ -21,6 +21,16 @@ final class MemberLog {
   private final List<SimulatedLogEntry> entries = new ArrayList<>();
   private int synced;
 
+  MemberLog copy() {
+    MemberLog copy = new MemberLog();
+    copy.term = term;
+    copy.vote = vote;
+    copy.base = base;
+    copy.entries.addAll(entries);
+    copy.synced = synced;
+    return copy;
+  }
+
   long term() {
     return term;
   }

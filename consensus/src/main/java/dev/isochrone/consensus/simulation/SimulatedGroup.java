@@ -6,7 +6,6 @@ import dev.isochrone.consensus.GroupConfig;
 import dev.isochrone.consensus.GroupContext;
 import dev.isochrone.consensus.GroupId;
 import dev.isochrone.consensus.LogPosition;
-import dev.isochrone.consensus.Member;
 import dev.isochrone.consensus.MemberId;
 import dev.isochrone.consensus.PeerTermClient;
 import dev.isochrone.consensus.Proposal;
@@ -19,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.LongConsumer;
 
 /**
@@ -35,8 +35,15 @@ public final class SimulatedGroup<P extends Proposal> {
   private record RunningMember<P extends Proposal>(
       SimulatedMember<P> member, ReplicatedStateMachine<P> state) {}
 
-  private SimulatedGroup(SimulatedMember.Shared shared, MemberFactory<P> memberFactory) {
-    this.shared = shared;
+  private SimulatedGroup(
+      GroupId id,
+      List<MemberId> members,
+      GroupConfig config,
+      SimulatedNetwork network,
+      MemberFactory<P> memberFactory) {
+    this.shared =
+        new SimulatedMember.Shared(
+            id, new ArrayList<>(new TreeSet<>(members)), config, network, this::changeMembers);
     this.memberFactory = memberFactory;
   }
 
@@ -57,7 +64,7 @@ public final class SimulatedGroup<P extends Proposal> {
       SimulatedNetwork network,
       MemberFactory<P> memberFactory) {
     SimulatedGroup<P> group = create(id, members, config, network, memberFactory);
-    group.logs.keySet().forEach(group::restart);
+    group.members().forEach(group::restart);
     return group;
   }
 
@@ -68,16 +75,52 @@ public final class SimulatedGroup<P extends Proposal> {
       GroupConfig config,
       SimulatedNetwork network,
       MemberFactory<P> memberFactory) {
-    List<Member> all = new ArrayList<>();
-    for (MemberId member : members.stream().sorted().toList()) {
-      all.add(new Member(member, "simulated", all.size() + 1));
+    return new SimulatedGroup<>(id, members, config, network, memberFactory);
+  }
+
+  /** The present members, ascending. */
+  public List<MemberId> members() {
+    return List.copyOf(shared.ids());
+  }
+
+  /**
+   * Changes the members on all disks at once, instead of through the log. That is safe if every
+   * next majority has the leader's term and commits, and no disk has a later term.
+   */
+  private Optional<String> changeMembers(Group<?> leader, List<MemberId> next) {
+    Optional<LogPosition> committed = log(leader.self()).positionAt(leader.commitIndex());
+    long complete =
+        next.stream()
+            .map(this::log)
+            .filter(log -> log.term() == leader.term() && log.syncedIndex() >= leader.commitIndex())
+            .filter(log -> log.positionAt(leader.commitIndex()).equals(committed))
+            .count();
+    if (!leader.isLeader()
+        || shared.ids().stream().anyMatch(member -> log(member).term() > leader.term())) {
+      return Optional.of("this member does not lead");
+    } else if (2 * complete < next.size()) {
+      return Optional.of("too few members have the whole log");
     }
-    SimulatedGroup<P> group =
-        new SimulatedGroup<>(new SimulatedMember.Shared(id, all, config, network), memberFactory);
-    for (Member member : all) {
-      group.logs.put(member.id(), new MemberLog());
-    }
-    return group;
+    shared.ids().clear();
+    shared.ids().addAll(next);
+    runningMembers.values().forEach(running -> running.member().onMembersChanged());
+    return Optional.empty();
+  }
+
+  /** The last entry on the member's disk. */
+  public LogPosition last(MemberId member) {
+    return log(member).last();
+  }
+
+  /** Copies the disk of a stopped member. The result puts the copy back, once. */
+  public Runnable backUp(MemberId member) {
+    MemberLog copy = log(member).copy();
+    return () -> logs.put(member, copy);
+  }
+
+  /** Empties the disk of a stopped member. */
+  public void erase(MemberId member) {
+    logs.remove(member);
   }
 
   /** The current run of the member, or the last one if it is not running. */
@@ -183,10 +226,6 @@ public final class SimulatedGroup<P extends Proposal> {
   }
 
   private MemberLog log(MemberId member) {
-    MemberLog log = logs.get(member);
-    if (log == null) {
-      throw new IllegalArgumentException("no member: " + member);
-    }
-    return log;
+    return logs.computeIfAbsent(member, any -> new MemberLog());
   }
 }

@@ -44,11 +44,28 @@ final class SimulatedMember<P extends Proposal>
 
   private record Pending<P>(P proposal, CompletableFuture<ProposeOutcome> outcome) {}
 
-  /** What all members of the group share. */
-  record Shared(GroupId id, List<Member> members, GroupConfig config, SimulatedNetwork network) {
-    List<MemberId> ids() {
-      return members.stream().map(Member::id).toList();
+  /**
+   * What all members of the group share.
+   *
+   * @param ids the present members, ascending; only the group changes the list
+   */
+  record Shared(
+      GroupId id,
+      List<MemberId> ids,
+      GroupConfig config,
+      SimulatedNetwork network,
+      MemberChange change) {
+    List<Member> members() {
+      return ids.stream()
+          .map(member -> new Member(member, "simulated", ids.indexOf(member) + 1))
+          .toList();
     }
+  }
+
+  /** Changes the members for a leader; returns why it can't. */
+  @FunctionalInterface
+  interface MemberChange {
+    Optional<String> apply(Group<?> leader, List<MemberId> next);
   }
 
   private final Shared shared;
@@ -104,6 +121,10 @@ final class SimulatedMember<P extends Proposal>
 
   void receive(MemberId from, RaftMessage message) {
     raft.receive(from, message);
+  }
+
+  void onMembersChanged() {
+    raft.onMembersChanged();
   }
 
   /** Whether this run has ended, by a crash, a close or a failure. */
@@ -261,7 +282,10 @@ final class SimulatedMember<P extends Proposal>
     Pending<P> pending = new Pending<>(proposal, new CompletableFuture<>());
     waiting.add(pending);
     if (waiting.size() == 1) {
-      shared.network().scheduler().after(shared.network().randomMillis(0, 1), this::appendWaiting);
+      shared
+          .network()
+          .scheduler()
+          .after(self, shared.network().randomMillis(0, 1), this::appendWaiting);
     }
     return pending.outcome();
   }
@@ -380,11 +404,11 @@ final class SimulatedMember<P extends Proposal>
       transferring = false;
       transferred.complete(false);
     } else {
-      if (raft.isLeader() && raft.isCaughtUp(to)) {
+      if (raft.isLeader() && shared.ids().contains(to) && raft.isCaughtUp(to)) {
         raft.sendTimeoutNow(to);
       }
       long pause = Math.max(1, shared.config().electionTimeoutMin().toMillis() / 5);
-      scheduler.after(pause, () -> tryTransfer(to, giveUpMillis, transferred));
+      scheduler.after(self, pause, () -> tryTransfer(to, giveUpMillis, transferred));
     }
   }
 
@@ -400,12 +424,13 @@ final class SimulatedMember<P extends Proposal>
 
   @Override
   public CompletableFuture<Optional<String>> changeMembers(List<Member> target) {
-    return CompletableFuture.completedFuture(Optional.of("simulated members don't change"));
+    return CompletableFuture.completedFuture(
+        shared.change().apply(this, target.stream().map(Member::id).sorted().toList()));
   }
 
   @Override
   public void resign() {
-    throw new UnsupportedOperationException("simulated members don't change");
+    raft.stepDown();
   }
 
   @Override
@@ -430,6 +455,7 @@ final class SimulatedMember<P extends Proposal>
           .network()
           .scheduler()
           .after(
+              self,
               wait.toMillis(),
               () -> {
                 if (!isCancelled[0]) {

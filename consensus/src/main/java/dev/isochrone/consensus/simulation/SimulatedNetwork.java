@@ -11,6 +11,9 @@ import java.util.random.RandomGenerator;
  * can be disconnected from each other. All calls must be made on the simulation's thread.
  */
 public final class SimulatedNetwork {
+  /** Spares the time to describe each message. */
+  public static final Consumer<String> NO_TRACE = line -> {};
+
   private record Pair(MemberId from, MemberId to) implements Comparable<Pair> {
     @Override
     public int compareTo(Pair pair) {
@@ -71,13 +74,15 @@ public final class SimulatedNetwork {
   /** Runs the arrival once, twice or never, depending on the faults. */
   void send(MemberId from, MemberId to, Object message, Runnable arrival) {
     boolean lost = chance(faultProfile.dropPercent()) || isCut(from, to);
-    record(from + "->" + to + " " + message + (lost ? " lost" : ""));
+    if (trace != NO_TRACE) {
+      record(from + "->" + to + " " + message + (lost ? " lost" : ""));
+    }
     if (lost) {
       return;
     }
-    scheduler.after(delay(), arrival);
+    scheduler.after(to, delay(), arrival);
     if (chance(faultProfile.duplicatePercent())) {
-      scheduler.after(delay(), arrival);
+      scheduler.after(to, delay(), arrival);
     }
   }
 

@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * A small single-threaded Raft implementation for simulations: elections, log replication and
  * commit of one run of a member. It follows Ongaro's dissertation (2014), chapters 3 and 6.2 (a
- * leader that hears no majority steps down). There is no pre-vote, and the members are fixed.
+ * leader that hears no majority steps down). There is no pre-vote. All members learn of a change of
+ * the members at once, see {@link SimulatedGroup}.
  *
  * <p>All calls must be made on the simulation's thread. Its {@link SimulatedMember} is notified
  * through {@link StateMachineCallback}.
@@ -230,6 +231,10 @@ final class SimulatedRaft {
   }
 
   private void startElection() {
+    if (!members.contains(self)) {
+      resetElectionTimer();
+      return;
+    }
     log.advanceTerm(log.term() + 1);
     log.vote(self);
     role = Role.CANDIDATE;
@@ -276,7 +281,7 @@ final class SimulatedRaft {
   // Messages
 
   void receive(MemberId from, RaftMessage message) {
-    if (stopped) {
+    if (stopped || !members.contains(from)) {
       return;
     }
     if (message.term() > log.term()) {
@@ -428,6 +433,15 @@ final class SimulatedRaft {
     leader.ifPresent(to -> sender.accept(to, new RaftMessage.AppendReply(log.term(), true, index)));
   }
 
+  /** Forgets what was counted for the former members. */
+  void onMembersChanged() {
+    if (isLeader() && members.contains(self)) {
+      followerProgress().setMembers(members, log.last().index() + 1, network.scheduler().millis());
+    } else if (!stopped) {
+      stepDown();
+    }
+  }
+
   /** Steps down as leader. */
   void stepDown() {
     becomeFollower(log.term());
@@ -443,6 +457,7 @@ final class SimulatedRaft {
     network
         .scheduler()
         .after(
+            self,
             millis,
             () -> {
               if (!stopped) {

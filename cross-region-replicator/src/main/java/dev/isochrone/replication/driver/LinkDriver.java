@@ -137,6 +137,15 @@ final class LinkDriver implements Runnable {
     }
   }
 
+  /** Does what {@link #run} would do now, without waiting. */
+  void poll() {
+    handleRequests();
+    handle(new SenderEvent.Tick(dependencies.ticker().nanos()));
+    for (SenderEvent event = mailbox.poll(); event != null; event = mailbox.poll()) {
+      handle(event);
+    }
+  }
+
   /** If the mailbox is full, the thread is awake anyway. */
   private void wake() {
     mailbox.offer(new SenderEvent.Tick(dependencies.ticker().nanos()));

@@ -27,6 +27,18 @@ public final class LinkSet implements AutoCloseable {
   private final List<LinkDriver> drivers = new ArrayList<>(); // complete when start() returns
   private final List<Thread> threads = new ArrayList<>();
 
+  /** Starts links: {@link #start}, or {@link #withoutThreads} in a simulation. */
+  @FunctionalInterface
+  public interface Starter {
+    LinkSet start(
+        LinkSource source,
+        List<Peer> peers,
+        Set<Origin> paused,
+        LinkDependencies dependencies,
+        LinkConfig config,
+        long sessionsAbove);
+  }
+
   private LinkSet() {}
 
   /**
@@ -44,14 +56,8 @@ public final class LinkSet implements AutoCloseable {
       LinkDependencies dependencies,
       LinkConfig config,
       long sessionsAbove) {
-    LinkSet linkSet = new LinkSet();
+    LinkSet linkSet = withoutThreads(source, peers, paused, dependencies, config, sessionsAbove);
 
-    for (Peer peer : peers) {
-      boolean startsPaused = paused.contains(peer.origin());
-      linkSet.drivers.add(
-          new LinkDriver(
-              source, peer, config, dependencies, linkSet::settled, startsPaused, sessionsAbove));
-    }
     for (LinkDriver driver : linkSet.drivers) {
       Thread thread = new Thread(driver, driver.threadName());
       thread.setDaemon(true);
@@ -64,6 +70,29 @@ public final class LinkSet implements AutoCloseable {
     }
     linkSet.threads.forEach(Thread::start);
     return linkSet;
+  }
+
+  /** The same links without threads. They work only in {@link #poll}. */
+  public static LinkSet withoutThreads(
+      LinkSource source,
+      List<Peer> peers,
+      Set<Origin> paused,
+      LinkDependencies dependencies,
+      LinkConfig config,
+      long sessionsAbove) {
+    LinkSet linkSet = new LinkSet();
+    for (Peer peer : peers) {
+      boolean startsPaused = paused.contains(peer.origin());
+      linkSet.drivers.add(
+          new LinkDriver(
+              source, peer, config, dependencies, linkSet::settled, startsPaused, sessionsAbove));
+    }
+    return linkSet;
+  }
+
+  /** Does what is due now, for links without threads. */
+  public void poll() {
+    drivers.forEach(LinkDriver::poll);
   }
 
   /** Notifies the links that the outbox advanced. Cheap enough for the apply thread. */

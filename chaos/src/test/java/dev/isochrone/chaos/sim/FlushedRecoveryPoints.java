@@ -1,0 +1,37 @@
+package dev.isochrone.chaos.sim;
+
+import dev.isochrone.consensus.LogPosition;
+import dev.isochrone.zone.store.RecoveryPoints;
+import dev.isochrone.zone.store.record.PartitionMetadata;
+
+/**
+ * Recovery points for a simulated disk, which never loses flushed data and needs no checkpoints.
+ */
+public final class FlushedRecoveryPoints implements RecoveryPoints {
+  private LogPosition logPosition = LogPosition.START;
+
+  @Override
+  public void onFlushed(PartitionMetadata metadata, long logBytes) {
+    logPosition = metadata.applied();
+  }
+
+  @Override
+  public void onInstalled(PartitionMetadata metadata) {
+    logPosition = metadata.applied();
+  }
+
+  @Override
+  public LogPosition checkpointed() {
+    return logPosition;
+  }
+
+  @Override
+  public void invalidate() {
+    throw new AssertionError("the simulated disk does not fail");
+  }
+
+  @Override
+  public void onClosed(boolean inOrder) {
+    // Nothing to close.
+  }
+}
