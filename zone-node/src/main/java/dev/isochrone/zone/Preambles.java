@@ -24,7 +24,8 @@ import java.util.function.Supplier;
  * @param formatLevel empty without controllers; then an operator can use the id of a removed table
  *     again
  */
-public record Preambles(RegionEntry region, Supplier<Layout> layouts, Optional<IntSupplier> formatLevel) {
+public record Preambles(
+    RegionEntry region, Supplier<Layout> layouts, Optional<IntSupplier> formatLevel) {
 
   public LogPreamble of(int partition, Directory directory) {
     Layout layout = layouts.get();

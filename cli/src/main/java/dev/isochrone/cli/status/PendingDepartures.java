@@ -3,9 +3,11 @@ package dev.isochrone.cli.status;
 import dev.isochrone.client.IsochroneClient;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.placement.Departure;
+import dev.isochrone.placement.Directory;
 import dev.isochrone.wire.cluster.PendingRemovals;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /** Reports the regions whose removal has begun and not ended. */
 public final class PendingDepartures {
@@ -13,12 +15,16 @@ public final class PendingDepartures {
 
   /** Returns one problem for each. Asks the controllers only if there are any. */
   public static List<Problem> request(IsochroneClient client) {
-    List<Departure> pending =
-        client.directory().departures().stream().filter(Departure::isPending).toList();
+    return of(client.directory(), () -> waitsFor(client));
+  }
+
+  /** Returns one problem for each. Asks what they wait for only if there are any. */
+  public static List<Problem> of(Directory directory, Supplier<String> obstacle) {
+    List<Departure> pending = directory.departures().stream().filter(Departure::isPending).toList();
     if (pending.isEmpty()) {
       return List.of();
     }
-    String waitsFor = waitsFor(client);
+    String waitsFor = obstacle.get();
     return pending.stream()
         .map(
             departure ->

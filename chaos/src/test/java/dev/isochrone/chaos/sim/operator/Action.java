@@ -1,0 +1,59 @@
+package dev.isochrone.chaos.sim.operator;
+
+import dev.isochrone.chaos.sim.SimulationScheduler;
+import java.util.Collections;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/**
+ * What can begin at any time, whatever is under way. A new operation needs a line here, and a
+ * method of {@link Operator}.
+ */
+enum Action {
+  MOVE(4, run -> run.operator().move(run.anySite())),
+  FAIL_OVER(3, run -> run.operator().failOver(run.site(), run.heir())),
+  FAIL_BACK(3, run -> run.operator().failBack(run.site())),
+  LEASES(1, run -> run.operator().setLeases()),
+  ADD(1, run -> run.operator().addRegion()),
+  REMOVE(1, run -> run.operator().remove(run.site(), run.heir())),
+  FORGET(2, run -> run.operator().forget(run.site(), run.heir())),
+  SPLIT(2, run -> run.operator().split(run.site())),
+  MERGE(3, run -> run.operator().merge(run.site())),
+  DRAIN(1, run -> run.operator().drain(run.site())),
+  PAUSE_LINK(1, run -> run.operator().pauseLink(run.site(), run.anySite(), true)),
+  RESUME_LINK(2, run -> run.operator().pauseLink(run.site(), run.anySite(), false)),
+  FINALIZE(1, run -> run.operator().finalizeUpgrade()),
+
+  KILL(2, run -> run.faults().kill(run.site())),
+  PAUSE(2, run -> run.faults().pause(run.site())),
+  ISOLATE(2, run -> run.faults().isolate(run.site())),
+  CUT_LINK(2, run -> run.faults().cutLink(run.site(), run.anySite())),
+  EMPTY_DISK(1, run -> run.faults().emptyDisk(run.site())),
+  DESTROY(1, run -> run.faults().destroy(run.site()));
+
+  private final int weight;
+
+  @SuppressWarnings("ImmutableEnumChecker") // The lambdas capture nothing.
+  private final Consumer<OperatorRun> begin;
+
+  Action(int weight, Consumer<OperatorRun> begin) {
+    this.weight = weight;
+    this.begin = begin;
+  }
+
+  /**
+   * The actions of one seed, each as often as its weight says. Leaving some out lets the others
+   * meet more often.
+   */
+  static List<Action> choose(SimulationScheduler scheduler) {
+    return Stream.of(values())
+        .filter(action -> action == MOVE || scheduler.chance(60))
+        .flatMap(action -> Collections.nCopies(action.weight, action).stream())
+        .toList();
+  }
+
+  void begin(OperatorRun run) {
+    begin.accept(run);
+  }
+}

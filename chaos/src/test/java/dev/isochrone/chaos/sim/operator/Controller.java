@@ -1,0 +1,276 @@
+package dev.isochrone.chaos.sim.operator;
+
+import dev.isochrone.chaos.sim.SimulatedClock;
+import dev.isochrone.consensus.LogPosition;
+import dev.isochrone.consensus.leadership.MemberMover;
+import dev.isochrone.hlc.PhysicalClock;
+import dev.isochrone.model.NodeId;
+import dev.isochrone.model.Region;
+import dev.isochrone.model.row.OriginPartition;
+import dev.isochrone.placement.Directory;
+import dev.isochrone.region.control.ControlPlane;
+import dev.isochrone.region.control.DepartureCalls;
+import dev.isochrone.region.control.GlobalDirectory;
+import dev.isochrone.region.control.HomeMover;
+import dev.isochrone.region.control.MirroredGlobalDirectory;
+import dev.isochrone.region.control.NodePresence;
+import dev.isochrone.region.control.RegionFailovers;
+import dev.isochrone.region.control.RegionNodes;
+import dev.isochrone.region.control.RegionRemover;
+import dev.isochrone.region.control.VotingGlobalDirectory;
+import dev.isochrone.region.directory.GlobalDirectoryCommand;
+import dev.isochrone.region.directory.GlobalDirectoryState;
+import dev.isochrone.region.directory.ReconcileSteps;
+import dev.isochrone.region.directory.RegionDirectoryCommand;
+import dev.isochrone.region.directory.RegionDirectoryState;
+import dev.isochrone.region.store.DirectoryCheckpoint;
+import dev.isochrone.region.store.DirectoryCheckpointStore;
+import dev.isochrone.region.store.DirectoryStateMachine;
+import dev.isochrone.region.store.DirectoryType;
+import dev.isochrone.region.store.ReplicatedDirectory;
+import dev.isochrone.wire.cluster.NodeStatus;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A region's only controller, with the product's directories and drivers. It replaces {@code
+ * RegionController}, {@code ControllerReconciler} and their gRPC calls.
+ */
+final class Controller extends Server implements DepartureCalls {
+  private static final long TICK_MILLIS = 250;
+
+  /** Nodes count as silent after 6 s instead of a minute, and are replaced after 18 s. */
+  private static final int PRESENCE_SPEED = 10;
+
+  private static final Duration REPLACE_AFTER = Duration.ofMinutes(3);
+
+  private static final class Checkpoints<S> implements DirectoryCheckpointStore<S> {
+    private DirectoryCheckpoint<S> last;
+
+    Checkpoints(S empty) {
+      last = new DirectoryCheckpoint<>(LogPosition.START, empty);
+    }
+
+    @Override
+    public DirectoryCheckpoint<S> load() {
+      return last;
+    }
+
+    @Override
+    public void save(DirectoryCheckpoint<S> checkpoint) {
+      last = checkpoint;
+    }
+  }
+
+  /** The product's parts in one run of the process. */
+  record Parts(
+      ControlPlane plane,
+      GlobalDirectory global,
+      ReplicatedDirectory<RegionDirectoryCommand, RegionDirectoryState> region,
+      RegionRemover remover,
+      RegionFailovers failovers,
+      HomeMover homes,
+      MemberMover voters) {}
+
+  private final Site site;
+  private final RaftLog regionLog;
+  private final Checkpoints<GlobalDirectoryState> globalDisk =
+      new Checkpoints<>(GlobalDirectoryState.EMPTY);
+  private final Checkpoints<RegionDirectoryState> regionDisk =
+      new Checkpoints<>(RegionDirectoryState.EMPTY);
+  private RegionDirectoryState regionState = RegionDirectoryState.EMPTY;
+  private @Nullable Parts parts;
+
+  Controller(Site site, NodeId id) {
+    super(site.world(), id);
+    this.site = site;
+    this.regionLog = new RaftLog(scheduler, world.network().lan(), List.of(member()));
+  }
+
+  @Override
+  void onStart() {
+    world.network().add(this);
+    PhysicalClock clock = new SimulatedClock(scheduler, 0);
+    GlobalDirectory global = openGlobal();
+    var region = open(DirectoryType.region(), regionDisk, regionLog);
+    region.onChange(() -> onRegionChange(region.state()));
+    ControlPlane plane =
+        new ControlPlane(
+            new ControlPlane.ControllerIdentity(site.region(), World.NAME, () -> World.CLUSTER),
+            global,
+            region,
+            new RegionNodes.Watch(
+                new NodePresence(() -> PRESENCE_SPEED * scheduler.nanos()), REPLACE_AFTER));
+    SortedMap<NodeId, Region> voters = new TreeMap<>();
+    world.firstVoters().forEach(voter -> voters.put(voter.id(), voter.site.region()));
+    RegionFailovers failovers =
+        new RegionFailovers(
+            plane,
+            this,
+            controllers -> CompletableFuture.completedFuture(false),
+            clock,
+            scheduler::nanos);
+    parts =
+        new Parts(
+            plane,
+            global,
+            region,
+            new RegionRemover(plane, failovers, voters, this, new VirtualThread(this)),
+            failovers,
+            new HomeMover(plane, clock),
+            RaftLog.mover());
+    every(TICK_MILLIS, this::tick);
+  }
+
+  private GlobalDirectory openGlobal() {
+    if (!world.firstVoters().contains(this)) {
+      Controller voter = world.firstVoters().get(0);
+      return new MirroredGlobalDirectory(
+          new ReplicatedDirectory.MemberEndpoint(voter.site.region(), voter.endpoint()));
+    }
+    var replicated = open(DirectoryType.global(), globalDisk, world.globalLog());
+    replicated.onChange(() -> world.onApplied(replicated.state()));
+    return new VotingGlobalDirectory(replicated);
+  }
+
+  private <C, S> ReplicatedDirectory<C, S> open(
+      DirectoryType<C, S> type, Checkpoints<S> disk, RaftLog log) {
+    try {
+      return ReplicatedDirectory.open(
+          DirectoryStateMachine.open(type, disk), Map.of(), state -> log.join(this, state));
+    } catch (IOException e) {
+      throw new AssertionError(e);
+    }
+  }
+
+  private void onRegionChange(RegionDirectoryState next) {
+    if (next.version() > regionState.version()) {
+      regionState = next;
+      next.layout()
+          .ifPresent(
+              layout ->
+                  scheduler.trace(
+                      "region %s has %s, and moves %s"
+                          .formatted(
+                              site,
+                              layout.partitions().stream()
+                                  .map(each -> each.id() + " on " + each.replicas())
+                                  .toList(),
+                              next.moves())));
+    }
+  }
+
+  @Override
+  void onKill() {
+    regionLog.group().crash(member());
+    if (parts().global() instanceof VotingGlobalDirectory) {
+      world.globalLog().group().crash(member());
+    }
+  }
+
+  private void tick() {
+    Parts running = parts();
+    running.remover().advance();
+    running.failovers().advance();
+    copyGlobal(running.global());
+    GlobalDirectoryState global = running.global().state();
+    running
+        .plane()
+        .votedDirectory()
+        .ifPresent(
+            voted -> {
+              List<NodeId> staying =
+                  world.firstVoters().stream()
+                      .filter(voter -> !global.departures().isRemoved(voter.site.region()))
+                      .map(Server::id)
+                      .toList();
+              boolean unused = running.voters().advance(voted.group(), RaftLog.members(staying));
+            });
+    if (!running.region().isLeader()) {
+      running.plane().nodes().forgetPresence();
+    } else if (!global.departures().isRemoved(site.region())) {
+      ReconcileSteps steps = ReconcileSteps.next(site.region(), global, running.region().state());
+      steps.globalCommand().ifPresent(this::submit);
+      (steps.equals(ReconcileSteps.NONE) ? running.plane().nodes().upkeep() : steps.regionCommand())
+          .ifPresent(command -> whenDone(running.region().propose(command), outcome -> {}));
+    }
+  }
+
+  /** A controller without a vote copies the global directory from any voter. */
+  private void copyGlobal(GlobalDirectory own) {
+    Controller voter = scheduler.oneOf(world.firstVoters());
+    if (reaches(voter) && own instanceof MirroredGlobalDirectory mirror) {
+      boolean unused = mirror.updateIfNewer(voter.parts().global().state());
+    } else if (reaches(voter) && own instanceof VotingGlobalDirectory voted) {
+      voted.updateIfRemoved(World.CLUSTER, site.region(), voter.parts().global().state());
+    }
+  }
+
+  private void submit(GlobalDirectoryCommand command) {
+    world
+        .findLeader()
+        .ifPresent(
+            leader -> call(leader, () -> leader.parts().plane().submit(command), outcome -> {}));
+  }
+
+  @Override
+  public CompletableFuture<List<NodeStatus>> survey(Directory directory) {
+    List<NodeStatus> answers = world.survey(this, directory);
+    CompletableFuture<List<NodeStatus>> result = new CompletableFuture<>();
+    after(scheduler.between(1, 1_000), () -> result.complete(answers));
+    return result;
+  }
+
+  @Override
+  public CompletableFuture<Optional<String>> flush(Directory directory, OriginPartition partition) {
+    return world
+        .site(directory.regionName(partition.origin()).orElseThrow())
+        .findLeader(partition.partition())
+        .map(
+            node ->
+                call(node, () -> node.flush(directory, partition.partition()))
+                    .thenApply(
+                        outcome ->
+                            outcome.<Optional<String>>fold(
+                                done -> Optional.empty(), why -> Optional.of(why.message()))))
+        .orElse(CompletableFuture.completedFuture(Optional.of("no leader answers")));
+  }
+
+  /**
+   * Copies the region's directory on the disk of the stopped controller. The result restores it.
+   */
+  Runnable backUp() {
+    DirectoryCheckpoint<RegionDirectoryState> checkpoint = regionDisk.load();
+    Runnable log = regionLog.group().backUp(member());
+    return () -> {
+      regionDisk.save(checkpoint);
+      log.run();
+    };
+  }
+
+  boolean isGlobalLeader() {
+    return isUp()
+        && parts().plane().votedDirectory().filter(ReplicatedDirectory::isLeader).isPresent();
+  }
+
+  Parts parts() {
+    return Objects.requireNonNull(parts);
+  }
+
+  RegionDirectoryState regionState() {
+    return regionState;
+  }
+
+  @Override
+  Optional<Site> location() {
+    return Optional.of(site);
+  }
+}

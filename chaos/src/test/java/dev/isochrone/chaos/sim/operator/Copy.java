@@ -1,0 +1,63 @@
+package dev.isochrone.chaos.sim.operator;
+
+import dev.isochrone.model.Version;
+import dev.isochrone.model.document.Document;
+import dev.isochrone.model.key.StoredKey;
+import dev.isochrone.model.row.ConflictRecord;
+import dev.isochrone.model.row.RowVersion;
+import dev.isochrone.placement.RowPlace;
+import java.util.List;
+import java.util.Optional;
+
+/** What a replica stores of a row. */
+record Copy(Node node, Optional<RowVersion> version, List<ConflictRecord> conflicts) {
+  private static final int CONFLICTS_MAX = 10_000;
+
+  /** The copies on the running nodes of the cluster's regions. */
+  static List<Copy> all(World world, Row row) {
+    RowPlace place = row.place(world.global().directory());
+    return world.members().stream()
+        .flatMap(site -> site.openNodes().stream())
+        .flatMap(node -> of(node, place).stream())
+        .toList();
+  }
+
+  private static Optional<Copy> of(Node node, RowPlace place) {
+    StoredKey key = place.key();
+    return node.replicas()
+        .find(node.replicas().region().layout().owner(place.slot()).id())
+        .map(
+            replica ->
+                new Copy(
+                    node,
+                    replica
+                        .readLocal(key)
+                        .<Optional<RowVersion>>fold(row -> row, why -> Optional.empty()),
+                    replica
+                        .conflicts(key.tableId(), Optional.empty(), CONFLICTS_MAX)
+                        .<List<ConflictRecord>>fold(all -> all, why -> List.of())
+                        .stream()
+                        .filter(conflict -> conflict.key().equals(key))
+                        .toList()));
+  }
+
+  /** Whether both have the same version, and records of the same lost versions. */
+  boolean matches(Copy other) {
+    return version.equals(other.version) && losers().equals(other.losers());
+  }
+
+  private List<Version> losers() {
+    return conflicts.stream().map(conflict -> conflict.loser().version()).toList();
+  }
+
+  @Override
+  public String toString() {
+    return "%s on %s, with the conflicts %s"
+        .formatted(
+            version
+                .map(row -> row.version() + " " + Row.content(row).map(Document::fields))
+                .orElse("nothing"),
+            node,
+            losers());
+  }
+}

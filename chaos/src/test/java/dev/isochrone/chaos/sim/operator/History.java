@@ -1,0 +1,136 @@
+package dev.isochrone.chaos.sim.operator;
+
+import dev.isochrone.chaos.sim.SimulationScheduler;
+import dev.isochrone.client.FailoverPreview;
+import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.Region;
+import dev.isochrone.model.Version;
+import dev.isochrone.model.table.HomeVersions;
+import dev.isochrone.placement.Departure;
+import dev.isochrone.region.directory.GlobalDirectoryState;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/** What the clients and the operator were told, and when regions lost their rows. */
+final class History {
+  /**
+   * A served request.
+   *
+   * @param heardOf the newest home version that had reached the serving replica before the request,
+   *     by a directory or a link
+   */
+  record Answer(
+      Node node,
+      int epoch,
+      Optional<Version> version,
+      int heardOf,
+      long beganMillis,
+      long endedMillis) {
+    Region region() {
+      return node.site().region();
+    }
+
+    @Override
+    public String toString() {
+      return "%s at epoch %d, which had heard of %d, from %d to %d ms"
+          .formatted(node, epoch, heardOf, beganMillis, endedMillis);
+    }
+  }
+
+  /**
+   * A failover or removal: other regions serve the region's rows from now on.
+   *
+   * @param version the home version of a failover; the maximum for a removal
+   * @param isFenced whether leases, or a planned departure, have stopped the region
+   */
+  record Ouster(Region region, int version, long millis, boolean isFenced) {
+    /** Whether the region has served a request with rows that it had lost. */
+    boolean precedes(Answer answer) {
+      return answer.region().equals(region)
+          && answer.epoch() < version
+          && millis < answer.beganMillis();
+    }
+  }
+
+  /** The preview that an operator has seen before a failover. */
+  record Preview(
+      Region region, int homeVersion, long beganMillis, FailoverPreview.TableChange table) {}
+
+  private final SimulationScheduler scheduler;
+  private final List<Row> rows = new ArrayList<>();
+  private final List<Ouster> ousters = new ArrayList<>();
+  private final List<Preview> previews = new ArrayList<>();
+  private final SortedMap<Region, HlcTimestamp> lostAfter = new TreeMap<>();
+  private final Set<Region> forgottenUnfenced = new TreeSet<>();
+
+  History(SimulationScheduler scheduler) {
+    this.scheduler = scheduler;
+  }
+
+  /** Notes a change of the global directory. */
+  void onChange(GlobalDirectoryState before, GlobalDirectoryState after) {
+    boolean hasLeases = before.leases().isInForce();
+    HomeVersions homes = after.homes().versions();
+    homes
+        .failovers()
+        .forEach(
+            (region, version) -> {
+              if (!before.homes().versions().isForced(region, version)) {
+                scheduler.count(hasLeases ? "failovers with leases" : "failovers without leases");
+                ousters.add(new Ouster(region, version, scheduler.millis(), hasLeases));
+              }
+            });
+    for (Departure departure : after.departures().all()) {
+      Region region = departure.region();
+      if (departure.wasLost() && !before.departures().isRemoved(region) && !hasLeases) {
+        forgottenUnfenced.add(region);
+      }
+      if (after.departures().isRemoved(region) && !before.departures().isRemoved(region)) {
+        scheduler.count(departure.wasLost() ? "forgotten regions" : "removed regions");
+        ousters.add(
+            new Ouster(
+                region,
+                Integer.MAX_VALUE,
+                scheduler.millis(),
+                !forgottenUnfenced.contains(region)));
+      }
+    }
+    if (!homes.equals(before.homes().versions())
+        || !after.departures().equals(before.departures())
+        || !after.leases().equals(before.leases())) {
+      scheduler.trace(
+          "directory %d: home version %d, failovers %s, departures %s, leases %s%s"
+              .formatted(
+                  after.version(),
+                  homes.current(),
+                  homes.failovers(),
+                  after.departures().all().stream()
+                      .map(each -> each.region() + " " + each.stage())
+                      .toList(),
+                  after.leases().settings().length(),
+                  after.leases().isInForce() ? " in force" : ""));
+    }
+  }
+
+  List<Row> rows() {
+    return rows;
+  }
+
+  List<Ouster> ousters() {
+    return ousters;
+  }
+
+  List<Preview> previews() {
+    return previews;
+  }
+
+  /** By forgotten region, the time after which its preview has given up its writes. */
+  SortedMap<Region, HlcTimestamp> lostAfter() {
+    return lostAfter;
+  }
+}

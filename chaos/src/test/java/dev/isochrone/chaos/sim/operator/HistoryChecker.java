@@ -1,0 +1,170 @@
+package dev.isochrone.chaos.sim.operator;
+
+import dev.isochrone.chaos.sim.SimulationScheduler;
+import dev.isochrone.client.FailoverPreview;
+import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.request.WriteConcern;
+import dev.isochrone.model.row.ConflictRecord;
+import dev.isochrone.model.table.HomeVersions;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Judges all writes and strong reads, after {@link Recovery} has made the copies of each row equal.
+ */
+final class HistoryChecker {
+  private final World world;
+  private final SimulationScheduler scheduler;
+  private final History history;
+
+  /** Acknowledged writes that neither are their row nor were superseded. */
+  private final List<Write> lost = new ArrayList<>();
+
+  HistoryChecker(World world) {
+    this.world = world;
+    this.scheduler = world.scheduler();
+    this.history = world.history();
+  }
+
+  void check() {
+    history.rows().forEach(this::check);
+    history.ousters().forEach(this::checkPreview);
+  }
+
+  private void check(Row row) {
+    Copy copy = Copy.all(world, row).get(0);
+    List<Write> kept = row.lineage(copy.version().flatMap(Row::content));
+    for (Write write : row.writes()) {
+      require(
+          !write.isRefused() || !kept.contains(write), "a refused write took effect", row, write);
+      write.answer().ifPresent(answer -> checkOneHome(row, answer));
+      if (write.answer().isPresent() && !kept.contains(write)) {
+        lost.add(write);
+        checkLost(row, write, copy.conflicts());
+      }
+    }
+    for (Row.Read read : row.reads()) {
+      checkOneHome(row, read.answer());
+      if (history.ousters().stream().noneMatch(ouster -> mayMissHeir(ouster, read.answer()))) {
+        kept.stream()
+            .filter(write -> !read.lineage().contains(write))
+            .forEach(
+                missed ->
+                    require(
+                        !wasKnown(row, missed, read.answer().beganMillis()),
+                        "a strong read was stale",
+                        row,
+                        read.answer() + " missed " + missed));
+      }
+    }
+  }
+
+  private void checkLost(Row row, Write write, List<ConflictRecord> conflicts) {
+    History.Answer answer = write.answer().orElseThrow();
+    boolean isRecorded =
+        conflicts.stream().anyMatch(conflict -> row.lineage(conflict.loser()).contains(write));
+    HlcTimestamp lostAfter = history.lostAfter().get(answer.region());
+    boolean isGivenUp = lostAfter != null && time(write).isAfter(lostAfter);
+    require(isRecorded || isGivenUp, "an acknowledged write vanished", row, write);
+    require(
+        !write.concern().equals(WriteConcern.ALL), "a write with concern all was lost", row, write);
+    scheduler.count(
+        isRecorded ? "writes that are conflict records" : "writes lost with their region");
+  }
+
+  /** A region must not serve rows that it has lost, unless nothing could tell it. */
+  private void checkOneHome(Row row, History.Answer answer) {
+    for (History.Ouster ouster : history.ousters()) {
+      if (ouster.precedes(answer)) {
+        scheduler.count("answers of regions that had lost the row");
+        require(!ouster.isFenced(), "a fenced region served", row, answer + ", after " + ouster);
+        require(
+            answer.heardOf() < ouster.version(),
+            "a row had two homes",
+            row,
+            answer + ", after " + ouster);
+      }
+    }
+  }
+
+  /** The documented exception: without leases, a region serves until it hears of its failover. */
+  private static boolean mayMissHeir(History.Ouster ouster, History.Answer answer) {
+    return !ouster.isFenced() && ouster.precedes(answer);
+  }
+
+  /** Whether a write was acknowledged or read before this time. */
+  private static boolean wasKnown(Row row, Write write, long millis) {
+    Stream<History.Answer> reads =
+        row.reads().stream()
+            .filter(read -> !write.isDeletion() && read.lineage().indexOf(write) == 0)
+            .map(Row.Read::answer);
+    return Stream.concat(write.answer().stream(), reads)
+        .anyMatch(answer -> answer.endedMillis() < millis);
+  }
+
+  /**
+   * A failover must lose no more than its preview says. A preview speaks of the homes that it has
+   * seen, and can't foresee the next failure.
+   */
+  private void checkPreview(History.Ouster failover) {
+    List<History.Preview> previews =
+        history.previews().stream()
+            .filter(preview -> preview.region().equals(failover.region()))
+            .filter(
+                preview ->
+                    Math.max(HomeVersions.FIRST, preview.homeVersion() + 1) == failover.version())
+            .toList();
+    if (!previews.isEmpty()
+        && history.ousters().stream().noneMatch(other -> other.millis() > failover.millis())) {
+      List<Write> ofRegion =
+          lost.stream().filter(write -> isLostBy(failover, write.answer().orElseThrow())).toList();
+      scheduler.count("checked previews");
+      if (previews.stream().noneMatch(preview -> names(preview, ofRegion))) {
+        throw new AssertionError(
+            "a failover lost more than its preview said: " + previews + ", but " + ofRegion);
+      }
+    }
+  }
+
+  private boolean isLostBy(History.Ouster failover, History.Answer answer) {
+    return history.ousters().stream()
+        .filter(
+            ouster -> ouster.region().equals(answer.region()) && answer.epoch() < ouster.version())
+        .findFirst()
+        .equals(Optional.of(failover));
+  }
+
+  private static boolean names(History.Preview preview, List<Write> writes) {
+    HlcTimestamp complete = preview.table().completeUpTo().orElse(HlcTimestamp.MIN);
+    FailoverPreview.Loss loss = preview.table().lost();
+    long earlier =
+        writes.stream()
+            .filter(write -> write.answer().orElseThrow().endedMillis() < preview.beganMillis())
+            .count();
+    return writes.stream().allMatch(write -> time(write).isAfter(complete))
+        && (!loss.isExact() || earlier <= loss.count());
+  }
+
+  private static HlcTimestamp time(Write write) {
+    return write.answer().orElseThrow().version().orElseThrow().stamp().at();
+  }
+
+  private void require(boolean holds, String violation, Row row, Object detail) {
+    if (!holds) {
+      throw new AssertionError(
+          "%s: %s, %s%nIt ends as %s, after these writes:%n%s"
+              .formatted(
+                  violation,
+                  row,
+                  detail,
+                  Copy.all(world, row).get(0),
+                  row.writes().stream()
+                      .filter(write -> !write.isRefused())
+                      .map(Write::toString)
+                      .collect(Collectors.joining("\n"))));
+    }
+  }
+}

@@ -1,0 +1,229 @@
+package dev.isochrone.chaos.sim.operator;
+
+import dev.isochrone.chaos.sim.SimulatedReceiver;
+import dev.isochrone.hlc.ClockReading;
+import dev.isochrone.hlc.HybridClock;
+import dev.isochrone.hlc.ObserveResult;
+import dev.isochrone.model.NodeId;
+import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.model.row.ChangeBatch;
+import dev.isochrone.model.row.ChangeBatchCodec;
+import dev.isochrone.placement.Residency;
+import dev.isochrone.replication.BatchValidator;
+import dev.isochrone.replication.ClockSkewGuard;
+import dev.isochrone.replication.FeatureLevels;
+import dev.isochrone.replication.Hello;
+import dev.isochrone.replication.LinkConfig;
+import dev.isochrone.replication.LinkSource;
+import dev.isochrone.replication.LinkTarget;
+import dev.isochrone.replication.Peer;
+import dev.isochrone.replication.ReceiverEvent;
+import dev.isochrone.replication.SenderEvent;
+import dev.isochrone.replication.driver.LinkListener;
+import dev.isochrone.replication.driver.LinkSet;
+import dev.isochrone.replication.driver.LinkTransport;
+import dev.isochrone.wire.cluster.ReplicaStatus;
+import dev.isochrone.zone.PartitionLinks;
+import dev.isochrone.zone.disk.OutboxLimits;
+import dev.isochrone.zone.partition.DirectoryOwners;
+import dev.isochrone.zone.partition.PartitionReplica;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BiConsumer;
+import java.util.function.Supplier;
+
+/**
+ * Runs the product's {@link PartitionLinks} of a replica without threads, and replaces gRPC by
+ * simulated streams.
+ */
+final class Links implements PartitionReplica.Listener, LinkTransport {
+  private static final LinkConfig CONFIG =
+      new LinkConfig(
+          1_500,
+          4,
+          100,
+          Duration.ofSeconds(3),
+          new LinkConfig.Retry(Duration.ofMillis(100), Duration.ofSeconds(1)));
+
+  private final Node node;
+  private final PartitionLinks links;
+
+  /** The present links, after those that have yet to stop. */
+  private final Deque<LinkSet> sets = new ArrayDeque<>();
+
+  private boolean isPollDue;
+  private boolean isCopying;
+
+  Links(Node node, PartitionReplica replica, LinkSource source, Supplier<List<Peer>> peers) {
+    this.node = node;
+    this.links =
+        new PartitionLinks(
+            replica,
+            source,
+            peers,
+            node::directory,
+            new PartitionLinks.Context(
+                this,
+                Residency.of(node::directory, source.region()),
+                new DirectoryOwners(node::directory),
+                node.clock(),
+                node.scheduler::nanos,
+                LinkListener.NONE,
+                () -> Optional.of(OutboxLimits.DEFAULT)),
+            (from, to, paused, dependencies, config, sessionsAbove) -> {
+              sets.add(
+                  LinkSet.withoutThreads(from, to, paused, dependencies, CONFIG, sessionsAbove));
+              return sets.getLast();
+            });
+  }
+
+  @Override
+  public void onAnnounced() {
+    links.onAnnounced();
+    pollSoon();
+  }
+
+  @Override
+  public void onLeadershipChange(boolean isLeader) {
+    links.onLeadershipChange(isLeader);
+    pollSoon();
+  }
+
+  void tick() {
+    links.tick();
+    pollSoon();
+    for (PartitionLinks.CopyTask task : links.copyTasks()) {
+      if (!isCopying) {
+        task.next()
+            .get()
+            .ifPresent(
+                step -> {
+                  isCopying = true;
+                  node.scheduler.count("steps to " + task.name());
+                  node.whenDone(step, outcome -> isCopying = false);
+                });
+      }
+    }
+  }
+
+  private void pollSoon() {
+    if (!isPollDue && !sets.isEmpty()) {
+      isPollDue = true;
+      node.after(
+          0,
+          () -> {
+            isPollDue = false;
+            sets.forEach(LinkSet::poll);
+            while (sets.size() > 1) {
+              sets.remove();
+            }
+          });
+    }
+  }
+
+  List<ReplicaStatus.Link> statuses() {
+    return links.statuses();
+  }
+
+  void close() {
+    links.close();
+  }
+
+  @Override
+  public LinkTransport.Stream open(Hello hello, LinkTransport.Listener listener) {
+    Site peer = node.world.site(hello.to().region());
+    List<NodeId> known =
+        node.directory().region(peer.region()).stream()
+            .flatMap(region -> region.nodes().keySet().stream())
+            .toList();
+    Connection connection =
+        new Connection(
+            peer.node(node.world.anyOf(known).orElse(new NodeId(peer + "-0"))), hello, listener);
+    connection.open();
+    return connection;
+  }
+
+  /** A stream to a node of another region. Each direction keeps the order of its messages. */
+  private final class Connection implements LinkTransport.Stream {
+    private final Node to;
+    private final Hello hello;
+    private final LinkTransport.Listener listener;
+    private final BiConsumer<Long, Runnable> atSender = node.timer();
+    private final BiConsumer<Long, Runnable> atReceiver;
+    private final SimulatedReceiver receiver;
+    private long sentMillis;
+    private long repliedMillis;
+
+    Connection(Node to, Hello hello, LinkTransport.Listener listener) {
+      this.to = to;
+      this.hello = hello;
+      this.listener = listener;
+      this.atReceiver = to.timer();
+      this.receiver =
+          new SimulatedReceiver(
+              node.scheduler,
+              new LinkTarget(
+                  World.CLUSTER, hello.to(), FeatureLevels.SUPPORTED, LinkTarget.CREDITS),
+              hello,
+              task -> atReceiver.accept(0L, task),
+              this::reply);
+    }
+
+    void open() {
+      send(() -> receiver.onHello(to.replicas().inbox(hello.from().source().origin())));
+    }
+
+    @Override
+    public boolean isReady() {
+      return true;
+    }
+
+    @Override
+    public void send(ChangeBatch batch) {
+      Bytes bytes = ChangeBatchCodec.encode(batch);
+      ClockReading sentAt = new ClockReading(node.clock().now());
+      send(
+          () -> {
+            ObserveResult unused = to.clock().observe(sentAt);
+            receiver.handle(
+                new BatchValidator(
+                        ClockSkewGuard.of(to.wallClock(), HybridClock.OFFSET_MAX),
+                        hello.to().region(),
+                        Residency.of(to::directory))
+                    .validate(bytes)
+                    .fold(ReceiverEvent.BatchReceived::new, ReceiverEvent.InvalidMessage::new));
+          });
+    }
+
+    @Override
+    public void close() {
+      send(() -> receiver.handle(new ReceiverEvent.Ended()));
+    }
+
+    private void send(Runnable arrival) {
+      if (!to.isOpen()) {
+        reply(new SenderEvent.Broken(hello.session(), "the node is down"));
+      } else if (!node.world.network().isCut(node, to)) {
+        long now = node.scheduler.millis();
+        sentMillis = Math.max(sentMillis, now + node.world.network().delay(node, to));
+        atReceiver.accept(sentMillis - now, arrival);
+      }
+    }
+
+    private void reply(SenderEvent.OnStream event) {
+      if (!node.world.network().isCut(to, node)) {
+        long now = node.scheduler.millis();
+        repliedMillis = Math.max(repliedMillis, now + node.world.network().delay(to, node));
+        atSender.accept(
+            repliedMillis - now,
+            () -> {
+              boolean unused = listener.onEvent(event);
+              pollSoon();
+            });
+      }
+    }
+  }
+}

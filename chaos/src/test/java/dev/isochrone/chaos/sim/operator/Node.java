@@ -1,0 +1,418 @@
+package dev.isochrone.chaos.sim.operator;
+
+import dev.isochrone.chaos.sim.SimulatedClock;
+import dev.isochrone.hlc.ClockBound;
+import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.hlc.HybridClock;
+import dev.isochrone.hlc.PhysicalClock;
+import dev.isochrone.hlc.TimeLimit;
+import dev.isochrone.model.FormatLevel;
+import dev.isochrone.model.NodeId;
+import dev.isochrone.model.Zone;
+import dev.isochrone.model.access.Target;
+import dev.isochrone.model.refusal.Outcome;
+import dev.isochrone.model.refusal.Refusal;
+import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.model.request.ReadAnswer;
+import dev.isochrone.model.request.ReadRequest;
+import dev.isochrone.model.request.WriteAnswer;
+import dev.isochrone.model.request.WriteRequest;
+import dev.isochrone.placement.Departure;
+import dev.isochrone.placement.Directory;
+import dev.isochrone.placement.NodeEntry;
+import dev.isochrone.region.control.DepartureCalls;
+import dev.isochrone.region.control.RegionNodes;
+import dev.isochrone.region.directory.DirectoryView;
+import dev.isochrone.region.directory.InstanceId;
+import dev.isochrone.region.directory.RegisteredNode;
+import dev.isochrone.replication.Peer;
+import dev.isochrone.server.directory.RegionLease;
+import dev.isochrone.server.encryption.Keyring;
+import dev.isochrone.wire.cluster.Measured;
+import dev.isochrone.wire.cluster.NodeStatus;
+import dev.isochrone.wire.grpc.Address;
+import dev.isochrone.zone.disk.DiskUsageMonitor;
+import dev.isochrone.zone.disk.DiskWatermarks;
+import dev.isochrone.zone.gateway.ClusterView;
+import dev.isochrone.zone.gateway.Gateway;
+import dev.isochrone.zone.gateway.LinkPauseHandler;
+import dev.isochrone.zone.gateway.LocalNode;
+import dev.isochrone.zone.gateway.RequestForwarder;
+import dev.isochrone.zone.partition.DepartureFlush;
+import dev.isochrone.zone.partition.PartitionReplica;
+import dev.isochrone.zone.partition.ResponseBatch;
+import dev.isochrone.zone.store.kv.MemoryEngine;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A node with one disk, and the product's gateway, lease and status. It replaces {@code ZoneNode},
+ * {@code ClusterMembership}, {@code DirectoryCache}, {@code LeaseRenewer} and their gRPC calls.
+ */
+final class Node extends Server implements RequestForwarder, ClockBound.Store {
+  private static final long TICK_MILLIS = 200;
+  private static final long CLOSE_MILLIS = 600;
+  private static final long REPORT_MILLIS = 1_000;
+  private static final long START_ALONE_MILLIS = 2_000;
+  private static final long START_WAIT_MILLIS = 3_000;
+  private static final Duration FLUSH_MAX = Duration.ofSeconds(3);
+  private static final Refusal NOT_READY = Refusal.of(RefusalCode.NOT_READY, "it is starting");
+
+  /** The product's parts in one run of the process. */
+  private record Parts(
+      ClockBound bound,
+      RegionLease lease,
+      Replicas replicas,
+      Gateway gateway,
+      ClusterView view,
+      LinkPauseHandler links) {}
+
+  private final Site site;
+  private final Zone zone;
+  private final InstanceId instance;
+  private final PhysicalClock wallClock;
+
+  // The disk.
+  private final SortedMap<Integer, MemoryEngine> stores = new TreeMap<>();
+  private HlcTimestamp clockBound = HlcTimestamp.MIN;
+  private @Nullable DirectoryView view;
+
+  // The process.
+  private @Nullable Parts parts;
+  private long startedMillis;
+  private boolean isRegistered;
+  private boolean knowsVoters;
+
+  Node(Site site, NodeId id, Zone zone) {
+    super(site.world(), id);
+    this.site = site;
+    this.zone = zone;
+    this.instance = world.newDisk();
+    this.wallClock = new SimulatedClock(scheduler, scheduler.between(-100, 100));
+  }
+
+  @Override
+  void onStart() {
+    startedMillis = scheduler.millis();
+    isRegistered = false;
+    knowsVoters = false;
+    every(TICK_MILLIS, this::tick);
+  }
+
+  @Override
+  void onKill() {
+    Optional.ofNullable(parts).ifPresent(running -> running.replicas().crash());
+    parts = null;
+  }
+
+  private void tick() {
+    if (!isRegistered) {
+      register();
+    }
+    if (isRegistered || view != null) {
+      fetchDirectory();
+    }
+    if (parts != null) {
+      extendClockBound();
+      renewLease();
+      replicas().tick();
+    } else if (view != null
+        && (isRegistered || scheduler.millis() >= startedMillis + START_ALONE_MILLIS)) {
+      open();
+    }
+  }
+
+  private void register() {
+    Controller controller = site.controller();
+    RegionNodes.Introduction introduction =
+        new RegionNodes.Introduction(
+            Optional.empty(),
+            site.region(),
+            new RegisteredNode(entry(), instance),
+            Optional.empty(),
+            /* isNewDisk= */ view == null,
+            FormatLevel.NEWEST);
+    call(
+        controller,
+        () -> controller.parts().plane().nodes().register(introduction),
+        outcome -> {
+          if (outcome instanceof Outcome.Done<RegionNodes.Registration> done && !isRegistered) {
+            isRegistered = true;
+            rename(done.value().node());
+            world.network().add(this);
+          }
+        });
+  }
+
+  private void fetchDirectory() {
+    Controller controller = site.controller();
+    if (!reaches(controller)) {
+      return;
+    }
+    knowsVoters = true;
+    long global = controller.parts().global().state().version();
+    long region = controller.parts().region().state().version();
+    DirectoryView known = view;
+    boolean isNewer =
+        known == null
+            || (global >= known.globalVersion()
+                && region >= known.regionVersion()
+                && global + region > known.globalVersion() + known.regionVersion());
+    // Some directories come late.
+    if (isNewer
+        && scheduler.chance(60)
+        && controller.parts().plane().view(Optional.of(World.CLUSTER))
+            instanceof Outcome.Done<DirectoryView> done) {
+      view = done.value();
+      if (parts != null) {
+        parts.lease().onPolicy(directory().overrides().versions().leases());
+      }
+    }
+  }
+
+  private void renewLease() {
+    RegionLease lease = parts().lease();
+    if (knowsVoters && lease.needsGrant()) {
+      long asked = scheduler.nanos();
+      int obeyed = lease.obeyedVersion();
+      world
+          .findLeader()
+          .ifPresent(
+              leader ->
+                  call(
+                      leader,
+                      () ->
+                          leader
+                              .parts()
+                              .failovers()
+                              .renew(World.CLUSTER, site.region(), id(), obeyed),
+                      outcome -> {
+                        if (outcome instanceof Outcome.Done<Integer> done) {
+                          lease.onGrant(asked, done.value());
+                        }
+                      }));
+    }
+  }
+
+  /** The node of a removed region does not start again. */
+  private void open() {
+    if (directory().region(site.region()).isEmpty()) {
+      return;
+    }
+    ClockBound bound = openClockBound();
+    RegionLease lease =
+        new RegionLease(
+            directory().overrides().versions().leases(),
+            /* mayBeFailedOver= */ !stores.isEmpty() && directory().regions().size() > 1,
+            scheduler::nanos);
+    ResponseBatch responses = new ResponseBatch();
+    Replicas replicas =
+        new Replicas(
+            this,
+            stores,
+            new PartitionReplica.Context(bound.clock(), scheduler::nanos, responses, Keyring.of()));
+    LocalNode local = new LocalNode(id(), replicas::region, lease::check);
+    Gateway gateway =
+        new Gateway(
+            local,
+            this::directory,
+            new Gateway.Clocks(bound.clock(), scheduler::nanos, responses),
+            replicas,
+            this,
+            () -> 1);
+    DiskUsageMonitor disk = new DiskUsageMonitor(() -> 0, DiskWatermarks.DEFAULT, scheduler::nanos);
+    parts =
+        new Parts(
+            bound,
+            lease,
+            replicas,
+            gateway,
+            new ClusterView(
+                local, entry(), gateway, bound.clock(), replicas, disk, monitoring(replicas)),
+            new LinkPauseHandler(local, gateway, replicas, () -> {}));
+    replicas.tick();
+    after(START_WAIT_MILLIS, lease::endStartWait);
+    every(CLOSE_MILLIS, replicas::closeTimestamps);
+    every(REPORT_MILLIS, this::report);
+  }
+
+  private ClusterView.MonitoringSources monitoring(Replicas replicas) {
+    Controller controller = site.controller();
+    return new ClusterView.MonitoringSources(
+        replicas::stats,
+        partition -> new TreeMap<>(),
+        partition -> Duration.ZERO,
+        replicas::silentMembers,
+        replicas::links,
+        () ->
+            List.of(
+                new NodeStatus.Controller(
+                    Address.of(controller.endpoint()),
+                    reaches(controller) ? Duration.ZERO : Duration.ofSeconds(1))),
+        () -> Measured.NOTHING,
+        Optional::empty,
+        this::formatLevel,
+        Optional::empty);
+  }
+
+  private void report() {
+    Controller controller = site.controller();
+    RegionNodes.Report report =
+        new RegionNodes.Report(id(), instance, replicas().applied(), List.of());
+    call(
+        controller,
+        () -> controller.parts().plane().nodes().report(World.CLUSTER, report),
+        outcome -> {});
+  }
+
+  private ClockBound openClockBound() {
+    try {
+      return ClockBound.open(this, wallClock, HybridClock.OFFSET_MAX);
+    } catch (IOException e) {
+      throw new AssertionError(e);
+    }
+  }
+
+  private void extendClockBound() {
+    try {
+      parts().bound().extend();
+    } catch (IOException e) {
+      throw new AssertionError(e);
+    }
+  }
+
+  /** Runs a request, unless the node is still starting. */
+  <T> CompletableFuture<Outcome<T>> ifOpen(Supplier<CompletableFuture<Outcome<T>>> request) {
+    return isOpen() ? request.get() : CompletableFuture.completedFuture(Outcome.refused(NOT_READY));
+  }
+
+  /**
+   * Flushes a partition for the departures of a controller's directory, as {@code
+   * DeparturesService} does.
+   */
+  CompletableFuture<Outcome<Boolean>> flush(Directory asked, int partition) {
+    DepartureFlush flush =
+        new DepartureFlush(
+            asked.departures().stream().filter(Departure::isPending).toList(),
+            DepartureCalls.survivors(asked).stream()
+                .map(region -> new Peer(region.region(), region.origin()))
+                .toList());
+    int partitions = asked.region(site.region()).orElseThrow().layout().entries().size();
+    return ifOpen(
+        () ->
+            replicas()
+                .find(partition)
+                .filter(PartitionReplica::isLeader)
+                .filter(leader -> leader.metadata().tables().split().partitions() <= partitions)
+                .map(leader -> flush.run(leader, TimeLimit.in(FLUSH_MAX, scheduler::nanos)))
+                .orElse(CompletableFuture.completedFuture(Optional.of(NOT_READY)))
+                .thenApply(
+                    problem ->
+                        problem
+                            .<Outcome<Boolean>>map(Outcome::refused)
+                            .orElse(Outcome.done(true))));
+  }
+
+  /** Copies the disk of the stopped node. The result restores it. */
+  Runnable backUp() {
+    SortedMap<Integer, MemoryEngine> copies = new TreeMap<>(stores);
+    copies.replaceAll((partition, store) -> store.reopened());
+    DirectoryView copiedView = view;
+    List<Runnable> logs = site.logs().stream().map(log -> log.group().backUp(member())).toList();
+    return () -> {
+      stores.clear();
+      stores.putAll(copies);
+      view = copiedView;
+      site.logs().forEach(log -> log.group().erase(member()));
+      logs.forEach(Runnable::run);
+    };
+  }
+
+  @Override
+  public HlcTimestamp load() {
+    return clockBound;
+  }
+
+  @Override
+  public void save(HlcTimestamp bound) {
+    clockBound = bound;
+  }
+
+  @Override
+  public CompletableFuture<Outcome<WriteAnswer>> write(
+      Target target, WriteRequest request, TimeLimit deadline) {
+    throw new AssertionError("forwarded to " + target);
+  }
+
+  @Override
+  public CompletableFuture<Outcome<ReadAnswer>> read(
+      Target target, ReadRequest request, TimeLimit deadline) {
+    throw new AssertionError("forwarded to " + target);
+  }
+
+  private NodeEntry entry() {
+    return new NodeEntry(id(), zone, endpoint(), endpoint(), Optional.of(endpoint()));
+  }
+
+  private Parts parts() {
+    return Objects.requireNonNull(parts);
+  }
+
+  /** Whether the node runs, and has opened its replicas. */
+  boolean isOpen() {
+    return parts != null;
+  }
+
+  Directory directory() {
+    return Objects.requireNonNull(view).directory();
+  }
+
+  int formatLevel() {
+    return Objects.requireNonNull(view).global().formatLevel();
+  }
+
+  NodeStatus status() {
+    return parts().view().status();
+  }
+
+  Replicas replicas() {
+    return parts().replicas();
+  }
+
+  Gateway gateway() {
+    return parts().gateway();
+  }
+
+  LinkPauseHandler links() {
+    return parts().links();
+  }
+
+  HybridClock clock() {
+    return parts().bound().clock();
+  }
+
+  PhysicalClock wallClock() {
+    return wallClock;
+  }
+
+  Site site() {
+    return site;
+  }
+
+  Zone zone() {
+    return zone;
+  }
+
+  @Override
+  Optional<Site> location() {
+    return Optional.of(site);
+  }
+}

@@ -1,0 +1,131 @@
+package dev.isochrone.chaos.sim.operator;
+
+import dev.isochrone.chaos.sim.SimulationScheduler;
+import dev.isochrone.model.FormatLevel;
+import dev.isochrone.model.refusal.Outcome;
+import dev.isochrone.model.table.LeasePolicy;
+import dev.isochrone.placement.Directory;
+import dev.isochrone.region.directory.GlobalDirectoryCommand;
+import dev.isochrone.region.directory.GlobalDirectoryState;
+import dev.isochrone.region.directory.RegionSpec;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+
+/** One seed of the random operator. */
+final class OperatorRun {
+  private static final long SETUP_MILLIS_MAX = 30_000;
+  private static final long ACTION_MILLIS = 20_000;
+  private static final long PAUSE_MILLIS_MAX = 1_200;
+
+  private final SimulationScheduler scheduler;
+  private final World world;
+  private final Operator operator;
+  private final Clients clients;
+  private final Faults faults;
+
+  /** Half of all actions concern this region, so that they meet. */
+  private Site suspect;
+
+  private OperatorRun(SimulationScheduler scheduler) {
+    this.scheduler = scheduler;
+    this.world = new World(scheduler);
+    this.operator = new Operator(world);
+    this.clients = new Clients(world);
+    this.faults = new Faults(world);
+    this.suspect = scheduler.oneOf(world.sites());
+  }
+
+  /**
+   * Runs a seed, and returns its scheduler, which has the counts and the trace. Throws the first
+   * violation.
+   */
+  static SimulationScheduler run(long seed) {
+    SimulationScheduler scheduler = new SimulationScheduler(seed);
+    try {
+      new OperatorRun(scheduler).run();
+    } catch (RuntimeException | Error e) {
+      throw new AssertionError(
+          "seed %d: %s%n%s".formatted(seed, e.getMessage(), scheduler.traceTail()), e);
+    }
+    return scheduler;
+  }
+
+  private void run() {
+    createCluster();
+    clients.start();
+    List<Action> actions = Action.choose(scheduler);
+    long end = scheduler.millis() + ACTION_MILLIS;
+    scheduler.runUntil(scheduler.millis() + 1_000);
+    while (scheduler.millis() < end) {
+      if (scheduler.chance(8) || !world.members().contains(suspect)) {
+        suspect = anySite();
+      }
+      scheduler.oneOf(actions).begin(this);
+      scheduler.runUntil(scheduler.millis() + scheduler.between(1, PAUSE_MILLIS_MAX));
+    }
+    faults.stop();
+    scheduler.runUntil(scheduler.millis() + 1_000);
+    clients.stop();
+    new Recovery(world, operator, clients).run();
+    new HistoryChecker(world).check();
+  }
+
+  private void createCluster() {
+    operator.start();
+    world.sites().forEach(site -> site.servers().forEach(Server::start));
+    List<RegionSpec> regions = world.sites().stream().map(Site::spec).toList();
+    commit(new GlobalDirectoryCommand.RaiseFormatLevel(FormatLevel.NEWEST));
+    commit(
+        new GlobalDirectoryCommand.Init(new Directory.Cluster(World.CLUSTER, World.NAME), regions));
+    commit(new GlobalDirectoryCommand.CreateTable("table", Row.table(world.sites())));
+    if (scheduler.chance(30)) {
+      commit(
+          new GlobalDirectoryCommand.SetLeases(
+              new LeasePolicy.Settings(
+                  Duration.ofSeconds(scheduler.between(3, 8)), Duration.ZERO)));
+    }
+    await(() -> world.sites().stream().allMatch(site -> site.findLeader(0).isPresent()));
+  }
+
+  private void commit(GlobalDirectoryCommand command) {
+    await(() -> world.findLeader().isPresent());
+    Controller leader = world.findLeader().orElseThrow();
+    CompletableFuture<Outcome<GlobalDirectoryState>> outcome =
+        leader.parts().plane().submit(command);
+    await(outcome::isDone);
+    if (outcome.join() instanceof Outcome.Refused<?>) {
+      commit(command);
+    }
+  }
+
+  private void await(BooleanSupplier condition) {
+    do {
+      scheduler.require(scheduler.millis() < SETUP_MILLIS_MAX, () -> "the cluster does not start");
+      scheduler.runUntil(scheduler.millis() + 50);
+    } while (!condition.getAsBoolean());
+  }
+
+  /** The region that an action concerns. */
+  Site site() {
+    return scheduler.chance(50) ? suspect : anySite();
+  }
+
+  Site anySite() {
+    return scheduler.oneOf(world.members());
+  }
+
+  Optional<Site> heir() {
+    return scheduler.chance(50) ? Optional.of(anySite()) : Optional.empty();
+  }
+
+  Operator operator() {
+    return operator;
+  }
+
+  Faults faults() {
+    return faults;
+  }
+}

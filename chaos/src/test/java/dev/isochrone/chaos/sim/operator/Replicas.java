@@ -1,0 +1,352 @@
+package dev.isochrone.chaos.sim.operator;
+
+import com.google.common.collect.Maps;
+import dev.isochrone.chaos.sim.FlushedRecoveryPoints;
+import dev.isochrone.consensus.Confirmation;
+import dev.isochrone.consensus.Group;
+import dev.isochrone.consensus.GroupId;
+import dev.isochrone.consensus.LogPosition;
+import dev.isochrone.consensus.MemberId;
+import dev.isochrone.consensus.MemberStatus;
+import dev.isochrone.consensus.Proposal;
+import dev.isochrone.consensus.ReplicatedStateMachine;
+import dev.isochrone.consensus.leadership.MemberMover;
+import dev.isochrone.consensus.shared.SharedLog;
+import dev.isochrone.model.refusal.Outcome;
+import dev.isochrone.model.refusal.Refusal;
+import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.model.row.ChangeBatch;
+import dev.isochrone.model.row.OriginPartition;
+import dev.isochrone.placement.Directory;
+import dev.isochrone.placement.Layout;
+import dev.isochrone.placement.Move;
+import dev.isochrone.placement.PartitionEntry;
+import dev.isochrone.placement.RegionEntry;
+import dev.isochrone.region.directory.RegionDirectoryCommand;
+import dev.isochrone.replication.FeatureLevels;
+import dev.isochrone.replication.Inbox;
+import dev.isochrone.replication.LinkSource;
+import dev.isochrone.replication.driver.RegionInbox;
+import dev.isochrone.wire.cluster.ReplicaStatus;
+import dev.isochrone.zone.LocalPartitionDelivery;
+import dev.isochrone.zone.Preambles;
+import dev.isochrone.zone.SplitRunner;
+import dev.isochrone.zone.gateway.Gateway;
+import dev.isochrone.zone.partition.PartitionReplica;
+import dev.isochrone.zone.stats.ReplicaStats;
+import dev.isochrone.zone.store.PartitionStore;
+import dev.isochrone.zone.store.StoreConfig;
+import dev.isochrone.zone.store.kv.MemoryEngine;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * The replicas of a running node. They replace {@code ReplicaManager} and {@code LogMover}, which
+ * need Ratis and files.
+ */
+final class Replicas implements Gateway.Replicas {
+  private static final StoreConfig STORE =
+      new StoreConfig(16 << 10, 256 << 10, Duration.ofSeconds(2), 1 << 20, 1 << 30);
+  private static final ReplicaStats NO_STATS =
+      new ReplicaStats(
+          0, 0, 0, 0, 0, 0, 0, 0, 0, ReplicaStatus.Overdue.NONE, ReplicaStatus.Content.EMPTY);
+
+  private record Open(PartitionReplica replica, Links links, RaftLog log, MemberMover mover) {}
+
+  private final Node node;
+  private final SortedMap<Integer, MemoryEngine> stores;
+  private final PartitionReplica.Context context;
+  private final Preambles preambles;
+  private final SplitRunner splits;
+  private final SortedMap<Integer, Open> open = new TreeMap<>();
+  private RegionEntry region;
+
+  /** The directory that the replicas follow. */
+  private Directory followed;
+
+  private boolean isSplitting;
+
+  /** Opens nothing yet. The stores are those on the node's disk, by partition. */
+  Replicas(Node node, SortedMap<Integer, MemoryEngine> stores, PartitionReplica.Context context) {
+    this.node = node;
+    this.stores = stores;
+    this.context = context;
+    this.followed = node.directory();
+    this.region = followed.region(node.site().region()).orElseThrow();
+    this.preambles = new Preambles(region, () -> region().layout(), Optional.of(node::formatLevel));
+    this.splits = new SplitRunner(this::find, () -> false, context.ticker());
+  }
+
+  @Override
+  public Optional<PartitionReplica> find(int partition) {
+    return Optional.ofNullable(open.get(partition)).map(Open::replica);
+  }
+
+  /** The region in the newest directory that has it. */
+  RegionEntry region() {
+    region = node.directory().region(region.region()).orElse(region);
+    return region;
+  }
+
+  void tick() {
+    if (node.directory().version() != followed.version()) {
+      followed = node.directory();
+      open.forEach((partition, each) -> each.replica().follow(preambles.of(partition, followed)));
+    }
+    region().layout().entries().stream()
+        .filter(each -> each.log() == each.id())
+        .forEach(this::move);
+    context.responseBatch().run(() -> open.values().forEach(each -> each.replica().tick()));
+    for (Open each : open.values()) {
+      boolean unused = each.replica().store().flushStep();
+      each.links().tick();
+      if (node.scheduler.chance(2)) {
+        each.log().group().purge(node.member());
+      }
+    }
+    split();
+  }
+
+  void closeTimestamps() {
+    context
+        .responseBatch()
+        .run(() -> open.values().forEach(each -> each.replica().closeTimestamp()));
+  }
+
+  private void split() {
+    if (!isSplitting) {
+      splits
+          .next(region.layout())
+          .ifPresent(
+              step -> {
+                isSplitting = true;
+                node.whenDone(
+                    step.propose(),
+                    isApplied -> {
+                      isSplitting = false;
+                      if (isApplied) {
+                        node.scheduler.count("steps " + step.step().getClass().getSimpleName());
+                        step.onApplied().run();
+                      }
+                    });
+              });
+    }
+  }
+
+  /** Opens, hands over or deletes the log that begins with this partition. */
+  private void move(PartitionEntry first) {
+    int log = first.log();
+    Open own = open.get(log);
+    if (!region.hosts(log).contains(node.id())) {
+      if (stores.containsKey(log)
+          && (first.isMerged() || !node.site().log(first).hasMember(node))) {
+        delete(first);
+      }
+    } else if (own == null) {
+      open(first);
+    } else if (own.replica().isLeader()
+        && region.moves().containsKey(log)
+        && !splits.mustKeepMembers(region.layout(), log)) {
+      lead(log, Objects.requireNonNull(region.moves().get(log)), own);
+    }
+  }
+
+  private void lead(int log, Move move, Open own) {
+    Group<?> group = own.replica().group();
+    Controller controller = node.site().controller();
+    if (move.hosts().equals(move.to()) || own.mover().advance(group, RaftLog.members(move.to()))) {
+      node.whenDone(
+          group.confirmLeadership(),
+          confirmation -> {
+            if (confirmation == Confirmation.CONFIRMED
+                && own.log()
+                    .group()
+                    .members()
+                    .equals(move.to().stream().map(PartitionReplica::member).toList())) {
+              node.call(
+                  controller,
+                  () ->
+                      controller
+                          .parts()
+                          .plane()
+                          .nodes()
+                          .change(
+                              World.CLUSTER,
+                              new RegionDirectoryCommand.EndMove(log, move.version())),
+                  outcome -> {});
+            }
+          });
+    }
+  }
+
+  private void open(PartitionEntry first) {
+    RaftLog log = node.site().log(first);
+    List<Integer> sharing = sharing(first);
+    try {
+      if (sharing.size() == 1) {
+        open(
+            first.id(),
+            log,
+            new PartitionReplica.GroupFactory() {
+              @Override
+              public <P extends Proposal> Group<P> join(ReplicatedStateMachine<P> state) {
+                return log.join(node, state);
+              }
+            });
+        return;
+      }
+      SharedLog shared =
+          new SharedLog(
+              new GroupId(new UUID(0, 0)),
+              first.log(),
+              node.member(),
+              RaftLog.CONFIG.entryBytesMax(),
+              context.responseBatch(),
+              (position, leaving) -> {});
+      for (int partition : sharing) {
+        open(
+            partition,
+            log,
+            new PartitionReplica.GroupFactory() {
+              @Override
+              public <P extends Proposal> Group<P> join(ReplicatedStateMachine<P> state) {
+                return shared.add(
+                    partition,
+                    state,
+                    from -> {
+                      throw new IOException("the simulated group exports all states");
+                    });
+              }
+            });
+      }
+      shared.start((state, transfer) -> log.join(node, state));
+    } catch (IOException e) {
+      throw new AssertionError(e);
+    }
+  }
+
+  private void open(int partition, RaftLog log, PartitionReplica.GroupFactory factory)
+      throws IOException {
+    MemoryEngine disk = stores.getOrDefault(partition, new MemoryEngine()).reopened();
+    stores.put(partition, disk);
+    PartitionStore store =
+        PartitionStore.openWithoutThread(
+            disk,
+            STORE,
+            context.ticker(),
+            new FlushedRecoveryPoints(),
+            node + "-" + partition,
+            fault -> node.scheduler.fail(node + " can't flush", fault));
+    Layout layout = region.layout();
+    LinkSource source =
+        new LinkSource(
+            World.CLUSTER,
+            region.region(),
+            new ChangeBatch.Source(
+                new OriginPartition(region.origin(), partition),
+                layout.version(),
+                layout.entries().size()),
+            FeatureLevels.SUPPORTED);
+    PartitionReplica unused =
+        PartitionReplica.open(
+            store,
+            context,
+            preambles.of(partition, followed),
+            factory,
+            () -> false,
+            replica -> {
+              Links links = new Links(node, replica, source, () -> preambles.peers(followed));
+              open.put(partition, new Open(replica, links, log, RaftLog.mover()));
+              return links;
+            });
+  }
+
+  private void delete(PartitionEntry first) {
+    node.scheduler.trace(node + " deletes log " + first.log());
+    node.scheduler.count(first.isMerged() ? "merged replicas" : "moved replicas");
+    for (int partition : sharing(first)) {
+      Optional.ofNullable(open.remove(partition)).ifPresent(this::stop);
+      stores.remove(partition);
+    }
+    node.site().log(first).group().erase(node.member());
+  }
+
+  private List<Integer> sharing(PartitionEntry first) {
+    return region.layout().entries().stream()
+        .filter(each -> each.log() == first.log())
+        .map(PartitionEntry::id)
+        .toList();
+  }
+
+  /** Loses what was not synced or flushed. */
+  void crash() {
+    open.values().forEach(this::stop);
+  }
+
+  private void stop(Open each) {
+    each.log().group().crash(node.member());
+    each.links().close();
+    each.replica().store().abandon();
+  }
+
+  /**
+   * Delivers the batches of a new stream by the present layout, as {@code
+   * ReplicationServiceFactory} does.
+   */
+  Inbox inbox(OriginPartition origin) {
+    Layout layout = region().layout();
+    return new RegionInbox(
+        origin,
+        layout,
+        localDelivery()
+            .orElse(
+                (partition, from, part) -> {
+                  Node leader = node.site().findLeader(partition).orElse(node);
+                  return node.call(
+                      leader,
+                      () ->
+                          leader.ifOpen(
+                              () ->
+                                  leader.replicas().region().layout().version() == layout.version()
+                                      ? leader
+                                          .replicas()
+                                          .localDelivery()
+                                          .deliver(partition, from, part)
+                                      : CompletableFuture.completedFuture(
+                                          Outcome.refused(
+                                              Refusal.of(
+                                                  RefusalCode.NOT_READY,
+                                                  "it has another layout")))));
+                }));
+  }
+
+  private LocalPartitionDelivery localDelivery() {
+    return new LocalPartitionDelivery(
+        region.region(), region().layout(), node::directory, this, partition -> Optional.empty());
+  }
+
+  SortedMap<Integer, LogPosition> applied() {
+    return new TreeMap<>(Maps.transformValues(open, each -> each.replica().metadata().applied()));
+  }
+
+  SortedMap<Integer, ReplicaStats> stats() {
+    return Maps.transformValues(open, each -> NO_STATS);
+  }
+
+  SortedMap<MemberId, Duration> silentMembers(int partition) {
+    return find(partition).orElseThrow().status().role() instanceof MemberStatus.Leader leader
+        ? leader.unresponsive()
+        : new TreeMap<>();
+  }
+
+  List<ReplicaStatus.Link> links(int partition) {
+    return Objects.requireNonNull(open.get(partition)).links().statuses();
+  }
+}

@@ -1,0 +1,133 @@
+package dev.isochrone.chaos.sim.operator;
+
+import dev.isochrone.chaos.sim.SimulationScheduler;
+import dev.isochrone.model.ClusterId;
+import dev.isochrone.model.Region;
+import dev.isochrone.placement.Departure;
+import dev.isochrone.placement.Directory;
+import dev.isochrone.region.directory.GlobalDirectoryState;
+import dev.isochrone.region.directory.InstanceId;
+import dev.isochrone.region.directory.RegionTopology;
+import dev.isochrone.wire.cluster.NodeStatus;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** The regions of one seed, the network between them, and what has happened to them. */
+final class World {
+  static final ClusterId CLUSTER = new ClusterId("ab".repeat(16));
+  static final String NAME = "simulated";
+  static final int FIRST_REGIONS = 3;
+  static final List<String> REGIONS = List.of("ap", "eu", "us", "sa", "af");
+
+  private final SimulationScheduler scheduler;
+  private final Network network;
+  private final List<Site> sites = new ArrayList<>();
+  private final RaftLog globalLog;
+  private final History history;
+  private GlobalDirectoryState global = GlobalDirectoryState.EMPTY;
+  private int disks;
+
+  World(SimulationScheduler scheduler) {
+    this.scheduler = scheduler;
+    this.network = new Network(scheduler);
+    this.history = new History(scheduler);
+    for (int i = 0; i < FIRST_REGIONS; i++) {
+      addSite();
+    }
+    this.globalLog =
+        new RaftLog(
+            scheduler,
+            network.wan(),
+            sites.stream().map(site -> site.controller().member()).toList());
+  }
+
+  /** Adds the machines of a region: one node or three, with one partition or two. */
+  Site addSite() {
+    int replicas = scheduler.chance(40) ? 3 : 1;
+    Site site =
+        new Site(
+            this,
+            new Region(REGIONS.get(sites.size())),
+            new RegionTopology(scheduler.chance(25) ? 2 : 1, replicas, replicas));
+    sites.add(site);
+    scheduler.trace("region " + site + " has " + site.spec().topology());
+    return site;
+  }
+
+  /** A controller has applied a command. */
+  void onApplied(GlobalDirectoryState state) {
+    if (state.version() > global.version()) {
+      history.onChange(global, state);
+      global = state;
+    }
+  }
+
+  /** The newest global directory that any controller has. */
+  GlobalDirectoryState global() {
+    return global;
+  }
+
+  /** The controller that believes to lead the global directory; if there are several, any. */
+  Optional<Controller> findLeader() {
+    return anyOf(sites.stream().map(Site::controller).filter(Controller::isGlobalLeader).toList());
+  }
+
+  /** The controllers that were configured with a vote. */
+  List<Controller> firstVoters() {
+    return sites.stream().limit(FIRST_REGIONS).map(Site::controller).toList();
+  }
+
+  /** The regions that ever had machines. */
+  List<Site> sites() {
+    return sites;
+  }
+
+  /** The regions of the global directory that are not lost. */
+  List<Site> members() {
+    return sites.stream()
+        .filter(site -> global.regions().containsKey(site.region()))
+        .filter(site -> !global.departures().hasReached(site.region(), Departure.Stage.LOST))
+        .toList();
+  }
+
+  Site site(Region region) {
+    return sites.stream().filter(site -> site.region().equals(region)).findAny().orElseThrow();
+  }
+
+  /** The status of those nodes of a directory that answer a server now. */
+  List<NodeStatus> survey(Server asker, Directory directory) {
+    return directory.regions().values().stream()
+        .flatMap(
+            region ->
+                site(region.region()).openNodes().stream()
+                    .filter(node -> region.nodes().containsKey(node.id())))
+        .filter(asker::reaches)
+        .map(Node::status)
+        .toList();
+  }
+
+  <T> Optional<T> anyOf(List<T> choices) {
+    return choices.isEmpty() ? Optional.empty() : Optional.of(scheduler.oneOf(choices));
+  }
+
+  InstanceId newDisk() {
+    return new InstanceId("%032x".formatted(++disks));
+  }
+
+  SimulationScheduler scheduler() {
+    return scheduler;
+  }
+
+  Network network() {
+    return network;
+  }
+
+  RaftLog globalLog() {
+    return globalLog;
+  }
+
+  History history() {
+    return history;
+  }
+}
