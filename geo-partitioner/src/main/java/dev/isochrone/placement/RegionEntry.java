@@ -81,6 +81,15 @@ public record RegionEntry(
     return move == null ? layout.partition(log).replicas() : move.hosts();
   }
 
+  /**
+   * The members with which a node opens a log, until the log names others. None if the log only
+   * moves to the node: the group has yet to accept it.
+   */
+  public List<NodeId> founders(int log, NodeId node) {
+    List<NodeId> replicas = layout.partition(log).replicas();
+    return replicas.contains(node) ? replicas : List.of();
+  }
+
   /** The nodes that shall store the log: its replicas, unless it moves. */
   public List<NodeId> target(int log) {
     Move move = moves.get(log);

@@ -300,6 +300,11 @@ public final class ControlledCluster implements AutoCloseable {
     stop(node, ZoneNode::kill);
   }
 
+  /** Stops the controller of a region. */
+  public synchronized void stopController(Region region) {
+    Optional.ofNullable(controllers.remove(region)).ifPresent(RegionController::close);
+  }
+
   /** Shuts one node down cleanly. */
   public synchronized void stop(NodeId node) {
     stop(node, ZoneNode::close);

@@ -1,5 +1,6 @@
 package dev.isochrone.zone;
 
+import dev.isochrone.server.directory.NeighbourDirectorySource;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.isochrone.consensus.LogPosition;
 import dev.isochrone.hlc.Ticker;
@@ -175,7 +176,7 @@ public final class ClusterMembership implements AutoCloseable {
       DirectoryCache cache =
           DirectoryCache.open(
               data.fetchedDirectoryFile(),
-              new ControllerDirectorySource(controllers, data.cluster(), self.node().internal()),
+              new NeighbourDirectorySource(new ControllerDirectorySource(controllers, data.cluster(), self.node().internal()), self.node().named(data.node()), channels),
               DIRECTORY_FETCH_INTERVAL,
               () -> NodeKeys.oldestNeeded(data),
               onFetched);

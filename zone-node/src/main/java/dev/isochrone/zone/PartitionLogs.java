@@ -333,9 +333,8 @@ final class PartitionLogs {
 
   /** The members of a new group. Empty if this node has yet to join the group. */
   private List<Member> members(PartitionEntry partition) {
-    return partition.replicas().contains(context.node().config().node())
-        ? members(context.region(), partition.replicas())
-        : List.of();
+    RegionEntry region = context.region();
+    return members(region, region.founders(partition.log(), context.node().config().node()));
   }
 
   /** The Raft members on these nodes. */

@@ -1,5 +1,6 @@
 package dev.isochrone.cli.server;
 
+import dev.isochrone.local.deployment.LocalDeployment;
 import dev.isochrone.hlc.Ticker;
 import dev.isochrone.region.RegionController;
 import dev.isochrone.region.RegionControllerConfig;
@@ -45,6 +46,7 @@ public final class ControllerCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws Exception {
+    LocalDeployment.useHostsOf(config);
     ControllerFile.Settings settings =
         ControllerFile.read(config, EnvironmentOverrides.of(System.getenv()));
     RegionControllerConfig regionControllerConfig = settings.config();

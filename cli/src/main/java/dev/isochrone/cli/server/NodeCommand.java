@@ -1,5 +1,6 @@
 package dev.isochrone.cli.server;
 
+import dev.isochrone.local.deployment.LocalDeployment;
 import dev.isochrone.cli.node.DrainCommand;
 import dev.isochrone.cli.node.ListCommand;
 import dev.isochrone.cli.node.RemoveCommand;
@@ -66,6 +67,7 @@ public final class NodeCommand implements Callable<Integer> {
       throw new CommandLine.ParameterException(
           spec.commandLine(), "Missing required option: '--config=FILE'");
     }
+    LocalDeployment.useHostsOf(config);
     NodeFile.Settings settings = NodeFile.read(config, EnvironmentOverrides.of(System.getenv()));
     ServerLog log = ServerLog.start(settings.log());
     ServerLifetime.logOverrides(settings.fromEnvironment());

@@ -47,6 +47,7 @@ public final class LocalDeployment {
   static final String FOUNDING = "world.yaml";
   private static final String SERVER = "server.yaml";
   private static final String HOSTS = "hosts";
+  private static final String HOSTS_PROPERTY = "jdk.net.hosts.file";
   private static final String CLOCK = "clock";
   static final String DATA = "data";
   private static final Duration ATTEMPT_MAX = Duration.ofSeconds(2);
@@ -359,12 +360,27 @@ public final class LocalDeployment {
     hosts.write(path);
   }
 
+  /**
+   * Lets this JVM resolve the names of a local cluster, if the configuration is that of one of its
+   * servers. A server that was started by hand would otherwise reach no other. Takes effect only
+   * before the JVM's first use of an address.
+   */
+  public static void useHostsOf(Path config) {
+    Path server = config.toAbsolutePath();
+    Path hosts = server.resolveSibling(HOSTS);
+    if (server.endsWith(SERVER)
+        && Files.exists(hosts)
+        && Files.exists(server.resolveSibling("..").resolve(CLUSTER))) {
+      System.getProperties().putIfAbsent(HOSTS_PROPERTY, hosts.toString());
+    }
+  }
+
   private NodeCommandLine commandLine(String server) throws IOException {
     if (!file.hasNames()) {
       return baseCommandLine;
     }
     setHosts(server, hosts(server));
-    return baseCommandLine.with("-Djdk.net.hosts.file=" + hostsFile(server));
+    return baseCommandLine.with("-D" + HOSTS_PROPERTY + "=" + hostsFile(server));
   }
 
   private Path hostsFile(String server) {

@@ -75,6 +75,12 @@ public record FetchedDirectory(
     return isSameRegion(other) && newer && !older;
   }
 
+  /** Like {@link #supersedes}, but by the versions alone: another node's states may be older. */
+  boolean hasNewerVersionThan(FetchedDirectory other) {
+    return supersedes(other)
+        && (globalVersion > other.globalVersion || regionVersion > other.regionVersion);
+  }
+
   /** Whether a node still has its keys after it replaces the other directory by this one. */
   boolean keepsKeysOf(FetchedDirectory other, IntSupplier oldestNeeded) {
     return other.keys.isEmpty()

@@ -18,7 +18,7 @@ import java.util.function.Supplier;
 
 /**
  * The calls of {@code isochrone.internal.v1.Directories} that a node answers: it returns its own
- * copy of the directory to a controller that lost its disk, and what it can read.
+ * copy of the directory to a controller that lost its disk or a node that reaches none, and what it can read.
  */
 public final class DirectoryCopyService extends DirectoriesGrpc.DirectoriesImplBase {
   private final ClusterId cluster;
@@ -46,7 +46,11 @@ public final class DirectoryCopyService extends DirectoriesGrpc.DirectoriesImplB
       observer.onError(GrpcRefusals.toStatus(refusal, /* requestId= */ ""));
       return;
     }
-    observer.onNext(FetchedDirectoryWire.toProto(copy.get()));
+    boolean isNewer =
+        copy.get().globalVersion() > request.getKnownGlobal()
+            || copy.get().regionVersion() > request.getKnownRegion();
+    observer.onNext(
+        isNewer ? FetchedDirectoryWire.toProto(copy.get()) : FetchAnswer.getDefaultInstance());
     observer.onCompleted();
   }
 }
