@@ -10,11 +10,17 @@ import java.util.TreeMap;
  * including those of the Raft implementation.
  *
  * @param alive false once the member has stopped for any reason, or its log was closed
+ * @param storedIndex the last index that the log has on this member's disk; -1 if there is none
  * @param commitIndex the last index that this member knows to be committed; -1 if there is none
  * @param appliedIndex the last index applied here; -1 if there is none
  */
 public record MemberStatus(
-    boolean alive, long term, long commitIndex, long appliedIndex, Role role) {
+    boolean alive, long term, long storedIndex, long commitIndex, long appliedIndex, Role role) {
+
+  /** The status of a member whose log has only committed entries. */
+  public MemberStatus(boolean alive, long term, long commitIndex, long appliedIndex, Role role) {
+    this(alive, term, commitIndex, commitIndex, appliedIndex, role);
+  }
 
   /** The role of a member. It determines what the member knows about the others. */
   public sealed interface Role {}

@@ -471,7 +471,15 @@ final class ReplicaManager implements Gateway.Replicas {
         PartitionReplica.member(context.config().node()),
         () ->
             new ProgressSample(
-                replica.status(), replica.isLeader(), replica.queue().entriesInFlight() > 0));
+                replica.status(), replica.isLeader(), replica.queue().entriesInFlight() > 0, isFlushing()),
+        () -> replica.group().resign());
+  }
+
+  /** Looks at all replicas, because the apply thread of a shared log waits for each of them. */
+  private boolean isFlushing() {
+    return openReplicas.values().stream()
+        .anyMatch(
+            open -> open.replica().store().isFull() && open.safeguards().overdue().flush().isZero());
   }
 
   void close() {

@@ -128,7 +128,7 @@ public final class ZoneNode implements AutoCloseable {
    * @param onFailure called on any thread after an unrecoverable error, for example when a replica
    *     or the thread of a link has stopped
    * @throws IOException a port is in use, or the data directory can't be read or written
-   * @throws RestartLimitException the watchdog has ended this node too often
+   * @throws RestartLimitException the watchdog has just ended this node, and too often
    * @throws IllegalStateException the cluster has not accepted the data directory
    */
   public static ZoneNode start(
@@ -148,7 +148,7 @@ public final class ZoneNode implements AutoCloseable {
       throw new IllegalStateException(data.root() + " was not accepted, so its node may not vote");
     }
     WatchdogExits watchdogExits = new WatchdogExits(data.root(), WatchdogExits.Limits.DEFAULT);
-    watchdogExits.checkLimit();
+    watchdogExits.checkLimit(clocks.physical().millis());
     try (CloseOnFailure cleanup = new CloseOnFailure()) {
       NodeServices.NodeResources resources = openResources(config, nodeContext, clocks, cleanup);
       HybridClock clock = resources.clockBound().clock();

@@ -1,5 +1,7 @@
 package dev.isochrone.chaos.drill;
 
+import dev.isochrone.hlc.PhysicalClock;
+import java.time.Instant;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.isochrone.cli.ExitCode;
@@ -88,13 +90,9 @@ class NodeProcessTest {
   void node_tooManyWatchdogExits_refusesToStart() throws Exception {
     copyExamples();
     Path exits = Files.createDirectories(dataDir()).resolve("watchdog-exits");
-    Files.writeString(
-        exits,
-        """
-        2026-11-21T19:23:57Z partition 0 is stuck: once
-        2026-11-21T19:24:12.001Z partition 0 is stuck: twice
-        2026-11-21T19:33:57Z partition 0 is stuck: for 10 s
-        """);
+    // Ahead of the clock, so that a slow start still falls into the pause.
+    Instant last = Instant.ofEpochMilli(PhysicalClock.system().millis()).plusSeconds(50);
+    Files.writeString(exits, (last + " partition 0 is stuck: for 10 s\n").repeat(3));
 
     Process node = start("eu-west-a.yaml");
 

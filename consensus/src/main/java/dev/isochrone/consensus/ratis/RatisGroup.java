@@ -401,6 +401,7 @@ final class RatisGroup<P extends Proposal> implements Group<P> {
     return new MemberStatus(
         !stateMachine.isStopped() && ratisStatus.alive(),
         term(),
+        division().getRaftLog().getFlushIndex(),
         commitIndex(),
         ratisStatus.appliedIndex(),
         stateMachine.isInstalling() ? new MemberStatus.Disconnected() : ratisStatus.role());

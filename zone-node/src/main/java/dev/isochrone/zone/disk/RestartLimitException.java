@@ -3,7 +3,7 @@ package dev.isochrone.zone.disk;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/** The watchdog ended this node too often; an operator must intervene before it starts again. */
+/** The watchdog ended this node too often; it starts again after a pause. */
 public final class RestartLimitException extends IOException {
   private static final long serialVersionUID = 1;
 
@@ -13,11 +13,12 @@ public final class RestartLimitException extends IOException {
             + limits.exitsMax()
             + " times within "
             + limits.within().toMinutes()
-            + " minutes, so it does not start. Last exit: "
+            + " minutes, so it does not start for "
+            + limits.pause().toSeconds()
+            + " s after the last exit: "
             + last
-            + ". Find the cause in the thread dumps of the node's log (for example a hanging disk),"
-            + " fix it, then delete "
-            + file
-            + " and start the node again.");
+            + ". Find the cause in the thread dumps of the node's log (for example a hanging disk)."
+            + " To start the node at once, delete "
+            + file);
   }
 }

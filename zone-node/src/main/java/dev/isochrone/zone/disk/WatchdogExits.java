@@ -16,9 +16,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Records when the watchdog ended this node, in a readable file: docs/formats.md, section 12. After
- * too many exits within a short time the node refuses to start until an operator deletes the file,
- * because another restart would not fix the cause and every restart costs an election. Not
- * thread-safe.
+ * too many exits within a short time the node refuses to start for a while, because every restart
+ * costs an election. It never refuses for good: its partitions may need it. Not thread-safe.
  */
 public final class WatchdogExits {
   private static final Logger LOG = LoggerFactory.getLogger(WatchdogExits.class);
@@ -31,9 +30,10 @@ public final class WatchdogExits {
    *
    * @param exitsMax the node does not start after this many exits
    * @param within the maximum time between the first and the last of them
+   * @param pause for how long after the last of them
    */
-  public record Limits(int exitsMax, Duration within) {
-    public static final Limits DEFAULT = new Limits(3, Duration.ofMinutes(10));
+  public record Limits(int exitsMax, Duration within, Duration pause) {
+    public static final Limits DEFAULT = new Limits(3, Duration.ofMinutes(10), Duration.ofMinutes(1));
 
     public Limits {
       if (exitsMax < 1 || within.isNegative() || within.isZero()) {
@@ -52,10 +52,11 @@ public final class WatchdogExits {
   }
 
   /**
-   * Refuses a start after too many exits. The current time does not matter, so that the refusal
-   * does not disappear without an operator.
+   * Refuses a start soon after too many exits. A clock that was set back at most doubles the pause.
+   *
+   * @param wallMillis the current time, in Unix milliseconds
    */
-  public void checkLimit() throws RestartLimitException {
+  public void checkLimit(long wallMillis) throws RestartLimitException {
     List<String> exits = read();
     if (exits.size() < limits.exitsMax()) {
       return;
@@ -64,7 +65,9 @@ public final class WatchdogExits {
     // read() returns only lines with a time.
     Instant first = timeOf(latestExits.get(0)).orElseThrow();
     Instant last = timeOf(latestExits.get(latestExits.size() - 1)).orElseThrow();
-    if (Duration.between(first, last).abs().compareTo(limits.within()) <= 0) {
+    Duration since = Duration.between(last, Instant.ofEpochMilli(wallMillis)).abs();
+    if (Duration.between(first, last).abs().compareTo(limits.within()) <= 0
+        && since.compareTo(limits.pause()) < 0) {
       throw new RestartLimitException(file(), limits, latestExits.get(latestExits.size() - 1));
     }
   }

@@ -1,5 +1,6 @@
 package dev.isochrone.zone.watchdog;
 
+import java.util.Optional;
 import dev.isochrone.consensus.MemberId;
 import dev.isochrone.consensus.MemberStatus;
 import java.time.Duration;
@@ -18,6 +19,10 @@ import org.jspecify.annotations.Nullable;
  * Pending work is a proposal without a result, a committed entry that is not applied, or a term in
  * which the leader does not serve yet. A leader without a majority is not stuck: it steps down by
  * itself much earlier.
+ *
+ * <p>Such a leader is only <b>waiting</b> if it has done its part: it has stored entries that its
+ * followers have not acknowledged, perhaps because they fetch a state, or it waits for a flush. It
+ * resigns then, and is stuck only if it still leads the same term after twice the time.
  *
  * <p>A follower is <b>lagging</b> if it hears a leader, knows of committed entries that it has not
  * applied, and applies nothing. It detects this itself if it processes the leader's messages. A
@@ -64,9 +69,23 @@ final class ProgressMonitor {
       return new ReplicaHealth.Stuck(ReplicaHealth.Cause.STOPPED, Duration.ofNanos(stoppedNanos));
     }
     if (idleNanos >= config.stuckMax().toNanos()) {
-      return new ReplicaHealth.Stuck(ReplicaHealth.Cause.NO_PROGRESS, Duration.ofNanos(idleNanos));
+      Duration idle = Duration.ofNanos(idleNanos);
+      Optional<String> awaited = findAwaited(sample);
+      return awaited.isPresent() && idle.compareTo(config.stuckMax().multipliedBy(2)) < 0
+          ? new ReplicaHealth.Waiting(awaited.get(), idle)
+          : new ReplicaHealth.Stuck(ReplicaHealth.Cause.NO_PROGRESS, idle);
     }
     return lagging.isEmpty() ? new ReplicaHealth.Healthy() : new ReplicaHealth.Lagging(lagging);
+  }
+
+  private static Optional<String> findAwaited(ProgressSample sample) {
+    MemberStatus status = sample.memberStatus();
+    if (status.appliedIndex() < status.commitIndex()) {
+      return sample.isFlushing() ? Optional.of("a flush") : Optional.empty();
+    }
+    return status.storedIndex() > status.commitIndex()
+        ? Optional.of("its followers, which may be away or fetch a state")
+        : Optional.empty();
   }
 
   private void reset() {

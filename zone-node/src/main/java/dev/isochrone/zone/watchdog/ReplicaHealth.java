@@ -27,6 +27,13 @@ public sealed interface ReplicaHealth {
     }
   }
 
+  /**
+   * This leader makes no progress, for a reason that a restart can't remove. It should resign.
+   *
+   * @param awaited what it waits for, in words
+   */
+  record Waiting(String awaited, Duration since) implements ReplicaHealth {}
+
   /** This member can't recover by itself, but others may take over, so its process should end. */
   record Stuck(Cause cause, Duration since) implements ReplicaHealth {}
 

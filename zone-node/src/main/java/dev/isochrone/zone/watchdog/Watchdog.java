@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Checks a node's replicas once a second. It has its own thread, because the node's scheduler waits
  * for the disk and could not detect that the disk hangs. The first stuck replica ends the process,
- * after a thread dump was logged. A lagging replica is logged once until it makes progress again.
+ * after a thread dump was logged. A waiting leader resigns. A lagging replica is logged once until it makes progress again.
  */
 public final class Watchdog implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Watchdog.class);
@@ -33,8 +33,10 @@ public final class Watchdog implements AutoCloseable {
    * A replica to monitor.
    *
    * @param sample must not block on anything that a stuck replica may hold
+   * @param resign gives up the leadership; must not block either
    */
-  public record Target(int partition, MemberId self, Supplier<ProgressSample> sample) {}
+  public record Target(
+      int partition, MemberId self, Supplier<ProgressSample> sample, Runnable resign) {}
 
   /**
    * Records that a replica is stuck and ends the process. Called once, on threads of the watchdog.
@@ -181,6 +183,13 @@ public final class Watchdog implements AutoCloseable {
       isTerminating = true;
       terminate(
           new PartitionStuckException(monitor.target().partition(), stuck, sample.memberStatus()));
+    } else if (health instanceof ReplicaHealth.Waiting waiting) {
+      LOG.warn(
+          "partition {}: this leader resigns, because it has waited {} s for {}",
+          monitor.target().partition(),
+          waiting.since().toSeconds(),
+          waiting.awaited());
+      monitor.target().resign().run();
     } else if (health instanceof ReplicaHealth.Lagging lagging) {
       updateLagging(monitor.target().partition(), lagging.members());
     } else if (health instanceof ReplicaHealth.Healthy) {
@@ -207,7 +216,7 @@ public final class Watchdog implements AutoCloseable {
       if (!before.containsKey(entry.getKey())) {
         LOG.warn(
             "partition {}: {} has applied no log entries for {} s although more are available; restart"
-                + " that node if it does not recover",
+                + " that node if it does not recover, unless 'isochrone status' shows that it fetches a state",
             partition,
             entry.getKey(),
             entry.getValue().toSeconds());

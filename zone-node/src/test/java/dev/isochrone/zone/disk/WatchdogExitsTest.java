@@ -19,6 +19,7 @@ class WatchdogExitsTest {
 
   @TempDir private Path dir;
   private WatchdogExits exits;
+  private long now;
 
   @BeforeEach
   void open() {
@@ -27,47 +28,61 @@ class WatchdogExitsTest {
 
   @Test
   void checkLimit_threeExitsInTenMinutes_throwsUntilFileIsDeleted() throws IOException {
-    assertThatCode(exits::checkLimit).doesNotThrowAnyException();
-    exits.add(BEGIN, "one");
-    exits.add(BEGIN + 4 * MINUTE, "two");
-    assertThatCode(exits::checkLimit).doesNotThrowAnyException();
-    exits.add(BEGIN + 10 * MINUTE, "partition 0 is stuck");
+    assertThatCode(this::checkLimit).doesNotThrowAnyException();
+    add(BEGIN, "one");
+    add(BEGIN + 4 * MINUTE, "two");
+    assertThatCode(this::checkLimit).doesNotThrowAnyException();
+    add(BEGIN + 10 * MINUTE, "partition 0 is stuck");
 
-    assertThatThrownBy(exits::checkLimit)
+    assertThatThrownBy(this::checkLimit)
         .isInstanceOf(RestartLimitException.class)
         .hasMessageContaining("3 times within 10 minutes")
         .hasMessageContaining("partition 0 is stuck")
         .hasMessageContaining("delete " + dir.resolve("watchdog-exits"));
     Files.delete(dir.resolve("watchdog-exits"));
-    assertThatCode(exits::checkLimit).doesNotThrowAnyException();
+    assertThatCode(this::checkLimit).doesNotThrowAnyException();
+  }
+
+  @Test
+  void checkLimit_aMinuteAfterTheLastExit_passes() throws IOException {
+    for (int i = 0; i < 3; i++) {
+      add(BEGIN + i, "again");
+    }
+
+    now += MINUTE - 1;
+    assertThatThrownBy(this::checkLimit).hasMessageContaining("does not start for 60 s");
+    now += 1;
+    assertThatCode(this::checkLimit).doesNotThrowAnyException();
+    now = BEGIN - 60 * MINUTE;
+    assertThatCode(this::checkLimit).doesNotThrowAnyException();
   }
 
   @Test
   void checkLimit_exitsFarApart_passes() throws IOException {
     for (int i = 0; i < 10; i++) {
-      exits.add(BEGIN + i * (5 * MINUTE + 1), "again");
-      assertThatCode(exits::checkLimit).doesNotThrowAnyException();
+      add(BEGIN + i * (5 * MINUTE + 1), "again");
+      assertThatCode(this::checkLimit).doesNotThrowAnyException();
     }
   }
 
   /** If the wall clock was set back by an hour, the time between the exits is unknown. */
   @Test
   void checkLimit_wallClockSetBack_usesAbsoluteDifference() throws IOException {
-    exits.add(BEGIN, "one");
-    exits.add(BEGIN - MINUTE, "two");
-    exits.add(BEGIN - 2 * MINUTE, "three");
-    assertThatThrownBy(exits::checkLimit).isInstanceOf(RestartLimitException.class);
+    add(BEGIN, "one");
+    add(BEGIN - MINUTE, "two");
+    add(BEGIN - 2 * MINUTE, "three");
+    assertThatThrownBy(this::checkLimit).isInstanceOf(RestartLimitException.class);
 
-    exits.add(BEGIN - 60 * MINUTE, "four");
-    assertThatCode(exits::checkLimit).doesNotThrowAnyException();
+    add(BEGIN - 60 * MINUTE, "four");
+    assertThatCode(this::checkLimit).doesNotThrowAnyException();
   }
 
   @Test
   void add_writesDocumentedFormat_keepsLatestExits() throws IOException {
-    exits.add(BEGIN - 1, "forgotten");
-    exits.add(BEGIN, "partition 0 is stuck:\n\t10 s");
-    exits.add(BEGIN + 1, "x".repeat(600));
-    exits.add(BEGIN + 2, "");
+    add(BEGIN - 1, "forgotten");
+    add(BEGIN, "partition 0 is stuck:\n\t10 s");
+    add(BEGIN + 1, "x".repeat(600));
+    add(BEGIN + 2, "");
 
     assertThat(dir.resolve("watchdog-exits"))
         .hasContent(
@@ -81,9 +96,18 @@ class WatchdogExitsTest {
   void checkLimit_damagedFile_passes() throws IOException {
     Files.write(dir.resolve("watchdog-exits"), new byte[] {(byte) 0xff, 0, '\n', ' ', '\n', 'x'});
 
-    assertThatCode(exits::checkLimit).doesNotThrowAnyException();
-    exits.add(BEGIN, "one");
+    assertThatCode(this::checkLimit).doesNotThrowAnyException();
+    add(BEGIN, "one");
 
     assertThat(dir.resolve("watchdog-exits")).hasContent("2026-11-21T19:23:57Z one\n");
+  }
+
+  private void add(long wallMillis, String reason) throws IOException {
+    now = wallMillis;
+    exits.add(wallMillis, reason);
+  }
+
+  private void checkLimit() throws RestartLimitException {
+    exits.checkLimit(now);
   }
 }

@@ -36,6 +36,34 @@ class ProgressMonitorTest {
   }
 
   @Test
+  void check_followersAcknowledgeNothing_leaderWaitsInEveryTerm() {
+    for (int term = 3; term < 10; term++) {
+      MemberStatus stored = new MemberStatus(true, term, 71, 70, 70, ALONE);
+
+      assertThat(checkFor(12, new ProgressSample(stored, false, false)))
+          .isInstanceOf(ReplicaHealth.Waiting.class);
+    }
+  }
+
+  @Test
+  void check_waitingLeaderCannotResign_isStuck() {
+    MemberStatus stored = new MemberStatus(true, 3, 71, 70, 70, ALONE);
+
+    assertThat(checkFor(21, new ProgressSample(stored, true, true)))
+        .isEqualTo(stuck(ReplicaHealth.Cause.NO_PROGRESS, 20));
+  }
+
+  @Test
+  void check_leaderAppliesNothing_waitsOnlyForAFlush() {
+    MemberStatus unapplied = new MemberStatus(true, 3, 72, 71, 70, ALONE);
+
+    assertThat(checkFor(11, new ProgressSample(unapplied, true, true, true)))
+        .isEqualTo(new ReplicaHealth.Waiting("a flush", Duration.ofSeconds(10)));
+    assertThat(checkFor(1, new ProgressSample(unapplied, true, true, false)))
+        .isEqualTo(stuck(ReplicaHealth.Cause.NO_PROGRESS, 11));
+  }
+
+  @Test
   void check_leaderCommitsOccasionally_isHealthy() {
     assertThat(checkFor(10, new ProgressSample(status(3, 70, 70, ALONE), true, true)))
         .isEqualTo(HEALTHY);

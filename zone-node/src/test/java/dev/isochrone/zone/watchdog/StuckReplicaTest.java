@@ -180,7 +180,8 @@ class StuckReplicaTest {
                       new ProgressSample(
                           replica.status(),
                           replica.isLeader(),
-                          replica.queue().entriesInFlight() > 0)));
+                          replica.queue().entriesInFlight() > 0),
+                  () -> replica.group().resign()));
       watchdog =
           Watchdog.start(
               "dog-" + id, () -> targets, CONFIG, Ticker.system(), new RecordingHandler());

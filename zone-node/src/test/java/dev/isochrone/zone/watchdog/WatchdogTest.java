@@ -160,7 +160,7 @@ class WatchdogTest {
   }
 
   private Watchdog start(Supplier<ProgressSample> sample, ExitRecorder recorder) {
-    List<Watchdog.Target> targets = List.of(new Watchdog.Target(PARTITION, SELF, sample));
+    List<Watchdog.Target> targets = List.of(new Watchdog.Target(PARTITION, SELF, sample, () -> {}));
     return Watchdog.start(
         "test-watchdog",
         () -> targets,
