@@ -9,18 +9,23 @@ public interface StateSource extends Closeable {
   LogPosition position();
 
   /**
+   * Called before an install. From then on a fetched state survives a crash of this member.
+   *
+   * @throws IOException if the state can't be installed; the member is unchanged
+   */
+  default void persist() throws IOException {}
+
+  /**
    * Called before {@link #close} when the state is installed durably and the source is no longer
    * needed. If this was not called, the same state may be requested again after a crash.
    */
   default void onInstalled() throws IOException {}
 
   /**
-   * Called instead of {@link #close} if the state will never be installed. Frees the disk space
-   * that it uses.
+   * Called before {@link #close} if the state will never be installed. Frees the disk space that it
+   * uses.
    */
-  default void discard() throws IOException {
-    close();
-  }
+  default void discard() throws IOException {}
 
   /** The state in the format of the {@link ReplicatedStateMachine} that exported it. */
   InputStream open() throws IOException;

@@ -1,6 +1,7 @@
 package dev.isochrone.consensus;
 
 import java.io.IOException;
+import java.nio.file.FileSystemException;
 
 /**
  * Fetches a state from another member of the group. The node implements this, because this module
@@ -11,6 +12,7 @@ public interface StateTransfer {
   /**
    * Returns the state that {@link ReplicatedStateMachine#export} creates on that member. May block.
    *
+   * @throws FileSystemException if this member's disk does not take the state
    * @throws IOException if the state is not available now; the caller tries again later
    */
   StateSource fetch(MemberId member) throws IOException;

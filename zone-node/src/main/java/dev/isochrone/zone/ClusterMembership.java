@@ -1,6 +1,5 @@
 package dev.isochrone.zone;
 
-import dev.isochrone.server.directory.NeighbourDirectorySource;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.isochrone.consensus.LogPosition;
 import dev.isochrone.hlc.Ticker;
@@ -21,6 +20,7 @@ import dev.isochrone.server.directory.ControllerHealthMonitor;
 import dev.isochrone.server.directory.DirectoryCache;
 import dev.isochrone.server.directory.FetchedDirectory;
 import dev.isochrone.server.directory.LeaseRenewer;
+import dev.isochrone.server.directory.NeighbourDirectorySource;
 import dev.isochrone.server.directory.RegionLease;
 import dev.isochrone.server.disk.DiskAcceptance;
 import dev.isochrone.wire.grpc.Address;
@@ -176,7 +176,11 @@ public final class ClusterMembership implements AutoCloseable {
       DirectoryCache cache =
           DirectoryCache.open(
               data.fetchedDirectoryFile(),
-              new NeighbourDirectorySource(new ControllerDirectorySource(controllers, data.cluster(), self.node().internal()), self.node().named(data.node()), channels),
+              new NeighbourDirectorySource(
+                  new ControllerDirectorySource(
+                      controllers, data.cluster(), self.node().internal()),
+                  self.node().named(data.node()),
+                  channels),
               DIRECTORY_FETCH_INTERVAL,
               () -> NodeKeys.oldestNeeded(data),
               onFetched);

@@ -27,12 +27,10 @@ import dev.isochrone.zone.grpc.StateFetcher;
 import dev.isochrone.zone.partition.PartitionReplica;
 import dev.isochrone.zone.store.PartitionStore;
 import dev.isochrone.zone.store.transfer.ActiveExports;
-import dev.isochrone.zone.store.transfer.FetchedStates;
 import dev.isochrone.zone.store.transfer.StateArrival;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
@@ -98,19 +96,16 @@ final class PartitionLogs {
   /**
    * Creates what joins a replica to its log.
    *
-   * @param directory contains the files of this replica only
-   * @param arrival measures the states that the replica fetches
+   * @param arrival stores the states that the replica fetches
    */
   PartitionReplica.GroupFactory factory(
-      PartitionEntry partition, PartitionStore store, Path directory, StateArrival arrival) {
+      PartitionEntry partition, PartitionStore store, StateArrival arrival) {
     StateTransfer fetcher =
         new StateFetcher(
             () -> subject(first(logOf(partition)), partition.id()),
             this::server,
             context.channels(),
-            (position, content) ->
-                new FetchedStates(directory, context.node().replicaContext().keys())
-                    .save(position, arrival.measure(content)));
+            arrival);
     StateTransfer states =
         member -> {
           try {

@@ -268,7 +268,9 @@ final class ReplicaManager implements Gateway.Replicas {
             FeatureLevels.SUPPORTED);
     Directory known = directory;
     PartitionStore store = stores.open(partition.id(), replicaDirectory);
-    StateArrival arrival = new StateArrival(context.replicaContext().ticker());
+    StateArrival arrival =
+        new StateArrival(
+            replicaDirectory, context.replicaContext().keys(), context.replicaContext().ticker());
     PartitionLinks[] links = new PartitionLinks[1];
     try {
       PartitionReplica replica =
@@ -276,7 +278,7 @@ final class ReplicaManager implements Gateway.Replicas {
               store,
               context.replicaContext(),
               preambles.of(partition.id(), known),
-              logs.factory(partition, store, replicaDirectory, arrival),
+              logs.factory(partition, store, arrival),
               context.disk()::isFull,
               partitionReplica -> {
                 links[0] =
@@ -443,6 +445,15 @@ final class ReplicaManager implements Gateway.Replicas {
 
   private void copyRows() {
     openReplicas.values().forEach(open -> open.links().copyRows());
+    openReplicas.values().forEach(ReplicaManager::cleanUpAfterFetches);
+  }
+
+  /** Waits for the disk, so the thread of the ticks must not call it. */
+  private static void cleanUpAfterFetches(OpenReplica open) {
+    open.replica().store().releaseIdleExports();
+    open.arrival()
+        .deleteIfAbandoned(
+            () -> !(open.replica().status().role() instanceof MemberStatus.Disconnected));
   }
 
   /** The replicas for the watchdog to monitor. */
@@ -471,7 +482,10 @@ final class ReplicaManager implements Gateway.Replicas {
         PartitionReplica.member(context.config().node()),
         () ->
             new ProgressSample(
-                replica.status(), replica.isLeader(), replica.queue().entriesInFlight() > 0, isFlushing()),
+                replica.status(),
+                replica.isLeader(),
+                replica.queue().entriesInFlight() > 0,
+                isFlushing()),
         () -> replica.group().resign());
   }
 
@@ -479,7 +493,8 @@ final class ReplicaManager implements Gateway.Replicas {
   private boolean isFlushing() {
     return openReplicas.values().stream()
         .anyMatch(
-            open -> open.replica().store().isFull() && open.safeguards().overdue().flush().isZero());
+            open ->
+                open.replica().store().isFull() && open.safeguards().overdue().flush().isZero());
   }
 
   void close() {

@@ -16,6 +16,7 @@ import dev.isochrone.zone.store.checkpoint.StoreRewrite;
 import dev.isochrone.zone.store.kv.EncryptedEngine;
 import dev.isochrone.zone.store.record.PartitionMetadata;
 import dev.isochrone.zone.store.transfer.FetchedStates;
+import dev.isochrone.zone.store.transfer.StateArrival;
 import dev.isochrone.zone.store.xodus.XodusEngines;
 import java.io.IOException;
 import java.io.InputStream;
@@ -53,6 +54,7 @@ record ReplicaStores(ReplicaManager.Context context) {
     for (int partition : context.data().partitions()) {
       Path directory = context.data().partition(partition);
       open(partition, directory).close(); // Installs or deletes fetched states.
+      StateArrival.deletePieces(directory);
       StoreRewrite.run(files(directory), BootId.ofThisMachine());
     }
     LogRewrite.run(

@@ -198,9 +198,16 @@ public record ReplicaStatus(
    * @param storedBytes approximate size of rows and changes
    * @param receivedBytes what has arrived of the fetched state; 0 if there was none
    * @param receiving how long that took so far
+   * @param isReceiving whether that state is not installed yet
    */
-  public record Content(long storedBytes, long receivedBytes, Duration receiving) {
+  public record Content(
+      long storedBytes, long receivedBytes, Duration receiving, boolean isReceiving) {
     public static final Content EMPTY = new Content(0, 0, Duration.ZERO);
+
+    /** The content of a replica that fetches no state now. */
+    public Content(long storedBytes, long receivedBytes, Duration receiving) {
+      this(storedBytes, receivedBytes, receiving, /* isReceiving= */ false);
+    }
   }
 
   /**

@@ -162,6 +162,7 @@ public final class StatusWire {
             .setStoredBytes(replica.storage().content().storedBytes())
             .setReceivedBytes(replica.storage().content().receivedBytes())
             .setReceivingMillis(replica.storage().content().receiving().toMillis())
+            .setIsReceiving(replica.storage().content().isReceiving())
             .setRowCacheHits(replica.rowCache().hits())
             .setRowCacheMisses(replica.rowCache().misses())
             .setRowCacheBytes(replica.rowCache().bytes())
@@ -261,7 +262,8 @@ public final class StatusWire {
                         new ReplicaStatus.Content(
                             status.getStoredBytes(),
                             status.getReceivedBytes(),
-                            Duration.ofMillis(status.getReceivingMillis()))),
+                            Duration.ofMillis(status.getReceivingMillis()),
+                            status.getIsReceiving())),
                     new RowCache(
                         status.getRowCacheHits(),
                         status.getRowCacheMisses(),

@@ -1,11 +1,10 @@
 package dev.isochrone.chaos.drill;
 
-import dev.isochrone.hlc.PhysicalClock;
-import java.time.Instant;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.isochrone.cli.ExitCode;
 import dev.isochrone.cli.Main;
+import dev.isochrone.hlc.PhysicalClock;
 import dev.isochrone.local.FreePorts;
 import dev.isochrone.model.NodeId;
 import dev.isochrone.model.Region;
@@ -23,6 +22,7 @@ import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;

@@ -5,6 +5,7 @@ import dev.isochrone.cli.ConnectionOptions;
 import dev.isochrone.cli.ExitCode;
 import dev.isochrone.cli.OutputOptions;
 import dev.isochrone.cli.TableColumns;
+import dev.isochrone.cli.status.Arrival;
 import dev.isochrone.cli.status.StatusResponses;
 import dev.isochrone.client.IsochroneClient;
 import dev.isochrone.model.Region;

@@ -1,7 +1,7 @@
 package dev.isochrone.cli.server;
 
-import dev.isochrone.local.deployment.LocalDeployment;
 import dev.isochrone.hlc.Ticker;
+import dev.isochrone.local.deployment.LocalDeployment;
 import dev.isochrone.region.RegionController;
 import dev.isochrone.region.RegionControllerConfig;
 import dev.isochrone.region.config.ControllerFile;

@@ -1,12 +1,12 @@
 package dev.isochrone.cli.server;
 
-import dev.isochrone.local.deployment.LocalDeployment;
 import dev.isochrone.cli.node.DrainCommand;
 import dev.isochrone.cli.node.ListCommand;
 import dev.isochrone.cli.node.RemoveCommand;
 import dev.isochrone.cli.node.ReplaceCommand;
 import dev.isochrone.hlc.PhysicalClock;
 import dev.isochrone.hlc.Ticker;
+import dev.isochrone.local.deployment.LocalDeployment;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.server.config.EnvironmentOverrides;
 import dev.isochrone.server.diagnostics.ProcessDiagnostics;

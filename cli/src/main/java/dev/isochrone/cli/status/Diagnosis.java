@@ -357,6 +357,14 @@ public final class Diagnosis {
             (a, b) -> a.isBefore(b) ? a : b);
       }
     }
+    List<Integer> sharing =
+        region.layout().sharing(partition.log()).stream().map(PartitionEntry::id).toList();
+    for (NodeId node : fetching(region, sharing)) {
+      stuck.remove(node);
+      if (partition.id() == partition.log() && partition.replicas().contains(node)) {
+        reportFetch(region, sharing, node);
+      }
+    }
     stuck.forEach(
         (node, since) ->
             add(
@@ -371,6 +379,30 @@ public final class Diagnosis {
                     + " has stopped applying log entries",
                 Optional.of(since),
                 "restart " + node + ", if this lasts for several minutes"));
+  }
+
+  /** Returns the nodes that fetch the states of these partitions. */
+  private NavigableSet<NodeId> fetching(RegionEntry region, List<Integer> partitions) {
+    NavigableSet<NodeId> nodes = new TreeSet<>();
+    partitions.stream()
+        .flatMap(partition -> responses.replicas(region.region(), partition).stream())
+        .filter(report -> report.replica().storage().content().isReceiving())
+        .forEach(report -> nodes.add(report.node().node()));
+    return nodes;
+  }
+
+  private void reportFetch(RegionEntry region, List<Integer> partitions, NodeId node) {
+    add(
+        Kind.FETCHING,
+        node + " " + region.region() + "/" + partitions.get(0),
+        "node %s fetches the partitions %s of %s, and takes no writes for them until it has all: %s"
+            .formatted(
+                node,
+                partitions,
+                region.region(),
+                Arrival.of(responses, region.region(), node, partitions).text()),
+        Optional.empty(),
+        "wait; the fetch continues by itself, also after a restart");
   }
 
   private void reportFullDisks(RegionEntry region) {

@@ -29,6 +29,7 @@ public record Problem(Kind kind, String where, String says, Optional<Instant> si
     NO_LEADER,
     WRITES_REFUSED,
     DEGRADED,
+    FETCHING,
     STANDING_STILL,
     DISK_FULL,
     FLUSH_OVERDUE,

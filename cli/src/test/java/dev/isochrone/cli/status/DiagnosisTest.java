@@ -198,6 +198,18 @@ class DiagnosisTest {
   }
 
   @Test
+  void fetchingReplica_showsItsProgressAndIsNotStuck() {
+    Problem fetch =
+        singleProblem(
+            new HealthyCluster()
+                .standingStill("eu-west-a", "eu-west-b", MINUTE)
+                .fetching("eu-west-b"));
+
+    assertThat(fetch.kind()).isEqualTo(Kind.FETCHING);
+    assertThat(fetch.says()).contains("node eu-west-b", "1.0 of about 4.0 MiB, 30 s left");
+  }
+
+  @Test
   void stuckReplica_isReportedOnce() {
     Problem still =
         singleProblem(

@@ -62,6 +62,7 @@ final class HealthyCluster {
   private Optional<Refusal> changesRefused = Optional.empty();
   private Instant certificateExpires = NOW.plus(Duration.ofDays(365));
   private final Map<String, ReplicaStatus.Overdue> overdue = new HashMap<>();
+  private final Map<String, ReplicaStatus.Content> contents = new HashMap<>();
   private final Set<String> leaders = new HashSet<>(Set.of("eu-west-a", "us-east-a"));
   private int formatLevel = FormatLevel.NEWEST;
   private Duration controllerSilent = Duration.ZERO;
@@ -95,6 +96,13 @@ final class HealthyCluster {
     still
         .computeIfAbsent(teller, t -> new ArrayList<>())
         .add(new ReplicaStatus.StandingStill(new NodeId(member), lasted));
+    return this;
+  }
+
+  /** The node has fetched 1 MiB of a state of 4 MiB. */
+  HealthyCluster fetching(String node) {
+    contents.put("eu-west-a", new ReplicaStatus.Content(4 << 20, 0, Duration.ZERO));
+    contents.put(node, new ReplicaStatus.Content(0, 1 << 20, Duration.ofSeconds(10), true));
     return this;
   }
 
@@ -226,7 +234,7 @@ final class HealthyCluster {
             0,
             0,
             overdue.getOrDefault(node, ReplicaStatus.Overdue.NONE),
-            ReplicaStatus.Content.EMPTY),
+            contents.getOrDefault(node, ReplicaStatus.Content.EMPTY)),
         new ReplicaStatus.RowCache(0, 0, 0),
         new ReplicaStatus.Queue(0, 0, 0),
         Bytes.wrap(new byte[ReplicaStatus.DIGEST_BYTES]),

@@ -274,7 +274,15 @@ final class SerializedStateMachine<P extends Proposal> {
       return Optional.empty();
     }
     try {
+      if (!isAhead(source)) {
+        source.discard();
+        return Optional.empty();
+      }
+      source.persist();
       return install(source);
+    } catch (IOException e) {
+      LOG.warn("{}: could not save the state from {}: {}", group, leader, e.toString());
+      return Optional.empty();
     } finally {
       try {
         source.close();
@@ -284,10 +292,16 @@ final class SerializedStateMachine<P extends Proposal> {
     }
   }
 
+  private boolean isAhead(StateSource source) {
+    synchronized (lock) {
+      return source.position().isAfter(logPosition);
+    }
+  }
+
   private Optional<LogPosition> install(StateSource source) {
     LogPosition position;
     synchronized (lock) {
-      if (failure != null || !source.position().isAfter(logPosition)) {
+      if (failure != null || !isAhead(source)) {
         return Optional.empty();
       }
       try {

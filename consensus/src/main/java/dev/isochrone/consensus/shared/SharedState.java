@@ -4,6 +4,7 @@ import dev.isochrone.consensus.LogPosition;
 import dev.isochrone.consensus.StateSource;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.file.FileSystemException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -36,9 +37,11 @@ final class SharedState implements StateSource {
       }
       return all;
     } catch (IOException | RuntimeException e) {
-      for (StateSource part : parts) {
-        part.discard();
+      // The next attempt continues with what was fetched, unless that fills the disk.
+      if (e instanceof FileSystemException) {
+        all.discard();
       }
+      all.close();
       throw e;
     }
   }
@@ -51,6 +54,25 @@ final class SharedState implements StateSource {
   @Override
   public LogPosition position() {
     return Collections.min(parts.stream().map(StateSource::position).toList());
+  }
+
+  @Override
+  public void persist() throws IOException {
+    try {
+      for (StateSource part : parts) {
+        part.persist();
+      }
+    } catch (FileSystemException e) {
+      discard();
+      throw e;
+    }
+  }
+
+  @Override
+  public void discard() throws IOException {
+    for (StateSource part : parts) {
+      part.discard();
+    }
   }
 
   @Override

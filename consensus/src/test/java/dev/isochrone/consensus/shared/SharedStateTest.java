@@ -8,16 +8,18 @@ import dev.isochrone.consensus.RecordingStateMachine;
 import dev.isochrone.consensus.StateSource;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.file.FileSystemException;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class SharedStateTest {
   private final List<Integer> discarded = new ArrayList<>();
+  private IOException failure = new FileSystemException("disk full");
 
   /** On a disk that is almost full, they would fill it, and the next start would install them. */
   @Test
-  void of_oneStateFails_discardsTheOthers() {
+  void of_diskTakesNoMore_discardsTheOthers() {
     assertThatThrownBy(
             () -> SharedState.of(List.of(member(0), member(1), member(2)), this::stateOfFirstTwo))
         .hasMessage("disk full");
@@ -25,9 +27,20 @@ class SharedStateTest {
     assertThat(discarded).containsExactly(0, 1);
   }
 
+  @Test
+  void of_connectionBreaks_keepsTheOthers() {
+    failure = new IOException("reset");
+
+    assertThatThrownBy(
+            () -> SharedState.of(List.of(member(0), member(1), member(2)), this::stateOfFirstTwo))
+        .hasMessage("reset");
+
+    assertThat(discarded).isEmpty();
+  }
+
   private StateSource stateOfFirstTwo(SharedMember<?> member) throws IOException {
     if (member.number() == 2) {
-      throw new IOException("disk full");
+      throw failure;
     }
     return new StateSource() {
       @Override

@@ -33,7 +33,8 @@ public final class WatchdogExits {
    * @param pause for how long after the last of them
    */
   public record Limits(int exitsMax, Duration within, Duration pause) {
-    public static final Limits DEFAULT = new Limits(3, Duration.ofMinutes(10), Duration.ofMinutes(1));
+    public static final Limits DEFAULT =
+        new Limits(3, Duration.ofMinutes(10), Duration.ofMinutes(1));
 
     public Limits {
       if (exitsMax < 1 || within.isNegative() || within.isZero()) {

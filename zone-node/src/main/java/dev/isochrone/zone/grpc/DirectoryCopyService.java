@@ -18,7 +18,8 @@ import java.util.function.Supplier;
 
 /**
  * The calls of {@code isochrone.internal.v1.Directories} that a node answers: it returns its own
- * copy of the directory to a controller that lost its disk or a node that reaches none, and what it can read.
+ * copy of the directory to a controller that lost its disk or a node that reaches none, and what it
+ * can read.
  */
 public final class DirectoryCopyService extends DirectoriesGrpc.DirectoriesImplBase {
   private final ClusterId cluster;

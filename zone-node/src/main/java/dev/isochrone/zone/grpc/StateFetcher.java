@@ -1,5 +1,6 @@
 package dev.isochrone.zone.grpc;
 
+import com.google.protobuf.ByteString;
 import dev.isochrone.api.internal.v1.FetchStateRequest;
 import dev.isochrone.api.internal.v1.StateChunk;
 import dev.isochrone.api.internal.v1.StatesGrpc;
@@ -8,11 +9,14 @@ import dev.isochrone.consensus.MemberId;
 import dev.isochrone.consensus.StateSource;
 import dev.isochrone.consensus.StateTransfer;
 import dev.isochrone.model.Endpoint;
+import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.wire.grpc.Channels;
+import dev.isochrone.zone.store.transfer.StateArrival;
+import dev.isochrone.zone.store.transfer.StateReceiver;
 import io.grpc.Context;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
-import java.io.InputStream;
+import java.util.Collection;
 import java.util.Iterator;
 import java.util.Optional;
 import java.util.function.Function;
@@ -23,21 +27,17 @@ import java.util.function.Supplier;
  *
  * @param subject the partition with its present group
  * @param servers finds the current internal endpoint of a member
- * @param sink stores the state on this replica's disk
+ * @param arrival stores the state on this replica's disk
  */
 public record StateFetcher(
     Supplier<GrpcPeerTermClient.Subject> subject,
     Function<MemberId, Optional<Endpoint>> servers,
     Channels channels,
-    StateSink sink)
+    StateArrival arrival)
     implements StateTransfer {
 
-  /** Stores a fetched state until it is installed. */
-  @FunctionalInterface
-  public interface StateSink {
-    /** Reads the content to its end and verifies it. */
-    StateSource store(LogPosition position, InputStream content) throws IOException;
-  }
+  /** What fits into a request; about 100 GiB of a state. Further pieces are sent again. */
+  private static final int HELD_MAX = 200_000;
 
   @Override
   public StateSource fetch(MemberId member) throws IOException {
@@ -45,47 +45,35 @@ public record StateFetcher(
         servers
             .apply(member)
             .orElseThrow(() -> new IOException(member + " is not in the directory"));
+    return arrival.fetch((held, receiver) -> call(member, server, held, receiver));
+  }
+
+  private void call(
+      MemberId member, Endpoint server, Collection<Bytes> held, StateReceiver receiver)
+      throws IOException {
+    FetchStateRequest.Builder request =
+        FetchStateRequest.newBuilder().setSubject(subject.get().to(member));
+    held.stream()
+        .limit(HELD_MAX)
+        .forEach(id -> request.addHeldPiece(ByteString.copyFrom(id.shared())));
     Context.CancellableContext call = Context.current().withCancellation();
     Context before = call.attach();
     try {
       Iterator<StateChunk> chunks =
-          StatesGrpc.newBlockingStub(channels.to(server))
-              .fetchState(
-                  FetchStateRequest.newBuilder().setSubject(subject.get().to(member)).build());
+          StatesGrpc.newBlockingStub(channels.to(server)).fetchState(request.build());
       StateChunk first = chunks.next();
-      LogPosition position = new LogPosition(first.getTerm(), first.getIndex());
-      return sink.store(position, new ChunkInputStream(chunks));
+      receiver.onBegin(new LogPosition(first.getTerm(), first.getIndex()));
+      while (chunks.hasNext()) {
+        StateChunk chunk = chunks.next();
+        receiver.onPiece(
+            Bytes.wrap(chunk.getPiece().toByteArray()),
+            Bytes.wrap(chunk.getContent().toByteArray()));
+      }
     } catch (StatusRuntimeException | IllegalStateException e) {
       throw new IOException("could not fetch the state from " + member, e);
     } finally {
       call.detach(before);
       call.cancel(null); // Releases the sender if the state was not read completely.
-    }
-  }
-
-  /** The content of the received chunks. */
-  private static final class ChunkInputStream extends InputStream {
-    private final Iterator<StateChunk> chunks;
-    private InputStream chunk = InputStream.nullInputStream();
-
-    ChunkInputStream(Iterator<StateChunk> chunks) {
-      this.chunks = chunks;
-    }
-
-    @Override
-    public int read() throws IOException {
-      byte[] single = new byte[1];
-      return read(single, 0, 1) < 0 ? -1 : Byte.toUnsignedInt(single[0]);
-    }
-
-    @Override
-    public int read(byte[] buffer, int offset, int length) throws IOException {
-      int read = chunk.read(buffer, offset, length);
-      while (read < 0 && chunks.hasNext()) {
-        chunk = chunks.next().getContent().newInput();
-        read = chunk.read(buffer, offset, length);
-      }
-      return read;
     }
   }
 }

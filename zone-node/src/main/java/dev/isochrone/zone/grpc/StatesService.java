@@ -1,22 +1,25 @@
 package dev.isochrone.zone.grpc;
 
-import com.google.protobuf.ByteString;
+import com.google.common.util.concurrent.Uninterruptibles;
 import com.google.protobuf.UnsafeByteOperations;
 import dev.isochrone.api.internal.v1.FetchStateRequest;
 import dev.isochrone.api.internal.v1.StateChunk;
 import dev.isochrone.api.internal.v1.StatesGrpc;
-import dev.isochrone.consensus.StateSource;
+import dev.isochrone.consensus.LogPosition;
+import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.wire.grpc.GrpcRefusals;
 import dev.isochrone.zone.partition.PartitionReplica;
+import dev.isochrone.zone.store.transfer.StateReceiver;
 import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import java.io.IOException;
-import java.io.InputStream;
 import java.time.Duration;
+import java.util.HashSet;
+import java.util.Set;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
@@ -29,8 +32,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class StatesService extends StatesGrpc.StatesImplBase {
   private static final Logger LOG = LoggerFactory.getLogger(StatesService.class);
-
-  private static final int CHUNK_BYTES = 1 << 20;
 
   /**
    * A receiver that reads nothing for this long is disconnected, because the transfer holds a
@@ -63,20 +64,21 @@ public final class StatesService extends StatesGrpc.StatesImplBase {
       observer.onError(GrpcRefusals.toStatus(BUSY, /* requestId= */ ""));
     } else if (found instanceof Outcome.Done<PartitionReplica> replica) {
       StateSender sender = new StateSender((ServerCallStreamObserver<StateChunk>) observer);
-      Thread thread = new Thread(() -> sendInTurn(replica.value(), sender), "state-to-another");
+      Thread thread =
+          new Thread(() -> sendInTurn(replica.value(), request, sender), "state-to-another");
       thread.setDaemon(true);
       thread.start();
     }
   }
 
-  private void sendInTurn(PartitionReplica replica, StateSender sender) {
+  private void sendInTurn(PartitionReplica replica, FetchStateRequest request, StateSender sender) {
     try {
       while (!sendPermit.tryAcquire(1, TimeUnit.SECONDS)) {
         if (sender.observer.isCancelled()) {
           return;
         }
       }
-      send(replica, sender);
+      send(replica, request, sender);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } finally {
@@ -84,32 +86,21 @@ public final class StatesService extends StatesGrpc.StatesImplBase {
     }
   }
 
-  private void send(PartitionReplica replica, StateSender sender) {
-    try (StateSource state = replica.export();
-        InputStream content = state.open()) {
-      StateChunk.Builder first =
-          StateChunk.newBuilder()
-              .setTerm(state.position().term())
-              .setIndex(state.position().index());
-      sender.next(first.build());
-      for (byte[] bytes = content.readNBytes(CHUNK_BYTES);
-          bytes.length > 0;
-          bytes = content.readNBytes(CHUNK_BYTES)) {
-        ByteString chunk = UnsafeByteOperations.unsafeWrap(bytes);
-        sender.next(StateChunk.newBuilder().setContent(chunk).build());
-      }
+  private void send(PartitionReplica replica, FetchStateRequest request, StateSender sender) {
+    try {
+      Set<Bytes> held = new HashSet<>();
+      request.getHeldPieceList().forEach(id -> held.add(Bytes.wrap(id.toByteArray())));
+      replica.send(held, sender);
       sender.observer.onCompleted();
     } catch (IOException | RuntimeException e) {
       sender.fail(e);
-    } catch (InterruptedException interrupted) {
-      Thread.currentThread().interrupt();
     } finally {
       sendPermit.release();
     }
   }
 
   /** Sends chunks to the stream and blocks while the receiver is not ready. */
-  private static final class StateSender {
+  private static final class StateSender implements StateReceiver {
     private final ServerCallStreamObserver<StateChunk> observer;
 
     /** Signals that the stream may have become ready or may have ended. */
@@ -121,9 +112,23 @@ public final class StatesService extends StatesGrpc.StatesImplBase {
       observer.setOnCancelHandler(changed::release);
     }
 
-    void next(StateChunk chunk) throws IOException, InterruptedException {
+    @Override
+    public void onBegin(LogPosition position) throws IOException {
+      next(StateChunk.newBuilder().setTerm(position.term()).setIndex(position.index()).build());
+    }
+
+    @Override
+    public void onPiece(Bytes id, Bytes content) throws IOException {
+      next(
+          StateChunk.newBuilder()
+              .setPiece(UnsafeByteOperations.unsafeWrap(id.shared()))
+              .setContent(UnsafeByteOperations.unsafeWrap(content.shared()))
+              .build());
+    }
+
+    private void next(StateChunk chunk) throws IOException {
       while (!observer.isReady()) {
-        boolean isSignalled = changed.tryAcquire(STALL_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+        boolean isSignalled = Uninterruptibles.tryAcquireUninterruptibly(changed, STALL_TIMEOUT);
         if (!isSignalled || observer.isCancelled()) {
           throw new IOException("the receiving replica has disconnected or stopped reading");
         }

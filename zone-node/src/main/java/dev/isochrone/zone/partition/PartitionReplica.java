@@ -8,7 +8,6 @@ import dev.isochrone.consensus.MemberId;
 import dev.isochrone.consensus.MemberStatus;
 import dev.isochrone.consensus.Proposal;
 import dev.isochrone.consensus.ReplicatedStateMachine;
-import dev.isochrone.consensus.StateSource;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.hlc.HybridClock;
 import dev.isochrone.hlc.TickResult;
@@ -17,6 +16,7 @@ import dev.isochrone.hlc.TimeLimit;
 import dev.isochrone.model.NodeId;
 import dev.isochrone.model.Origin;
 import dev.isochrone.model.Version;
+import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
@@ -32,10 +32,12 @@ import dev.isochrone.zone.store.CacheCounts;
 import dev.isochrone.zone.store.PartitionStore;
 import dev.isochrone.zone.store.record.Cursor;
 import dev.isochrone.zone.store.record.PartitionMetadata;
+import dev.isochrone.zone.store.transfer.StateReceiver;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
@@ -201,17 +203,16 @@ public final class PartitionReplica implements AutoCloseable {
   }
 
   /**
-   * The complete state of this replica at one log position, for another replica. Close it soon: the
-   * log keeps all later entries until then.
+   * Sends the complete state of this replica at one log position to another replica.
    *
    * @throws IllegalStateException the partition is between two logs. Another replica would continue
    *     in the former one, and never learn that the partition left it
    */
-  public StateSource export() {
+  public void send(Set<Bytes> held, StateReceiver receiver) throws IOException {
     if (stateMachine.hasLeft()) {
       throw new IllegalStateException("the partition is between two logs");
     }
-    return store.export();
+    store.send(held, receiver);
   }
 
   /** The size of this member's log on disk. Reads file sizes, so only for status and metrics. */

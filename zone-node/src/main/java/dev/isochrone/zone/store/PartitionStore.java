@@ -3,6 +3,7 @@ package dev.isochrone.zone.store;
 import dev.isochrone.consensus.LogPosition;
 import dev.isochrone.consensus.StateSource;
 import dev.isochrone.hlc.Ticker;
+import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.replication.OutboxSlice;
 import dev.isochrone.zone.session.SessionChanges;
@@ -25,10 +26,12 @@ import dev.isochrone.zone.store.record.StoredRow;
 import dev.isochrone.zone.store.transfer.ActiveExports;
 import dev.isochrone.zone.store.transfer.StateExport;
 import dev.isochrone.zone.store.transfer.StateInstall;
+import dev.isochrone.zone.store.transfer.StateReceiver;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
@@ -428,6 +431,21 @@ public final class PartitionStore implements AutoCloseable {
   }
 
   /**
+   * Sends the same content piece by piece; see {@link ActiveExports#send}.
+   *
+   * @param held the pieces whose content the receiver does not need
+   */
+  public void send(Set<Bytes> held, StateReceiver receiver) throws IOException {
+    readableView();
+    exports.send(this, () -> StateExport.of(engine), held, receiver);
+  }
+
+  /** Releases what was kept for fetches that have ended. Call it regularly. */
+  public void releaseIdleExports() {
+    exports.releaseIdle();
+  }
+
+  /**
    * Apply thread: replaces the whole content by the result of another replica's {@link #export} and
    * verifies it. Reads are refused meanwhile. On return the new content is durable. If this throws,
    * the store has no content, also after it is opened again.
@@ -435,6 +453,7 @@ public final class PartitionStore implements AutoCloseable {
   public PartitionMetadata install(InputStream state) throws IOException {
     completedEntry = null;
     flusher.suspend();
+    exports.release(this);
     PartitionMetadata installed = StateInstall.install(engine, state);
     recoveryPoints.onInstalled(installed);
     cache.clear(); // After the content was replaced and before readers are admitted.
@@ -472,6 +491,7 @@ public final class PartitionStore implements AutoCloseable {
       return;
     }
     try {
+      exports.release(this);
       beforeStop.run();
     } finally {
       closeEngine(mode);

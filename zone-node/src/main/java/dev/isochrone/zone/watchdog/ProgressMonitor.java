@@ -1,11 +1,11 @@
 package dev.isochrone.zone.watchdog;
 
-import java.util.Optional;
 import dev.isochrone.consensus.MemberId;
 import dev.isochrone.consensus.MemberStatus;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;

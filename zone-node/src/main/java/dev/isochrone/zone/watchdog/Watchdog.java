@@ -24,7 +24,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Checks a node's replicas once a second. It has its own thread, because the node's scheduler waits
  * for the disk and could not detect that the disk hangs. The first stuck replica ends the process,
- * after a thread dump was logged. A waiting leader resigns. A lagging replica is logged once until it makes progress again.
+ * after a thread dump was logged. A waiting leader resigns. A lagging replica is logged once until
+ * it makes progress again.
  */
 public final class Watchdog implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Watchdog.class);

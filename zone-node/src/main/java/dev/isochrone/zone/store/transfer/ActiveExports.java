@@ -4,6 +4,7 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.isochrone.consensus.LogPosition;
 import dev.isochrone.consensus.StateSource;
 import dev.isochrone.hlc.Ticker;
+import dev.isochrone.model.bytes.Bytes;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
@@ -11,7 +12,9 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 
 /**
  * Keeps log entries while other replicas fetch and install the states of partitions with this log.
@@ -19,14 +22,26 @@ import java.util.Set;
  *
  * <p>Another replica fetches the states of all partitions, one after another, before it installs
  * them. Such a round keeps its entries until the last state was read, then for as long again plus a
- * minute, because writing states takes no longer than sending them. Thread-safe.
+ * minute, because writing states takes no longer than sending them.
+ *
+ * <p>A state that was {@linkplain #send sent} counts as being read until no piece of the log's
+ * states was read for two minutes. So an interrupted fetch continues with the same states, although
+ * the partitions have changed. Thread-safe.
  */
 public final class ActiveExports {
   private static final long GRACE_NANOS = Duration.ofMinutes(1).toNanos();
 
-  private final Ticker ticker;
+  private static final long KEPT_NANOS = Duration.ofMinutes(2).toNanos();
 
-  @GuardedBy("this") private final List<Round> rounds = new ArrayList<>();
+  private final Ticker ticker;
+  private volatile long progressNanos;
+
+  /** By partition, the last state that was sent. */
+  @GuardedBy("this")
+  private final IdentityHashMap<Object, Kept> kept = new IdentityHashMap<>();
+
+  @GuardedBy("this")
+  private final List<Round> rounds = new ArrayList<>();
 
   /** Exports for one other replica; at most one of each partition. */
   private static final class Round {
@@ -43,6 +58,29 @@ public final class ActiveExports {
 
     boolean isExpired(long now) {
       return reading == 0 && now - endNanos > endNanos - beginNanos + GRACE_NANOS;
+    }
+  }
+
+  /** A state that can be sent again. The last of its users closes it. */
+  private static final class Kept {
+    private final StateExport state;
+    private final StateSource registration;
+    private boolean isSending = true;
+    private boolean isReleased;
+
+    Kept(StateExport state, StateSource registration) {
+      this.state = state;
+      this.registration = registration;
+    }
+
+    void closeIfUnused() {
+      try {
+        if (isReleased && !isSending) {
+          registration.close();
+        }
+      } catch (IOException e) {
+        throw new AssertionError("closing a StateExport throws nothing", e);
+      }
     }
   }
 
@@ -67,6 +105,57 @@ public final class ActiveExports {
     round.lowest = Collections.min(List.of(round.lowest, state.position()));
     round.reading++;
     return new Export(state, round);
+  }
+
+  /**
+   * Sends the state of a partition: the last one again if the receiver holds pieces, else a new
+   * one.
+   *
+   * @param partition compared by identity
+   */
+  public void send(
+      Object partition, Supplier<StateExport> export, Set<Bytes> held, StateReceiver receiver)
+      throws IOException {
+    Optional<Kept> last = held.isEmpty() ? Optional.empty() : resume(partition);
+    Kept sent = last.orElseGet(() -> keep(partition, export.get()));
+    try {
+      sent.state.send(held, receiver, () -> progressNanos = ticker.nanos());
+    } finally {
+      synchronized (this) {
+        sent.isSending = false;
+        sent.closeIfUnused();
+      }
+    }
+  }
+
+  private synchronized Optional<Kept> resume(Object partition) {
+    Optional<Kept> last = Optional.ofNullable(kept.get(partition)).filter(it -> !it.isSending);
+    last.ifPresent(it -> it.isSending = true);
+    return last;
+  }
+
+  private synchronized Kept keep(Object partition, StateExport state) {
+    release(partition);
+    Kept next = new Kept(state, open(partition, state));
+    kept.put(partition, next);
+    progressNanos = ticker.nanos();
+    return next;
+  }
+
+  /** Closes the state that is kept of a partition, as soon as it is not being sent. */
+  public synchronized void release(Object partition) {
+    Kept last = kept.remove(partition);
+    if (last != null) {
+      last.isReleased = true;
+      last.closeIfUnused();
+    }
+  }
+
+  /** Releases the kept states if their fetch has ended or gets no further. Call it regularly. */
+  public synchronized void releaseIdle() {
+    if (ticker.nanos() - progressNanos > KEPT_NANOS) {
+      List.copyOf(kept.keySet()).forEach(this::release);
+    }
   }
 
   private synchronized void end(Round round) {

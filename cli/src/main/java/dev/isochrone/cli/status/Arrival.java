@@ -1,6 +1,5 @@
-package dev.isochrone.cli.node;
+package dev.isochrone.cli.status;
 
-import dev.isochrone.cli.status.StatusResponses;
 import dev.isochrone.cli.status.StatusResponses.ReplicaReport;
 import dev.isochrone.model.NodeId;
 import dev.isochrone.model.Region;
@@ -10,24 +9,24 @@ import java.util.Collection;
 import java.util.Locale;
 
 /**
- * How much of the partitions that move to a node has arrived there.
+ * How much of the partitions that a node fetches has arrived there.
  *
- * @param expectedBytes approximate size of these partitions on their leaders' disks
+ * @param expectedBytes approximate size of these partitions on the other replicas' disks
  * @param receiving how long the node has been receiving
  */
-record Arrival(long receivedBytes, long expectedBytes, Duration receiving) {
-  /** Adds up what the node and the leaders of the partitions say. */
-  static Arrival of(
+public record Arrival(long receivedBytes, long expectedBytes, Duration receiving) {
+  /** Adds up what the replicas of the partitions say. */
+  public static Arrival of(
       StatusResponses responses, Region region, NodeId node, Collection<Integer> partitions) {
     long received = 0;
     long expected = 0;
     Duration receiving = Duration.ZERO;
     for (int partition : partitions) {
       expected +=
-          responses
-              .leader(region, partition)
-              .map(leader -> content(leader).storedBytes())
-              .orElse(0L);
+          responses.replicas(region, partition).stream()
+              .mapToLong(replica -> content(replica).storedBytes())
+              .max()
+              .orElse(0);
       for (ReplicaReport replica : responses.replicas(region, partition)) {
         if (replica.node().node().equals(node)) {
           received += content(replica).receivedBytes();
@@ -43,7 +42,7 @@ record Arrival(long receivedBytes, long expectedBytes, Duration receiving) {
   }
 
   /** The time until everything has arrived, if the rest takes as long for its size. */
-  Duration left() {
+  public Duration left() {
     return receivedBytes == 0
         ? Duration.ZERO
         : Duration.ofMillis(
@@ -52,7 +51,7 @@ record Arrival(long receivedBytes, long expectedBytes, Duration receiving) {
   }
 
   /** For people: {@code 34.0 of about 120.0 MiB, 12 s left}. */
-  String text() {
+  public String text() {
     String bytes =
         String.format(
             Locale.ROOT,

@@ -1,0 +1,94 @@
+package dev.isochrone.cli.region;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.isochrone.cli.Command;
+import dev.isochrone.local.ControlledCluster;
+import dev.isochrone.local.FreePorts;
+import dev.isochrone.local.InProcessCluster;
+import dev.isochrone.local.InProcessClusterConfig;
+import dev.isochrone.model.NodeId;
+import dev.isochrone.model.Region;
+import dev.isochrone.model.Zone;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Queue;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A node that was away returns when its vote is needed. */
+@Tag("full")
+class ReturningNodeTest {
+  private static final Region EU = new Region("eu-west");
+  private static final NodeId A = new NodeId("eu-west-a");
+  private static final NodeId B = new NodeId("eu-west-b");
+  private static final NodeId C = new NodeId("eu-west-c");
+  private static final Duration PATIENCE = Duration.ofMinutes(1);
+  private static final int ROWS = 8;
+
+  private final Queue<Throwable> failures = new ConcurrentLinkedQueue<>();
+  private ControlledCluster cluster;
+  private String endpoint;
+
+  @BeforeEach
+  void start(@TempDir Path dir) throws Exception {
+    SortedMap<Region, List<Zone>> regions =
+        new TreeMap<>(Map.of(EU, List.of(new Zone("a"), new Zone("b"), new Zone("c"))));
+    InProcessClusterConfig config =
+        new InProcessClusterConfig(
+            "test",
+            dir,
+            FreePorts.baseFor(ControlledCluster.serverCount(regions)),
+            regions,
+            List.of(),
+            InProcessClusterConfig.Clocks.SYSTEM);
+    var nodes = ControlledCluster.plan(config).region(EU).orElseThrow().nodes();
+    endpoint = Objects.requireNonNull(nodes.get(C)).client().address();
+    cluster =
+        new ControlledCluster(
+            config, InProcessCluster.NodeOverrides.NONE, (node, cause) -> failures.add(cause));
+    cluster.start(regions.keySet());
+    await().atMost(PATIENCE).until(cluster::hasLeaders);
+    run("table create rows --key id:int64 --pinned eu-west --timeout 60");
+  }
+
+  @AfterEach
+  void stop() {
+    cluster.close();
+  }
+
+  @Test
+  void split_missedWhileTheControllerIsLostAfterwards_bothPartitionsServe() throws Exception {
+    for (int row = 0; row < ROWS; row++) {
+      run("put rows " + row + " {\"v\":" + row + "} --timeout 60");
+    }
+    cluster.kill(B);
+    run("partition split eu-west 0");
+    cluster.stopController(EU);
+    cluster.kill(A);
+
+    cluster.start(EU, B);
+
+    await().atMost(PATIENCE).until(() -> cluster.node(B).orElseThrow().replica(1).isPresent());
+    for (int row = 0; row < ROWS; row++) {
+      assertThat(run("get rows " + row + " --timeout 60")).contains("\"v\":" + row);
+    }
+    assertThat(failures).isEmpty();
+  }
+
+  private String run(String line) {
+    Command result = Command.at(endpoint, line.split(" ", -1));
+    assertThat(result.code()).as(result.err()).isZero();
+    return result.out().replace(" ", "");
+  }
+}
