@@ -53,6 +53,11 @@ public record NodeCommandLine(
     return new NodeCommandLine(mainClass, classPath, archive, more, engine);
   }
 
+  /** Returns the command line of another build. */
+  public NodeCommandLine withClassPath(String other) {
+    return new NodeCommandLine(mainClass, other, Optional.empty(), jvmOptions, engine);
+  }
+
   /**
    * Creates a command line with the class path of this JVM and its class data archive, if it has
    * one.

@@ -32,17 +32,19 @@ import org.junit.jupiter.api.Assumptions;
 record DrillTestCluster(LocalDeployment deployment) implements AutoCloseable {
   private static final Duration TIMEOUT = Duration.ofMinutes(4);
 
-  /**
-   * Starts a cluster for a first drill. Without Toxiproxy, the test is skipped, or fails if {@code
-   * chaos.required} is set.
-   */
-  static DrillTestCluster start(Path dir, NodeCommandLine program, Drill first, String... regions)
-      throws Exception {
+  /** Without Toxiproxy, skips the test, or fails if {@code chaos.required} is set. */
+  static void requireToxiproxy() {
     boolean hasToxiproxy = ToxiproxyProgram.find(System.getenv()).isPresent();
     if (!hasToxiproxy && Boolean.getBoolean("chaos.required")) {
       throw new AssertionError("Toxiproxy is missing: " + ToxiproxyProgram.HOW_TO_GET_IT);
     }
     Assumptions.assumeTrue(hasToxiproxy, "Toxiproxy is missing: " + ToxiproxyProgram.HOW_TO_GET_IT);
+  }
+
+  /** Starts a cluster for a first drill. */
+  static DrillTestCluster start(Path dir, NodeCommandLine program, Drill first, String... regions)
+      throws Exception {
+    requireToxiproxy();
     List<Zone> zones = List.of(new Zone("a"), new Zone("b"), new Zone("c"));
     SortedMap<Region, List<Zone>> layout = new TreeMap<>();
     for (String region : regions) {

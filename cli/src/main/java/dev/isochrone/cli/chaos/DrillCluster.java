@@ -3,6 +3,7 @@ package dev.isochrone.cli.chaos;
 import dev.isochrone.chaos.scenario.Drill;
 import dev.isochrone.cli.InputException;
 import dev.isochrone.cli.local.LocalClusterOption;
+import dev.isochrone.local.NodeCommandLine;
 import dev.isochrone.local.deployment.FreeLoopbackRange;
 import dev.isochrone.local.deployment.LocalDeployment;
 import dev.isochrone.local.deployment.LocalDeploymentFile;
@@ -62,16 +63,21 @@ record DrillCluster(LocalDeployment deployment, boolean isOwn) implements AutoCl
    * next.
    */
   static DrillCluster create() throws IOException {
+    return create(regions(), /* partitions= */ 4, LocalClusterOption.commandLine());
+  }
+
+  /** The same with other regions, and servers of any build. */
+  static DrillCluster create(
+      SortedMap<Region, List<Zone>> regions, int partitions, NodeCommandLine program)
+      throws IOException {
     int network = FreeLoopbackRange.find(RandomGenerator.getDefault());
-    LocalDeploymentFile file =
-        LocalDeploymentFile.plan("drills", regions(), /* partitions= */ 4, network);
+    LocalDeploymentFile file = LocalDeploymentFile.plan("drills", regions, partitions, network);
     if (ToxiproxyProgram.find(System.getenv()).isPresent()) {
       int proxyNetwork = FreeLoopbackRange.find(RandomGenerator.getDefault());
       file = file.with(new LocalDeploymentFile.ProxyPart(proxyNetwork, /* wan= */ null));
     }
     Path dir = Files.createTempDirectory("isochrone-drills-");
-    return new DrillCluster(
-        LocalDeployment.create(dir, file, LocalClusterOption.commandLine()), /* isOwn= */ true);
+    return new DrillCluster(LocalDeployment.create(dir, file, program), /* isOwn= */ true);
   }
 
   /** Starts the servers if the cluster was created for the drills. */

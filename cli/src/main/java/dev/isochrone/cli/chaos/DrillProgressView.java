@@ -25,13 +25,17 @@ final class DrillProgressView implements RunEvents {
   private final boolean isTerminal = Terminal.isTerminal();
   private final long start;
 
-  @GuardedBy("this") private String phase = "";
+  @GuardedBy("this")
+  private String phase = "";
 
-  @GuardedBy("this") private long phaseEnds;
+  @GuardedBy("this")
+  private long phaseEnds;
 
-  @GuardedBy("this") private long lastPulse;
+  @GuardedBy("this")
+  private long lastPulse;
 
-  @GuardedBy("this") private Recorder.Counts last = new Recorder.Counts(0, 0, 0);
+  @GuardedBy("this")
+  private Recorder.Counts last = new Recorder.Counts(0, 0, 0);
 
   DrillProgressView(PrintWriter err, Ticker ticker) {
     this.err = err;
@@ -74,6 +78,11 @@ final class DrillProgressView implements RunEvents {
   @Override
   public void onFault(String description, boolean begins) {
     print((begins ? "  + " : "  - ") + description);
+  }
+
+  @Override
+  public void onNote(String line) {
+    print(line);
   }
 
   @Override

@@ -2,6 +2,7 @@ package dev.isochrone.cli.chaos;
 
 import dev.isochrone.chaos.check.PartitionLog;
 import dev.isochrone.chaos.disk.DiskChecker;
+import dev.isochrone.chaos.history.Provenance;
 import dev.isochrone.chaos.recording.HistoryFile;
 import dev.isochrone.chaos.report.Report;
 import dev.isochrone.chaos.report.RunFile;
@@ -24,6 +25,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.Callable;
 import picocli.CommandLine.Option;
 
 /** Runs drills and writes their results; shared by {@code chaos run} and {@code chaos soak}. */
@@ -68,11 +70,24 @@ final class DrillRunner {
    * Opens or creates a cluster, runs the task, and removes a created cluster, even after Ctrl-C.
    */
   int run(DrillTask task) throws Exception {
+    return run(
+        () -> cluster.isPresent() ? DrillCluster.open(cluster.get()) : DrillCluster.create(), task);
+  }
+
+  /** The same for a task that no existing cluster would survive. */
+  int runOnNew(Callable<DrillCluster> creation, DrillTask task) throws Exception {
+    if (cluster.isPresent()) {
+      throw new InputException(
+          "this removes regions for good, so it needs a cluster of its own; omit --cluster");
+    }
+    return run(creation, task);
+  }
+
+  private static int run(Callable<DrillCluster> source, DrillTask task) throws Exception {
     StopSignal stopSignal = new StopSignal();
     InterruptHandler interruptHandler =
         InterruptHandler.open(stopSignal::request, RESTORE_SECONDS_MAX);
-    try (DrillCluster drillCluster =
-        cluster.isPresent() ? DrillCluster.open(cluster.get()) : DrillCluster.create()) {
+    try (DrillCluster drillCluster = source.call()) {
       return task.run(drillCluster, stopSignal);
     } finally {
       interruptHandler.close();
@@ -112,15 +127,23 @@ final class DrillRunner {
         new DrillRun.Params(
             drillCluster.deployment(), Ticker.system(), view, stopSignal, drillCluster.isOwn());
     DrillRun.DrillResult result = DrillRun.run(drill, params, seed, build());
-    Path dir = Files.createDirectories(out.resolve(drill.name() + "-" + seed));
+    leaderships.addAll(result.leaderships());
+    Path unused = write(result, view, json);
+    return result.record();
+  }
+
+  /** Writes the history, record and report of a run, and returns their directory. */
+  Path write(DrillRun.DrillResult result, DrillProgressView view, PrintWriter json)
+      throws IOException {
+    Provenance run = result.record().provenance();
+    Path dir = Files.createDirectories(out.resolve(run.drill() + "-" + run.seed()));
     HistoryFile.write(dir.resolve(HISTORY), List.of(result.history()));
     RunFile.write(dir.resolve(RUN), result.record());
     Report.write(dir.resolve(REPORT), result.record(), result.history());
-    view.print(drill.name() + ": " + result.record().result() + "; see " + dir.resolve(REPORT));
-    leaderships.addAll(result.leaderships());
+    view.print(run.drill() + ": " + result.record().result() + "; see " + dir.resolve(REPORT));
     json.println(Summary.line(result.record(), result.history()));
     json.flush();
-    return result.record();
+    return dir;
   }
 
   /**
@@ -135,7 +158,7 @@ final class DrillRunner {
     };
   }
 
-  private static String build() {
+  static String build() {
     String version = Main.class.getPackage().getImplementationVersion();
     return version == null ? "classes" : version;
   }

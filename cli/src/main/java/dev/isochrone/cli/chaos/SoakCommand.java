@@ -8,6 +8,8 @@ import dev.isochrone.hlc.Ticker;
 import dev.isochrone.hlc.TimeLimit;
 import java.time.Duration;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -24,8 +26,8 @@ import picocli.CommandLine.Spec;
       "The results of every drill are kept."
     },
     mixinStandardHelpOptions = true,
-    footerHeading = "%nExample:%n",
-    footer = "  isochrone chaos soak --minutes 60 --seed 7")
+    footerHeading = "%nExamples:%n",
+    footer = {"  isochrone chaos soak --minutes 60 --seed 7", "  isochrone chaos soak --operator"})
 final class SoakCommand implements Callable<Integer> {
   @Option(
       names = "--minutes",
@@ -43,6 +45,9 @@ final class SoakCommand implements Callable<Integer> {
               + " ${DEFAULT-VALUE}).")
   private long seed;
 
+  @ArgGroup(exclusive = false)
+  private @Nullable OperatorOptions operator;
+
   @Mixin private DrillRunner runner = new DrillRunner();
   @Spec private CommandSpec spec;
 
@@ -52,6 +57,10 @@ final class SoakCommand implements Callable<Integer> {
       throw new InputException("--minutes " + minutes + ": must be at least 1");
     }
     DrillProgressView view = new DrillProgressView(spec.commandLine().getErr(), Ticker.system());
+    if (operator != null && operator.isChosen()) {
+      return operator.run(
+          runner, seed, Duration.ofMinutes(minutes), view, spec.commandLine().getOut());
+    }
     return runner.run(
         (drillCluster, stopSignal) -> {
           drillCluster.start(view);

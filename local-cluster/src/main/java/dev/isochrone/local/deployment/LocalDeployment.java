@@ -55,9 +55,9 @@ public final class LocalDeployment {
   private static final long END_MILLIS = 20_000;
 
   private final Path dir;
-  private final NodeCommandLine baseCommandLine;
   private final Optional<ProxyNetwork> network;
   private final Ticker ticker;
+  private volatile NodeCommandLine baseCommandLine;
   private volatile LocalDeploymentFile file;
   private Optional<LocalCertificates> certificates;
 
@@ -279,6 +279,21 @@ public final class LocalDeployment {
     change(new DeploymentChanges(file).withRegion(region, zones));
   }
 
+  /**
+   * Asks the controllers once to let the added regions join, for a caller that starts their servers
+   * itself. Returns why they have not; empty if they have.
+   */
+  public Optional<String> announceRegions() throws IOException {
+    try (Channels channels = openChannels()) {
+      return creation(channels, /* isCreated= */ true).attempt();
+    }
+  }
+
+  /** Sets the program with which servers start from now on. */
+  public void setProgram(NodeCommandLine program) {
+    baseCommandLine = program;
+  }
+
   /** Ends the servers of regions that were removed from the cluster, for good. Their files stay. */
   public synchronized void dropRemovedRegions() throws IOException, InterruptedException {
     Set<Region> removed = new TreeSet<>();
@@ -456,19 +471,25 @@ public final class LocalDeployment {
   /** Creates the cluster at the first start; retries while the controllers start. */
   private void createCluster(boolean isCreated, TimeLimit deadline)
       throws IOException, InterruptedException {
-    Optional<Credentials> tls = Credentials.openIfAny(serverTls());
-    try (Channels channels = Channels.open(ChannelConfig.DEFAULT, ticker, tls)) {
-      ClusterCreation creation =
-          new ClusterCreation(
-              new ClusterInitializer(new ControllerClient(channels, file.controllerAddresses())),
-              file.toFoundingFile(),
-              isCreated);
+    try (Channels channels = openChannels()) {
+      ClusterCreation creation = creation(channels, isCreated);
       for (Optional<String> reason = creation.attempt();
           reason.isPresent();
           reason = creation.attempt()) {
         suspend(deadline, "controllers (" + reason.get() + ")");
       }
     }
+  }
+
+  private Channels openChannels() throws IOException {
+    return Channels.open(ChannelConfig.DEFAULT, ticker, Credentials.openIfAny(serverTls()));
+  }
+
+  private ClusterCreation creation(Channels channels, boolean isCreated) {
+    return new ClusterCreation(
+        new ClusterInitializer(new ControllerClient(channels, file.controllerAddresses())),
+        file.toFoundingFile(),
+        isCreated);
   }
 
   private void suspend(TimeLimit deadline, String waitedFor)

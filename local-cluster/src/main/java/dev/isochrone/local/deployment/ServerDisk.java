@@ -66,6 +66,12 @@ public final class ServerDisk {
     copy(copy, data, file -> true);
   }
 
+  /** The same for good: the present disk is deleted. */
+  public void revert() throws IOException {
+    replaceByCopy();
+    delete(original);
+  }
+
   private void setOriginalAside() throws IOException {
     if (isReplaced()) {
       throw new IOException(data + " is replaced already");

@@ -6,11 +6,15 @@ import dev.isochrone.model.NodeId;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.placement.Directory;
+import dev.isochrone.placement.NodeEntry;
 import dev.isochrone.region.directory.DiskName;
 import dev.isochrone.wire.cluster.NodeStatus;
+import dev.isochrone.wire.grpc.Address;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -55,8 +59,20 @@ public final class ClusterObserver implements AutoCloseable {
         client,
         deployment.servers().stream()
             .filter(server -> server.kind() == LocalDeployment.Kind.NODE)
-            .map(server -> new NodeId(server.name()))
+            .map(
+                server ->
+                    nodeOf(server, client.directory())
+                        .map(NodeEntry::id)
+                        .orElse(new NodeId(server.name())))
             .collect(Collectors.toSet()));
+  }
+
+  /** Returns the node at a server's address. Each new disk gives it a longer or later name. */
+  public static Optional<NodeEntry> nodeOf(LocalDeployment.Server server, Directory directory) {
+    return directory.region(server.region()).stream()
+        .flatMap(region -> region.nodes().values().stream())
+        .filter(node -> Address.of(node.client()).equals(server.address()))
+        .max(Comparator.comparing(NodeEntry::id));
   }
 
   Directory directory() {

@@ -39,6 +39,9 @@ public interface RunEvents {
    */
   default void onProgress(Recorder.Counts counts, Duration lag) {}
 
+  /** The random operator takes a step, or a step has ended; on any thread. */
+  default void onNote(String line) {}
+
   /** A check has a result. */
   default void onCheckResult(CheckResult checkResult) {}
 }

@@ -19,7 +19,7 @@ public final class StopSignal {
   }
 
   /** Sleeps for this time, or until the end is requested. */
-  void sleep(Duration duration) throws InterruptedException {
+  public void sleep(Duration duration) throws InterruptedException {
     boolean unused = requested.await(duration.toNanos(), TimeUnit.NANOSECONDS);
   }
 }

@@ -13,10 +13,10 @@ import java.util.List;
 import java.util.Map;
 
 /** Starts, stops and checks all workloads of a drill together. Not thread-safe. */
-final class WorkloadGroup implements AutoCloseable {
+public final class WorkloadGroup implements AutoCloseable {
   private final List<DrillWorkload> workloads;
 
-  private WorkloadGroup(List<DrillWorkload> workloads) {
+  public WorkloadGroup(List<DrillWorkload> workloads) {
     this.workloads = List.copyOf(workloads);
   }
 
@@ -41,13 +41,13 @@ final class WorkloadGroup implements AutoCloseable {
             .toList());
   }
 
-  void prepare() throws RefusedException, InterruptedException {
+  public void prepare() throws RefusedException, InterruptedException {
     for (DrillWorkload workload : workloads) {
       workload.prepare();
     }
   }
 
-  void start() {
+  public void start() {
     workloads.forEach(DrillWorkload::start);
   }
 
@@ -66,13 +66,13 @@ final class WorkloadGroup implements AutoCloseable {
         .toList();
   }
 
-  void stop() throws InterruptedException {
+  public void stop() throws InterruptedException {
     for (DrillWorkload workload : workloads) {
       workload.stop();
     }
   }
 
-  List<CheckResult> check() throws InterruptedException {
+  public List<CheckResult> check() throws InterruptedException {
     List<CheckResult> all = new ArrayList<>();
     for (DrillWorkload workload : workloads) {
       all.addAll(workload.check());

@@ -110,5 +110,9 @@ public enum Violation {
   /** An operation took too long. */
   OPERATION_TOO_LONG,
   /** An operation has no outcome. */
-  NO_ENDING
+  NO_ENDING,
+  /** Requests are refused while {@code status} finds no problems. */
+  PROBLEM_UNREPORTED,
+  /** A server ended by itself, or a command ended with an internal error. */
+  INTERNAL_ERROR
 }

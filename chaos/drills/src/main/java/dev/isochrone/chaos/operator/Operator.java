@@ -1,0 +1,289 @@
+package dev.isochrone.chaos.operator;
+
+import dev.isochrone.chaos.check.Finding;
+import dev.isochrone.chaos.check.Takeover;
+import dev.isochrone.chaos.check.Violation;
+import dev.isochrone.chaos.operator.Commands.Result;
+import dev.isochrone.chaos.operator.plan.Step;
+import dev.isochrone.chaos.operator.plan.Step.Verb;
+import dev.isochrone.chaos.operator.plan.Story;
+import dev.isochrone.chaos.recording.Recorder;
+import dev.isochrone.chaos.run.StopSignal;
+import dev.isochrone.hlc.TimeLimit;
+import dev.isochrone.placement.Directory;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import java.util.regex.Pattern;
+
+/**
+ * Performs the steps of one round. Each story has a thread, and so has each command, because a
+ * command may wait for longer than its story does. Thread-safe.
+ */
+final class Operator implements AutoCloseable {
+  private static final Duration RETRY_INTERVAL = Duration.ofSeconds(2);
+
+  /** How long a story waits for a command after its last attempt may have begun. */
+  private static final Duration ATTEMPT_MAX = Duration.ofSeconds(45);
+
+  private static final Duration JOIN_MAX = Duration.ofMinutes(4);
+
+  private final OperatorSoak.Params params;
+  private final Servers servers;
+  private final Recorder recorder;
+  private final Consumer<String> journal;
+  private final Takeovers takeovers;
+  private final StopSignal closed = new StopSignal();
+  private final List<Future<?>> stories = new CopyOnWriteArrayList<>();
+  private final Map<String, Future<Boolean>> commands = new ConcurrentHashMap<>();
+  private final List<Finding> defects = new CopyOnWriteArrayList<>();
+  private final AtomicLong done = new AtomicLong();
+  private final AtomicLong refused = new AtomicLong();
+
+  /**
+   * @param directory from before the round
+   * @param journal gets a line for each step and its outcome
+   */
+  Operator(
+      OperatorSoak.Params params,
+      Servers servers,
+      Directory directory,
+      Recorder recorder,
+      Consumer<String> journal) {
+    this.params = params;
+    this.servers = servers;
+    this.recorder = recorder;
+    this.journal = journal;
+    this.takeovers = new Takeovers(directory, this::runOnce, params.ticker(), journal);
+  }
+
+  /** Begins a story. */
+  void begin(Story story, List<Step> steps) {
+    stories.add(inThread(story.toString(), () -> play(story, steps)));
+  }
+
+  /**
+   * Returns whether all stories have ended, and so have their faults.
+   *
+   * @throws IOException a story could not inject or remove a fault
+   */
+  boolean hasEndedStories() throws IOException, InterruptedException {
+    for (Future<?> story : stories) {
+      if (story.isDone()) {
+        try {
+          Object unused = story.get();
+        } catch (ExecutionException e) {
+          throw new IOException("a step failed: " + e.getCause(), e.getCause());
+        }
+      }
+    }
+    return stories.stream().allMatch(Future::isDone);
+  }
+
+  private boolean play(Story story, List<Step> steps)
+      throws IOException, InterruptedException, ExecutionException {
+    try {
+      for (Step step : steps) {
+        if (closed.isRequested() || !perform(story, step)) {
+          return false;
+        }
+      }
+      return true;
+    } finally {
+      for (Step fault : servers.endAll(story)) {
+        recorder.faultEnds(fault.verb().toString(), fault.object());
+      }
+      journal.accept(story + " ends");
+    }
+  }
+
+  /** Returns whether the story goes on. */
+  private boolean perform(Story story, Step step)
+      throws IOException, InterruptedException, ExecutionException {
+    if (step.verb() != Verb.WAIT) {
+      journal.accept(story + ": " + step);
+    }
+    switch (step.verb()) {
+      case WAIT -> closed.sleep(step.time());
+      case RUN -> {
+        return await(submit(step.object(), step.time()), step.time().plus(ATTEMPT_MAX));
+      }
+      case KILL, PAUSE, CUT -> {
+        recorder.faultBegins(step.verb().toString(), step.object());
+        servers.begin(story, step);
+      }
+      case START -> end(story, new Step(Verb.KILL, step.object()));
+      case RESUME -> end(story, new Step(Verb.PAUSE, step.object()));
+      case RECONNECT -> end(story, new Step(Verb.CUT, step.object()));
+      case COPY_DISK -> servers.copyDisks(step.object());
+      case REVERT_DISK -> {
+        takeovers.onGone(step.object());
+        servers.revertDisks(step.object());
+      }
+      case EMPTY_DISK -> servers.emptyDisks(step.object());
+      case DISCARD -> servers.discard(step.object());
+      case DOUBLE -> servers.addNodeLike(step.object());
+      case ADD_REGION -> {
+        servers.addRegion(step.object());
+        return announceRegions();
+      }
+      case UPGRADE -> servers.upgrade(step.object(), params.upgradeTo().orElseThrow());
+    }
+    return true;
+  }
+
+  private void end(Story story, Step begin) throws IOException {
+    servers.end(story, begin);
+    recorder.faultEnds(begin.verb().toString(), begin.object());
+  }
+
+  /** Does what {@code region add} does; only servers know the names in the cluster's file. */
+  private boolean announceRegions() throws IOException, InterruptedException {
+    TimeLimit deadline = TimeLimit.in(JOIN_MAX, params.ticker());
+    Optional<String> refusal = params.deployment().announceRegions();
+    while (refusal.isPresent() && !deadline.isExpired() && !closed.isRequested()) {
+      closed.sleep(RETRY_INTERVAL);
+      refusal = params.deployment().announceRegions();
+    }
+    note("region add", refusal);
+    return refusal.isEmpty();
+  }
+
+  private static boolean await(Future<Boolean> command, Duration timeout)
+      throws InterruptedException, ExecutionException {
+    try {
+      return command.get(timeout.toNanos(), TimeUnit.NANOSECONDS);
+    } catch (TimeoutException | CancellationException e) {
+      return false;
+    }
+  }
+
+  /** Begins a command that {@code status} has named, unless it runs already. */
+  void follow(String line) {
+    if (!unfinishedCommands().contains(line)) {
+      journal.accept("as status says: isochrone " + line);
+      Future<Boolean> unused = submit(line, Duration.ZERO);
+    }
+  }
+
+  /** Begins a command, or joins the same one of another story. */
+  private Future<Boolean> submit(String line, Duration patience) {
+    return commands.compute(
+        line,
+        (same, earlier) ->
+            earlier == null || earlier.isDone()
+                ? inThread("command", () -> repeat(line, patience))
+                : earlier);
+  }
+
+  private boolean repeat(String line, Duration patience) throws InterruptedException {
+    TimeLimit deadline = TimeLimit.in(patience, params.ticker());
+    recorder.faultBegins("run", line);
+    Result result = takeovers.run(line);
+    while (result.isWorthRepeating() && !deadline.isExpired() && !closed.isRequested()) {
+      closed.sleep(RETRY_INTERVAL);
+      result = takeovers.run(line);
+    }
+    recorder.faultEnds("run", line);
+    note(line, result.isDone() ? Optional.empty() : Optional.of(result.reason()));
+    return result.isDone();
+  }
+
+  private void note(String line, Optional<String> refusal) {
+    (refusal.isEmpty() ? done : refused).incrementAndGet();
+    journal.accept("  " + line + ": " + refusal.map(why -> "refused, " + why).orElse("done"));
+  }
+
+  /** Runs a command on the caller's thread. */
+  Result runOnce(String line) {
+    List<String> words =
+        Arrays.stream(line.split(" ", -1))
+            .map(word -> word.equals(Step.KEY) ? "file:" + params.wrappingKey() : word)
+            .toList();
+    Result result = params.commands().run(words, servers.endpoints());
+    boolean isAbandoned =
+        Optional.ofNullable(commands.get(line)).filter(Future::isCancelled).isPresent();
+    if (result.isDefect() && !isAbandoned) {
+      defects.add(
+          new Finding(
+              Violation.INTERNAL_ERROR,
+              line,
+              "'isochrone " + line + "' failed: " + result.reason(),
+              List.of()));
+    }
+    return result;
+  }
+
+  /** Stops waiting for the nodes and partitions of a region that has left. */
+  void abandon(String region) {
+    Pattern waitsForRegion = Pattern.compile("^(node|partition) \\w+ " + region + "\\b");
+    commands.forEach(
+        (line, command) -> {
+          if (waitsForRegion.matcher(line).find()) {
+            command.cancel(/* mayInterruptIfRunning= */ true);
+          }
+        });
+  }
+
+  List<String> unfinishedCommands() {
+    return commands.entrySet().stream()
+        .filter(command -> !command.getValue().isDone())
+        .map(Map.Entry::getKey)
+        .toList();
+  }
+
+  List<Takeover> takeovers() {
+    return takeovers.all();
+  }
+
+  /** Returns the commands that ended with an internal error. */
+  List<Finding> defects() {
+    return List.copyOf(defects);
+  }
+
+  long doneCount() {
+    return done.get();
+  }
+
+  long refusedCount() {
+    return refused.get();
+  }
+
+  private static <T> Future<T> inThread(String name, Callable<T> work) {
+    FutureTask<T> task = new FutureTask<>(work);
+    Thread thread = new Thread(task, name);
+    thread.setDaemon(true);
+    thread.start();
+    return task;
+  }
+
+  /** Ends all stories and commands. Afterwards no server is started any more. */
+  @Override
+  public void close() {
+    closed.request();
+    commands.values().forEach(command -> command.cancel(/* mayInterruptIfRunning= */ true));
+    for (Future<?> story : stories) {
+      try {
+        Object unused = story.get();
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+      } catch (ExecutionException e) {
+        // Reported by hasEndedStories, unless the round has failed before.
+      }
+    }
+  }
+}

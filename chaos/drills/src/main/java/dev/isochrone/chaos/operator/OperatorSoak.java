@@ -1,0 +1,114 @@
+package dev.isochrone.chaos.operator;
+
+import dev.isochrone.chaos.operator.plan.Planner;
+import dev.isochrone.chaos.operator.plan.Round;
+import dev.isochrone.chaos.operator.plan.Shape;
+import dev.isochrone.chaos.operator.plan.Story;
+import dev.isochrone.chaos.run.DrillRun;
+import dev.isochrone.chaos.run.RunEvents;
+import dev.isochrone.chaos.run.StopSignal;
+import dev.isochrone.hlc.Ticker;
+import dev.isochrone.local.NodeCommandLine;
+import dev.isochrone.local.deployment.LocalDeployment;
+import dev.isochrone.model.Region;
+import dev.isochrone.model.Zone;
+import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.placement.Directory;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * Plays the planner's rounds on one cluster. A round that passes leaves the cluster healthy and
+ * without tables, so no history outlives its round. Not thread-safe.
+ */
+public final class OperatorSoak {
+  /** Two partitions share a log, so they cost little more than one. */
+  public static final int PARTITIONS = 2;
+
+  static final Region WIDE = new Region("eu-west");
+
+  private final Params params;
+  private final Planner planner;
+  private boolean isUpgradeDue;
+
+  /**
+   * What the operator works with.
+   *
+   * @param deployment a healthy cluster with proxies, created with {@link #regions}
+   * @param upgradeTo the program that the servers get in the first round; empty: they keep theirs
+   * @param build the tested build, such as a commit
+   */
+  public record Params(
+      LocalDeployment deployment,
+      Commands commands,
+      Optional<NodeCommandLine> upgradeTo,
+      Ticker ticker,
+      RunEvents events,
+      StopSignal stopSignal,
+      String build) {
+    Path wrappingKey() {
+      return deployment.directory().resolve("wrapping.key");
+    }
+  }
+
+  /**
+   * A round that was played.
+   *
+   * @param journal the steps as they happened, with their outcomes
+   */
+  public record Played(Round round, DrillRun.DrillResult result, List<String> journal) {
+    public Played {
+      journal = List.copyOf(journal);
+    }
+  }
+
+  public OperatorSoak(Params params, Planner planner) {
+    this.params = params;
+    this.planner = planner;
+    this.isUpgradeDue = params.upgradeTo().isPresent();
+  }
+
+  /**
+   * Returns the zones of the smallest cluster for all stories: one region survives the loss of a
+   * node, and two regions have a majority without the third.
+   */
+  public static SortedMap<Region, List<Zone>> regions() {
+    List<Zone> one = List.of(new Zone("a"));
+    return new TreeMap<>(
+        Map.of(
+            WIDE,
+            List.of(new Zone("a"), new Zone("b"), new Zone("c")),
+            new Region("ap-south"),
+            one,
+            new Region("us-east"),
+            one));
+  }
+
+  /**
+   * Plans and plays a round.
+   *
+   * @throws IOException a fault could not be injected or removed
+   * @throws RefusedException the cluster refuses to create the tables
+   */
+  public Played playRound() throws IOException, InterruptedException, RefusedException {
+    Servers servers = new Servers(params.deployment(), WIDE);
+    if (!Files.exists(params.wrappingKey())) {
+      List<String> newKey = List.of("encryption", "new-key", params.wrappingKey().toString());
+      Commands.Result created = params.commands().run(newKey, servers.endpoints());
+      if (!created.isDone()) {
+        throw new IOException(created.reason());
+      }
+    }
+    Directory directory = servers.directory();
+    Shape shape = new Shape(servers.shape(directory), isUpgradeDue);
+    Round round = planner.next(shape);
+    isUpgradeDue &= round.main() != Story.UPGRADE;
+    return new RoundRun(params, servers, directory, shape, round).run();
+  }
+}

@@ -1,0 +1,192 @@
+package dev.isochrone.chaos.operator;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.isochrone.chaos.check.Finding;
+import dev.isochrone.chaos.check.Violation;
+import dev.isochrone.chaos.operator.Commands.Result;
+import dev.isochrone.chaos.operator.plan.Advice;
+import dev.isochrone.chaos.operator.plan.Shape;
+import dev.isochrone.chaos.workload.OperatedRows;
+import dev.isochrone.hlc.TimeLimit;
+import dev.isochrone.model.Endpoint;
+import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.placement.Departure;
+import dev.isochrone.placement.Directory;
+import dev.isochrone.placement.NodeEntry;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Compares what {@code status} says with what the cluster serves, and repairs the cluster by the
+ * steps that {@code status} names, and by no others. Not thread-safe.
+ */
+final class Recovery {
+  private static final Duration INTERVAL = Duration.ofSeconds(3);
+
+  /** Includes the minute that a server with an empty disk waits, and slow starts. */
+  static final Duration RECOVERY_MAX = Duration.ofMinutes(5);
+
+  /** Elections, splits and moves pause some rows without being a problem. */
+  private static final Duration UNREPORTED_MAX = Duration.ofMinutes(1);
+
+  private final OperatorSoak.Params params;
+  private final Shape shape;
+  private final Servers servers;
+  private final Operator operator;
+  private final OperatedRows rows;
+  private final Consumer<String> journal;
+
+  /** Runs while status finds no problems, but a request is refused. */
+  private @Nullable TimeLimit unreported;
+
+  /** A guarantee is broken, so the round ends. */
+  static final class Broken extends Exception {
+    private final Violation violation;
+
+    Broken(Violation violation, String description) {
+      super(description);
+      this.violation = violation;
+    }
+
+    Finding finding() {
+      return new Finding(violation, "cluster", String.valueOf(getMessage()), List.of());
+    }
+  }
+
+  /**
+   * @param shape from before the round
+   */
+  Recovery(
+      OperatorSoak.Params params,
+      Shape shape,
+      Servers servers,
+      Operator operator,
+      OperatedRows rows,
+      Consumer<String> journal) {
+    this.params = params;
+    this.shape = shape;
+    this.servers = servers;
+    this.operator = operator;
+    this.rows = rows;
+    this.journal = journal;
+  }
+
+  /** Watches the cluster until the stories have ended, or a stop is requested. */
+  void watchStories() throws IOException, InterruptedException, Broken {
+    while (!operator.hasEndedStories() && !params.stopSignal().isRequested()) {
+      params.stopSignal().sleep(INTERVAL);
+      Optional<String> unused = look(/* repairs= */ false);
+    }
+  }
+
+  /** Repairs the cluster until everything serves, or a stop is requested. */
+  void recover() throws IOException, InterruptedException, Broken {
+    TimeLimit deadline = TimeLimit.in(RECOVERY_MAX, params.ticker());
+    String reported = "";
+    while (!params.stopSignal().isRequested()) {
+      servers.dropRemovedRegions();
+      Optional<String> obstacle = look(/* repairs= */ true);
+      if (obstacle.isEmpty()) {
+        return;
+      } else if (deadline.isExpired()) {
+        throw new Broken(
+            Violation.UNAVAILABLE,
+            RECOVERY_MAX.toMinutes() + " minutes after the last fault, " + obstacle.get());
+      }
+      String withoutFigures = obstacle.get().replaceAll("\\d+", "");
+      if (!withoutFigures.equals(reported)) {
+        reported = withoutFigures;
+        journal.accept("waiting: " + obstacle.get());
+      }
+      params.stopSignal().sleep(INTERVAL);
+    }
+  }
+
+  /** Returns why the cluster is not healthy; empty if it is. */
+  private Optional<String> look(boolean repairs) throws IOException, Broken {
+    Directory directory;
+    try {
+      directory = servers.directory();
+    } catch (RefusedException e) {
+      return Optional.of("no node answers: " + e.getMessage());
+    }
+    List<String> crashed = servers.crashed(directory);
+    if (!crashed.isEmpty()) {
+      throw new Broken(Violation.INTERNAL_ERROR, crashed + " ended without being killed");
+    }
+    for (Departure departure : directory.departures()) {
+      if (!departure.isPending()) {
+        operator.abandon(departure.region().name());
+      }
+    }
+    Result status = operator.runOnce("status");
+    if (!status.isDone()) {
+      unreported = null;
+      JsonNode problems = status.json().path("findings");
+      follow(problems, directory, repairs);
+      return Optional.of(problems.isEmpty() ? "status: " + status.reason() : describe(problems));
+    }
+    Optional<String> refusal = rows.probe(nodes(directory));
+    checkReported(refusal);
+    Optional<String> missing = servers.missing(directory);
+    return refusal
+        .or(() -> missing)
+        .or(() -> operator.unfinishedCommands().stream().findAny().map(Recovery::unfinished))
+        .map(obstacle -> "status finds no problems, but " + obstacle);
+  }
+
+  private static String unfinished(String line) {
+    return "'isochrone " + line + "' has not ended";
+  }
+
+  private void checkReported(Optional<String> refusal) throws Broken {
+    if (refusal.isEmpty()) {
+      unreported = null;
+    } else if (unreported == null) {
+      unreported = TimeLimit.in(UNREPORTED_MAX, params.ticker());
+    } else if (unreported.isExpired()) {
+      throw new Broken(
+          Violation.PROBLEM_UNREPORTED,
+          "status has found no problems for a minute, but " + refusal.get());
+    }
+  }
+
+  /** Servers start also during the faults, because other stories may wait for them. */
+  private void follow(JsonNode problems, Directory directory, boolean repairs) throws IOException {
+    for (JsonNode problem : problems) {
+      Advice advice =
+          Advice.of(
+              problem.path("where").asText(), problem.path("next").asText(), servers.lost(shape));
+      if (advice.startsServers()) {
+        servers
+            .startStopped(directory)
+            .forEach(server -> journal.accept("as status says: start " + server));
+      }
+      if (repairs) {
+        advice.commands().forEach(operator::follow);
+      }
+    }
+  }
+
+  /** The first problem is the most serious one. */
+  private static String describe(JsonNode problems) {
+    JsonNode first = problems.path(0);
+    return "status says: %s (next: %s)%s"
+        .formatted(
+            first.path("says").asText(),
+            first.path("next").asText(),
+            problems.size() == 1 ? "" : ", and " + (problems.size() - 1) + " more");
+  }
+
+  /** Returns the addresses at which clients reach the nodes. */
+  static List<Endpoint> nodes(Directory directory) {
+    return directory.regions().values().stream()
+        .flatMap(region -> region.nodes().values().stream())
+        .map(NodeEntry::client)
+        .toList();
+  }
+}

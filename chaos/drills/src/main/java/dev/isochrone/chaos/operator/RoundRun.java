@@ -1,0 +1,203 @@
+package dev.isochrone.chaos.operator;
+
+import dev.isochrone.chaos.check.Findings;
+import dev.isochrone.chaos.check.Verdict;
+import dev.isochrone.chaos.check.Violation;
+import dev.isochrone.chaos.history.Provenance;
+import dev.isochrone.chaos.operator.Recovery.Broken;
+import dev.isochrone.chaos.operator.plan.Round;
+import dev.isochrone.chaos.operator.plan.Shape;
+import dev.isochrone.chaos.recording.Recorder;
+import dev.isochrone.chaos.recording.RecorderLimits;
+import dev.isochrone.chaos.result.CheckResult;
+import dev.isochrone.chaos.result.Phase;
+import dev.isochrone.chaos.result.RunRecord;
+import dev.isochrone.chaos.run.ClusterObserver;
+import dev.isochrone.chaos.run.ConvergenceWait;
+import dev.isochrone.chaos.run.DrillRun;
+import dev.isochrone.chaos.run.WorkloadGroup;
+import dev.isochrone.chaos.workload.DrillWorkload;
+import dev.isochrone.chaos.workload.DrillWorkloads;
+import dev.isochrone.chaos.workload.OperatedRows;
+import dev.isochrone.chaos.workload.WorkloadParams;
+import dev.isochrone.model.Region;
+import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.placement.Directory;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+
+/**
+ * One round of the random operator. The caller's thread runs it:
+ *
+ * <table>
+ *   <caption>The phases</caption>
+ *   <tr><td>CALIBRATION<td>new tables; every hot row is written, and reaches all regions
+ *   <tr><td>FAULTS<td>clients and stories run, and {@code status} is watched
+ *   <tr><td>HEALING<td>the operator follows {@code status} until everything serves
+ *   <tr><td>SETTLING<td>clients stop, and regions converge; then the checks run
+ * </table>
+ */
+final class RoundRun {
+  /** Short, so that a worker soon turns to rows that are served. */
+  private static final Duration REQUEST_MAX = Duration.ofSeconds(4);
+
+  private static final Duration SETTLING_MAX = Duration.ofMinutes(2);
+  private static final String CLUSTER = "cluster";
+
+  private final OperatorSoak.Params params;
+  private final Servers servers;
+  private final Directory directory;
+  private final Shape shape;
+  private final Round round;
+  private final Recorder recorder;
+  private final long startNanos;
+  private final List<String> journal = new CopyOnWriteArrayList<>();
+  private final List<Phase> phases = new ArrayList<>();
+  private final List<CheckResult> results = new ArrayList<>();
+
+  /** The work of a phase. */
+  private interface Work {
+    void run() throws IOException, InterruptedException, RefusedException, Broken;
+  }
+
+  /**
+   * @param directory from before the round, like the shape
+   */
+  RoundRun(
+      OperatorSoak.Params params, Servers servers, Directory directory, Shape shape, Round round) {
+    this.params = params;
+    this.servers = servers;
+    this.directory = directory;
+    this.shape = shape;
+    this.round = round;
+    this.recorder = new Recorder(params.ticker(), RecorderLimits.DEFAULT);
+    this.startNanos = params.ticker().nanos();
+  }
+
+  OperatorSoak.Played run() throws IOException, InterruptedException, RefusedException {
+    note("seed " + round.seed() + ": " + round.stories().keySet());
+    WorkloadParams clients = clients(directory, REQUEST_MAX);
+    OperatedRows rows = new OperatedRows(clients, Recovery.nodes(directory));
+    List<DrillWorkload> all = new ArrayList<>(List.of(rows.toWorkload()));
+    if (!round.main().endsRegion()) { // Its checker needs every region and all its writes.
+      all.add(DrillWorkloads.create("documents", clients).orElseThrow());
+    }
+    try (WorkloadGroup workloads = new WorkloadGroup(all)) {
+      workloads.prepare();
+      boolean hasSettled = play(workloads, rows);
+      (hasSettled ? workloads.check() : all.get(0).check()).forEach(this::addResult);
+    }
+    Provenance provenance = new Provenance("operator", round.seed(), params.build());
+    RunRecord record =
+        new RunRecord(
+            provenance,
+            "Stories of the random operator: " + round.stories().keySet() + ".",
+            phases,
+            /* lags= */ List.of(),
+            results,
+            results.get(0).verdict().figures());
+    return new OperatorSoak.Played(
+        round, new DrillRun.DrillResult(record, recorder.history(provenance), List.of()), journal);
+  }
+
+  /** Returns whether the cluster has recovered and converged. */
+  private boolean play(WorkloadGroup workloads, OperatedRows rows)
+      throws IOException, InterruptedException, RefusedException {
+    Findings findings = new Findings();
+    Operator operator = new Operator(params, servers, directory, recorder, this::note);
+    Optional<WorkloadParams> settled = Optional.empty();
+    try (operator) {
+      disturb(
+          operator, new Recovery(params, shape, servers, operator, rows, this::note), workloads);
+      inPhase(Phase.Kind.SETTLING, this::awaitConvergence);
+      if (!params.stopSignal().isRequested()) {
+        settled = Optional.of(clients(servers.directory(), SETTLING_MAX));
+      }
+    } catch (Broken e) {
+      findings.add(e.finding());
+    }
+    operator.defects().forEach(findings::add);
+    findings.setFigure("commands_done", operator.doneCount());
+    findings.setFigure("commands_refused", operator.refusedCount());
+    Verdict verdict =
+        settled.isPresent()
+            ? findings.verdict()
+            : findings.failedOrInconclusive("the run was ended early");
+    addResult(new CheckResult(CLUSTER, "recovers by the steps that status names", verdict));
+    rows.onEnd(operator.takeovers(), settled);
+    return settled.isPresent();
+  }
+
+  private void disturb(Operator operator, Recovery recovery, WorkloadGroup workloads)
+      throws IOException, InterruptedException, RefusedException, Broken {
+    inPhase(
+        Phase.Kind.CALIBRATION,
+        () -> {
+          recovery.recover();
+          awaitConvergence();
+        });
+    try {
+      workloads.start();
+      inPhase(
+          Phase.Kind.FAULTS,
+          () -> {
+            round.stories().forEach(operator::begin);
+            recovery.watchStories();
+          });
+      inPhase(Phase.Kind.HEALING, recovery::recover);
+    } finally {
+      workloads.stop();
+    }
+  }
+
+  private void awaitConvergence() throws InterruptedException, RefusedException, Broken {
+    try (ClusterObserver observer = ClusterObserver.open(params.deployment())) {
+      Optional<String> missing =
+          new ConvergenceWait(observer, params.ticker(), params.stopSignal()).await(SETTLING_MAX);
+      if (missing.isPresent() && !params.stopSignal().isRequested()) {
+        throw new Broken(Violation.UNAVAILABLE, "the regions don't converge: " + missing.get());
+      }
+    }
+  }
+
+  private void inPhase(Phase.Kind kind, Work work)
+      throws IOException, InterruptedException, RefusedException, Broken {
+    if (params.stopSignal().isRequested()) {
+      return;
+    }
+    note(kind.name().toLowerCase(Locale.ROOT));
+    long fromNanos = params.ticker().nanos();
+    try {
+      work.run();
+    } finally {
+      phases.add(new Phase(kind, fromNanos, params.ticker().nanos()));
+    }
+  }
+
+  private WorkloadParams clients(Directory known, Duration timeout) {
+    List<Region> regions =
+        servers.shape(known).stream().map(region -> new Region(region.name())).toList();
+    return new WorkloadParams(
+        servers.clientConfig().withTimeout(timeout),
+        regions,
+        recorder,
+        round.seed(),
+        /* keepsTables= */ false);
+  }
+
+  private void addResult(CheckResult result) {
+    results.add(result);
+    params.events().onCheckResult(result);
+  }
+
+  private void note(String line) {
+    long seconds = Duration.ofNanos(params.ticker().nanos() - startNanos).toSeconds();
+    journal.add(String.format(Locale.ROOT, "%4d s  %s", seconds, line));
+    params.events().onNote(line);
+  }
+}

@@ -1,0 +1,345 @@
+package dev.isochrone.chaos.operator;
+
+import dev.isochrone.chaos.operator.plan.Shape;
+import dev.isochrone.chaos.operator.plan.Step;
+import dev.isochrone.chaos.operator.plan.Step.Verb;
+import dev.isochrone.chaos.run.ClusterObserver;
+import dev.isochrone.client.ClientConfig;
+import dev.isochrone.client.IsochroneClient;
+import dev.isochrone.local.NodeCommandLine;
+import dev.isochrone.local.deployment.LocalDeployment;
+import dev.isochrone.local.deployment.LocalDeployment.Server;
+import dev.isochrone.local.deployment.ProxyNetwork;
+import dev.isochrone.local.proxy.Toxic;
+import dev.isochrone.model.Region;
+import dev.isochrone.model.Zone;
+import dev.isochrone.model.key.Slot;
+import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.placement.Departure;
+import dev.isochrone.placement.Directory;
+import dev.isochrone.placement.RegionEntry;
+import dev.isochrone.placement.SlotRange;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+
+/**
+ * The processes, disks and network of a cluster during one round. Faults of several stories may hit
+ * the same server: it runs again when the last of them has ended. Thread-safe.
+ */
+final class Servers {
+  private static final Duration CONNECT_MAX = Duration.ofSeconds(5);
+
+  private final LocalDeployment deployment;
+  private final Region wide;
+  private final List<Fault> faults = new ArrayList<>();
+
+  /** Killed by the operator, and not started since. */
+  private final Set<String> stopped = new TreeSet<>();
+
+  /** These may refuse their disks. */
+  private final Set<String> reverted = new TreeSet<>();
+
+  private final Set<String> discarded = new TreeSet<>();
+
+  /**
+   * A kill, pause or cut that has not ended.
+   *
+   * @param owner the story that injected it
+   */
+  private record Fault(
+      Object owner, Step step, List<String> servers, ProxyNetwork.InjectedFault network) {}
+
+  /**
+   * @param wide the region that never leaves
+   */
+  Servers(LocalDeployment deployment, Region wide) {
+    this.deployment = deployment;
+    this.wide = wide;
+  }
+
+  /** Injects a kill, a pause or a cut. */
+  synchronized void begin(Object owner, Step step) throws IOException, InterruptedException {
+    List<String> servers = resolve(step.object());
+    ProxyNetwork.InjectedFault network = () -> {};
+    switch (step.verb()) {
+      case KILL -> kill(servers);
+      case PAUSE -> deployment.suspend(servers);
+      case CUT -> network = cut(servers);
+      default -> throw new AssertionError(step);
+    }
+    faults.add(new Fault(owner, step, servers, network));
+  }
+
+  private ProxyNetwork.InjectedFault cut(List<String> servers) throws IOException {
+    List<ProxyNetwork.Traffic> traffic = new ArrayList<>();
+    for (String peer : names(server -> !servers.contains(server.name()))) {
+      for (String server : servers) {
+        traffic.add(new ProxyNetwork.Traffic(server, peer));
+        traffic.add(new ProxyNetwork.Traffic(peer, server));
+      }
+    }
+    return deployment.network().orElseThrow().addFault(traffic, new Toxic.BlackHole());
+  }
+
+  /** Ends the fault that this step began, and starts the servers that it killed. */
+  synchronized void end(Object owner, Step begin) throws IOException {
+    for (Fault fault : remove(each -> each.owner().equals(owner) && each.step().equals(begin))) {
+      if (begin.verb() == Verb.KILL) {
+        start(fault.servers());
+      }
+    }
+  }
+
+  /** Ends all faults of a story, but starts no server. Returns the steps that began them. */
+  synchronized List<Step> endAll(Object owner) throws IOException {
+    return remove(fault -> fault.owner().equals(owner)).stream().map(Fault::step).toList();
+  }
+
+  private List<Fault> remove(Predicate<Fault> condition) throws IOException {
+    List<Fault> ending = faults.stream().filter(condition).toList();
+    faults.removeAll(ending);
+    for (Fault fault : ending) {
+      fault.network().close();
+      if (fault.step().verb() == Verb.PAUSE) {
+        deployment.resume(without(Verb.PAUSE, fault.servers()));
+      }
+    }
+    return ending;
+  }
+
+  synchronized void copyDisks(String object) throws IOException {
+    List<String> servers = resolve(object);
+    deployment.suspend(servers);
+    try {
+      for (String server : servers) {
+        deployment.disk(server).copy();
+      }
+    } finally {
+      deployment.resume(without(Verb.PAUSE, servers));
+    }
+  }
+
+  synchronized void revertDisks(String object) throws IOException, InterruptedException {
+    List<String> servers = resolve(object);
+    kill(servers);
+    for (String server : servers) {
+      deployment.disk(server).revert();
+    }
+    reverted.addAll(servers);
+    start(servers);
+  }
+
+  synchronized void emptyDisks(String object) throws IOException, InterruptedException {
+    List<String> servers = resolve(object);
+    kill(servers);
+    for (String server : servers) {
+      deployment.disk(server).destroy();
+    }
+    reverted.removeAll(servers);
+    start(servers);
+  }
+
+  synchronized void discard(String node) throws IOException, InterruptedException {
+    for (Server server : find(each -> each.name().equals(node))) {
+      deployment.loseNode(server);
+      stopped.remove(node);
+      discarded.add(node);
+    }
+  }
+
+  /** Starts a new node in the zone of this one. */
+  synchronized void addNodeLike(String node) throws IOException {
+    for (Server server : find(each -> each.name().equals(node))) {
+      String zone =
+          Optional.ofNullable(deployment.file().regions().get(server.region().name()))
+              .map(region -> region.nodes().get(node))
+              .orElseThrow()
+              .zone();
+      String unused = deployment.addNode(server.region(), new Zone(zone));
+    }
+  }
+
+  /** Starts the servers of a new region, which the cluster does not know yet. */
+  synchronized void addRegion(String region) throws IOException {
+    deployment.addRegion(new Region(region), List.of(new Zone("a")));
+    start(resolve(region));
+  }
+
+  /** Restarts a server with this program, which all later starts use, too. */
+  synchronized void upgrade(String server, NodeCommandLine program)
+      throws IOException, InterruptedException {
+    deployment.setProgram(program);
+    List<String> servers = resolve(server);
+    deployment.resume(servers);
+    deployment.stop(servers);
+    stopped.addAll(servers);
+    start(servers);
+  }
+
+  /** Starts the servers whose kill has ended, except those of forgotten regions. */
+  synchronized List<String> startStopped(Directory directory) throws IOException {
+    List<String> servers =
+        names(
+            server ->
+                stopped.contains(server.name())
+                    && directory.departure(server.region()).filter(Departure::isSealed).isEmpty());
+    List<String> free = without(Verb.KILL, servers);
+    start(free);
+    return free;
+  }
+
+  /** Ends the servers of the regions that have left. */
+  synchronized void dropRemovedRegions() throws IOException, InterruptedException {
+    deployment.dropRemovedRegions();
+  }
+
+  private void kill(List<String> servers) throws IOException, InterruptedException {
+    stopped.addAll(servers);
+    deployment.kill(servers);
+  }
+
+  private void start(List<String> servers) throws IOException {
+    List<String> free = without(Verb.KILL, servers);
+    deployment.start(free);
+    free.forEach(stopped::remove);
+  }
+
+  private List<String> without(Verb verb, List<String> servers) {
+    return servers.stream()
+        .filter(
+            server ->
+                faults.stream()
+                    .noneMatch(
+                        fault -> fault.step().verb() == verb && fault.servers().contains(server)))
+        .toList();
+  }
+
+  /** Returns the servers that ended without a reason that the operator gave them. */
+  synchronized List<String> crashed(Directory directory) throws IOException {
+    return ended().stream()
+        .filter(server -> !reverted.contains(server.name()))
+        .filter(server -> directory.departure(server.region()).isEmpty())
+        .map(Server::name)
+        .toList();
+  }
+
+  /** Returns the nodes that were discarded, and the regions that refuse their older disks. */
+  synchronized Set<String> lost(Shape before) throws IOException {
+    Set<String> lost = new TreeSet<>();
+    for (Shape.Region region : before.regions()) {
+      region.nodes().stream()
+          .filter(node -> discarded.contains(node.server()))
+          .forEach(node -> lost.add(node.id()));
+    }
+    ended().stream()
+        .filter(server -> reverted.contains(server.name()) && !server.region().equals(wide))
+        .forEach(server -> lost.add(server.region().name()));
+    return lost;
+  }
+
+  private List<Server> ended() throws IOException {
+    return deployment.serverStates().stream()
+        .filter(state -> state.pid().isEmpty() && !stopped.contains(state.server().name()))
+        .map(LocalDeployment.ServerState::server)
+        .toList();
+  }
+
+  /** Returns a server that does not run, or a node that is not in the directory. */
+  synchronized Optional<String> missing(Directory directory) throws IOException {
+    for (LocalDeployment.ServerState state : deployment.serverStates()) {
+      Server server = state.server();
+      if (state.pid().isEmpty()) {
+        return Optional.of(server.name() + " does not run");
+      } else if (server.kind() == LocalDeployment.Kind.NODE
+          && ClusterObserver.nodeOf(server, directory).isEmpty()) {
+        return Optional.of(server.name() + " has not joined");
+      }
+    }
+    return Optional.empty();
+  }
+
+  /** Returns the addresses of the nodes; first those without a fault, and of the wide region. */
+  synchronized List<String> endpoints() {
+    Predicate<Server> isDisturbed =
+        server ->
+            stopped.contains(server.name())
+                || faults.stream().anyMatch(fault -> fault.servers().contains(server.name()));
+    return find(server -> server.kind() == LocalDeployment.Kind.NODE).stream()
+        .sorted(
+            Comparator.comparing(isDisturbed::test)
+                .thenComparing(server -> !server.region().equals(wide)))
+        .map(server -> server.address().toString())
+        .toList();
+  }
+
+  ClientConfig clientConfig() {
+    return ClientConfig.forEndpoints(endpoints().toArray(String[]::new));
+  }
+
+  /** Asks a node for its directory. */
+  Directory directory() throws RefusedException {
+    try (IsochroneClient client =
+        IsochroneClient.connect(clientConfig().withTimeout(CONNECT_MAX))) {
+      return client.directory();
+    }
+  }
+
+  /** Returns the regions of a healthy cluster, the wide one first. */
+  List<Shape.Region> shape(Directory directory) {
+    return directory.regions().values().stream()
+        .sorted(Comparator.comparing(region -> !region.region().equals(wide)))
+        .map(region -> shape(directory, region))
+        .toList();
+  }
+
+  private Shape.Region shape(Directory directory, RegionEntry region) {
+    List<Shape.Node> nodes = new ArrayList<>();
+    String controller = "";
+    for (Server server : find(each -> each.region().equals(region.region()))) {
+      if (server.kind() == LocalDeployment.Kind.CONTROLLER) {
+        controller = server.name();
+      }
+      ClusterObserver.nodeOf(server, directory)
+          .ifPresent(
+              node ->
+                  nodes.add(new Shape.Node(server.name(), node.id().name(), node.zone().name())));
+    }
+    List<Shape.Partition> partitions =
+        region.layout().partitions().stream()
+            .map(
+                partition ->
+                    new Shape.Partition(
+                        partition.id(),
+                        partition.isChild(),
+                        partition.slots().stream().mapToInt(SlotRange::size).sum()
+                            >= Slot.COUNT / 2))
+            .toList();
+    return new Shape.Region(
+        region.region().name(), controller, nodes, partitions, region.layout().entries().size());
+  }
+
+  /** Returns the servers that a step's object names now; none if they have left. */
+  private List<String> resolve(String object) {
+    return names(
+        server ->
+            object.equals(server.name())
+                || object.equals(server.region().name())
+                || (server.kind() == LocalDeployment.Kind.NODE
+                    && object.equals(Step.nodesOf(server.region().name()))));
+  }
+
+  private List<String> names(Predicate<Server> condition) {
+    return find(condition).stream().map(Server::name).toList();
+  }
+
+  private List<Server> find(Predicate<Server> condition) {
+    return deployment.servers().stream().filter(condition).toList();
+  }
+}

@@ -1,0 +1,53 @@
+package dev.isochrone.chaos.operator.plan;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * What {@code status} tells an operator to do about a problem.
+ *
+ * @param startsServers whether the servers that are down shall start
+ * @param commands without the word {@code isochrone}
+ */
+public record Advice(boolean startsServers, List<String> commands) {
+  /** The commands that repair something. Others only show something, or give up data. */
+  private static final Pattern REPAIR =
+      Pattern.compile(
+          "isochrone ((?:node (?:replace|remove)|region (?:failback|forget)"
+              + "|replication (?:resume|accept-loss))(?: [a-z0-9-]+)+)");
+
+  private static final Pattern START = Pattern.compile("isochrone local up|^bring |^start ");
+
+  public Advice {
+    commands = List.copyOf(commands);
+  }
+
+  /**
+   * Reads the next step of a problem. Its first sentence always applies; a later one only if it is
+   * about something that is lost for good.
+   *
+   * @param where the problem's location, such as {@code eu-west/0}
+   * @param lost the nodes and regions that can't come back
+   */
+  public static Advice of(String where, String next, Set<String> lost) {
+    String[] sentences = next.split("\\. ", -1);
+    List<String> commands = new ArrayList<>();
+    for (int i = 0; i < sentences.length; i++) {
+      for (Matcher found = REPAIR.matcher(sentences[i]); found.find(); ) {
+        String command = found.group(1);
+        if (i == 0 || Arrays.stream(command.split(" ", -1)).anyMatch(lost::contains)) {
+          commands.add(command.startsWith("region forget") ? command + " --yes" : command);
+        }
+      }
+    }
+    if (sentences[0].contains("lost-changes.md")) {
+      // The page copies lost rows back first. The only such region has an heir that holds them.
+      commands.add("replication accept-loss --from " + where.split("/", -1)[0]);
+    }
+    return new Advice(START.matcher(sentences[0]).find(), commands);
+  }
+}
