@@ -40,6 +40,12 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "the certificate of {{ $labels.instance }} expires in {{ $value | humanizeDuration }}"
+      - alert: IsochroneWrappingKeyFails
+        expr: isochrone_wrapping_keys_failing > 0
+        for: 2m
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $labels.instance }} can't unwrap keys of its {{ $labels.of }}; keep it running"
       - alert: IsochroneAuditFails
         expr: increase(isochrone_audit_failures_total[10m]) > 0
         labels: { severity: critical }

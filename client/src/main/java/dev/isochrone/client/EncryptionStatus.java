@@ -31,7 +31,8 @@ public record EncryptionStatus(
    * @param version of the keys that it has stored and unwrapped
    * @param primary the key with which it writes; 0 for plaintext
    * @param oldest its disk may have bytes under this key and later ones; 0: also rows in plaintext
-   * @param problem why it lacks the newest keys, for people; empty if nothing failed
+   * @param problem why it lacks the newest keys or can no longer unwrap them, for people; empty if
+   *     nothing failed
    */
   public record Node(
       NodeId id, boolean isAnswering, long version, int primary, int oldest, String problem) {}

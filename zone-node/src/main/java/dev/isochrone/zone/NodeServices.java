@@ -21,6 +21,7 @@ import dev.isochrone.server.diagnostics.ServersService;
 import dev.isochrone.server.metrics.CertificateMeter;
 import dev.isochrone.server.subject.SubjectKeys;
 import dev.isochrone.wire.cluster.ForwardingGateway;
+import dev.isochrone.wire.cluster.NodeStatus;
 import dev.isochrone.wire.grpc.Address;
 import dev.isochrone.wire.grpc.Channels;
 import dev.isochrone.wire.tls.Credentials;
@@ -171,7 +172,8 @@ record NodeServices(
         ComparisonServices.create(localNode, gateway, replicas, resources.channels(), params);
     cleanup.add(comparisons.threads());
     ClusterView view =
-        clusterView(params, resources, localNode, gateway, replicas, comparisons.rounds());
+        clusterView(
+            params, resources, localNode, gateway, replicas, comparisons.rounds(), security);
     var scanContext = new ScanManager.Context(localNode, gateway, replicas, clock, clocks.ticker());
     ScanManager scans = ScanManager.start(scanContext, ScanLimits.DEFAULT);
     cleanup.add(scans);
@@ -459,7 +461,8 @@ record NodeServices(
       LocalNode localNode,
       Gateway gateway,
       ReplicaManager replicas,
-      ComparisonRounds comparisons) {
+      ComparisonRounds comparisons,
+      NodeSecurity security) {
     Watchdog watchdog = params.watchdog();
     return new ClusterView(
         localNode,
@@ -490,7 +493,10 @@ record NodeServices(
                 params
                     .nodeContext()
                     .controllers()
-                    .flatMap(controllers -> controllers.changesRefused().get())));
+                    .flatMap(controllers -> controllers.changesRefused().get()),
+            () ->
+                new NodeStatus.FailingKeys(
+                    resources.keys().isFailing(), security.subjects().failing())));
   }
 
   /** The limits of a node's server at this address. */

@@ -38,6 +38,7 @@ public record NodeStatus(
    *     that is unknown, or if the cluster has no controllers
    * @param changesRefused why the controllers refuse changes of tables, domains and regions; empty
    *     if they accept them
+   * @param failingKeys the keys that the node can't unwrap
    */
   public record Around(
       List<Controller> controllers,
@@ -45,9 +46,28 @@ public record NodeStatus(
       Measured measured,
       Optional<Instant> certificateExpires,
       int formatLevel,
-      Optional<Refusal> changesRefused) {
+      Optional<Refusal> changesRefused,
+      FailingKeys failingKeys) {
     public Around {
       controllers = List.copyOf(controllers);
+    }
+
+    /** The environment of a node that can unwrap all its keys. */
+    public Around(
+        List<Controller> controllers,
+        Optional<Duration> diskRefuses,
+        Measured measured,
+        Optional<Instant> certificateExpires,
+        int formatLevel,
+        Optional<Refusal> changesRefused) {
+      this(
+          controllers,
+          diskRefuses,
+          measured,
+          certificateExpires,
+          formatLevel,
+          changesRefused,
+          FailingKeys.NONE);
     }
 
     /** The environment of a node without TLS. */
@@ -60,6 +80,16 @@ public record NodeStatus(
           /* formatLevel= */ 0,
           Optional.empty());
     }
+  }
+
+  /**
+   * The keys that a node failed to unwrap at its last attempt. It may still have them in memory.
+   *
+   * @param ofRegion whether the keys of its disk are among them
+   * @param ofSubjects the number of subjects whose keys are
+   */
+  public record FailingKeys(boolean ofRegion, int ofSubjects) {
+    public static final FailingKeys NONE = new FailingKeys(/* ofRegion= */ false, 0);
   }
 
   /**

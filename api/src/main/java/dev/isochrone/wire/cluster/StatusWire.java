@@ -48,6 +48,8 @@ public final class StatusWire {
     status.replicas().forEach(replica -> proto.addPartition(replica(replica)));
     status.around().controllers().forEach(each -> proto.addController(controller(each)));
     proto.setFormatLevel(status.around().formatLevel());
+    proto.setRegionKeysFailing(status.around().failingKeys().ofRegion());
+    proto.setSubjectKeysFailing(status.around().failingKeys().ofSubjects());
     status
         .around()
         .diskRefuses()
@@ -96,7 +98,10 @@ public final class StatusWire {
         FieldPath.of("format_level").nonNegative(answer.getFormatLevel()),
         answer.hasChangesRefused()
             ? Optional.of(RefusalWire.fromProto(answer.getChangesRefused()))
-            : Optional.empty());
+            : Optional.empty(),
+        new NodeStatus.FailingKeys(
+            answer.getRegionKeysFailing(),
+            FieldPath.of("subject_keys_failing").nonNegative(answer.getSubjectKeysFailing())));
   }
 
   private static List<NodeStatus.Controller> controllers(

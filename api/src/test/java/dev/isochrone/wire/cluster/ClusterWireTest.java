@@ -93,7 +93,8 @@ class ClusterWireTest {
                 samples.optional(
                     () ->
                         Refusal.later(
-                            RefusalCode.DIRECTORY_REVERTED, "version 3", Duration.ofSeconds(5)))));
+                            RefusalCode.DIRECTORY_REVERTED, "version 3", Duration.ofSeconds(5))),
+                new NodeStatus.FailingKeys(/* ofRegion= */ true, 3)));
 
     assertThat(StatusWire.fromProto(StatusWire.toProto(status)).orThrow()).isEqualTo(status);
   }

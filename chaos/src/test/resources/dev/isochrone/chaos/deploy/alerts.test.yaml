@@ -15,6 +15,8 @@ tests:
       - { series: 'isochrone_requests_total{region="eu-west",instance="a",kind="put",outcome="defect"}', values: '0x85 1x5' }
       - { series: 'isochrone_certificate_expiry_timestamp_seconds{instance="a"}', values: '1209600x90' }
       - { series: 'isochrone_certificate_expiry_timestamp_seconds{instance="b"}', values: '31536000x90' }
+      - { series: 'isochrone_wrapping_keys_failing{instance="a",of="region"}', values: '0x80 1x10' }
+      - { series: 'isochrone_wrapping_keys_failing{instance="a",of="subjects"}', values: '0x90' }
       - { series: 'isochrone_audit_failures_total{instance="a"}', values: '0x85 1x5' }
       - { series: 'isochrone_audit_failures_total{instance="b"}', values: '3x90' }
       - { series: 'isochrone_disk_used_ratio{partition="0",instance="a"}', values: '0.93x90' }
@@ -76,6 +78,11 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, instance: a }
             exp_annotations: { summary: "the certificate of a expires in 13d 22h 32m 0s" }
+      - alertname: IsochroneWrappingKeyFails
+        eval_time: 88m
+        exp_alerts:
+          - exp_labels: { severity: critical, instance: a, of: region }
+            exp_annotations: { summary: "a can't unwrap keys of its region; keep it running" }
       - alertname: IsochroneAuditFails
         eval_time: 88m
         exp_alerts:

@@ -13,7 +13,7 @@ import picocli.CommandLine.Mixin;
     name = "status",
     description = {
       "Shows the keys of each region, and whether a node's disk may have plaintext or old keys.",
-      "Exit code 3: a node does not answer or lacks the newest keys, or only some of the regions are encrypted."
+      "Exit code 3: a node does not answer, lacks the newest keys or can no longer unwrap them, or only some of the regions are encrypted."
     },
     mixinStandardHelpOptions = true,
     footerHeading = "%nExample:%n",

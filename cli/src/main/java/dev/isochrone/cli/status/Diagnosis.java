@@ -68,6 +68,7 @@ public final class Diagnosis {
         diagnosis.reportFullDisks(region);
         diagnosis.problems.addAll(OverdueWork.of(responses, region));
         diagnosis.checkClocks(region);
+        diagnosis.problems.addAll(FailingWrappingKeys.of(responses, region));
         diagnosis.problems.addAll(ExpiringCertificates.of(responses, region));
       }
     }

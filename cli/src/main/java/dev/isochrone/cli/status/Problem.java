@@ -36,6 +36,7 @@ public record Problem(Kind kind, String where, String says, Optional<Instant> si
     CHECKPOINT_OVERDUE,
     PURGE_OVERDUE,
     CLOCK_APART,
+    WRAPPING_KEY_FAILS,
     CERTIFICATE_EXPIRES,
     WRONG_COPIES,
     LINK_PARKED,

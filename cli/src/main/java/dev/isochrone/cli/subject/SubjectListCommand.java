@@ -23,7 +23,7 @@ import picocli.CommandLine.Mixin;
 @Command(
     name = "list",
     description = {
-      "Lists the subjects, and the nodes that lack their keys or have not heard of their erasure.",
+      "Lists the subjects, and the nodes that can't unwrap their keys or have not heard of their erasure.",
       "Exit code 3: there are such nodes, or some did not respond."
     },
     mixinStandardHelpOptions = true,

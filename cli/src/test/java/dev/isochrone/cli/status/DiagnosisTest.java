@@ -8,6 +8,7 @@ import dev.isochrone.cli.status.Problem.Kind;
 import dev.isochrone.model.FormatLevel;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.wire.cluster.NodeStatus.FailingKeys;
 import dev.isochrone.wire.cluster.ReplicaStatus.LinkState;
 import java.time.Duration;
 import java.time.Instant;
@@ -116,6 +117,18 @@ class DiagnosisTest {
     assertThat(apart.says()).contains("eu-west-b is 420 ms behind those of most other servers");
     assertThat(apart.since()).contains(A_MINUTE_AGO);
     assertThat(apart.next()).contains("chronyc");
+  }
+
+  @Test
+  void failingWrappingKey_isAFailureThatNamesTheCommandWithTheCause() {
+    assertThat(
+            new HealthyCluster().failingKeys(new FailingKeys(/* ofRegion= */ true, 0)).problems())
+        .isNotEmpty()
+        .allMatch(problem -> problem.kind().isFailure() && problem.next().contains("rewrap"));
+    assertThat(
+            new HealthyCluster().failingKeys(new FailingKeys(/* ofRegion= */ false, 2)).problems())
+        .isNotEmpty()
+        .allMatch(problem -> problem.next().contains("subject list"));
   }
 
   @Test

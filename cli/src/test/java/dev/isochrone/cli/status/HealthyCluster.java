@@ -60,6 +60,7 @@ final class HealthyCluster {
   private final Map<String, Measured.Apart> offset = new HashMap<>();
   private Optional<Refusal> writesRefused = Optional.empty();
   private Optional<Refusal> changesRefused = Optional.empty();
+  private NodeStatus.FailingKeys failingKeys = NodeStatus.FailingKeys.NONE;
   private Instant certificateExpires = NOW.plus(Duration.ofDays(365));
   private final Map<String, ReplicaStatus.Overdue> overdue = new HashMap<>();
   private final Map<String, ReplicaStatus.Content> contents = new HashMap<>();
@@ -141,6 +142,11 @@ final class HealthyCluster {
     return this;
   }
 
+  HealthyCluster failingKeys(NodeStatus.FailingKeys keys) {
+    failingKeys = keys;
+    return this;
+  }
+
   HealthyCluster certificateExpires(Instant at) {
     certificateExpires = at;
     return this;
@@ -209,7 +215,8 @@ final class HealthyCluster {
                         new TreeMap<>(), new TreeMap<>(), Optional.ofNullable(offset.get(node))),
                     Optional.of(certificateExpires),
                     formatLevel,
-                    changesRefused)));
+                    changesRefused,
+                    failingKeys)));
   }
 
   private ReplicaStatus replica(String node, Region region) {

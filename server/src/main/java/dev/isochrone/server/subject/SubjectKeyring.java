@@ -11,24 +11,27 @@ import dev.isochrone.server.encryption.WrappingKeyException;
 import dev.isochrone.server.encryption.WrappingKeyUri;
 import java.time.Duration;
 import java.util.Collections;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Unwraps the data keys that a node needs, in the background, and holds them in memory only. A key
- * that fails is tried again, less and less often. Thread-safe; only methods that say so block.
+ * that fails is tried again, less and less often. A key that the node has is unwrapped again
+ * regularly, so that the loss of its wrapping key shows while the rows can still be read.
+ * Thread-safe; only methods that say so block.
  */
 public final class SubjectKeyring implements SubjectKeys, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(SubjectKeyring.class);
@@ -36,17 +39,25 @@ public final class SubjectKeyring implements SubjectKeys, AutoCloseable {
   private static final Duration RETRY_MIN = Duration.ofMillis(250);
   private static final Duration RETRY_MAX = Duration.ofSeconds(15);
 
+  /** Each subject adds this much to the time between two checks of a key: services bill calls. */
+  private static final Duration CHECK_PACE = Duration.ofSeconds(3);
+
+  /** With fewer subjects, keys are checked no more often than with this many. */
+  private static final int PACED_SUBJECTS_MIN = 10;
+
   private final Supplier<Subjects> subjects;
   private final Predicate<Subject> isNeeded;
   private final Function<WrappingKeyUri, WrappingKey> wrappingKeys;
+  private final Duration checkPace;
 
-  /** It has at most one task for each subject. */
   private final ScheduledThreadPoolExecutor executor;
 
   private final Map<Long, SubjectKey> keys = new ConcurrentHashMap<>();
   private final Map<Long, String> problems = new ConcurrentHashMap<>();
 
-  @GuardedBy("this") private final Set<Long> loading = new HashSet<>();
+  /** The next attempt for each wanted subject. */
+  @GuardedBy("this")
+  private final Map<Long, Future<?>> attempts = new HashMap<>();
 
   /**
    * Creates the keyring; its threads start when there are keys to load.
@@ -58,6 +69,15 @@ public final class SubjectKeyring implements SubjectKeys, AutoCloseable {
       Supplier<Subjects> subjects,
       Predicate<Subject> isNeeded,
       Function<WrappingKeyUri, WrappingKey> wrappingKeys) {
+    this(subjects, isNeeded, wrappingKeys, CHECK_PACE);
+  }
+
+  SubjectKeyring(
+      Supplier<Subjects> subjects,
+      Predicate<Subject> isNeeded,
+      Function<WrappingKeyUri, WrappingKey> wrappingKeys,
+      Duration checkPace) {
+    this.checkPace = checkPace;
     this.subjects = subjects;
     this.isNeeded = isNeeded;
     this.wrappingKeys = wrappingKeys;
@@ -70,6 +90,7 @@ public final class SubjectKeyring implements SubjectKeys, AutoCloseable {
               return thread;
             },
             new ThreadPoolExecutor.DiscardPolicy());
+    executor.setRemoveOnCancelPolicy(true);
   }
 
   @Override
@@ -100,10 +121,25 @@ public final class SubjectKeyring implements SubjectKeys, AutoCloseable {
     keys.keySet().removeIf(id -> wanted(current, id).isEmpty());
     problems.keySet().removeIf(id -> wanted(current, id).isEmpty());
     for (Subject subject : current.all()) {
-      long id = subject.id();
-      if (wanted(current, id).isPresent() && !keys.containsKey(id) && loading.add(id)) {
-        executor.execute(() -> load(subject, RETRY_MIN));
+      if (wanted(current, subject.id()).isEmpty()) {
+        cancel(attempts.remove(subject.id()));
+      } else if (!attempts.containsKey(subject.id())) {
+        schedule(subject, Duration.ZERO, RETRY_MIN);
       }
+    }
+  }
+
+  @GuardedBy("this")
+  private void schedule(Subject subject, Duration delay, Duration retryDelay) {
+    Runnable attempt = () -> load(subject, retryDelay);
+    cancel(
+        attempts.put(
+            subject.id(), executor.schedule(attempt, delay.toMillis(), TimeUnit.MILLISECONDS)));
+  }
+
+  private static void cancel(@Nullable Future<?> attempt) {
+    if (attempt != null) {
+      attempt.cancel(/* mayInterruptIfRunning= */ false);
     }
   }
 
@@ -123,24 +159,25 @@ public final class SubjectKeyring implements SubjectKeys, AutoCloseable {
 
   /** The subject may have been erased during the call. */
   private synchronized void onLoaded(Subject subject, SubjectKey key) {
-    loading.remove(subject.id());
     problems.remove(subject.id());
-    if (wanted(subjects.get(), subject.id()).isPresent()) {
-      keys.put(subject.id(), key);
+    if (wanted(subjects.get(), subject.id()).isEmpty()) {
+      attempts.remove(subject.id());
+      return;
     }
+    keys.put(subject.id(), key);
+    int paced = Math.max(PACED_SUBJECTS_MIN, attempts.size());
+    schedule(subject, checkPace.multipliedBy(paced), RETRY_MIN);
   }
 
   private synchronized void onFailed(Subject subject, Duration delay, String problem) {
     if (wanted(subjects.get(), subject.id()).isEmpty()) {
-      loading.remove(subject.id());
+      attempts.remove(subject.id());
       return;
     }
     if (problems.put(subject.id(), problem) == null) {
-      LOG.warn("the rows of subject {} can't be served: {}", subject.name(), problem);
+      LOG.warn("the data key of subject {} can't be unwrapped: {}", subject.name(), problem);
     }
-    Duration next = Collections.min(List.of(delay.multipliedBy(2), RETRY_MAX));
-    var unused =
-        executor.schedule(() -> load(subject, next), delay.toMillis(), TimeUnit.MILLISECONDS);
+    schedule(subject, delay, Collections.min(List.of(delay.multipliedBy(2), RETRY_MAX)));
   }
 
   /** Whether this node may hold rows of the subject. */
@@ -148,11 +185,17 @@ public final class SubjectKeyring implements SubjectKeys, AutoCloseable {
     return isNeeded.test(subject);
   }
 
-  /** Why the node lacks the subject's key; empty if it has it. */
+  /** Why the node lacks the subject's key, or would after a restart; empty if nothing is wrong. */
   public Optional<String> problem(Subject subject) {
+    Optional<String> problem = Optional.ofNullable(problems.get(subject.id()));
     return keys.containsKey(subject.id())
-        ? Optional.empty()
-        : Optional.of(problems.getOrDefault(subject.id(), "the key is being unwrapped"));
+        ? problem.map(cause -> "it serves the rows only until it stops: " + cause)
+        : problem.or(() -> Optional.of("the key is being unwrapped"));
+  }
+
+  /** The number of subjects whose data key failed to unwrap at the last attempt. */
+  public int failing() {
+    return problems.size();
   }
 
   /** Returns the subject with a new data key. Blocks. */

@@ -39,6 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
 class SubjectKeyringTest {
   private static final StoredKey ROW = new StoredKey(hex("000000070100000246520001"));
   private static final Bytes DOCUMENT = hex("0100");
+  private static final Duration OFTEN = Duration.ofMillis(5);
 
   @TempDir Path dir;
 
@@ -86,6 +87,24 @@ class SubjectKeyringTest {
   }
 
   @Test
+  void problem_wrappingKeyIsLost_saysSoWhileTheKeyStillServes() throws Exception {
+    try (SubjectKeyring keyring =
+        new SubjectKeyring(() -> subjects, subject -> true, SubjectKeyringTest::open, OFTEN)) {
+      Subject subject = create(keyring, WrappingKeys.createFile(dir.resolve("key")));
+      keyring.refresh();
+      eventually().until(() -> keyring.problem(subject).isEmpty());
+
+      Files.move(dir.resolve("key"), dir.resolve("aside"));
+      eventually().until(() -> keyring.failing() == 1);
+      assertThat(keyring.problem(subject).orElseThrow()).contains("until it stops", "no such file");
+      assertThat(keyring.key(subject)).isInstanceOf(Outcome.Done.class);
+
+      Files.move(dir.resolve("aside"), dir.resolve("key"));
+      eventually().until(() -> keyring.problem(subject).isEmpty());
+    }
+  }
+
+  @Test
   void key_erasedWhileTheServiceHangs_neverBlocksAndIsNotKept() throws Exception {
     CompletableFuture<Thread> asked = new CompletableFuture<>();
     CompletableFuture<Boolean> answer = new CompletableFuture<>();
@@ -120,7 +139,7 @@ class SubjectKeyringTest {
 
   @Test
   @Tag("ci")
-  void wrappingKeyExists_withTheDocumentedPolicyOfVault_followsItsDeletion() throws Exception {
+  void keyring_withTheDocumentedPolicyOfVault_noticesAnEndedTokenAndADeletedKey() throws Exception {
     try (VaultServer vault = VaultServer.start(dir)) {
       KeyServiceConfig services =
           new KeyServiceConfig(
@@ -129,18 +148,28 @@ class SubjectKeyringTest {
               Optional.empty());
       try (SubjectKeyring keyring =
           new SubjectKeyring(
-              () -> subjects, subject -> true, uri -> WrappingKeys.open(uri, services))) {
+              () -> subjects, subject -> true, uri -> WrappingKeys.open(uri, services), OFTEN)) {
         vault.createTransitKey("c42");
         vault.useDocumentedPolicy("c42");
         Subject subject = create(keyring, WrappingKeyUri.parse("vault:transit/c42"));
         assertThat(keyring.wrappingKeyExists(subject)).isTrue();
 
-        vault.deleteTransitKey("c42");
         keyring.refresh();
+        eventually().until(() -> keyring.problem(subject).isEmpty());
+
+        vault.call(
+            "POST",
+            "auth/token/revoke",
+            "{\"token\":\"" + Files.readString(vault.tokenFile()) + "\"}");
+        eventually().until(() -> keyring.problem(subject).orElse("").contains("403"));
+        assertThatThrownBy(() -> keyring.wrappingKeyExists(subject)).hasMessageContaining("403");
+
+        vault.useDocumentedPolicy("c42");
+        vault.deleteTransitKey("c42");
 
         assertThat(keyring.wrappingKeyExists(subject)).isFalse();
         assertThat(keyring.wrappingKeyExists(subject)).isFalse();
-        eventually().until(() -> keyring.problem(subject).orElseThrow().contains("does not exist"));
+        eventually().until(() -> keyring.problem(subject).orElse("").contains("does not exist"));
       }
     }
   }

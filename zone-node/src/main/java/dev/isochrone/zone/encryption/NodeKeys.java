@@ -27,7 +27,6 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
@@ -38,27 +37,38 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Unwraps the region's keys for a node: at its start, and whenever they change. Calls of key
- * services run on one thread of its own. Thread-safe.
+ * Unwraps the region's keys for a node: at its start, and whenever they change. It also repeats
+ * that regularly, because a lost wrapping key can be replaced only while nodes have the keys in
+ * memory. Calls of key services run on one thread of its own. Thread-safe.
  */
 public final class NodeKeys implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(NodeKeys.class);
-  private static final Duration RETRY_INTERVAL = Duration.ofSeconds(5);
+  private static final Duration ROUND = Duration.ofSeconds(5);
 
   /** How long a failing start waits for a newer directory, which may name another wrapping key. */
   private static final Duration DIRECTORY_WAIT = Duration.ofSeconds(3);
 
-  private static final int OPEN_WRAPPING_KEYS_MAX = 8;
+  /**
+   * The keys are unwrapped again in one of this many rounds, and in every round while that fails.
+   */
+  private static final int ROUNDS_PER_CHECK = 6;
 
   private final Region region;
   private final KeyServiceConfig services;
   private final Supplier<Optional<RegionKeys>> source;
   private final DiskKeys disk;
   private final Keyring keyring;
-  private final Map<WrappingKeyUri, WrappingKey> wrappingKeys = new ConcurrentHashMap<>();
   private final ScheduledThreadPoolExecutor thread;
   private volatile Optional<RegionKeys> loaded = Optional.empty();
+
+  /** Why the newest keys are not loaded; empty if nothing failed. */
   private volatile String problem = "";
+
+  /** Why the loaded keys can't be unwrapped any more; empty if nothing failed. */
+  private volatile String checkFailure = "";
+
+  /** Accessed by the thread only. */
+  private long rounds;
 
   private NodeKeys(
       DataDirectory data, KeyServiceConfig services, Supplier<Optional<RegionKeys>> source)
@@ -114,9 +124,8 @@ public final class NodeKeys implements AutoCloseable {
       keys.loadAtStart();
     }
     onChange.accept(keys::refreshSoon);
-    var unused =
-        keys.thread.scheduleWithFixedDelay(
-            keys::refresh, 0, RETRY_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
+    keys.refreshSoon();
+    keys.startRounds();
     return keys;
   }
 
@@ -128,6 +137,7 @@ public final class NodeKeys implements AutoCloseable {
     keys.keyring.markComplete();
     if (stored.isPresent()) { // The first release would take the stores for damaged ones.
       data.raiseFormatLevel(FormatLevel.SECOND);
+      keys.startRounds();
     }
     return keys;
   }
@@ -210,6 +220,7 @@ public final class NodeKeys implements AutoCloseable {
       LOG.info("this node encrypts with key {} of region {}", primary.id(), region);
     }
     loaded = keys;
+    checkFailure = "";
   }
 
   /**
@@ -240,10 +251,48 @@ public final class NodeKeys implements AutoCloseable {
   }
 
   private WrappingKey wrappingKey(WrappingKeyUri uri) {
-    if (wrappingKeys.size() > OPEN_WRAPPING_KEYS_MAX) {
-      wrappingKeys.clear();
+    return WrappingKeys.open(uri, services);
+  }
+
+  private void startRounds() {
+    long millis = ROUND.toMillis();
+    var unused = thread.scheduleWithFixedDelay(this::round, millis, millis, TimeUnit.MILLISECONDS);
+  }
+
+  private void round() {
+    refresh();
+    if (++rounds % ROUNDS_PER_CHECK == 0 || !checkFailure.isEmpty()) {
+      check();
     }
-    return wrappingKeys.computeIfAbsent(uri, key -> WrappingKeys.open(key, services));
+  }
+
+  /** Runs rounds now, so that tests need not wait for them. */
+  void runRounds(int count) {
+    for (int i = 0; i < count; i++) {
+      CompletableFuture.runAsync(this::round, thread).join();
+    }
+  }
+
+  private void check() {
+    String failure = failureToUnwrap(loaded);
+    if (failure.isEmpty() != checkFailure.isEmpty()) {
+      if (failure.isEmpty()) {
+        LOG.info("this node can unwrap the keys of its region again");
+      } else {
+        LOG.error("this node could not start again; keep it running: {}", failure);
+      }
+    }
+    checkFailure = failure;
+  }
+
+  /** Empty if the keys can be unwrapped. */
+  private String failureToUnwrap(Optional<RegionKeys> keys) {
+    try {
+      var unused = unwrap(keys);
+      return "";
+    } catch (IOException | RuntimeException e) {
+      return String.valueOf(e.getMessage());
+    }
   }
 
   private void refreshSoon() {
@@ -280,25 +329,27 @@ public final class NodeKeys implements AutoCloseable {
     return source.get();
   }
 
-  public KeyState state() {
-    long version = loaded.map(RegionKeys::version).orElse(0L); // First: it changes last.
-    return new KeyState(version, keyring.primaryId(), disk.oldest(), problem);
+  /** Whether the node's last attempt to unwrap the keys failed, as its next start would. */
+  public boolean isFailing() {
+    return !state().problem().isEmpty();
   }
 
-  /** Returns the state, with the problem that these keys would cause. Keeps none of them. */
+  public KeyState state() {
+    return state(checkFailure);
+  }
+
+  private KeyState state(String failure) {
+    long version = loaded.map(RegionKeys::version).orElse(0L); // First: it changes last.
+    return new KeyState(
+        version, keyring.primaryId(), disk.oldest(), failure.isEmpty() ? problem : failure);
+  }
+
+  /**
+   * Returns the state, with the problem that these keys would cause. Keeps none of them. The loss
+   * of the present wrapping key is no such problem, or nothing could replace that key.
+   */
   public CompletableFuture<KeyState> tryOut(RegionKeys keys) {
-    return CompletableFuture.supplyAsync(
-        () -> {
-          KeyState state = state();
-          try {
-            var unused = unwrap(Optional.of(keys));
-            return state;
-          } catch (IOException e) {
-            return new KeyState(
-                state.version(), state.primary(), state.oldest(), String.valueOf(e.getMessage()));
-          }
-        },
-        thread);
+    return CompletableFuture.supplyAsync(() -> state(failureToUnwrap(Optional.of(keys))), thread);
   }
 
   /** Wraps keys, by their numbers. */

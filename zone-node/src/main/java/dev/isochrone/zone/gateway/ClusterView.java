@@ -69,6 +69,7 @@ public final class ClusterView {
    * @param certificateExpires when this node's certificate expires; empty without TLS
    * @param formatLevel see {@link NodeStatus.Around}
    * @param changesRefused why the controllers refuse changes; empty if they accept them
+   * @param failingKeys the keys that this node can't unwrap
    */
   public record MonitoringSources(
       Supplier<SortedMap<Integer, ReplicaStats>> stats,
@@ -80,7 +81,8 @@ public final class ClusterView {
       Supplier<Measured> measurements,
       Supplier<Optional<Instant>> certificateExpires,
       IntSupplier formatLevel,
-      Supplier<Optional<Refusal>> changesRefused) {}
+      Supplier<Optional<Refusal>> changesRefused,
+      Supplier<NodeStatus.FailingKeys> failingKeys) {}
 
   /**
    * Creates a view; starts no threads.
@@ -141,7 +143,8 @@ public final class ClusterView {
             monitoring.measurements().get(),
             monitoring.certificateExpires().get(),
             monitoring.formatLevel().getAsInt(),
-            monitoring.changesRefused().get()));
+            monitoring.changesRefused().get(),
+            monitoring.failingKeys().get()));
   }
 
   private Whereabouts whereabouts(RowPlace rowPlace) {

@@ -112,6 +112,8 @@ public final class NodeMetrics {
     registerLinkGauges();
     defineCacheCounters();
     registerFormatLevel();
+    registerFailingKeys("region", keys -> keys.ofRegion() ? 1 : 0);
+    registerFailingKeys("subjects", NodeStatus.FailingKeys::ofSubjects);
     registerRequestCounters();
     registry
         .getPrometheusRegistry()
@@ -232,6 +234,16 @@ public final class NodeMetrics {
   private void registerFormatLevel() {
     Gauge.builder("isochrone_format_level", this, page -> page.nodeStatus.around().formatLevel())
         .description("What servers may write; 1 until the upgrade from the first release is final")
+        .register(registry);
+  }
+
+  private void registerFailingKeys(String of, ToDoubleFunction<NodeStatus.FailingKeys> count) {
+    Gauge.builder(
+            "isochrone_wrapping_keys_failing",
+            this,
+            page -> count.applyAsDouble(page.nodeStatus.around().failingKeys()))
+        .description("Wrapping keys that failed at the node's last attempt to unwrap with them")
+        .tag("of", of)
         .register(registry);
   }
 

@@ -139,6 +139,40 @@ class NodeKeysTest {
   }
 
   @Test
+  void state_wrappingKeyIsLost_saysSoUntilARewrap() throws Exception {
+    Path file = directory.resolve("wrapping");
+    EncryptionConfig config = regionKeys("own", WrappingKeys.createFile(file));
+    stored = Optional.of(RegionKeysFile.read(config.keysFile().orElseThrow()));
+    try (NodeKeys keys = follow()) {
+      Files.delete(file);
+      WrappingKeyUri replacement = WrappingKeys.createFile(file);
+
+      keys.runRounds(6);
+      assertThat(keys.state().problem()).contains("is the wrong key");
+      assertThat(keys.isFailing()).isTrue();
+
+      var unused = changes(keys, keys.state()).rewrap(replacement, Set.of(OTHER.name())).join();
+      assertThat(keys.tryOut(stored.orElseThrow()).join().problem()).isEmpty();
+      keys.runRounds(1);
+      assertThat(keys.isFailing()).isFalse();
+    }
+  }
+
+  @Test
+  void state_withoutControllers_followsTheWrappingKey() throws Exception {
+    Path file = directory.resolve("wrapping");
+    try (NodeKeys keys = NodeKeys.fixed(data(), regionKeys("own", WrappingKeys.createFile(file)))) {
+      Path aside = Files.move(file, directory.resolve("aside"));
+      keys.runRounds(6);
+      assertThat(keys.state().problem()).contains("does not exist");
+
+      Files.move(aside, file);
+      keys.runRounds(1);
+      assertThat(keys.state().problem()).isEmpty();
+    }
+  }
+
+  @Test
   void follow_keysOfTheDiskDisappear_isAProblem() throws Exception {
     EncryptionConfig config = regionKeys("own", WrappingKeys.createFile(directory.resolve("w")));
     stored = Optional.of(RegionKeysFile.read(config.keysFile().orElseThrow()));

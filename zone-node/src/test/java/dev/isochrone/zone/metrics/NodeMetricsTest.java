@@ -205,6 +205,13 @@ class NodeMetricsTest {
   }
 
   @Test
+  void failingKeys_areExported() {
+    assertThat(page())
+        .contains("isochrone_wrapping_keys_failing{of=\"region\"} 1.0\n")
+        .contains("isochrone_wrapping_keys_failing{of=\"subjects\"} 2.0\n");
+  }
+
+  @Test
   void formatLevel_isExported() {
     assertThat(page()).contains("isochrone_format_level 1.0\n");
   }
@@ -288,7 +295,8 @@ class NodeMetricsTest {
                 Optional.empty()),
             Optional.empty(),
             /* formatLevel= */ 1,
-            Optional.empty()));
+            Optional.empty(),
+            new NodeStatus.FailingKeys(/* ofRegion= */ true, 2)));
   }
 
   private ReplicaStats replicaStats() {

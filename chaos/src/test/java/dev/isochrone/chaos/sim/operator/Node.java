@@ -260,7 +260,8 @@ final class Node extends Server implements RequestForwarder, ClockBound.Store {
         () -> Measured.NOTHING,
         Optional::empty,
         this::formatLevel,
-        Optional::empty);
+        Optional::empty,
+        () -> NodeStatus.FailingKeys.NONE);
   }
 
   private void report() {
