@@ -40,6 +40,12 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "the certificate of {{ $labels.instance }} expires in {{ $value | humanizeDuration }}"
+      - alert: IsochroneRevocationsOutdated
+        expr: isochrone_crl_expiry_timestamp_seconds < time()
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "the revocation lists of {{ $labels.instance }} have expired or are unreadable"
       - alert: IsochroneWrappingKeyFails
         expr: isochrone_wrapping_keys_failing > 0
         for: 2m

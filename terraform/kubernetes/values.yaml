@@ -32,6 +32,11 @@ certificates:
   key: node.key
   ca: ca.crt
   client_ca: client-ca.crt
+  # The names by which servers recognise each other's certificates (docs/tls.md). Empty: if `ca` and `client_ca` are the same key,
+  # `host` with * for {server}, {region} and {zone}. No client may get a certificate with such a name.
+  server_names: []
+  # An existing ConfigMap with the key revoked.crl, which has lists of revoked certificates. Null: none.
+  revoked: null
 
 # An existing Secret whose keys become files in /etc/isochrone-secrets on nodes, such as a wrapping key or Vault's token. Null: none.
 node_secret: null

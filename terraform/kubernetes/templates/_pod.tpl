@@ -26,6 +26,9 @@ volumes:
               - { key: {{ .Values.certificates.client_ca }}, path: tls/client-ca.crt }
               - { key: {{ .Values.certificates.cert }}, path: tls/node.crt }
               - { key: {{ .Values.certificates.key }}, path: tls/node.key }
+        {{- with .Values.certificates.revoked }}
+        - configMap: { name: {{ . }}, items: [{ key: revoked.crl, path: tls/revoked.crl }] }
+        {{- end }}
   - name: tmp
     emptyDir: { sizeLimit: 1Gi }
 {{- end }}
@@ -36,6 +39,21 @@ securityContext:
   allowPrivilegeEscalation: false
   readOnlyRootFilesystem: true
   capabilities: { drop: [ALL] }
+{{- end }}
+
+{{/*
+Settings of TLS that earlier releases refuse. As variables they change together with the image; the files also reach pods that
+still have the old one.
+*/}}
+{{- define "isochrone.tlsVariables" -}}
+{{- $it := .Values.certificates -}}
+{{- $any := include "isochrone.host" (dict "root" . "server" "*" "region" "*" "zone" "*") -}}
+{{- with $it.server_names | default (ternary (list $any) (list) (eq $it.ca $it.client_ca)) }}
+- { name: ISOCHRONE_TLS_SERVER_NAMES, value: {{ join "," . | quote }} }
+{{- end }}
+{{- if $it.revoked }}
+- { name: ISOCHRONE_TLS_CRL, value: tls/revoked.crl }
+{{- end }}
 {{- end }}
 
 {{- define "isochrone.mounts" -}}

@@ -63,6 +63,7 @@ spec:
           env:
             - name: SERVER
               valueFrom: { fieldRef: { fieldPath: metadata.name } }
+            {{- include "isochrone.tlsVariables" $ | indent 12 }}
             {{- range $variable, $value := $.Values.environment }}
             - { name: {{ $variable }}, value: {{ $value | quote }} }
             {{- end }}

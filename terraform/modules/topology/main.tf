@@ -50,7 +50,7 @@ locals {
       data-dir = replace(var.data_dir, "{server}", name)
       http     = { listen = "${coalesce(server.address, "0.0.0.0")}:${local.ports.http}" }
       log      = { format = "json" }
-      tls      = var.tls == null ? null : { for key, path in var.tls : key => replace(path, "{server}", name) if path != null }
+      tls      = var.tls == null ? null : { for key, path in var.tls : key => try(replace(path, "{server}", name), path) if path != null }
     }
   }
 

@@ -152,10 +152,12 @@ variable "host" {
 variable "tls" {
   description = "Paths of a server's certificates and key; {server} is replaced by the server's name. Null: plaintext, which is only allowed on loopback addresses."
   type = object({
-    ca        = string
-    cert      = string
-    key       = string
-    client-ca = optional(string)
+    ca           = string
+    cert         = string
+    key          = string
+    client-ca    = optional(string)
+    crl          = optional(string)
+    server-names = optional(list(string)) # not paths; see docs/tls.md
   })
   default = null
 

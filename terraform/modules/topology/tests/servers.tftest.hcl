@@ -63,7 +63,7 @@ run "servers_by_name" {
   variables {
     regions = { eu-west = { zones = ["a", "b", "c"], controllers = 3 } }
     host    = "{server}.{region}.example"
-    tls     = { ca = "/tls/ca.crt", cert = "/tls/{server}.crt", key = "/tls/{server}.key" }
+    tls     = { ca = "/tls/ca.crt", cert = "/tls/{server}.crt", key = "/tls/{server}.key", server-names = ["*.example"] }
   }
 
   assert {
@@ -75,7 +75,7 @@ run "servers_by_name" {
     error_message = "Without a 'cidr' the node should listen on all addresses."
   }
   assert {
-    condition     = yamldecode(output.servers["eu-west-a-0"].file).tls == { ca = "/tls/ca.crt", cert = "/tls/eu-west-a-0.crt", key = "/tls/eu-west-a-0.key" }
+    condition     = yamldecode(output.servers["eu-west-a-0"].file).tls == { ca = "/tls/ca.crt", cert = "/tls/eu-west-a-0.crt", key = "/tls/eu-west-a-0.key", server-names = ["*.example"] }
     error_message = "The paths should contain the node's own name."
   }
   assert {

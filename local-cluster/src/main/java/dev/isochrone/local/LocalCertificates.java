@@ -121,7 +121,9 @@ public final class LocalCertificates {
         above + CertificateFiles.NODES + CERTIFICATE,
         above + name + CERTIFICATE,
         above + name + KEY,
-        above + CertificateFiles.CLIENTS + CERTIFICATE);
+        above + CertificateFiles.CLIENTS + CERTIFICATE,
+        /* serverNames= */ null,
+        /* crl= */ null);
   }
 
   /** Returns the TLS files of a client. */

@@ -454,7 +454,9 @@ public final class RegionController implements AutoCloseable {
 
   private static RatisConfig.Tls raftTls(Credentials credentials) {
     return new RatisConfig.Tls(
-        credentials.keyManager(), CallerCertificatePolicy.forRaft(credentials));
+        credentials.keyManager(),
+        CallerCertificatePolicy.forRaft(credentials),
+        credentials.revocations()::watch);
   }
 
   private static GlobalDirectory openGlobalDirectory(

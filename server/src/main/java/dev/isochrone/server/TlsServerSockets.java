@@ -1,6 +1,7 @@
 package dev.isochrone.server;
 
 import dev.isochrone.hlc.Ticker;
+import dev.isochrone.wire.grpc.RevocationGuard;
 import dev.isochrone.wire.grpc.TlsContexts;
 import dev.isochrone.wire.tls.TlsFailureMessage;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
@@ -92,6 +93,7 @@ public final class TlsServerSockets implements AutoCloseable {
     @Override
     public void channelRead(ChannelHandlerContext context, Object accepted) {
       if (accepted instanceof Channel connection) {
+        RevocationGuard.install(connection, tls.credentials().revocations());
         connection.pipeline().addFirst(new HandshakeObserver());
       }
       context.fireChannelRead(accepted);

@@ -6,12 +6,15 @@ import dev.isochrone.server.certificate.Authority.Validity;
 import dev.isochrone.server.certificate.CertificateFiles;
 import dev.isochrone.server.certificate.Subject;
 import dev.isochrone.wire.tls.Credentials;
+import dev.isochrone.wire.tls.Pem;
 import dev.isochrone.wire.tls.TlsConfig;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -70,6 +73,21 @@ final class Certificates {
     Files.delete(file(name + ".crt"));
     Files.delete(file(name + ".key"));
     TlsConfig unused = node(name, host);
+  }
+
+  /** Adds these certificates to the list of revoked ones, and returns its file. */
+  Path revoke(TlsConfig... revoked) throws IOException {
+    List<X509Certificate> all = new ArrayList<>();
+    for (TlsConfig each : revoked) {
+      all.addAll(Pem.certificates(each.cert()));
+    }
+    return files.revoke(all, OVER.from());
+  }
+
+  /** The same side with the list of revoked certificates. */
+  TlsConfig checkingRevocation(TlsConfig side) throws IOException {
+    return new TlsConfig(
+        side.ca(), side.cert(), side.key(), side.clientCa(), List.of(), Optional.of(revoke()));
   }
 
   static Credentials open(TlsConfig config) throws IOException {

@@ -1,5 +1,7 @@
 package dev.isochrone.server;
 
+import static dev.isochrone.server.VaultAuthority.BOTH_PURPOSES;
+import static dev.isochrone.server.VaultAuthority.NO_PURPOSES;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
@@ -8,12 +10,17 @@ import dev.isochrone.hlc.Ticker;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.server.ListenConfig.Callers;
+import dev.isochrone.server.certificate.Authority;
+import dev.isochrone.server.certificate.Authority.Validity;
 import dev.isochrone.server.http.HttpEndpoint;
 import dev.isochrone.server.http.HttpPage;
+import dev.isochrone.testing.VaultServer;
 import dev.isochrone.wire.grpc.Address;
 import dev.isochrone.wire.grpc.ChannelConfig;
 import dev.isochrone.wire.grpc.Channels;
 import dev.isochrone.wire.grpc.GrpcRefusals;
+import dev.isochrone.wire.tls.Credentials;
+import dev.isochrone.wire.tls.Pem;
 import dev.isochrone.wire.tls.TlsConfig;
 import io.grpc.StatusRuntimeException;
 import io.grpc.health.v1.HealthCheckRequest;
@@ -29,16 +36,20 @@ import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
 import org.awaitility.Awaitility;
+import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -72,6 +83,159 @@ class SecuredServerTest {
       assertThat(refused(server, certificates.clientOfNodes("bob"))).contains("certificate");
       assertThat(ask(server, node)).isEqualTo(ServingStatus.NOT_SERVING);
     }
+  }
+
+  @Test
+  void nodePort_withOneAuthority_acceptsOwnNodeCertificatesWithoutSettings() throws Exception {
+    TlsConfig node = certificates.node("n1", "127.0.0.1");
+    TlsConfig alone = TlsConfig.ofClient(node.ca(), node.cert(), node.key());
+    Credentials.checkServer(alone);
+    try (RpcServer server = server(alone, Callers.NODES)) {
+      assertThat(ask(server, certificates.node("n2", "n2.example")))
+          .isEqualTo(ServingStatus.NOT_SERVING);
+      assertThat(refused(server, certificates.clientOfNodes("bob"))).contains("certificate");
+    }
+  }
+
+  @Tag("ci")
+  @Test
+  void nodePort_certificatesOfVault_passOnlyAsServersAndUntilRevoked() throws Exception {
+    try (VaultServer running = VaultServer.start(dir)) {
+      VaultAuthority vault = VaultAuthority.create(running, dir);
+      TlsConfig own = vault.issue(BOTH_PURPOSES, "a.isochrone-eu.example");
+      TlsConfig other = vault.issue(BOTH_PURPOSES, "*.isochrone-us.example");
+      TlsConfig withoutPurposes = vault.issue(NO_PURPOSES, "b.isochrone-eu.example");
+      TlsConfig shop = vault.issue(BOTH_PURPOSES, "shop.isochrone-eu.apps.example");
+
+      assertThatThrownBy(() -> Credentials.checkServer(own))
+          .hasMessageContaining("tls.server-names must list");
+      try (RpcServer server = server(own, Callers.NODES)) {
+        assertThat(refused(server, shop)).contains("certificate");
+      }
+
+      Optional<Path> otherRoot = Optional.of(dir.resolve("ours/client-ca.crt"));
+      try (RpcServer server =
+          server(new TlsConfig(own.ca(), own.cert(), own.key(), otherRoot), Callers.NODES)) {
+        assertThat(ask(server, other)).isEqualTo(ServingStatus.NOT_SERVING);
+        assertThat(refused(server, withoutPurposes)).contains("certificate");
+      }
+
+      TlsConfig named =
+          new TlsConfig(
+              own.ca(),
+              own.cert(),
+              own.key(),
+              Optional.empty(),
+              List.of("*.isochrone-*.example"),
+              Optional.of(vault.fetchList()));
+      Credentials.checkServer(named);
+      X509Certificate[] chainOfShop = Pem.certificates(shop.cert()).toArray(X509Certificate[]::new);
+      assertThatThrownBy(
+              () ->
+                  CallerCertificatePolicy.forRaft(Certificates.open(named))
+                      .checkClientTrusted(chainOfShop, "EC"))
+          .hasMessageContaining("does not count as a server");
+      try (RpcServer forNodes = server(named, Callers.NODES);
+          RpcServer forClients = server(named, Callers.CLIENTS)) {
+        assertThat(ask(forNodes, other)).isEqualTo(ServingStatus.NOT_SERVING);
+        for (TlsConfig client : List.of(shop, withoutPurposes)) {
+          assertThat(refused(forNodes, client)).contains("certificate");
+          assertThat(ask(forClients, client)).isEqualTo(ServingStatus.NOT_SERVING);
+        }
+
+        vault.revoke(other);
+        vault.fetchList();
+        assertThat(refused(forNodes, other)).contains("revoked");
+        assertThat(ask(forNodes, own)).isEqualTo(ServingStatus.NOT_SERVING);
+      }
+    }
+  }
+
+  @Test
+  void revokedCaller_losesItsOpenConnections_andReturnsWithANewCertificate() throws Exception {
+    Credentials node =
+        Certificates.open(certificates.checkingRevocation(certificates.node("n1", "127.0.0.1")));
+    TlsConfig caller = certificates.node("n2", "127.0.0.1");
+    ListenConfig listen = ListenConfig.loopback(0).withTls(Optional.of(node), Callers.NODES);
+    try (RpcServer server = RpcServer.listen(listen, List.of());
+        HttpEndpoint pages =
+            HttpEndpoint.listen(listen, Map.of("/page", () -> HttpPage.Content.ok("a page")));
+        Channels open = channels(caller)) {
+      HttpClient browser = shows(caller);
+      assertThat(ask(server, open)).isEqualTo(ServingStatus.NOT_SERVING);
+      assertThat(page("https", pages, "/page", browser)).isEqualTo("a page\n");
+
+      certificates.revoke(caller);
+
+      assertThat(refused(server, caller)).contains("this side's certificate", "revoked");
+      eventually().until(() -> !isAnswered(server, open));
+      assertThat(page("https", pages, "/page", browser)).isEmpty();
+
+      certificates.renew("n2", "127.0.0.1");
+      eventually().until(() -> isAnswered(server, open));
+    }
+  }
+
+  @Test
+  void revokedServer_isNoLongerCalledOnAnOpenConnection() throws Exception {
+    TlsConfig node = certificates.node("n1", "127.0.0.1");
+    TlsConfig caller = certificates.checkingRevocation(certificates.node("n2", "127.0.0.1"));
+    try (RpcServer server = server(node, Callers.NODES);
+        Channels open = channels(caller)) {
+      assertThat(ask(server, open)).isEqualTo(ServingStatus.NOT_SERVING);
+
+      certificates.revoke(node);
+
+      eventually().until(() -> !isAnswered(server, open));
+      assertThat(refused(server, caller)).contains("the server's certificate is revoked");
+    }
+  }
+
+  @Test
+  void revocationList_damagedOrExpired_rejectsOnlyWhatItNamed() throws Exception {
+    TlsConfig node = certificates.checkingRevocation(certificates.node("n1", "127.0.0.1"));
+    TlsConfig alice = certificates.client("alice");
+    TlsConfig bob = certificates.client("bob");
+    Path list = certificates.revoke(bob);
+    Credentials credentials = Certificates.open(node);
+    try (RpcServer server =
+        RpcServer.listen(
+            ListenConfig.loopback(0).withTls(Optional.of(credentials), Callers.CLIENTS),
+            List.of())) {
+      String whole = Files.readString(list);
+      for (String damaged : List.of("", whole.substring(0, whole.length() - 60))) {
+        Files.writeString(list, damaged);
+
+        assertThat(ask(server, alice)).isEqualTo(ServingStatus.NOT_SERVING);
+        assertThat(refused(server, bob)).contains("revoked");
+        assertThat(credentials.revocations().expires()).isEqualTo(Instant.EPOCH);
+        assertThatThrownBy(() -> Credentials.checkServer(node)).hasMessageContaining("revoked.crl");
+      }
+
+      // A list ends with its signer. This one has the name of the clients' authority.
+      Validity past = new Validity(Instant.parse("2021-01-01T00:00:00Z"), Duration.ofDays(1));
+      var named =
+          new TreeMap<>(
+              Map.of(Pem.certificates(alice.cert()).get(0).getSerialNumber(), past.from()));
+      Files.write(list, Authority.create("test clients", past).revocationList(named, past.from()));
+
+      assertThat(credentials.revocations().expires()).isEqualTo("2021-01-02T00:00:00Z");
+      assertThat(refused(server, alice)).contains("revoked");
+      assertThat(ask(server, bob)).isEqualTo(ServingStatus.NOT_SERVING);
+    }
+  }
+
+  private static ConditionFactory eventually() {
+    return Awaitility.await().atMost(Duration.ofSeconds(60));
+  }
+
+  private static Channels channels(TlsConfig config) throws IOException {
+    return Channels.open(
+        ChannelConfig.DEFAULT, Ticker.system(), Optional.of(Certificates.open(config)));
+  }
+
+  private static boolean isAnswered(RpcServer server, Channels channels) {
+    return catchThrowableOfType(StatusRuntimeException.class, () -> ask(server, channels)) == null;
   }
 
   @Test
@@ -242,9 +406,7 @@ class SecuredServerTest {
   }
 
   private static ServingStatus ask(RpcServer server, TlsConfig config) throws IOException {
-    try (Channels channels =
-        Channels.open(
-            ChannelConfig.DEFAULT, Ticker.system(), Optional.of(Certificates.open(config)))) {
+    try (Channels channels = channels(config)) {
       return ask(server, channels);
     }
   }
@@ -258,9 +420,7 @@ class SecuredServerTest {
 
   /** The error message for a caller with these certificates. */
   private static String refused(RpcServer server, TlsConfig config) throws IOException {
-    try (Channels channels =
-        Channels.open(
-            ChannelConfig.DEFAULT, Ticker.system(), Optional.of(Certificates.open(config)))) {
+    try (Channels channels = channels(config)) {
       return refused(server, channels);
     }
   }

@@ -492,7 +492,9 @@ public final class ZoneNode implements AutoCloseable {
 
   private static RatisConfig.Tls raftTls(Credentials credentials) {
     return new RatisConfig.Tls(
-        credentials.keyManager(), CallerCertificatePolicy.forRaft(credentials));
+        credentials.keyManager(),
+        CallerCertificatePolicy.forRaft(credentials),
+        credentials.revocations()::watch);
   }
 
   private static List<Endpoint> serversOf(Directory directory, Region region) {

@@ -4,9 +4,11 @@ import dev.isochrone.hlc.Ticker;
 import dev.isochrone.model.Endpoint;
 import dev.isochrone.wire.access.BearerToken;
 import dev.isochrone.wire.tls.Credentials;
+import dev.isochrone.wire.tls.Revocations;
 import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
+import io.grpc.netty.shaded.io.netty.channel.Channel;
 import io.grpc.netty.shaded.io.netty.channel.EventLoop;
 import io.grpc.netty.shaded.io.netty.channel.EventLoopGroup;
 import io.grpc.netty.shaded.io.netty.channel.MultiThreadIoEventLoopGroup;
@@ -43,6 +45,7 @@ public final class Channels implements AutoCloseable {
   private final ChannelConfig config;
   private final Ticker ticker;
   private final Optional<SslContext> tls;
+  private final Revocations revocations;
   private final Supplier<String> token;
   private final EventLoopGroup eventLoop;
   private final ConcurrentHashMap<Address, CachedChannel> cachedChannels =
@@ -50,7 +53,12 @@ public final class Channels implements AutoCloseable {
   private final AtomicBoolean closed = new AtomicBoolean();
 
   private Channels(
-      ChannelConfig config, Ticker ticker, Optional<SslContext> tls, Supplier<String> token) {
+      ChannelConfig config,
+      Ticker ticker,
+      Optional<SslContext> tls,
+      Revocations revocations,
+      Supplier<String> token) {
+    this.revocations = revocations;
     this.token = token;
     this.config = config;
     this.ticker = ticker;
@@ -77,7 +85,12 @@ public final class Channels implements AutoCloseable {
    */
   public static Channels open(
       ChannelConfig config, Ticker ticker, Optional<Credentials> credentials) {
-    return open(config, ticker, credentials.map(TlsContexts::forClient), () -> "");
+    return new Channels(
+        config,
+        ticker,
+        credentials.map(TlsContexts::forClient),
+        credentials.map(Credentials::revocations).orElse(Revocations.NONE),
+        () -> "");
   }
 
   /**
@@ -88,7 +101,7 @@ public final class Channels implements AutoCloseable {
    */
   public static Channels open(
       ChannelConfig config, Ticker ticker, Optional<SslContext> tls, Supplier<String> token) {
-    return new Channels(config, ticker, tls, token);
+    return new Channels(config, ticker, tls, Revocations.NONE, token);
   }
 
   /** The caller's current token; empty text if it has none. */
@@ -150,7 +163,7 @@ public final class Channels implements AutoCloseable {
     ManagedChannel channel =
         builder
             .eventLoopGroup(eventLoop)
-            .channelType(Epoll.isAvailable() ? EpollSocketChannel.class : NioSocketChannel.class)
+            .channelFactory(this::newSocket)
             .executor(this::runOnEventLoop)
             .intercept(BearerToken.interceptor(token))
             .disableRetry()
@@ -162,6 +175,12 @@ public final class Channels implements AutoCloseable {
             .keepAliveWithoutCalls(true)
             .build();
     return new CachedChannel(channel, new AtomicLong(ticker.nanos()));
+  }
+
+  private Channel newSocket() {
+    Channel socket = Epoll.isAvailable() ? new EpollSocketChannel() : new NioSocketChannel();
+    RevocationGuard.install(socket, revocations);
+    return socket;
   }
 
   /**

@@ -4,6 +4,7 @@ import dev.isochrone.wire.tls.Credentials;
 import dev.isochrone.wire.tls.TlsFileException;
 import io.grpc.netty.shaded.io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.shaded.io.netty.handler.ssl.ClientAuth;
+import io.grpc.netty.shaded.io.netty.handler.ssl.OpenSslSessionContext;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslContextBuilder;
 import java.nio.file.Path;
@@ -18,10 +19,16 @@ public final class TlsContexts {
 
   /** Creates the context of a caller, which also checks the names of servers. */
   public static SslContext forClient(Credentials credentials) {
-    return build(
-        GrpcSslContexts.configure(SslContextBuilder.forClient())
-            .keyManager(credentials.keyManager())
-            .trustManager(credentials.serverTrust()));
+    SslContext context =
+        build(
+            GrpcSslContexts.configure(SslContextBuilder.forClient())
+                .keyManager(credentials.keyManager())
+                .trustManager(credentials.serverTrust()));
+    // A resumed session would go on showing a certificate that was replaced and then revoked.
+    if (context.sessionContext() instanceof OpenSslSessionContext sessions) {
+      sessions.setSessionCacheEnabled(false);
+    }
+    return context;
   }
 
   /**

@@ -18,12 +18,22 @@ public final class Credentials {
   private final ReloadingKeyManager keyManager;
   private final ReloadingTrustManager serverTrust;
   private final ReloadingTrustManager clientTrust;
+  private final Revocations revocations;
+  private final ServerRecognition servers;
 
-  private Credentials(
-      ReloadingKeyManager keys, ReloadingTrustManager servers, ReloadingTrustManager clients) {
-    this.keyManager = keys;
-    this.serverTrust = servers;
-    this.clientTrust = clients;
+  private Credentials(TlsConfig files) throws TlsFileException {
+    keyManager =
+        new ReloadingKeyManager(
+            ReloadedFiles.open(List.of(files.cert(), files.key()), () -> TlsIdentity.read(files)));
+    revocations = Revocations.open(files.crl());
+    serverTrust = ReloadingTrustManager.open(files.ca(), revocations);
+    clientTrust = ReloadingTrustManager.open(files.clientCa().orElse(files.ca()), revocations);
+    servers = new ServerRecognition(files.serverNames(), this::areAuthoritiesSeparate);
+  }
+
+  private boolean areAuthoritiesSeparate() {
+    return ServerRecognition.areSeparate(
+        serverTrust.getAcceptedIssuers(), clientTrust.getAcceptedIssuers());
   }
 
   /**
@@ -32,13 +42,21 @@ public final class Credentials {
    * @throws TlsFileException a file can't be used, or the key does not belong to the certificate
    */
   public static Credentials open(TlsConfig files) throws TlsFileException {
-    ReloadingKeyManager keys =
-        new ReloadingKeyManager(
-            ReloadedFiles.open(List.of(files.cert(), files.key()), () -> TlsIdentity.read(files)));
-    return new Credentials(
-        keys,
-        ReloadingTrustManager.open(files.ca()),
-        ReloadingTrustManager.open(files.clientCa().orElse(files.ca())));
+    return new Credentials(files);
+  }
+
+  /**
+   * Checks the files of a server.
+   *
+   * @throws TlsFileException as in {@link #open}, or other servers with these settings would not
+   *     take its certificate for a server's
+   */
+  public static void checkServer(TlsConfig files) throws TlsFileException {
+    try {
+      open(files).servers.check(Pem.certificates(files.cert()).get(0));
+    } catch (CertificateException e) {
+      throw new TlsFileException(files.cert(), String.valueOf(e.getMessage()));
+    }
   }
 
   /** Reads the files if TLS is configured. */
@@ -48,7 +66,7 @@ public final class Credentials {
 
   /** Decides which servers a caller without a certificate trusts. */
   public static X509ExtendedTrustManager trustIn(Path authorities) throws TlsFileException {
-    return ReloadingTrustManager.open(authorities);
+    return ReloadingTrustManager.open(authorities, Revocations.NONE);
   }
 
   /** Presents this side's certificate. */
@@ -59,6 +77,11 @@ public final class Credentials {
   /** When this side's certificate, or one that signed it, expires. */
   public Instant expires() {
     return keyManager.expires();
+  }
+
+  /** The revoked certificates, which the trust managers reject. */
+  public Revocations revocations() {
+    return revocations;
   }
 
   /** Decides which servers this side trusts. */
@@ -79,6 +102,6 @@ public final class Credentials {
    *     thread
    */
   public X509ExtendedTrustManager nodeTrust(Consumer<CertificateException> onRejected) {
-    return serverTrust.nodesOnly(onRejected);
+    return serverTrust.only(servers, onRejected);
   }
 }

@@ -96,6 +96,11 @@ public final class Pem {
     return text(KEY, key.getEncoded());
   }
 
+  /** Converts a revocation list from DER to text. */
+  public static String encodeRevocationList(byte[] list) {
+    return text("X509 CRL", list);
+  }
+
   private static String text(String label, byte[] bytes) {
     byte[] newline = {'\n'};
     return "-----BEGIN "

@@ -22,8 +22,11 @@ final class ReloadedFiles<T> {
     T load() throws TlsFileException;
   }
 
-  /** The parsed content and the file attributes at the time of reading. */
-  private record Loaded<T>(List<Object> attributes, T value) {}
+  /**
+   * The parsed content and the file attributes at the time of reading; the content is an earlier
+   * one if the files were unusable.
+   */
+  private record Loaded<T>(List<Object> attributes, T value, boolean isUsable) {}
 
   private final List<Path> files;
   private final Loader<T> loader;
@@ -38,7 +41,8 @@ final class ReloadedFiles<T> {
   static <T> ReloadedFiles<T> open(List<Path> files, Loader<T> loader) throws TlsFileException {
     // Before reading, so that a concurrent change is noticed later.
     List<Object> attributes = attributes(files);
-    return new ReloadedFiles<>(files, loader, new Loaded<>(attributes, loader.load()));
+    return new ReloadedFiles<>(
+        files, loader, new Loaded<>(attributes, loader.load(), /* isUsable= */ true));
   }
 
   /** Returns the current content, or the last valid one. */
@@ -47,22 +51,27 @@ final class ReloadedFiles<T> {
     return attributes(files).equals(previous.attributes()) ? previous.value() : reload();
   }
 
+  /** Whether the files are valid as they are now. */
+  boolean isUsable() {
+    T unused = current();
+    return loaded.isUsable();
+  }
+
   private synchronized T reload() {
     Loaded<T> previous = loaded;
     List<Object> attributes = attributes(files);
     if (attributes.equals(previous.attributes())) {
       return previous.value(); // Another thread has already reloaded them.
     }
-    T value = previous.value();
     try {
-      value = loader.load();
-      LOG.info("reloaded {}; new connections use the new certificates", files);
+      loaded = new Loaded<>(attributes, loader.load(), /* isUsable= */ true);
+      LOG.info("reloaded {}", files);
     } catch (TlsFileException e) {
       // Often only one of two files was replaced so far; the change of the other triggers a reload.
-      LOG.warn("reload failed, keeping the previous certificates: {}", e.getMessage());
+      LOG.warn("reload failed, keeping the previous content: {}", e.getMessage());
+      loaded = new Loaded<>(attributes, previous.value(), /* isUsable= */ false);
     }
-    loaded = new Loaded<>(attributes, value);
-    return value;
+    return loaded.value();
   }
 
   private static List<Object> attributes(List<Path> files) {

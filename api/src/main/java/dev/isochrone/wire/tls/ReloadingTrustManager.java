@@ -8,6 +8,7 @@ import java.security.KeyStore;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.TrustManager;
@@ -19,40 +20,41 @@ import javax.net.ssl.X509ExtendedTrustManager;
  * the server's name, like the JDK's own trust manager.
  */
 final class ReloadingTrustManager extends X509ExtendedTrustManager {
-  /**
-   * The extended key usage {@code serverAuth}, which node certificates have and client certificates
-   * lack.
-   */
-  private static final String SERVER_PURPOSE = "1.3.6.1.5.5.7.3.1";
-
   private final ReloadedFiles<X509ExtendedTrustManager> authorities;
-  private final boolean nodesOnly;
+  private final Revocations revocations;
+
+  /** Present if only servers may call. */
+  private final Optional<ServerRecognition> servers;
+
   private final Consumer<CertificateException> onRejected;
 
   private ReloadingTrustManager(
       ReloadedFiles<X509ExtendedTrustManager> authorities,
-      boolean nodesOnly,
+      Revocations revocations,
+      Optional<ServerRecognition> servers,
       Consumer<CertificateException> onRejected) {
     this.authorities = authorities;
-    this.nodesOnly = nodesOnly;
+    this.revocations = revocations;
+    this.servers = servers;
     this.onRejected = onRejected;
   }
 
-  static ReloadingTrustManager open(Path authorities) throws TlsFileException {
+  static ReloadingTrustManager open(Path authorities, Revocations revocations)
+      throws TlsFileException {
     return new ReloadingTrustManager(
         ReloadedFiles.open(List.of(authorities), () -> createTrustManager(authorities)),
-        /* nodesOnly= */ false,
+        revocations,
+        Optional.empty(),
         refused -> {});
   }
 
   /**
-   * Returns a trust manager with the same authorities that accepts only nodes as callers. An
-   * authority may sign certificates for both nodes and clients.
+   * Returns a trust manager with the same authorities that accepts only servers as callers.
    *
    * @param onRejected receives the reason why a caller's certificate was rejected
    */
-  ReloadingTrustManager nodesOnly(Consumer<CertificateException> onRejected) {
-    return new ReloadingTrustManager(authorities, /* nodesOnly= */ true, onRejected);
+  ReloadingTrustManager only(ServerRecognition servers, Consumer<CertificateException> onRejected) {
+    return new ReloadingTrustManager(authorities, revocations, Optional.of(servers), onRejected);
   }
 
   private static X509ExtendedTrustManager createTrustManager(Path file) throws TlsFileException {
@@ -81,15 +83,16 @@ final class ReloadingTrustManager extends X509ExtendedTrustManager {
     void check(X509ExtendedTrustManager trust) throws CertificateException;
   }
 
+  private void checkChain(X509Certificate[] chain, ChainCheck check) throws CertificateException {
+    check.check(authorities.current());
+    revocations.check(chain);
+  }
+
   private void checkCaller(X509Certificate[] chain, ChainCheck check) throws CertificateException {
     try {
-      check.check(authorities.current());
-      if (nodesOnly
-          && chain[0].getExtendedKeyUsage() != null
-          && !chain[0].getExtendedKeyUsage().contains(SERVER_PURPOSE)) {
-        throw new CertificateException(
-            chain[0].getSubjectX500Principal()
-                + " is a client certificate; this port accepts only node certificates");
+      checkChain(chain, check);
+      if (servers.isPresent()) {
+        servers.get().check(chain[0]);
       }
     } catch (CertificateException e) {
       onRejected.accept(e);
@@ -118,19 +121,19 @@ final class ReloadingTrustManager extends X509ExtendedTrustManager {
   @Override
   public void checkServerTrusted(X509Certificate[] chain, String authType, SSLEngine engine)
       throws CertificateException {
-    authorities.current().checkServerTrusted(chain, authType, engine);
+    checkChain(chain, trust -> trust.checkServerTrusted(chain, authType, engine));
   }
 
   @Override
   public void checkServerTrusted(X509Certificate[] chain, String authType, Socket socket)
       throws CertificateException {
-    authorities.current().checkServerTrusted(chain, authType, socket);
+    checkChain(chain, trust -> trust.checkServerTrusted(chain, authType, socket));
   }
 
   @Override
   public void checkServerTrusted(X509Certificate[] chain, String authType)
       throws CertificateException {
-    authorities.current().checkServerTrusted(chain, authType);
+    checkChain(chain, trust -> trust.checkServerTrusted(chain, authType));
   }
 
   @Override

@@ -1,6 +1,7 @@
 package dev.isochrone.wire.tls;
 
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -11,8 +12,26 @@ import java.util.Optional;
  * @param key its private key: PKCS #8, not encrypted
  * @param clientCa authorities that sign client certificates, only needed by servers; empty: the
  *     same as {@code ca}
+ * @param serverNames the alternative names by which servers recognise each other, where {@code *}
+ *     stands for any characters except dots and slashes; only needed by servers
+ * @param crl lists of revoked certificates
  */
-public record TlsConfig(Path ca, Path cert, Path key, Optional<Path> clientCa) {
+public record TlsConfig(
+    Path ca,
+    Path cert,
+    Path key,
+    Optional<Path> clientCa,
+    List<String> serverNames,
+    Optional<Path> crl) {
+  public TlsConfig {
+    serverNames = List.copyOf(serverNames);
+  }
+
+  /** A configuration without names of servers and without revocation. */
+  public TlsConfig(Path ca, Path cert, Path key, Optional<Path> clientCa) {
+    this(ca, cert, key, clientCa, List.of(), Optional.empty());
+  }
+
   /** Returns the configuration of a client. */
   public static TlsConfig ofClient(Path ca, Path cert, Path key) {
     return new TlsConfig(ca, cert, key, Optional.empty());

@@ -28,6 +28,10 @@ public final class TlsFailureMessage {
               "the server rejected this side's certificate because it has expired; create a new one"
                   + " with isochrone cert"),
           new Alert(
+              "certificate_revoked",
+              "the server rejected this side's certificate because it is revoked; create a new one"
+                  + " with isochrone cert"),
+          new Alert(
               "unknown_ca",
               "the server does not trust the authority of this side's certificate; use one signed"
                   + " by its client-ca"),
@@ -89,6 +93,10 @@ public final class TlsFailureMessage {
           "the server's certificate is not valid yet; check the clocks of both machines");
     }
     String text = text(cause);
+    if (text.endsWith(" is revoked")) {
+      return Optional.of(
+          "the server's certificate is revoked; create a new one with isochrone cert node");
+    }
     if (text.contains("subject alternative") || text.contains("no name matching")) {
       return Optional.of(
           "the server's certificate is for another name ("

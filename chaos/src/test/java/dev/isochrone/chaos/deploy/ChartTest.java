@@ -103,6 +103,26 @@ class ChartTest {
     assertThat(pods).isEqualTo(expected.keySet());
   }
 
+  @Test
+  void render_oneAuthorityAndRevocation_reachTheServersAsVariables() throws Exception {
+    Chart chart = chart(ONE_REGION);
+    String shared =
+        chart.render(
+            "eu-west", "--set", "certificates.client_ca=ca.crt,certificates.revoked=lists");
+
+    assertThat(chart.render("eu-west")).doesNotContain("TLS_SERVER_NAMES", "TLS_CRL");
+    assertThat(Chart.objects(shared, "StatefulSet"))
+        .isNotEmpty()
+        .allSatisfy(
+            set -> {
+              JsonNode pod = set.at("/spec/template/spec");
+              assertThat(pod.at("/containers/0/env/1/value").asText())
+                  .matches("\\*\\.isochrone-\\*\\.\\w+\\.svc\\.cluster\\.local");
+              assertThat(pod.at("/containers/0/env/2/value").asText()).isEqualTo("tls/revoked.crl");
+              assertThat(pod.path("volumes").findValuesAsText("path")).contains("tls/revoked.crl");
+            });
+  }
+
   /**
    * Pods must satisfy the restricted pod security standard of Kubernetes and have a read-only root
    * file system.

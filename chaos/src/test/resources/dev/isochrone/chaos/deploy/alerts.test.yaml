@@ -15,6 +15,8 @@ tests:
       - { series: 'isochrone_requests_total{region="eu-west",instance="a",kind="put",outcome="defect"}', values: '0x85 1x5' }
       - { series: 'isochrone_certificate_expiry_timestamp_seconds{instance="a"}', values: '1209600x90' }
       - { series: 'isochrone_certificate_expiry_timestamp_seconds{instance="b"}', values: '31536000x90' }
+      - { series: 'isochrone_crl_expiry_timestamp_seconds{instance="a"}', values: '3600x90' }
+      - { series: 'isochrone_crl_expiry_timestamp_seconds{instance="b"}', values: '86400x90' }
       - { series: 'isochrone_wrapping_keys_failing{instance="a",of="region"}', values: '0x80 1x10' }
       - { series: 'isochrone_wrapping_keys_failing{instance="a",of="subjects"}', values: '0x90' }
       - { series: 'isochrone_audit_failures_total{instance="a"}', values: '0x85 1x5' }
@@ -78,6 +80,11 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, instance: a }
             exp_annotations: { summary: "the certificate of a expires in 13d 22h 32m 0s" }
+      - alertname: IsochroneRevocationsOutdated
+        eval_time: 88m
+        exp_alerts:
+          - exp_labels: { severity: warning, instance: a }
+            exp_annotations: { summary: "the revocation lists of a have expired or are unreadable" }
       - alertname: IsochroneWrappingKeyFails
         eval_time: 88m
         exp_alerts:

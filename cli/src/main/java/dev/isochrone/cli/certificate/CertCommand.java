@@ -17,7 +17,8 @@ import picocli.CommandLine.Spec;
     subcommands = {
       AuthorityCommand.class,
       NodeCertificateCommand.class,
-      ClientCertificateCommand.class
+      ClientCertificateCommand.class,
+      RevokeCertificateCommand.class
     },
     footerHeading = "%nExamples:%n",
     footer = {

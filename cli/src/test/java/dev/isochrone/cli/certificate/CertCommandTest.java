@@ -9,6 +9,7 @@ import dev.isochrone.server.config.TlsPart;
 import dev.isochrone.server.config.YamlFile;
 import dev.isochrone.wire.tls.Credentials;
 import dev.isochrone.wire.tls.Pem;
+import dev.isochrone.wire.tls.Revocations;
 import dev.isochrone.wire.tls.TlsConfig;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -16,6 +17,7 @@ import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.security.cert.X509CRL;
 import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Optional;
@@ -64,6 +66,27 @@ class CertCommandTest {
         .contains(List.of(6, "isochrone://region/eu-west"), List.of(7, "10.0.0.1"));
     assertThat(mode("n1/n1.key")).isEqualTo("rw-------");
     assertThat(dir.resolve("n1/ca.key")).doesNotExist();
+  }
+
+  @Test
+  void certRevoke_addsToTheSignedLists_andRefusesForeignCertificates() throws Exception {
+    assertThat(run("ca", "--out", ca)).isZero();
+    assertThat(run("ca", "--out", out("foreign"))).isZero();
+    for (String name : List.of("alice", "bob")) {
+      assertThat(run("client", "--ca", ca, "--name", name, "--out", out("all"))).isZero();
+      assertThat(run("revoke", "--ca", ca, out("all/" + name + ".crt"))).isZero();
+    }
+
+    List<X509CRL> lists = Revocations.read(dir.resolve("ca/revoked.crl"));
+    assertThat(lists.get(0).getRevokedCertificates()).isNull();
+    lists.get(1).verify(Pem.certificates(dir.resolve("ca/client-ca.crt")).get(0).getPublicKey());
+    assertThat(List.of("all/alice.crt", "all/bob.crt"))
+        .allSatisfy(
+            file ->
+                assertThat(lists.get(1).isRevoked(Pem.certificates(dir.resolve(file)).get(0)))
+                    .isTrue());
+    assertThat(run("revoke", "--ca", out("foreign"), out("all/bob.crt"))).isEqualTo(2);
+    assertThat(output).contains("CN=bob was not issued by");
   }
 
   @Test

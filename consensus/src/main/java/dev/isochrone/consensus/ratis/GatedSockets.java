@@ -1,5 +1,6 @@
 package dev.isochrone.consensus.ratis;
 
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.thirdparty.io.grpc.netty.NettyServerBuilder;
@@ -20,22 +21,25 @@ final class GatedSockets extends ChannelInboundHandlerAdapter {
   private static final long HANDSHAKE_MAX_SECONDS = 10;
 
   private final ConnectionGate gate;
+  private final Optional<RaftTls> tls;
 
-  private GatedSockets(ConnectionGate gate) {
+  private GatedSockets(ConnectionGate gate, Optional<RaftTls> tls) {
+    this.tls = tls;
     this.gate = gate;
   }
 
-  static NettyServerBuilder configure(NettyServerBuilder builder, ConnectionGate gate) {
+  static NettyServerBuilder configure(
+      NettyServerBuilder builder, ConnectionGate gate, Optional<RaftTls> tls) {
     return builder
-        .channelFactory(() -> newChannel(gate))
+        .channelFactory(() -> newChannel(new GatedSockets(gate, tls)))
         .handshakeTimeout(HANDSHAKE_MAX_SECONDS, TimeUnit.SECONDS);
   }
 
   /** Ratis chooses its event loops by the same condition. */
-  private static ServerChannel newChannel(ConnectionGate gate) {
+  private static ServerChannel newChannel(GatedSockets sockets) {
     ServerChannel channel =
         Epoll.isAvailable() ? new EpollServerSocketChannel() : new NioServerSocketChannel();
-    channel.pipeline().addLast(new GatedSockets(gate));
+    channel.pipeline().addLast(sockets);
     return channel;
   }
 
@@ -58,12 +62,13 @@ final class GatedSockets extends ChannelInboundHandlerAdapter {
     connection.eventLoop().execute(() -> connection.unsafe().close(connection.voidPromise()));
   }
 
-  private static final class FirstBytes extends ChannelInboundHandlerAdapter {
+  private final class FirstBytes extends ChannelInboundHandlerAdapter {
     final CompletableFuture<Void> arrived = new CompletableFuture<>();
 
     @Override
     public void channelRead(ChannelHandlerContext context, Object bytes) {
       arrived.complete(null);
+      tls.ifPresent(secured -> secured.guard(context.pipeline()));
       context.pipeline().remove(this);
       context.fireChannelRead(bytes);
     }

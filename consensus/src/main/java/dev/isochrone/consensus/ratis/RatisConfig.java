@@ -4,7 +4,10 @@ import dev.isochrone.consensus.GroupConfig;
 import dev.isochrone.consensus.Member;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import javax.net.ssl.KeyManager;
+import javax.net.ssl.SSLSession;
 import javax.net.ssl.TrustManager;
 
 /**
@@ -40,8 +43,11 @@ public record RatisConfig(
    * @param keys this node's certificate and key
    * @param nodes accepts the certificates of other nodes. Every accepted caller can change the
    *     groups.
+   * @param revocation gives the peer of a finished handshake a cheap test of whether its
+   *     certificate is revoked by now
    */
-  public record Tls(KeyManager keys, TrustManager nodes) {}
+  public record Tls(
+      KeyManager keys, TrustManager nodes, Function<SSLSession, BooleanSupplier> revocation) {}
 
   public RatisConfig {
     if (segmentBytesMax < 1

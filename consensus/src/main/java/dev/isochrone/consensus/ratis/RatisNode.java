@@ -33,7 +33,6 @@ import java.util.stream.Collectors;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.grpc.GrpcConfigKeys;
-import org.apache.ratis.grpc.GrpcTlsConfig;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.GroupManagementRequest;
 import org.apache.ratis.protocol.RaftClientReply;
@@ -70,6 +69,7 @@ public final class RatisNode implements AutoCloseable {
   private final GroupGate gate;
   private final CutLogGuard cutLogs;
   private final ExecutorService callExecutor;
+  private final Optional<RaftTls> tls;
   private final PeerProbe probe;
   private final ScheduledExecutorService watch;
   private final ClientId administrator = ClientId.randomId();
@@ -85,7 +85,8 @@ public final class RatisNode implements AutoCloseable {
       RaftServer server,
       GroupGate gate,
       CutLogGuard cutLogs,
-      ExecutorService callExecutor) {
+      ExecutorService callExecutor,
+      Optional<RaftTls> tls) {
     this.config = config;
     this.timeouts = timeouts;
     this.groupsDirectory = groupsDirectory;
@@ -94,6 +95,7 @@ public final class RatisNode implements AutoCloseable {
     this.gate = gate;
     this.cutLogs = cutLogs;
     this.callExecutor = callExecutor;
+    this.tls = tls;
     this.probe = new PeerProbe(server);
     this.watch =
         Executors.newSingleThreadScheduledExecutor(daemons("raft-watch-" + config.listen().id()));
@@ -106,6 +108,7 @@ public final class RatisNode implements AutoCloseable {
   /** Corrects what Ratis does not notice by itself. */
   private void onInterval() {
     try {
+      tls.ifPresent(RaftTls::closeRevokedOutgoing);
       probe.watch(
           groups.values().stream()
               .flatMap(group -> group.division().getRaftConf().getAllPeers().stream())
@@ -150,6 +153,7 @@ public final class RatisNode implements AutoCloseable {
     InstallGuard installGuard = new InstallGuard(machines);
     CutLogGuard cutLogs = new CutLogGuard();
     ExecutorService callExecutor = callExecutor(config.listen().id());
+    Optional<RaftTls> tls = config.tls().map(RaftTls::new);
     RaftServer server =
         RaftServer.newBuilder()
             .setServerId(RaftPeerId.valueOf(config.listen().id().name()))
@@ -167,7 +171,7 @@ public final class RatisNode implements AutoCloseable {
                         gate,
                         new JoiningGuard(config.listen().id()),
                         new AddresseeGuard(config.listen().id())),
-                    config.tls()))
+                    tls))
             .setStateMachineRegistry(machines::get)
             .build();
     matchIndexGuard.setServer(server);
@@ -192,7 +196,8 @@ public final class RatisNode implements AutoCloseable {
         server,
         gate,
         cutLogs,
-        callExecutor);
+        callExecutor,
+        tls);
   }
 
   /** The directory that contains one directory per group. */
@@ -428,20 +433,16 @@ public final class RatisNode implements AutoCloseable {
       ConnectionGate connections,
       CutLogGuard cutLogs,
       List<ServerInterceptor> guards,
-      Optional<RatisConfig.Tls> tls) {
+      Optional<RaftTls> tls) {
     Parameters parameters = new Parameters();
     ThriftyGrpc.setGuard(parameters, cutLogs);
-    tls.ifPresent(
-        secured ->
-            GrpcConfigKeys.TLS.setConf(
-                parameters,
-                new GrpcTlsConfig(secured.keys(), secured.nodes(), /* mTlsEnabled= */ true)));
+    tls.ifPresent(secured -> ThriftyGrpc.setTls(parameters, secured));
     GrpcConfigKeys.Server.setServicesCustomizer(
         parameters,
         (server, types) -> {
           // The keep-alive closes connections that other nodes have silently replaced (PeerProbe).
           NettyServerBuilder builder =
-              GatedSockets.configure(server, connections)
+              GatedSockets.configure(server, connections, tls)
                   .executor(callExecutor)
                   .keepAliveTime(30, TimeUnit.SECONDS);
           for (ServerInterceptor guard : guards) { // The last one sees requests first.

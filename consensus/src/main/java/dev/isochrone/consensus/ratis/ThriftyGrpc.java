@@ -11,6 +11,7 @@ import java.util.WeakHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import org.apache.ratis.conf.Parameters;
+import org.apache.ratis.grpc.GrpcConfigKeys;
 import org.apache.ratis.grpc.GrpcFactory;
 import org.apache.ratis.grpc.server.GrpcLogAppender;
 import org.apache.ratis.grpc.server.GrpcServices;
@@ -56,6 +57,11 @@ public final class ThriftyGrpc implements RpcType {
     parameters.put(CutLogGuard.class.getName(), guard, CutLogGuard.class);
   }
 
+  /** Passes TLS in the same way; without it, the server uses plaintext. */
+  static void setTls(Parameters parameters, RaftTls tls) {
+    parameters.put(RaftTls.class.getName(), tls, RaftTls.class);
+  }
+
   /** Wraps Ratis' transport, which is a final class without interceptors for its own calls. */
   private record Guarded(GrpcServicesImpl transport, CutLogGuard guard)
       implements InvocationHandler {
@@ -75,6 +81,7 @@ public final class ThriftyGrpc implements RpcType {
   }
 
   private static final class Factory extends GrpcFactory {
+    private final Parameters parameters;
     private final CutLogGuard guard;
 
     /** Whether a follower of this leader pauses. */
@@ -83,6 +90,7 @@ public final class ThriftyGrpc implements RpcType {
 
     Factory(Parameters parameters) {
       super(parameters);
+      this.parameters = parameters;
       this.guard = parameters.getNonNull(CutLogGuard.class.getName(), CutLogGuard.class);
     }
 
@@ -92,7 +100,21 @@ public final class ThriftyGrpc implements RpcType {
           Proxy.newProxyInstance(
               GrpcServices.class.getClassLoader(),
               new Class<?>[] {GrpcServices.class},
-              new Guarded((GrpcServicesImpl) super.newRaftServerRpc(server), guard));
+              new Guarded(newTransport(server), guard));
+    }
+
+    private GrpcServicesImpl newTransport(RaftServer server) {
+      GrpcServicesImpl.Builder transport =
+          GrpcServicesImpl.newBuilder()
+              .setServer(server)
+              .setCustomizer(GrpcConfigKeys.Server.servicesCustomizer(parameters));
+      RaftTls tls = parameters.get(RaftTls.class.getName(), RaftTls.class);
+      if (tls != null) {
+        transport
+            .setServerSslContextForServer(tls.forServer())
+            .setServerSslContextForClient(tls.forClient());
+      }
+      return transport.build();
     }
 
     @Override

@@ -1,5 +1,6 @@
 package dev.isochrone.server.certificate;
 
+import dev.isochrone.wire.tls.SerialNumbers;
 import java.io.ByteArrayInputStream;
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
@@ -18,6 +19,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.SortedMap;
 import javax.security.auth.x500.X500Principal;
 
 /**
@@ -31,7 +33,7 @@ public record Authority(X509Certificate certificate, PrivateKey key) {
   private static final String SIGNATURE = "SHA256withECDSA";
   private static final String SIGNATURE_ID = "1.2.840.10045.4.3.2";
   private static final int VERSION_3 = 2;
-  private static final int SERIAL_BYTES = 16;
+  private static final int LIST_VERSION_2 = 1;
   private static final int KEY_ID_BYTES = 20;
 
   /** Certificates are valid from this long before issue, for peers whose clocks are slow. */
@@ -90,6 +92,39 @@ public record Authority(X509Certificate certificate, PrivateKey key) {
     return new Issued(certificate(signed, key), keys.getPrivate());
   }
 
+  /** Whether this authority has signed the certificate. */
+  public boolean hasIssued(X509Certificate other) {
+    try {
+      other.verify(certificate.getPublicKey());
+      return true;
+    } catch (GeneralSecurityException e) {
+      return false;
+    }
+  }
+
+  /**
+   * Signs a revocation list, in DER. It expires with the authority, so nothing has to renew it.
+   *
+   * @param revoked the times of revocation by serial number
+   */
+  public byte[] revocationList(SortedMap<BigInteger, Instant> revoked, Instant now) {
+    byte[][] entries =
+        revoked.entrySet().stream()
+            .map(entry -> Der.sequence(Der.integer(entry.getKey()), Der.time(entry.getValue())))
+            .toArray(byte[][]::new);
+    byte[] number = extension("2.5.29.20", Der.integer(BigInteger.valueOf(now.toEpochMilli())));
+    return signed(
+        Der.sequence(
+            Der.integer(BigInteger.valueOf(LIST_VERSION_2)),
+            signatureAlgorithm(),
+            certificate.getSubjectX500Principal().getEncoded(),
+            Der.time(now),
+            Der.time(certificate.getNotAfter().toInstant()),
+            entries.length == 0 ? new byte[0] : Der.sequence(entries),
+            Der.explicit(0, Der.sequence(signerKeyId(certificate.getPublicKey()), number))),
+        key);
+  }
+
   /** Omits the key. */
   @Override
   public String toString() {
@@ -114,7 +149,7 @@ public record Authority(X509Certificate certificate, PrivateKey key) {
       Subject subject, PublicKey key, X500Principal issuer, PublicKey signer, Validity validity) {
     return Der.sequence(
         Der.explicit(0, Der.integer(BigInteger.valueOf(VERSION_3))),
-        Der.integer(serial(key)),
+        Der.integer(SerialNumbers.of(key)),
         signatureAlgorithm(),
         issuer.getEncoded(),
         Der.sequence(Der.time(validity.from().minus(CLOCKS_DIFFER)), Der.time(validity.end())),
@@ -125,13 +160,20 @@ public record Authority(X509Certificate certificate, PrivateKey key) {
 
   private static X509Certificate certificate(byte[] toBeSigned, PrivateKey signer) {
     try {
+      return (X509Certificate)
+          CertificateFactory.getInstance("X.509")
+              .generateCertificate(new ByteArrayInputStream(signed(toBeSigned, signer)));
+    } catch (GeneralSecurityException e) {
+      throw new IllegalStateException("the JDK can't read the new certificate", e);
+    }
+  }
+
+  private static byte[] signed(byte[] toBeSigned, PrivateKey signer) {
+    try {
       Signature signature = Signature.getInstance(SIGNATURE);
       signature.initSign(signer);
       signature.update(toBeSigned);
-      byte[] encoded = Der.sequence(toBeSigned, signatureAlgorithm(), Der.bits(signature.sign()));
-      return (X509Certificate)
-          CertificateFactory.getInstance("X.509")
-              .generateCertificate(new ByteArrayInputStream(encoded));
+      return Der.sequence(toBeSigned, signatureAlgorithm(), Der.bits(signature.sign()));
     } catch (GeneralSecurityException e) {
       throw new IllegalArgumentException("can't sign with the authority's key: " + e.getMessage());
     }
@@ -139,11 +181,6 @@ public record Authority(X509Certificate certificate, PrivateKey key) {
 
   private static byte[] signatureAlgorithm() {
     return Der.sequence(Der.objectId(SIGNATURE_ID));
-  }
-
-  /** Positive and unique, as RFC 5280 requires, because it is derived from the unique key. */
-  private static BigInteger serial(PublicKey key) {
-    return new BigInteger(/* signum= */ 1, Arrays.copyOf(sha256(key), SERIAL_BYTES)).shiftRight(1);
   }
 
   private static byte[] extensions(Subject subject, PublicKey key, PublicKey signer) {
@@ -155,7 +192,7 @@ public record Authority(X509Certificate certificate, PrivateKey key) {
             signs ? Der.sequence(Der.trueValue(), Der.integer(BigInteger.ZERO)) : Der.sequence()));
     all.add(critical("2.5.29.15", Der.bits(subject.purpose().keyUsage())));
     all.add(extension("2.5.29.14", Der.octets(keyId(key))));
-    all.add(extension("2.5.29.35", Der.sequence(Der.implicit(0, keyId(signer)))));
+    all.add(signerKeyId(signer));
     if (!signs) {
       all.add(
           extension(
@@ -170,6 +207,10 @@ public record Authority(X509Certificate certificate, PrivateKey key) {
       all.add(extension("2.5.29.17", Der.sequence(names)));
     }
     return Der.concat(all.toArray(byte[][]::new));
+  }
+
+  private static byte[] signerKeyId(PublicKey signer) {
+    return extension("2.5.29.35", Der.sequence(Der.implicit(0, keyId(signer))));
   }
 
   private static byte[] critical(String id, byte[] value) {

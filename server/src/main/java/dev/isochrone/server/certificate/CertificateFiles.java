@@ -2,8 +2,11 @@ package dev.isochrone.server.certificate;
 
 import dev.isochrone.server.certificate.Authority.Issued;
 import dev.isochrone.server.certificate.Authority.Validity;
+import dev.isochrone.server.disk.DurableFile;
 import dev.isochrone.wire.tls.Pem;
+import dev.isochrone.wire.tls.Revocations;
 import java.io.IOException;
+import java.math.BigInteger;
 import java.nio.ByteBuffer;
 import java.nio.channels.SeekableByteChannel;
 import java.nio.charset.StandardCharsets;
@@ -15,16 +18,21 @@ import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.PrivateKey;
+import java.security.cert.X509CRL;
 import java.security.cert.X509Certificate;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
- * Writes certificates and keys as files and never overwrites one. Only the owner can read keys. A
- * failed write leaves no files behind. Not thread-safe.
+ * Writes certificates and keys as files and never overwrites one of them. Only the owner can read
+ * keys. A failed write leaves no files behind. Not thread-safe.
  */
 public final class CertificateFiles {
   /** File name of the authority for nodes. */
@@ -33,6 +41,7 @@ public final class CertificateFiles {
   /** File name of the authority for clients. */
   public static final String CLIENTS = "client-ca";
 
+  private static final String REVOKED = "revoked.crl";
   private static final String CERTIFICATE = ".crt";
   private static final String KEY = ".key";
 
@@ -121,6 +130,50 @@ public final class CertificateFiles {
       }
     }
     return write(files);
+  }
+
+  /**
+   * Adds certificates to {@code revoked.crl}, which has a list of each authority, and creates that
+   * file if it is missing.
+   *
+   * @return the file
+   * @throws IllegalArgumentException if neither authority has issued one of the certificates
+   */
+  public Path revoke(List<X509Certificate> certificates, Instant now) throws IOException {
+    List<Authority> authorities = List.of(authority(NODES), authority(CLIENTS));
+    for (X509Certificate certificate : certificates) {
+      if (authorities.stream().noneMatch(authority -> authority.hasIssued(certificate))) {
+        throw new IllegalArgumentException(
+            certificate.getSubjectX500Principal() + " was not issued by an authority in " + dir);
+      }
+    }
+    Path file = dir.resolve(REVOKED);
+    List<X509CRL> before = Files.exists(file) ? Revocations.read(file) : List.of();
+    StringBuilder text = new StringBuilder();
+    for (Authority authority : authorities) {
+      SortedMap<BigInteger, Instant> revoked = revokedBy(authority, before);
+      certificates.stream()
+          .filter(authority::hasIssued)
+          .forEach(certificate -> revoked.putIfAbsent(certificate.getSerialNumber(), now));
+      text.append(Pem.encodeRevocationList(authority.revocationList(revoked, now)));
+    }
+    DurableFile.replace(file, text.toString().getBytes(StandardCharsets.US_ASCII));
+    return file;
+  }
+
+  private static SortedMap<BigInteger, Instant> revokedBy(
+      Authority authority, List<X509CRL> lists) {
+    SortedMap<BigInteger, Instant> revoked = new TreeMap<>();
+    lists.stream()
+        .filter(
+            list ->
+                list.getIssuerX500Principal()
+                    .equals(authority.certificate().getSubjectX500Principal()))
+        .flatMap(list -> Stream.ofNullable(list.getRevokedCertificates()))
+        .flatMap(Set::stream)
+        .forEach(
+            entry -> revoked.put(entry.getSerialNumber(), entry.getRevocationDate().toInstant()));
+    return revoked;
   }
 
   private Path file(String name, String suffix) {

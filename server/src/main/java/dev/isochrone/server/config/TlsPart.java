@@ -9,19 +9,27 @@ import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The TLS settings in a server's configuration file. All values are paths of PEM files, relative to
- * the configuration file.
+ * The TLS settings in a server's configuration file. Paths are relative to the configuration file.
  *
  * @param ca authorities of servers
  * @param cert the server's certificate
  * @param key the server's private key
  * @param clientCa authorities of clients; absent: the same as {@code ca}
+ * @param serverNames see {@link TlsConfig}
+ * @param crl lists of revoked certificates
  */
-public record TlsPart(String ca, String cert, String key, @Nullable String clientCa) {
+public record TlsPart(
+    String ca,
+    String cert,
+    String key,
+    @Nullable String clientCa,
+    @Nullable List<String> serverNames,
+    @Nullable String crl) {
   public TlsPart {
     required(ca, "ca");
     required(cert, "cert");
@@ -34,7 +42,9 @@ public record TlsPart(String ca, String cert, String key, @Nullable String clien
         file.resolveSibling(ca),
         file.resolveSibling(cert),
         file.resolveSibling(key),
-        Optional.ofNullable(clientCa).map(file::resolveSibling));
+        Optional.ofNullable(clientCa).map(file::resolveSibling),
+        Objects.requireNonNullElse(serverNames, List.of()),
+        Optional.ofNullable(crl).map(file::resolveSibling));
   }
 
   /**
@@ -56,7 +66,7 @@ public record TlsPart(String ca, String cert, String key, @Nullable String clien
     }
     TlsConfig config = part.config(file);
     try {
-      Credentials unused = Credentials.open(config);
+      Credentials.checkServer(config);
     } catch (TlsFileException e) {
       throw ConfigException.in(file, "tls: " + e.getMessage());
     }

@@ -106,9 +106,10 @@ public final class HttpEndpoint implements AutoCloseable {
         exchange -> {
           boolean isAllowed =
               open.contains(exchange.getRequestURI().getPath())
-                  || access
-                      .map(control -> isPermitted(exchange, control))
-                      .orElseGet(() -> isTrusted(exchange));
+                  || (!isRevoked(exchange, config)
+                      && access
+                          .map(control -> isPermitted(exchange, control))
+                          .orElseGet(() -> isTrusted(exchange)));
           answer(exchange, isAllowed, pages);
         });
     server.start();
@@ -140,6 +141,17 @@ public final class HttpEndpoint implements AutoCloseable {
   public void close() {
     server.stop(/* delay= */ 0);
     threads.shutdownNow();
+  }
+
+  private static boolean isRevoked(HttpExchange exchange, ListenConfig config) {
+    return exchange instanceof HttpsExchange secured
+        && config
+            .tls()
+            .orElseThrow()
+            .credentials()
+            .revocations()
+            .watch(secured.getSSLSession())
+            .getAsBoolean();
   }
 
   private static boolean isPermitted(HttpExchange exchange, AccessControl access) {

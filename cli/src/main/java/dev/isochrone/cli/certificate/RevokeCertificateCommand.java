@@ -1,0 +1,69 @@
+package dev.isochrone.cli.certificate;
+
+import dev.isochrone.cli.InputException;
+import dev.isochrone.hlc.PhysicalClock;
+import dev.isochrone.server.certificate.CertificateFiles;
+import dev.isochrone.wire.tls.Pem;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.security.cert.X509Certificate;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code isochrone cert revoke}. */
+@Command(
+    name = "revoke",
+    description = {
+      "Adds certificates to the file revoked.crl of the authorities. Without any, it only creates the file.",
+      "Servers reject them once they have that file as tls.crl."
+    },
+    mixinStandardHelpOptions = true,
+    footerHeading = "%nExample:%n",
+    footer = "  isochrone cert revoke --ca ca alice/alice.crt")
+final class RevokeCertificateCommand implements Callable<Integer> {
+  @Option(
+      names = "--ca",
+      paramLabel = "DIR",
+      required = true,
+      description = "The directory that 'isochrone cert ca' created.")
+  private Path ca = Path.of("");
+
+  @Parameters(
+      paramLabel = "CERTIFICATE",
+      arity = "0..*",
+      description = "A file with a certificate.")
+  private List<Path> files = List.of();
+
+  @Spec private CommandSpec spec;
+
+  @Override
+  public Integer call() throws InputException, IOException {
+    List<X509Certificate> certificates = new ArrayList<>();
+    for (Path file : files) {
+      certificates.add(Pem.certificates(file).get(0));
+    }
+    Path list;
+    try {
+      list =
+          CertificateFiles.of(ca)
+              .revoke(certificates, Instant.ofEpochMilli(PhysicalClock.system().millis()));
+    } catch (IllegalArgumentException e) {
+      throw new InputException("isochrone cert revoke: " + e.getMessage());
+    }
+    PrintWriter out = spec.commandLine().getOut();
+    certificates.forEach(each -> out.println("revoked  " + each.getSubjectX500Principal()));
+    out.println("written  " + list);
+    out.println();
+    out.println("Copy this file to every node and controller, to the path in its setting tls.crl.");
+    out.flush();
+    return 0;
+  }
+}
