@@ -14,9 +14,13 @@ import org.jspecify.annotations.Nullable;
 
 /** Collects answers of one stream into one message. Not thread-safe. */
 public final class AnswerBatch {
+  /** With one more row, the message is still below the limit of 4 MiB. */
+  private static final int ROWS_BYTES_MAX = 2 << 20;
+
   private final OperationAnswers.Builder message = OperationAnswers.newBuilder();
   private @Nullable AnswerHeader sharedHeader;
   private HlcTimestamp hlc = HlcTimestamp.MIN;
+  private int rowsBytes;
 
   /**
    * Adds the result of a put, delete or write.
@@ -51,6 +55,7 @@ public final class AnswerBatch {
                       done.value(),
                       operation.getGet().getPacked(),
                       ownPart(done.value().header()))));
+      rowsBytes += message.getAnswer(size() - 1).getSerializedSize();
     } else {
       addRefusal(operation, ((Outcome.Refused<ReadAnswer>) outcome).refusal(), id);
     }
@@ -62,6 +67,11 @@ public final class AnswerBatch {
         OperationAnswer.newBuilder()
             .setId(operation.getId())
             .setRefused(RefusalWire.toProto(refusal, id.text())));
+  }
+
+  /** Whether the answer to another get needs another message. */
+  public boolean isFull() {
+    return rowsBytes >= ROWS_BYTES_MAX;
   }
 
   public int size() {

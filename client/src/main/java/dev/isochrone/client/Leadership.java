@@ -32,8 +32,8 @@ public final class Leadership {
    * nodes of the region in parallel; the current leader handles it. Blocks for at most the
    * configured timeout. Idempotent.
    *
-   * @throws RefusedException the region, partition or replica does not exist; or {@code NO_LEADER}:
-   *     none of the nodes is the leader
+   * @throws RefusedException the region, partition or replica does not exist; {@code DISK_FULL}:
+   *     the replica has no room; or {@code NO_LEADER}: none of the nodes is the leader
    */
   public LeaderOrder.Result transfer(LeaderOrder order) throws RefusedException {
     Optional<RegionEntry> region = client.directory().region(order.region());
@@ -42,7 +42,7 @@ public final class Leadership {
           .asException();
     }
     List<LeaderOrder.Result> results = new ArrayList<>();
-    Optional<Refusal> permanentRefusal = Optional.empty();
+    Optional<Refusal> cause = Optional.empty();
     for (Outcome<LeaderOrder.Result> outcome :
         client.askEach(
             region.get(),
@@ -51,12 +51,13 @@ public final class Leadership {
             LeaderWire::fromProto)) {
       outcome.map(results::add);
       if (outcome instanceof Outcome.Refused<LeaderOrder.Result> refused
-          && refused.refusal().kind() == RefusalKind.NEVER) {
-        permanentRefusal = Optional.of(refused.refusal());
+          && (refused.refusal().kind() == RefusalKind.NEVER
+              || refused.refusal().code() == RefusalCode.DISK_FULL)) {
+        cause = Optional.of(refused.refusal());
       }
     }
     if (results.isEmpty()) {
-      throw permanentRefusal.orElseGet(() -> noLeader(order)).asException();
+      throw cause.orElseGet(() -> noLeader(order)).asException();
     }
     return mostInformative(results, order.to());
   }

@@ -174,7 +174,10 @@ final class LogMover implements AutoCloseable {
             });
   }
 
-  /** The members that answer this node as the leader of the log; empty if it does not lead. */
+  /**
+   * The members with room on their disks that answer this node as the leader of the log; empty if
+   * it does not lead.
+   */
   private Optional<Set<NodeId>> findFollowers(int log) {
     return context
         .replicas()
@@ -185,6 +188,7 @@ final class LogMover implements AutoCloseable {
                     ? Optional.of(
                         leader.followers().keySet().stream()
                             .map(member -> new NodeId(member.name()))
+                            .filter(context.replicas().disks()::hasRoom)
                             .collect(Collectors.toSet()))
                     : Optional.empty());
   }

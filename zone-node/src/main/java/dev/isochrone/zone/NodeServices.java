@@ -27,6 +27,7 @@ import dev.isochrone.wire.grpc.Channels;
 import dev.isochrone.wire.tls.Credentials;
 import dev.isochrone.zone.clocks.RemoteClockProber;
 import dev.isochrone.zone.comparison.ComparisonRounds;
+import dev.isochrone.zone.disk.RegionDisks;
 import dev.isochrone.zone.encryption.NodeKeys;
 import dev.isochrone.zone.gateway.ClusterView;
 import dev.isochrone.zone.gateway.ConflictSettler;
@@ -105,6 +106,7 @@ record NodeServices(
       Channels channels,
       RatisNode ratis,
       Connections connections,
+      RegionDisks disks,
       Optional<Credentials> tls,
       RemoteClockProber clockProber,
       NodeStats stats,
@@ -264,8 +266,9 @@ record NodeServices(
         directory,
         clocks,
         replicas,
-        requestForwarder(directory, localNode, resources),
-        params.random());
+        requestForwarder(params, localNode, resources),
+        params.random(),
+        params.config().memory());
   }
 
   /** Starts the server for other nodes. */
@@ -292,12 +295,14 @@ record NodeServices(
                     self,
                     params.nodeContext().data().location(),
                     params.physicalClock(),
-                    clocks.ticker()),
+                    clocks.ticker(),
+                    replicas.disk()::isFull),
                 new DeparturesService(
                     params.region(), gateway, replicas, replicas::hasHandedOver, view),
                 new TrafficServices.ForControllers(params.region().region(), gateway, replicas),
                 new LeadersService(
-                    new LeaderTransferHandler(localNode(params, SubjectKeys.NONE), replicas)),
+                    new LeaderTransferHandler(
+                        localNode(params, SubjectKeys.NONE), replicas, resources.disks())),
                 new KeyHoldersService(cluster, self, resources.keys()),
                 comparisons.forNodes(),
                 lasting.replication(),
@@ -358,7 +363,7 @@ record NodeServices(
                 gateway.directory().cluster().id(),
                 params.nodeContext().controllerClient(),
                 () -> gateway.directory().lastTableId()),
-            new LeadersService(new LeaderTransferHandler(localNode, replicas)),
+            new LeadersService(new LeaderTransferHandler(localNode, replicas, resources.disks())),
             new NodesService(
                 gateway.directory().cluster().id(),
                 localNode::region,
@@ -406,11 +411,13 @@ record NodeServices(
   }
 
   private static GrpcRequestForwarder requestForwarder(
-      Supplier<Directory> directory, LocalNode localNode, NodeResources resources) {
+      Params params, LocalNode localNode, NodeResources resources) {
+    Supplier<Directory> directory = params.nodeContext().directory();
     ForwardingGateway self =
         new ForwardingGateway(
             directory.get().cluster().id(), localNode.node(), localNode.region().region());
-    return new GrpcRequestForwarder(directory, self, resources.channels());
+    return new GrpcRequestForwarder(
+        directory, self, resources.channels(), params.config().memory().writeBytes());
   }
 
   private static DataService dataService(

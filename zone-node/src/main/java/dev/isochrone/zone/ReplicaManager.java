@@ -20,9 +20,11 @@ import dev.isochrone.wire.cluster.ReplicaStatus;
 import dev.isochrone.wire.grpc.Channels;
 import dev.isochrone.zone.disk.DataDirectory;
 import dev.isochrone.zone.disk.DiskUsageMonitor;
+import dev.isochrone.zone.disk.RegionDisks;
 import dev.isochrone.zone.gateway.Gateway;
 import dev.isochrone.zone.grpc.GrpcSurvey;
 import dev.isochrone.zone.grpc.LogReporter;
+import dev.isochrone.zone.partition.DiskRoom;
 import dev.isochrone.zone.partition.PartitionReplica;
 import dev.isochrone.zone.partition.ProposalQueue;
 import dev.isochrone.zone.retention.RetentionThread;
@@ -77,7 +79,7 @@ final class ReplicaManager implements Gateway.Replicas {
       PartitionReplica.Context replicaContext,
       RatisNode ratis,
       Channels channels,
-      DiskUsageMonitor disk,
+      RegionDisks disks,
       Optional<IntSupplier> formatLevel,
       Consumer<Throwable> onFailure) {}
 
@@ -96,6 +98,7 @@ final class ReplicaManager implements Gateway.Replicas {
   private final PartitionLinks.Context linkContext;
   private final PartitionLogs logs;
   private final ReplicaStores stores;
+  private final ReplicaLimits limits;
   private final Preambles preambles;
   private final RowCopyThread copies;
   private final Optional<RetentionThread> retention;
@@ -115,6 +118,7 @@ final class ReplicaManager implements Gateway.Replicas {
     this.lastRegion = context.region();
     this.linkContext = linkContext;
     this.stores = new ReplicaStores(context);
+    this.limits = new ReplicaLimits(context.config(), context.ratis(), context.disks().own());
     this.preambles =
         new Preambles(context.region(), () -> region().layout(), context.formatLevel());
     this.directory = context.directory().get();
@@ -268,6 +272,7 @@ final class ReplicaManager implements Gateway.Replicas {
             FeatureLevels.SUPPORTED);
     Directory known = directory;
     PartitionStore store = stores.open(partition.id(), replicaDirectory);
+    limits.onOpened(region(), store);
     StateArrival arrival =
         new StateArrival(
             replicaDirectory, context.replicaContext().keys(), context.replicaContext().ticker());
@@ -279,7 +284,7 @@ final class ReplicaManager implements Gateway.Replicas {
               context.replicaContext(),
               preambles.of(partition.id(), known),
               logs.factory(partition, store, arrival),
-              context.disk()::isFull,
+              diskRoom(partition.id()),
               partitionReplica -> {
                 links[0] =
                     new PartitionLinks(
@@ -405,6 +410,15 @@ final class ReplicaManager implements Gateway.Replicas {
     return new LogReporter.Report(applied, answering);
   }
 
+  /**
+   * Divides the node's memory among its replicas anew; called about every 200 ms.
+   *
+   * @param scanBytes what scans keep of flushed memtables
+   */
+  void divideMemory(long scanBytes) {
+    limits.divide(region(), all().stream().map(PartitionReplica::store).toList(), scanBytes);
+  }
+
   /** Applies the pauses that the partition logs contain to the running links. */
   void applyPauses() {
     openReplicas.values().forEach(partition -> partition.links().applyPauses());
@@ -412,7 +426,26 @@ final class ReplicaManager implements Gateway.Replicas {
 
   /** Monitors the disk that holds the replicas. */
   DiskUsageMonitor disk() {
-    return context.disk();
+    return context.disks().own();
+  }
+
+  /** What this node knows about the disks of its region. */
+  RegionDisks disks() {
+    return context.disks();
+  }
+
+  private DiskRoom diskRoom(int partition) {
+    return new DiskRoom() {
+      @Override
+      public boolean isFull() {
+        return disks().refusesWrites(region().layout().partition(partition).replicas());
+      }
+
+      @Override
+      public boolean isExhausted() {
+        return disk().isExhausted();
+      }
+    };
   }
 
   /**

@@ -80,7 +80,8 @@ record ReplicaStores(ReplicaManager.Context context) {
         replicaDirectory,
         FileOperations.ofThisMachine(),
         new EncryptedEngine.Opener(
-            new XodusEngines(engine.cacheBytes(), engine.allowRamDisk()), keys()));
+            new XodusEngines(context.config().memory().engineCacheBytes(), engine.allowRamDisk()),
+            keys()));
   }
 
   private PartitionStore openStore(int partition, Path replicaDirectory) throws IOException {

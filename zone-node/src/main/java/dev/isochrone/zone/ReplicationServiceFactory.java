@@ -38,6 +38,7 @@ record ReplicationServiceFactory(
       Channels channels,
       Ticker ticker,
       ReplicationService.Time time,
+      long pendingBytesMax,
       Consumer<Throwable> onFailure) {
     LinkTarget target =
         new LinkTarget(
@@ -50,6 +51,7 @@ record ReplicationServiceFactory(
         () -> receivers(target, channels, ticker),
         Residency.of(directory),
         time,
+        pendingBytesMax,
         onFailure);
   }
 

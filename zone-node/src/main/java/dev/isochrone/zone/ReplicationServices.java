@@ -28,6 +28,7 @@ final class ReplicationServices {
             resources.channels(),
             clocks.ticker(),
             countRejections(clockRejections, timestampGuard(params, resources, clocks.clock())),
+            params.config().memory().linkBytes(),
             params.onFailure());
   }
 

@@ -29,6 +29,7 @@ import dev.isochrone.wire.grpc.Address;
 import dev.isochrone.wire.grpc.ChannelConfig;
 import dev.isochrone.wire.grpc.Channels;
 import dev.isochrone.wire.tls.Credentials;
+import dev.isochrone.zone.budget.MemoryBudget;
 import dev.isochrone.zone.clocks.RemoteClockMonitor;
 import dev.isochrone.zone.clocks.RemoteClockProber;
 import dev.isochrone.zone.clocks.SteadyClock;
@@ -36,6 +37,7 @@ import dev.isochrone.zone.disk.ClockBoundFile;
 import dev.isochrone.zone.disk.DataDirectory;
 import dev.isochrone.zone.disk.DiskSpace;
 import dev.isochrone.zone.disk.DiskUsageMonitor;
+import dev.isochrone.zone.disk.RegionDisks;
 import dev.isochrone.zone.disk.RestartLimitException;
 import dev.isochrone.zone.disk.WatchdogExits;
 import dev.isochrone.zone.encryption.NodeKeys;
@@ -88,7 +90,7 @@ public final class ZoneNode implements AutoCloseable {
   private final ReplicaManager replicas;
   private final Watchdog watchdog;
   private final NodeServices services;
-  private final WrongClockGuard clockGuard;
+  private final LeadershipGuard leadershipGuard;
 
   /** Empty if the directory never changes. */
   private final Optional<LogMover> mover;
@@ -98,13 +100,13 @@ public final class ZoneNode implements AutoCloseable {
       ReplicaManager replicas,
       Watchdog watchdog,
       NodeServices services,
-      WrongClockGuard clockGuard,
+      LeadershipGuard leadershipGuard,
       Optional<LogMover> mover) {
     this.resources = resources;
     this.replicas = replicas;
     this.watchdog = watchdog;
     this.services = services;
-    this.clockGuard = clockGuard;
+    this.leadershipGuard = leadershipGuard;
     this.mover = mover;
   }
 
@@ -184,16 +186,17 @@ public final class ZoneNode implements AutoCloseable {
               resources,
               replicas,
               cleanup);
-      WrongClockGuard clockGuard =
-          new WrongClockGuard(
+      LeadershipGuard leadershipGuard =
+          new LeadershipGuard(
               resources.clockProber().clock()::isWrong,
+              resources.disks(),
               replicas::region,
               replicas,
               clocks.ticker());
       Optional<LogMover> mover = startMover(config, nodeContext, resources, replicas, clocks);
       mover.ifPresent(cleanup::add);
-      ZoneNode node = new ZoneNode(resources, replicas, watchdog, services, clockGuard, mover);
-      node.startPeriodicTasks(nodeContext, onFailure);
+      ZoneNode node = new ZoneNode(resources, replicas, watchdog, services, leadershipGuard, mover);
+      node.startPeriodicTasks(nodeContext, config.memory(), onFailure);
       node.startAnnouncements(config.intervals(), onFailure);
       services.servers().forEach(RpcServer::announceServing);
       cleanup.release();
@@ -262,8 +265,7 @@ public final class ZoneNode implements AutoCloseable {
             replicaContext,
             resources.ratis(),
             resources.channels(),
-            new DiskUsageMonitor(
-                DiskSpace.of(config.dataDir()), config.disk(), replicaContext.ticker()),
+            resources.disks(),
             nodeContext.controllers().map(NodeContext.ControllerAccess::formatLevel),
             onFailure),
         new PartitionLinks.Context(
@@ -376,15 +378,17 @@ public final class ZoneNode implements AutoCloseable {
     };
   }
 
-  private void startPeriodicTasks(NodeContext nodeContext, Consumer<Throwable> onFailure) {
+  private void startPeriodicTasks(
+      NodeContext nodeContext, MemoryBudget memory, Consumer<Throwable> onFailure) {
     NodeTasks tasks = new NodeTasks(resources.scheduler(), onFailure);
     tasks.every(
         TICK_MILLIS,
         this::tickClock,
-        clockGuard::tick,
+        leadershipGuard::tick,
         replicas::tick,
         services.comparisons().rounds()::tick,
-        services.scans()::endExpired);
+        services.scans()::endExpired,
+        () -> replicas.divideMemory(services.scans().limitMemory(memory.scanBytes())));
     tasks.every(DISK_MILLIS, replicas.disk()::check, replicas::checkSafeguards);
     CloneCheck cloneCheck = new CloneCheck(nodeContext.data(), resources.channels());
     tasks.every(
@@ -464,14 +468,18 @@ public final class ZoneNode implements AutoCloseable {
             scheduler,
             connections.raft()::admit);
     cleanup.add(ratis);
+    RegionDisks disks =
+        new RegionDisks(
+            new DiskUsageMonitor(DiskSpace.of(config.dataDir()), config.disk(), clocks.ticker()));
     return new NodeServices.NodeResources(
         bound,
         scheduler,
         channels,
         ratis,
         connections,
+        disks,
         tls,
-        clockProber(config, nodeContext, steadyClock, clocks.ticker(), channels),
+        clockProber(config, nodeContext, steadyClock, clocks.ticker(), channels, disks),
         NodeStats.of(clocks.ticker()),
         keys);
   }
@@ -481,13 +489,14 @@ public final class ZoneNode implements AutoCloseable {
       NodeContext nodeContext,
       SteadyClock steadyClock,
       Ticker ticker,
-      Channels channels) {
+      Channels channels,
+      RegionDisks disks) {
     return new RemoteClockProber(
         new RemoteClockMonitor(config.node(), config.region(), config.offsetMax().dividedBy(2)),
         nodeContext.directory(),
         steadyClock,
         ticker,
-        new GrpcRemoteClocks(nodeContext.directory().get().cluster().id(), channels));
+        new GrpcRemoteClocks(nodeContext.directory().get().cluster().id(), channels, disks));
   }
 
   private static RatisConfig.Tls raftTls(Credentials credentials) {

@@ -7,6 +7,7 @@ import dev.isochrone.model.Region;
 import dev.isochrone.server.diagnostics.ProcessDiagnostics;
 import dev.isochrone.server.disk.RamDisk;
 import dev.isochrone.wire.tls.TlsConfig;
+import dev.isochrone.zone.budget.MemoryBudget;
 import dev.isochrone.zone.disk.DiskWatermarks;
 import dev.isochrone.zone.partition.LogEntryCodec;
 import dev.isochrone.zone.retention.RetentionConfig;
@@ -135,6 +136,11 @@ public record ZoneNodeConfig(
               + " one",
           dataDir);
     }
+  }
+
+  /** How the node divides the heap of this process. */
+  public MemoryBudget memory() {
+    return new MemoryBudget(Runtime.getRuntime().maxMemory(), engine.cacheBytes());
   }
 
   /** The settings of the Raft groups, whose largest entry may be encrypted. */

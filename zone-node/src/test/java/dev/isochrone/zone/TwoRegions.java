@@ -25,6 +25,7 @@ import dev.isochrone.placement.NodeEntry;
 import dev.isochrone.placement.PartitionEntry;
 import dev.isochrone.placement.RegionEntry;
 import dev.isochrone.placement.SlotRange;
+import dev.isochrone.zone.partition.DiskRoom;
 import dev.isochrone.zone.partition.LogPreamble;
 import dev.isochrone.zone.partition.PartitionReplica;
 import dev.isochrone.zone.store.PartitionStore;
@@ -37,7 +38,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
@@ -111,7 +111,7 @@ public final class TwoRegions {
       PartitionStore store,
       PartitionReplica.Context clocks,
       SingleMemberGroup.Settings group,
-      BooleanSupplier diskFull)
+      DiskRoom diskFull)
       throws IOException {
     PartitionIdentity identity =
         new PartitionIdentity(new OriginPartition(new Origin(1), 0), 1, List.of(SlotRange.ALL));

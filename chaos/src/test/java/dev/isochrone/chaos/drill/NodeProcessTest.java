@@ -4,10 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.isochrone.cli.ExitCode;
 import dev.isochrone.cli.Main;
+import dev.isochrone.client.ClientConfig;
+import dev.isochrone.client.IsochroneClient;
+import dev.isochrone.client.Table;
 import dev.isochrone.hlc.PhysicalClock;
 import dev.isochrone.local.FreePorts;
 import dev.isochrone.model.NodeId;
 import dev.isochrone.model.Region;
+import dev.isochrone.model.document.Document;
+import dev.isochrone.model.document.Value;
+import dev.isochrone.model.request.Condition;
+import dev.isochrone.model.request.KeyForm;
 import dev.isochrone.server.config.ClusterFile;
 import dev.isochrone.zone.disk.DataDirectory;
 import java.io.IOException;
@@ -24,7 +31,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -57,6 +67,43 @@ class NodeProcessTest {
       node.getOutputStream().close();
       assertThat(node.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isTrue();
       assertThat(node.exitValue()).as(output()).isZero();
+    } finally {
+      node.destroyForcibly().waitFor();
+    }
+  }
+
+  /** By their own limits, the partitions would take 4 GiB. */
+  @Tag("full")
+  @Test
+  void node_busyPartitionsInSmallHeap_takesMoreRowsThanItsHeapHolds() throws Exception {
+    int base = copyExamples();
+    removeOtherNodes();
+    Path cluster = dir.resolve("cluster.yaml");
+    Files.writeString(
+        cluster,
+        Files.readString(cluster)
+            .replace("    nodes:", "    partitions: 16\n    shared-logs: true\n    nodes:"));
+    Document row = Document.of(Map.of("v", new Value.Text("x".repeat(50_000))));
+    Process node = start("eu-west-a.yaml");
+    try {
+      Awaitility.await().atMost(TIMEOUT).until(() -> output().contains("serves clients"));
+      ClientConfig config = ClientConfig.forEndpoints("127.0.0.1:" + base).withTimeout(TIMEOUT);
+      try (IsochroneClient client = IsochroneClient.connect(config)) {
+        Table table = client.table("bench");
+        for (int round = 0; round < 60; round++) {
+          IntStream.range(100 * round, 100 * (round + 1))
+              .mapToObj(
+                  key -> table.putAsync(new KeyForm.Text("k" + key), row, Condition.None.NONE))
+              .toList()
+              .forEach(CompletableFuture::join);
+        }
+        IntStream.range(0, 1_000)
+            .mapToObj(key -> table.getAsync(new KeyForm.Text("k" + key)))
+            .toList()
+            .forEach(read -> assertThat(read.join().document()).contains(row));
+      }
+
+      assertThat(output()).doesNotContain("OutOfMemoryError");
     } finally {
       node.destroyForcibly().waitFor();
     }

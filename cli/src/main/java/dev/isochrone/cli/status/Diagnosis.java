@@ -417,11 +417,24 @@ public final class Diagnosis {
                       node.node().name(),
                       "the disk of "
                           + node.node()
-                          + " is almost full; its partitions reject writes (DISK_FULL)",
+                          + " is almost full; partitions reject writes (DISK_FULL) while it leads them, or while most of their replicas are full",
                       Optional.of(StatusResponses.timeBefore(node, lasted)),
-                      "free space on the disk of its data directory; writes are accepted again"
-                          + " automatically"));
+                      transferFrom(region, node).map(command -> command + "; then ").orElse("")
+                          + "free space on the disk of its data directory: enlarge it, delete rows or drop tables"));
     }
+  }
+
+  /** The command that gives a partition of this leader to a node with room, if there is one. */
+  private Optional<String> transferFrom(RegionEntry region, NodeStatus full) {
+    return full.replicas().stream()
+        .filter(replica -> replica.leadership().leads())
+        .flatMap(replica -> responses.replicas(region.region(), replica.partition()).stream())
+        .filter(other -> other.node().around().diskRefuses().isEmpty())
+        .findFirst()
+        .map(
+            other ->
+                "isochrone leader transfer --region %s --partition %d --to %s"
+                    .formatted(region.region(), other.replica().partition(), other.node().node()));
   }
 
   private void checkClocks(RegionEntry region) {

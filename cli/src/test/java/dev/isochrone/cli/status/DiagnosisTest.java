@@ -179,6 +179,9 @@ class DiagnosisTest {
             .writesRefused(Refusal.of(RefusalCode.DISK_FULL, "the leader's disk is full"));
 
     assertThat(singleProblem(full).kind()).isEqualTo(Kind.DISK_FULL);
+    assertThat(singleProblem(full).next())
+        .startsWith(
+            "isochrone leader transfer --region eu-west --partition 0 --to eu-west-b; then free");
   }
 
   @Test
@@ -242,6 +245,7 @@ class DiagnosisTest {
 
     assertThat(full.kind()).isEqualTo(Kind.DISK_FULL);
     assertThat(full.where()).isEqualTo("eu-west-c");
+    assertThat(full.next()).startsWith("free space");
     assertThat(full.since()).contains(A_MINUTE_AGO);
   }
 

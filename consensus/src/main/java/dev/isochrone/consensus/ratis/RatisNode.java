@@ -76,6 +76,7 @@ public final class RatisNode implements AutoCloseable {
   private final AtomicLong calls = new AtomicLong();
   private final Map<GroupId, RatisGroup<?>> groups = new ConcurrentHashMap<>();
   private final LogShelves shelves = new LogShelves();
+  private final SegmentSizes segmentSizes;
 
   private RatisNode(
       RatisConfig config,
@@ -97,6 +98,7 @@ public final class RatisNode implements AutoCloseable {
     this.callExecutor = callExecutor;
     this.tls = tls;
     this.probe = new PeerProbe(server);
+    this.segmentSizes = new SegmentSizes(config.segmentBytesMax());
     this.watch =
         Executors.newSingleThreadScheduledExecutor(daemons("raft-watch-" + config.listen().id()));
     long interval = config.groups().electionTimeoutMax().toMillis() / 2;
@@ -340,8 +342,25 @@ public final class RatisNode implements AutoCloseable {
     return new GroupFiles(groupsDirectory, id);
   }
 
-  private void add(RaftGroupId id, List<Member> members) throws IOException {
+  /**
+   * Divides memory among the logs. Without this call, each has the limits of the configuration.
+   *
+   * @param logs how many groups this node is going to have
+   * @param segmentsBytesMax the size of one segment of each log together, for groups that are
+   *     joined from now on. Ratis caches up to three segments of a log
+   * @param keptEntriesMax lowers {@link dev.isochrone.consensus.GroupConfig#keptEntriesMax} for the
+   *     present groups
+   */
+  public void limitLogs(int logs, long segmentsBytesMax, long keptEntriesMax) {
+    segmentSizes.limit(logs, segmentsBytesMax);
+    long kept = Math.min(keptEntriesMax, config.groups().keptEntriesMax());
+    groups.values().forEach(group -> group.ratisStateMachine().keepAtMost(kept));
+  }
+
+  /** Synchronized, because the new group reads its segment size from the server's properties. */
+  private synchronized void add(RaftGroupId id, List<Member> members) throws IOException {
     RaftGroup group = RaftGroup.valueOf(id, members.stream().map(RatisNode::peer).toList());
+    RatisSettings.segmentSize(server.getProperties(), segmentSizes.assign(id));
     gate.close(id);
     try {
       // No format flag: Ratis formats an empty directory by itself, and must never format another
@@ -369,6 +388,7 @@ public final class RatisNode implements AutoCloseable {
     } finally {
       cutLogs.remove(raftId);
       machines.remove(raftId);
+      segmentSizes.release(raftId);
       groups.remove(id);
     }
   }

@@ -45,6 +45,11 @@ final class RatisSettings {
     RaftServerConfigKeys.setStorageDir(properties, List.of(directory));
   }
 
+  /** Sets the segment size of the groups that are added next. */
+  static void segmentSize(RaftProperties properties, long bytes) {
+    RaftServerConfigKeys.Log.setSegmentSizeMax(properties, SizeInBytes.valueOf(bytes));
+  }
+
   private static void network(RaftProperties properties, RatisConfig config) {
     RaftConfigKeys.Rpc.setType(properties, new ThriftyGrpc());
     GrpcConfigKeys.Server.setHost(properties, config.listen().host());
@@ -74,8 +79,7 @@ final class RatisSettings {
     RaftServerConfigKeys.Log.Appender.setBufferByteLimit(properties, SizeInBytes.valueOf(buffer));
     RaftServerConfigKeys.Log.setWriteBufferSize(
         properties, SizeInBytes.valueOf(buffer + ENTRY_OVERHEAD_BYTES));
-    RaftServerConfigKeys.Log.setSegmentSizeMax(
-        properties, SizeInBytes.valueOf(config.segmentBytesMax()));
+    segmentSize(properties, config.segmentBytesMax());
     RaftServerConfigKeys.Log.setPreallocatedSize(
         properties, SizeInBytes.valueOf(Math.min(256 * KIB, config.segmentBytesMax())));
     RaftServerConfigKeys.Log.setSegmentCacheNumMax(properties, 2);

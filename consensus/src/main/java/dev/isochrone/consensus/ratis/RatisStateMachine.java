@@ -53,7 +53,7 @@ final class RatisStateMachine<P extends Proposal> extends BaseStateMachine {
   private final ReplicatedStateMachine<P> state;
   private final SerializedStateMachine<P> serializedState;
   private final PendingProposals<P> pendingProposals;
-  private final long keptEntriesMax;
+  private volatile long keptEntriesMax;
 
   // Only for the updater thread.
   private final PurgeSteps purgeSteps = new PurgeSteps();
@@ -171,6 +171,11 @@ final class RatisStateMachine<P extends Proposal> extends BaseStateMachine {
   }
 
   // Purging the log
+
+  /** Changes how many entries the log keeps for a member that is down. Thread-safe. */
+  void keepAtMost(long entries) {
+    keptEntriesMax = entries;
+  }
 
   /** A purge takes one step after each entry, so that writes are never queued behind all of it. */
   private void purgeIfDue(long applied) {

@@ -230,6 +230,24 @@ class RatisNodeTest {
     until(isSignalled::get);
   }
 
+  @Tag("ci")
+  @Test
+  void limitLogs_manyLogs_givesThemSmallSegments(@TempDir Path directory) throws IOException {
+    Member member = new Member(new MemberId("m0"), "127.0.0.1", TestPorts.free());
+    RatisConfig usual = RatisConfig.of(member, directory, GroupConfig.DEFAULT);
+    try (RatisNode own = RatisNode.start(usual, scheduler)) {
+      own.limitLogs(/* logs= */ 16, /* segmentsBytesMax= */ 16 << 20, Long.MAX_VALUE);
+      Group<TestProposal> group = own.join(id, List.of(member), new RecordingStateMachine(), ALONE);
+      until(group::isLeader);
+
+      Collections.nCopies(6, "x".repeat(500_000))
+          .forEach(text -> group.propose(new TestProposal(text)).join());
+
+      File log = RatisNode.groupsIn(usual).resolve(id + "/current").toFile();
+      assertThat(log.list((in, name) -> name.startsWith("log_"))).hasSize(3);
+    }
+  }
+
   /** Ratis deletes segments in the order of its writes, so a write shows what came before it. */
   @Tag("ci")
   @Test

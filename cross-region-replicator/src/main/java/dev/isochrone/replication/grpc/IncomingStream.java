@@ -26,6 +26,7 @@ import io.grpc.stub.StreamObserver;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.slf4j.Logger;
@@ -38,19 +39,28 @@ import org.slf4j.LoggerFactory;
  * happens before on gRPC's thread.
  *
  * <p>The next message is requested after the previous one was handled. So at most one message waits
- * here, and credits limit the number of proposals.
+ * here, and credits limit the number of proposals. While the proposals of all streams are too
+ * large, a stream that has one requests no further message; so each stream still advances.
  */
 final class IncomingStream implements StreamObserver<FromSender> {
   private static final Logger LOG = LoggerFactory.getLogger(IncomingStream.class);
 
-  /** What all incoming streams of the service share. */
+  /** Estimated size of a change's objects, in addition to its bytes. */
+  private static final int CHANGE_BYTES = 128;
+
+  /**
+   * What all incoming streams of the service share.
+   *
+   * @param freeBytes what their proposals may still take; can be negative
+   */
   record Context(
       LinkTarget target,
       Function<OriginPartition, Inbox> inboxes,
       BatchValidator validator,
       ReplicationService.Time time,
       Consumer<Throwable> failureListener,
-      Set<IncomingStream> openStreams) {}
+      Set<IncomingStream> openStreams,
+      AtomicLong freeBytes) {}
 
   private final Context context;
   private final BatchValidator validator;
@@ -62,6 +72,10 @@ final class IncomingStream implements StreamObserver<FromSender> {
   private Optional<OriginPartition> origin = Optional.empty();
   private Optional<Inbox> inbox = Optional.empty();
   private boolean ended;
+  private int proposals;
+
+  /** Whether the next message has not been requested yet. */
+  private boolean isPaused;
 
   private IncomingStream(Context context, ServerCallStreamObserver<FromReceiver> responses) {
     this.context = context;
@@ -118,10 +132,16 @@ final class IncomingStream implements StreamObserver<FromSender> {
     syncContext.execute(
         () -> {
           step(event);
-          if (!ended) {
-            responses.request(1);
-          }
+          isPaused = true;
+          resumeIfPossible();
         });
+  }
+
+  private void resumeIfPossible() {
+    if (isPaused && !ended && (proposals == 0 || context.freeBytes().get() > 0)) {
+      isPaused = false;
+      responses.request(1);
+    }
   }
 
   @Override
@@ -210,6 +230,12 @@ final class IncomingStream implements StreamObserver<FromSender> {
   }
 
   private void propose(ReceiverAction.Propose propose) {
+    long bytes =
+        propose.batch().changes().stream()
+            .mapToLong(change -> CHANGE_BYTES + change.bytesMax())
+            .sum();
+    context.freeBytes().addAndGet(-bytes);
+    proposals++;
     CompletableFuture<?> unused =
         inbox
             .orElseThrow() // The hello sets it, and there are no proposals before.
@@ -218,11 +244,14 @@ final class IncomingStream implements StreamObserver<FromSender> {
                 (outcome, failure) ->
                     syncContext.execute(
                         () -> {
+                          context.freeBytes().addAndGet(bytes);
+                          proposals--;
                           if (failure != null) {
                             throw new IllegalStateException(
                                 "the inbox failed unexpectedly", failure);
                           }
                           step(new ReceiverEvent.Applied(propose.proposal(), outcome));
+                          resumeIfPossible();
                         }));
   }
 

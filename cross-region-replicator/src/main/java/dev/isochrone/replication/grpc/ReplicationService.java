@@ -22,6 +22,7 @@ import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -68,19 +69,22 @@ public final class ReplicationService extends ReplicationGrpc.ReplicationImplBas
       Residency residency,
       Time time,
       Consumer<Throwable> onFailure) {
-    this(target, () -> receivers, residency, time, onFailure);
+    this(target, () -> receivers, residency, time, Long.MAX_VALUE, onFailure);
   }
 
   /**
    * Creates the service of a region whose layout can change.
    *
    * @param receivers called for each stream and each delivery
+   * @param pendingBytesMax with this much received and not applied, each link waits for its own
+   *     batches
    */
   public ReplicationService(
       LinkTarget target,
       Supplier<Receivers> receivers,
       Residency residency,
       Time time,
+      long pendingBytesMax,
       Consumer<Throwable> onFailure) {
     this.receivers = receivers;
     this.context =
@@ -90,7 +94,8 @@ public final class ReplicationService extends ReplicationGrpc.ReplicationImplBas
             new BatchValidator(time.guard(), target.self().region(), residency),
             time,
             onFailure,
-            ConcurrentHashMap.newKeySet());
+            ConcurrentHashMap.newKeySet(),
+            new AtomicLong(pendingBytesMax));
   }
 
   /**

@@ -208,6 +208,27 @@ class LinksOverGrpcTest {
   }
 
   @Test
+  void receiverWithoutMemory_takesOneBatchAtATime() throws IOException {
+    network.stop();
+    first.close();
+    first = new ReceivingNode(new NodeId("first"), PEER, inbox, network, /* pendingBytesMax= */ 0);
+    setLeader(first);
+    CompletableFuture<Boolean> go = new CompletableFuture<>();
+    first.hold(go);
+    write(200);
+
+    try (LinkSet links = start(outbox, HybridClock.unbounded(PhysicalClock.system(), OFFSET_MAX))) {
+      links.onOutboxAdvanced();
+      await().until(() -> rawSent.get() > 2L * CONFIG.batchBytesMax());
+      go.complete(true);
+      awaitConverged(links);
+    }
+
+    assertThat(first.mostPending()).isOne();
+    assertThat(refusals).isEmpty();
+  }
+
+  @Test
   void senderClockFarAhead_isRefused() {
     network.stop();
     write(3);

@@ -47,12 +47,20 @@ final class ReceivingNode implements Inbox, AutoCloseable {
   private final Server server;
   private final ManagedChannel channel;
   private final AtomicInteger proposed = new AtomicInteger();
+  private final AtomicInteger applied = new AtomicInteger();
+  private final AtomicInteger mostPending = new AtomicInteger();
   private final AtomicInteger endedStreams = new AtomicInteger();
   private volatile Optional<Endpoint> leader = Optional.empty();
   private volatile Optional<Refusal> refuseBatches = Optional.empty();
   private volatile CompletableFuture<?> held = CompletableFuture.completedFuture(null);
 
   ReceivingNode(NodeId node, Peer self, ModelInbox state, StreamBreaker network)
+      throws IOException {
+    this(node, self, state, network, Long.MAX_VALUE);
+  }
+
+  ReceivingNode(
+      NodeId node, Peer self, ModelInbox state, StreamBreaker network, long pendingBytesMax)
       throws IOException {
     String name = InProcessServerBuilder.generateName();
     this.endpoint = new Endpoint(node, name, 1);
@@ -63,10 +71,11 @@ final class ReceivingNode implements Inbox, AutoCloseable {
     ReplicationService service =
         new ReplicationService(
             new LinkTarget(CLUSTER, self, FeatureLevels.SUPPORTED, 4),
-            new ReplicationService.Receivers(1, origin -> this, NO_OTHER_PARTITIONS),
+            () -> new ReplicationService.Receivers(1, origin -> this, NO_OTHER_PARTITIONS),
             Residency.ANYWHERE,
             new ReplicationService.Time(
                 clock::observe, ClockSkewGuard.of(wall, HybridClock.OFFSET_MAX)),
+            pendingBytesMax,
             failures::add);
     this.server =
         InProcessServerBuilder.forName(name)
@@ -90,6 +99,11 @@ final class ReceivingNode implements Inbox, AutoCloseable {
 
   int proposed() {
     return proposed.get();
+  }
+
+  /** The most batches that were proposed and not applied at one time. */
+  int mostPending() {
+    return mostPending.get();
   }
 
   int endedStreams() {
@@ -129,10 +143,16 @@ final class ReceivingNode implements Inbox, AutoCloseable {
   @Override
   public CompletableFuture<Outcome<Applied>> propose(ChangeBatch batch) {
     Optional<Refusal> refusal = notReady().or(() -> refuseBatches);
-    proposed.incrementAndGet();
+    int pending = proposed.incrementAndGet() - applied.get();
+    mostPending.accumulateAndGet(pending, Math::max);
     return refusal.isPresent()
         ? CompletableFuture.completedFuture(Outcome.refused(refusal.get()))
-        : held.thenApplyAsync(go -> Outcome.done(state.apply(batch)), apply);
+        : held.thenApplyAsync(
+            go -> {
+              applied.incrementAndGet();
+              return Outcome.done(state.apply(batch));
+            },
+            apply);
   }
 
   /** Only counts the call, because proposed batches go to the log immediately. */

@@ -94,8 +94,8 @@ public enum RefusalCode {
   DISK_FULL(
       208,
       LATER,
-      "The node's disk is almost full, so the node rejects writes; reads continue.",
-      "Free disk space; the node then accepts writes again."),
+      "The disk of the leader is almost full, or those of most replicas. Reads, deletions and drops continue.",
+      "Enlarge the disks, delete rows or drop tables; writes are then accepted again."),
   CLOCK_BEHIND(
       209,
       LATER,

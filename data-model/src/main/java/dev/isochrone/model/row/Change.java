@@ -134,6 +134,11 @@ public record Change(long sequence, Kind kind, StoredKey key, Bytes record) {
     };
   }
 
+  /** Whether the change deletes its row. The record must have been verified. */
+  public boolean isDeletion() {
+    return (kind == Kind.ROW || kind == Kind.COPY) && RecordCodec.isTombstone(record);
+  }
+
   /** The maximum size of the change in an encoded batch, in bytes. */
   public int bytesMax() {
     return key.bytes().length() + record.length() + 24;

@@ -14,6 +14,9 @@ import org.slf4j.LoggerFactory;
 public final class DiskUsageMonitor {
   private static final Logger LOG = LoggerFactory.getLogger(DiskUsageMonitor.class);
 
+  /** The rest is for the flushes and checkpoints that free the space of deleted rows. */
+  private static final double EXHAUSTED_FRACTION = 0.99;
+
   private final DiskSpace disk;
   private final DiskWatermarks watermarks;
   private final Ticker ticker;
@@ -61,7 +64,9 @@ public final class DiskUsageMonitor {
     if (!isFull && fraction >= watermarks.refuse()) {
       fullSinceNanos = ticker.nanos();
       isFull = true;
-      LOG.error("disk is {} full: rejecting writes", percent(fraction));
+      LOG.error(
+          "disk is {} full: rejecting writes except deletions, and handing leadership over",
+          percent(fraction));
     } else if (isFull && fraction < watermarks.resume()) {
       isFull = false;
       LOG.info("disk is {} full: accepting writes again", percent(fraction));
@@ -71,6 +76,11 @@ public final class DiskUsageMonitor {
   /** Whether writes must be refused. */
   public boolean isFull() {
     return isFull;
+  }
+
+  /** Whether deletions must be refused, too. */
+  public boolean isExhausted() {
+    return isFull && usedFraction >= EXHAUSTED_FRACTION;
   }
 
   /** For how long writes have been refused; empty if they are accepted. */

@@ -21,6 +21,7 @@ import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.NodeEntry;
 import dev.isochrone.placement.RowPlace;
+import dev.isochrone.zone.budget.MemoryBudget;
 import dev.isochrone.zone.partition.DepartureRefusals;
 import dev.isochrone.zone.partition.PartitionReplica;
 import dev.isochrone.zone.partition.ResponseBatch;
@@ -77,12 +78,7 @@ public final class Gateway {
     }
   }
 
-  /**
-   * Creates a gateway; starts no threads.
-   *
-   * @param directory supplies the current directory; called for each request
-   * @param sessionIds supplies a new session id on each call, unique among all nodes
-   */
+  /** Creates the gateway of a node with the default heap. */
   public Gateway(
       LocalNode localNode,
       Supplier<Directory> directory,
@@ -90,6 +86,24 @@ public final class Gateway {
       Replicas replicas,
       RequestForwarder forwarder,
       LongSupplier sessionIds) {
+    this(localNode, directory, clocks, replicas, forwarder, sessionIds, MemoryBudget.DEFAULT);
+  }
+
+  /**
+   * Creates a gateway; starts no threads.
+   *
+   * @param directory supplies the current directory; called for each request
+   * @param sessionIds supplies a new session id on each call, unique among all nodes
+   * @param budget limits the writes that wait for their answers
+   */
+  public Gateway(
+      LocalNode localNode,
+      Supplier<Directory> directory,
+      Clocks clocks,
+      Replicas replicas,
+      RequestForwarder forwarder,
+      LongSupplier sessionIds,
+      MemoryBudget budget) {
     this.localNode = localNode;
     this.directory = directory;
     this.clocks = clocks;
@@ -106,7 +120,7 @@ public final class Gateway {
     this.traffic = new TrafficMeter(clocks.ticker());
     this.locator = new RowLocator(localNode.region(), directory);
     this.rows = new LocalRowReader(localNode.sealer());
-    this.writes = new ReplicatedWrites(localNode.region().region(), directory);
+    this.writes = new ReplicatedWrites(localNode.region().region(), directory, budget.writeBytes());
     this.regionReads = new RegionReads(directory, locator, this::read, forwarder);
     this.replicaStaleness = new ReplicaStaleness(localNode, directory, clocks.clock());
     this.firstCopy = new FirstCopy(localNode.region().region(), directory, replicaStaleness);

@@ -8,6 +8,7 @@ import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.placement.NodeEntry;
 import dev.isochrone.placement.PartitionEntry;
 import dev.isochrone.wire.cluster.LeaderOrder;
+import dev.isochrone.zone.disk.RegionDisks;
 import dev.isochrone.zone.partition.PartitionReplica;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -20,16 +21,18 @@ import java.util.stream.Collectors;
 public final class LeaderTransferHandler {
   private final LocalNode localNode;
   private final Gateway.Replicas replicas;
+  private final RegionDisks disks;
 
   /** Creates a handler; starts no threads. */
-  public LeaderTransferHandler(LocalNode localNode, Gateway.Replicas replicas) {
+  public LeaderTransferHandler(LocalNode localNode, Gateway.Replicas replicas, RegionDisks disks) {
     this.localNode = localNode;
     this.replicas = replicas;
+    this.disks = disks;
   }
 
   /**
    * Transfers the leadership of a partition. Refused with {@code NOT_LEADER} or {@code NO_LEADER}
-   * if this node does not lead it.
+   * if this node does not lead it, and with {@code DISK_FULL} if the other node has no room.
    */
   public CompletableFuture<Outcome<LeaderOrder.Result>> handle(LeaderOrder order) {
     Optional<Refusal> refusal = validate(order);
@@ -40,6 +43,15 @@ public final class LeaderTransferHandler {
     if (replica.filter(PartitionReplica::isLeader).isEmpty()) {
       return CompletableFuture.completedFuture(
           Outcome.refused(Refusal.notLeader(localNode.region().region(), leader(replica))));
+    }
+    if (disks.isFull(order.to())) {
+      return CompletableFuture.completedFuture(
+          Outcome.refused(
+              Refusal.of(
+                  RefusalCode.DISK_FULL,
+                  "the disk of "
+                      + order.to()
+                      + " is full; free space there, or choose another node")));
     }
     CompletableFuture<Boolean> transferred =
         order.to().equals(localNode.node())

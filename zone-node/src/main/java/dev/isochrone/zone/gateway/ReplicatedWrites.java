@@ -1,6 +1,5 @@
 package dev.isochrone.zone.gateway;
 
-import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.isochrone.hlc.TimeLimit;
 import dev.isochrone.model.Origin;
 import dev.isochrone.model.Region;
@@ -12,6 +11,7 @@ import dev.isochrone.model.request.WriteConcern;
 import dev.isochrone.placement.CopyPlan;
 import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.RegionEntry;
+import dev.isochrone.zone.budget.Allowance;
 import dev.isochrone.zone.partition.Command;
 import dev.isochrone.zone.partition.Mutation;
 import dev.isochrone.zone.partition.PartitionReplica;
@@ -28,24 +28,27 @@ import java.util.stream.Collectors;
  * concern requires. Thread-safe; never blocks.
  */
 final class ReplicatedWrites {
-  /** Limits of the writes that wait; they keep their rows in memory until they are answered. */
-  static final int WAITING_MAX = 16_384;
-
-  static final long WAITING_BYTES_MAX = 64L << 20;
-
   /** The part of a request's time that is left for the way of the answer. */
   private static final Duration ANSWER_TIME_MAX = Duration.ofMillis(500);
 
   private final Region region;
   private final Supplier<Directory> directory;
 
-  @GuardedBy("this") private int waiting;
+  private final Allowance queued;
 
-  @GuardedBy("this") private long waitingBytes;
+  /** Separate, so that a region that is away does not hold up writes that don't need it. */
+  private final Allowance waiting;
 
-  ReplicatedWrites(Region region, Supplier<Directory> directory) {
+  /**
+   * Creates the writer of a node.
+   *
+   * @param bytesMax of unanswered writes with the concern {@code home}, and again of all others
+   */
+  ReplicatedWrites(Region region, Supplier<Directory> directory, long bytesMax) {
     this.region = region;
     this.directory = directory;
+    this.queued = new Allowance(bytesMax, "too many writes wait for the logs of this node");
+    this.waiting = new Allowance(bytesMax, "too many writes wait for other regions");
   }
 
   /**
@@ -61,26 +64,26 @@ final class ReplicatedWrites {
       Command.Write write,
       TimeLimit deadline) {
     if (concern.equals(WriteConcern.HOME)) {
-      return replica.write(write, deadline);
+      return queued.run(bytesOf(write), () -> replica.write(write, deadline));
     }
     List<RegionEntry> peers = peersWith(row);
     int required = concern.regionsOf(peers.size() + 1) - 1;
     if (required > peers.size()) {
       return refused(RefusalCode.INVALID_REQUEST, neverMet(row, concern, peers));
     }
-    long bytes = bytesOf(write);
-    if (!tryReserve(bytes)) {
-      return refused(
-          RefusalCode.OVERLOADED, "too many writes wait for other regions; nothing was written");
-    }
     TimeLimit answerBy = timeToAnswer(deadline);
-    return replica
-        .write(write, deadline)
-        .thenCompose(ifDone(version -> awaitPeers(replica, peers, required, version, answerBy)))
-        .thenCompose(
-            ifDone(version -> awaitNextHolders(replica, row, concern, peers, version, answerBy)))
-        .thenCompose(ifDone(version -> checkNotFailedOver(row, version)))
-        .whenComplete((outcome, failure) -> release(bytes));
+    return waiting.run(
+        bytesOf(write),
+        () ->
+            replica
+                .write(write, deadline)
+                .thenCompose(
+                    ifDone(version -> awaitPeers(replica, peers, required, version, answerBy)))
+                .thenCompose(
+                    ifDone(
+                        version ->
+                            awaitNextHolders(replica, row, concern, peers, version, answerBy)))
+                .thenCompose(ifDone(version -> checkNotFailedOver(row, version))));
   }
 
   /** An heir acknowledges late writes too, although it only puts them into the conflict log. */
@@ -203,23 +206,10 @@ final class ReplicatedWrites {
   private static long bytesOf(Command.Write write) {
     long bytes = 0;
     for (Mutation mutation : write.mutations()) {
+      bytes += Allowance.ROW_BYTES + mutation.key().bytes().length();
       bytes += mutation.document().map(document -> (long) document.length()).orElse(0L);
     }
     return bytes;
-  }
-
-  private synchronized boolean tryReserve(long bytes) {
-    if (waiting >= WAITING_MAX || waitingBytes >= WAITING_BYTES_MAX) {
-      return false;
-    }
-    waiting++;
-    waitingBytes += bytes;
-    return true;
-  }
-
-  private synchronized void release(long bytes) {
-    waiting--;
-    waitingBytes -= bytes;
   }
 
   private static CompletableFuture<Outcome<Version>> refused(RefusalCode code, String message) {

@@ -11,26 +11,33 @@ import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.wire.grpc.GrpcRefusals;
 import io.grpc.stub.StreamObserver;
+import java.util.function.BooleanSupplier;
 
-/** {@code isochrone.internal.v1.Clocks}: reports this node's physical clock to other nodes. */
+/**
+ * {@code isochrone.internal.v1.Clocks}: reports this node's physical clock to other nodes, and
+ * whether its disk is full.
+ */
 public final class ClocksService extends ClocksGrpc.ClocksImplBase {
   private final ClusterId cluster;
   private final NodeId self;
   private final String diskLocation;
   private final PhysicalClock physicalClock;
   private final Ticker ticker;
+  private final BooleanSupplier isDiskFull;
 
   public ClocksService(
       ClusterId cluster,
       NodeId self,
       String diskLocation,
       PhysicalClock physicalClock,
-      Ticker ticker) {
+      Ticker ticker,
+      BooleanSupplier isDiskFull) {
     this.cluster = cluster;
     this.self = self;
     this.diskLocation = diskLocation;
     this.physicalClock = physicalClock;
     this.ticker = ticker;
+    this.isDiskFull = isDiskFull;
   }
 
   @Override
@@ -47,6 +54,7 @@ public final class ClocksService extends ClocksGrpc.ClocksImplBase {
     observer.onNext(
         ReadClockAnswer.newBuilder()
             .setReceivedMillis(millis)
+            .setIsDiskFull(isDiskFull.getAsBoolean())
             .setHeldNanos(ticker.nanos() - nanos)
             .setDiskLocation(diskLocation)
             .build());

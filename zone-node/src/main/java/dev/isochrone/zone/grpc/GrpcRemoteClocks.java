@@ -9,12 +9,16 @@ import dev.isochrone.wire.grpc.Channels;
 import dev.isochrone.wire.grpc.GrpcRefusals.SendState;
 import dev.isochrone.wire.grpc.UnaryCall;
 import dev.isochrone.zone.clocks.RemoteClocks;
+import dev.isochrone.zone.disk.RegionDisks;
 import io.grpc.StatusRuntimeException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** Reads the clocks of other nodes over gRPC. Thread-safe; never blocks. */
+/**
+ * Reads the clocks of other nodes over gRPC, and notes what they say about their disks.
+ * Thread-safe; never blocks.
+ */
 public final class GrpcRemoteClocks implements RemoteClocks {
   /**
    * Shorter than the interval of the measurements. A slower answer would say little about the
@@ -24,10 +28,12 @@ public final class GrpcRemoteClocks implements RemoteClocks {
 
   private final ClusterId cluster;
   private final Channels channels;
+  private final RegionDisks disks;
 
-  public GrpcRemoteClocks(ClusterId cluster, Channels channels) {
+  public GrpcRemoteClocks(ClusterId cluster, Channels channels, RegionDisks disks) {
     this.cluster = cluster;
     this.channels = channels;
+    this.disks = disks;
   }
 
   @Override
@@ -44,17 +50,19 @@ public final class GrpcRemoteClocks implements RemoteClocks {
               ClocksGrpc.getReadMethod(),
               request,
               TIMEOUT,
-              new ReplyHandler(callback));
+              new ReplyHandler(node, disks, callback));
     } catch (IllegalStateException e) {
       callback.accept(Optional.empty()); // This node is stopping.
     }
   }
 
-  private record ReplyHandler(Consumer<Optional<Reading>> callback)
+  private record ReplyHandler(
+      NodeEntry node, RegionDisks disks, Consumer<Optional<Reading>> callback)
       implements UnaryCall.Reply<ReadClockAnswer> {
     /** Treats an answer with negative values as missing. */
     @Override
     public void onAnswer(ReadClockAnswer answer) {
+      disks.onAnswer(node.id(), answer.getIsDiskFull());
       boolean isValid = answer.getReceivedMillis() >= 0 && answer.getHeldNanos() >= 0;
       callback.accept(
           isValid

@@ -25,6 +25,7 @@ import dev.isochrone.wire.grpc.GrpcRefusals.SendState;
 import dev.isochrone.wire.grpc.LeaderCall;
 import dev.isochrone.wire.grpc.OperationClient;
 import dev.isochrone.wire.grpc.OperationClients;
+import dev.isochrone.zone.budget.Allowance;
 import dev.isochrone.zone.gateway.RequestForwarder;
 import io.grpc.StatusRuntimeException;
 import java.time.Duration;
@@ -46,6 +47,7 @@ import org.jspecify.annotations.Nullable;
 public final class GrpcRequestForwarder implements RequestForwarder {
   private final Supplier<Directory> directory;
   private final NodeId self;
+  private final Allowance writes;
   private final OperationClients<ForwardedOperations> clients;
   private final Map<Target, NodeId> leaders = new ConcurrentHashMap<>();
 
@@ -53,9 +55,14 @@ public final class GrpcRequestForwarder implements RequestForwarder {
    * Creates the forwarder of this node's gateway.
    *
    * @param directory returns the current directory; called for each request
+   * @param writeBytesMax of the writes that wait for their answers
    */
   public GrpcRequestForwarder(
-      Supplier<Directory> directory, ForwardingGateway gateway, Channels channels) {
+      Supplier<Directory> directory,
+      ForwardingGateway gateway,
+      Channels channels,
+      long writeBytesMax) {
+    this.writes = new Allowance(writeBytesMax, "too many writes wait for other nodes");
     this.directory = directory;
     this.self = gateway.node();
     this.clients =
@@ -69,11 +76,16 @@ public final class GrpcRequestForwarder implements RequestForwarder {
     return OperationWire.toForwarded(request)
         .fold(
             write ->
-                callLeader(
-                    target,
-                    deadline,
-                    (client, onOutcome) ->
-                        client.send(write.clone(), deadline, new WriteReply(onOutcome, id))),
+                writes.run(
+                    write.build().getSerializedSize()
+                        + (long) Allowance.ROW_BYTES * request.rows().size(),
+                    () ->
+                        callLeader(
+                            target,
+                            deadline,
+                            (client, onOutcome) ->
+                                client.send(
+                                    write.clone(), deadline, new WriteReply(onOutcome, id)))),
             refusal -> CompletableFuture.completedFuture(Outcome.refused(refusal)));
   }
 

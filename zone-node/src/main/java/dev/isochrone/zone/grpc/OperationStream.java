@@ -43,6 +43,11 @@ final class OperationStream {
 
   private static final Duration TIMEOUT_MAX = Duration.ofSeconds(10);
   private static final int UNANSWERED_MAX = 16_384;
+  private static final Refusal TOO_MANY_ROWS =
+      Refusal.later(
+          RefusalCode.OVERLOADED,
+          "the rows that were read at once don't fit into one message; read this one again",
+          Duration.ZERO);
 
   private final OperationStreams.Context context;
 
@@ -56,23 +61,30 @@ final class OperationStream {
   private final String requestId;
   private volatile StreamHeader header = StreamHeader.EMPTY; // Written by the event loop only.
 
-  @GuardedBy("lock") private AnswerBatch batch = new AnswerBatch();
+  @GuardedBy("lock")
+  private AnswerBatch batch = new AnswerBatch();
 
   /**
    * The statistics of the collected answers, including those for callers that have disconnected.
    */
-  @GuardedBy("lock") private final MessageStats stats;
+  @GuardedBy("lock")
+  private final MessageStats stats;
 
-  @GuardedBy("lock") private final SlowOperationBuffer slowOperations;
+  @GuardedBy("lock")
+  private final SlowOperationBuffer slowOperations;
 
-  @GuardedBy("lock") private int unanswered;
+  @GuardedBy("lock")
+  private int unanswered;
 
   /** Whether the next message has not been requested yet. */
-  @GuardedBy("lock") private boolean isPaused;
+  @GuardedBy("lock")
+  private boolean isPaused;
 
-  @GuardedBy("lock") private boolean isClosing;
+  @GuardedBy("lock")
+  private boolean isClosing;
 
-  @GuardedBy("lock") private boolean isEnded;
+  @GuardedBy("lock")
+  private boolean isEnded;
 
   OperationStream(
       OperationStreams.Context context,
@@ -254,12 +266,20 @@ final class OperationStream {
     return new TimeLimit(context.ticker(), arrivalNanos + timeout.toNanos());
   }
 
-  private void addRead(Operation operation, Outcome<ReadAnswer> outcome, long arrivalNanos) {
+  /** A few bytes can ask for a large row, so the rows of one message need a limit of their own. */
+  private void addRead(Operation operation, Outcome<ReadAnswer> read, long arrivalNanos) {
+    Outcome<ReadAnswer> outcome = hasRoomForRow() ? read : Outcome.refused(TOO_MANY_ROWS);
     addAnswer(
         operation,
         outcome,
         arrivalNanos,
         answers -> answers.addRead(operation, outcome, idOf(operation)));
+  }
+
+  private boolean hasRoomForRow() {
+    synchronized (lock) {
+      return !batch.isFull();
+    }
   }
 
   private void addRefusal(Operation operation, Refusal refusal, long arrivalNanos) {
@@ -310,7 +330,8 @@ final class OperationStream {
    * Sends answers. This may run on an apply thread, so an error of one call must not propagate and
    * stop the replica.
    */
-  @GuardedBy("lock") private void send(OperationAnswers answers) {
+  @GuardedBy("lock")
+  private void send(OperationAnswers answers) {
     try {
       caller.onNext(answers);
     } catch (RuntimeException e) {

@@ -109,6 +109,15 @@ public sealed interface Command {
       return latest;
     }
 
+    boolean hasOnlyDeletions() {
+      for (Mutation mutation : mutations) {
+        if (mutation.document().isPresent()) {
+          return false;
+        }
+      }
+      return true;
+    }
+
     private static boolean hasDuplicateRows(List<Mutation> mutations) {
       if (mutations.size() == 1) {
         return false; // Most writes have one mutation and need no set.

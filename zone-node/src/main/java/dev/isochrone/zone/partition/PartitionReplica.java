@@ -22,6 +22,7 @@ import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.request.Consistency;
+import dev.isochrone.model.row.Change;
 import dev.isochrone.model.row.ChangeBatch;
 import dev.isochrone.model.row.ConflictId;
 import dev.isochrone.model.row.ConflictRecord;
@@ -39,7 +40,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 
 /**
@@ -55,6 +55,17 @@ public final class PartitionReplica implements AutoCloseable {
 
   /** Freeing disk space takes longer than other retries. */
   private static final Duration DISK_RETRY_AFTER = Duration.ofSeconds(5);
+
+  private static final Refusal DISK_FULL =
+      Refusal.later(
+          RefusalCode.DISK_FULL,
+          "the disk of the leader is full, or those of most replicas; delete rows, drop tables or enlarge the disks",
+          DISK_RETRY_AFTER);
+  private static final Refusal DISK_EXHAUSTED =
+      Refusal.later(
+          RefusalCode.DISK_FULL,
+          "the leader's disk has no room even for deletions; drop tables or enlarge the disk",
+          DISK_RETRY_AFTER);
 
   /** Receives events on the log's threads; must not block. */
   public interface Listener {
@@ -83,7 +94,7 @@ public final class PartitionReplica implements AutoCloseable {
   private final GroupCommit commit;
   private final Context context;
   private volatile LogPreamble.Progress preambleProgress;
-  private final BooleanSupplier diskFull;
+  private final DiskRoom disk;
 
   private PartitionReplica(
       PartitionStore store,
@@ -91,14 +102,14 @@ public final class PartitionReplica implements AutoCloseable {
       Group<ProposalBatch> group,
       Context context,
       LogPreamble preamble,
-      BooleanSupplier diskFull) {
+      DiskRoom disk) {
     this.store = store;
     this.records = new RecordReader(store);
     this.stateMachine = stateMachine;
     this.group = group;
     this.context = context;
     this.preambleProgress = new LogPreamble.Progress(preamble);
-    this.diskFull = diskFull;
+    this.disk = disk;
     this.commit =
         new GroupCommit(
             GroupCommit.Limits.DEFAULT,
@@ -116,8 +127,6 @@ public final class PartitionReplica implements AutoCloseable {
    *
    * @param preamble the commands that a new partition's log begins with
    * @param groupFactory joins the group that drives the given state machine
-   * @param diskFull whether writes must be refused because the disk is full; called for each write,
-   *     from any thread
    * @param listener creates the listener for the finished replica. If the replica already leads by
    *     then, the listener is notified immediately
    */
@@ -126,14 +135,14 @@ public final class PartitionReplica implements AutoCloseable {
       Context context,
       LogPreamble preamble,
       GroupFactory groupFactory,
-      BooleanSupplier diskFull,
+      DiskRoom disk,
       Function<PartitionReplica, Listener> listener)
       throws IOException {
     PartitionStateMachine stateMachine = new PartitionStateMachine(store, context);
     preamble.checkMatches(stateMachine.metadata());
     Group<ProposalBatch> group = groupFactory.join(stateMachine);
     PartitionReplica replica =
-        new PartitionReplica(store, stateMachine, group, context, preamble, diskFull);
+        new PartitionReplica(store, stateMachine, group, context, preamble, disk);
     stateMachine.setListener(listener.apply(replica));
     return replica;
   }
@@ -244,7 +253,8 @@ public final class PartitionReplica implements AutoCloseable {
    */
   public CompletableFuture<Outcome<Version>> write(Command.Write write, TimeLimit deadline) {
     Optional<Refusal> refusal =
-        checkWritable().or(() -> ClockRefusal.checkSeen(context.clock(), write));
+        checkWritable(write.hasOnlyDeletions())
+            .or(() -> ClockRefusal.checkSeen(context.clock(), write));
     if (refusal.isPresent()) {
       return CompletableFuture.completedFuture(Outcome.refused(refusal.get()));
     }
@@ -273,8 +283,14 @@ public final class PartitionReplica implements AutoCloseable {
    * which allow the outbox to be trimmed, pauses, and {@link #closeTimestamp}.
    */
   public CompletableFuture<Outcome<ApplyResult.Received>> receive(Command.Remote remote) {
+    List<Change> changes = remote.batch().changes();
     Optional<Refusal> refusal =
-        checkClock().or(() -> remote.batch().changes().isEmpty() ? Optional.empty() : checkSpace());
+        checkClock()
+            .or(
+                () ->
+                    changes.isEmpty()
+                        ? Optional.empty()
+                        : checkSpace(changes.stream().allMatch(Change::isDeletion)));
     if (refusal.isPresent()) {
       return CompletableFuture.completedFuture(Outcome.refused(refusal.get()));
     }
@@ -456,11 +472,15 @@ public final class PartitionReplica implements AutoCloseable {
    * reason. Nothing was proposed yet, so the client can safely retry.
    */
   public Optional<Refusal> checkWritable() {
+    return checkWritable(/* freesSpace= */ false);
+  }
+
+  private Optional<Refusal> checkWritable(boolean freesSpace) {
     if (!group.isLeader()) {
       return Optional.of(
           Refusal.later(RefusalCode.NO_LEADER, "this node is not the leader", RETRY_AFTER));
     }
-    Optional<Refusal> refusal = checkLoss().or(this::checkSpace).or(this::checkClock);
+    Optional<Refusal> refusal = checkLoss().or(() -> checkSpace(freesSpace)).or(this::checkClock);
     if (refusal.isPresent()) {
       return refusal;
     }
@@ -480,10 +500,9 @@ public final class PartitionReplica implements AutoCloseable {
     return metadata().isFrozen() ? Optional.of(DepartureRefusals.HOME_MOVING) : Optional.empty();
   }
 
-  private Optional<Refusal> checkSpace() {
-    if (diskFull.getAsBoolean()) {
-      return Optional.of(
-          Refusal.later(RefusalCode.DISK_FULL, "the leader's disk is full", DISK_RETRY_AFTER));
+  private Optional<Refusal> checkSpace(boolean freesSpace) {
+    if (freesSpace ? disk.isExhausted() : disk.isFull()) {
+      return Optional.of(freesSpace ? DISK_EXHAUSTED : DISK_FULL);
     }
     return store.isFull()
         ? Optional.of(

@@ -22,6 +22,7 @@ import dev.isochrone.model.scan.ScanRange;
 import dev.isochrone.placement.RangeLocation;
 import dev.isochrone.zone.gateway.RowSealer;
 import dev.isochrone.zone.store.kv.StoreException;
+import dev.isochrone.zone.store.memory.Memtable;
 import dev.isochrone.zone.store.memory.StoreSnapshot;
 import dev.isochrone.zone.store.record.KeyedRow;
 import java.time.Duration;
@@ -42,7 +43,7 @@ public final class Scan implements AutoCloseable {
   private final Params params;
   private final SegmentOpener segmentOpener;
   private final Runnable onClose;
-  private OpenSegment segment;
+  private volatile OpenSegment segment;
   private Iterator<KeyedRow> rows;
   private @Nullable KeyedRow nextRow;
   private boolean isPositionReported;
@@ -268,6 +269,11 @@ public final class Scan implements AutoCloseable {
   public static Refusal corrupt() {
     return Refusal.of(
         RefusalCode.CORRUPT, "records of this replica are corrupt; continue at another replica");
+  }
+
+  /** The memtables that are in memory only for scans like this one. Thread-safe. */
+  List<Memtable> flushedMemtables() {
+    return segment.snapshot().flushedMemtables();
   }
 
   /** Closes the snapshot. Idempotent. */

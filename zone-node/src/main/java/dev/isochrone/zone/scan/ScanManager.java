@@ -11,7 +11,13 @@ import dev.isochrone.zone.gateway.Gateway;
 import dev.isochrone.zone.gateway.HomeFence;
 import dev.isochrone.zone.gateway.LocalNode;
 import dev.isochrone.zone.store.kv.StoreException;
+import dev.isochrone.zone.store.memory.Memtable;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ArrayBlockingQueue;
@@ -32,6 +38,11 @@ import java.util.function.Consumer;
 public final class ScanManager implements AutoCloseable {
   private static final Duration RETRY_AFTER = Duration.ofMillis(200);
   private static final long CLOSE_SECONDS = 5;
+  private static final Refusal KEEPS_TOO_MUCH =
+      Refusal.later(
+          RefusalCode.OVERLOADED,
+          "the node needs the memory of this scan's snapshot; continue with the last page's token",
+          Duration.ZERO);
 
   /** Maximum number of other tasks that wait or run on the scan threads. */
   private static final int OTHER_TASKS_MAX = 8;
@@ -42,7 +53,7 @@ public final class ScanManager implements AutoCloseable {
   private final Semaphore scanPermits;
   private final Semaphore taskPermits = new Semaphore(OTHER_TASKS_MAX);
   private final ThreadPoolExecutor executor;
-  private final Set<OpenScan> openScans = ConcurrentHashMap.newKeySet();
+  private final Map<OpenScan, Scan> openScans = new ConcurrentHashMap<>();
   private final AtomicBoolean closed = new AtomicBoolean();
 
   /** The parts of a node that scans use. */
@@ -93,7 +104,7 @@ public final class ScanManager implements AutoCloseable {
    * Opens a scan on one of the scan threads.
    *
    * @param onEnd called at most once, on any thread, if the scan must end early because it is too
-   *     old or the node stops; the owner of the scan must then close it
+   *     old, keeps too much memory, or the node stops; the owner of the scan must then close it
    * @return the scan, which the caller must close; never completes exceptionally
    */
   public CompletableFuture<Outcome<Scan>> open(ScanRequest request, Consumer<Refusal> onEnd) {
@@ -163,7 +174,7 @@ public final class ScanManager implements AutoCloseable {
                 openScans.remove(entry);
                 scanPermits.release();
               });
-      openScans.add(entry);
+      openScans.put(entry, scan);
       if (closed.get()) {
         scan.close(); // A concurrent close() may have missed it.
         return Outcome.refused(stopping());
@@ -240,12 +251,40 @@ public final class ScanManager implements AutoCloseable {
 
   /** Ends scans that are too old. Must be called periodically. */
   public void endExpired() {
-    openScans.forEach(
-        scan -> {
-          if (scan.deadline().isExpired() && openScans.remove(scan)) {
-            scan.onEnd().accept(tooOld());
-          }
-        });
+    for (OpenScan scan : openScans.keySet()) {
+      if (scan.deadline().isExpired()) {
+        end(scan, tooOld());
+      }
+    }
+  }
+
+  /**
+   * Ends the oldest scans that keep flushed memtables in memory, until the others keep at most this
+   * much. Returns what they keep. Must be called periodically.
+   */
+  public long limitMemory(long bytesMax) {
+    List<Map.Entry<OpenScan, Scan>> newestFirst = new ArrayList<>(openScans.entrySet());
+    newestFirst.sort(Comparator.comparingLong(scan -> -scan.getKey().deadline().endNanos()));
+    Set<Memtable> kept = new HashSet<>();
+    long keptBytes = 0;
+    for (Map.Entry<OpenScan, Scan> scan : newestFirst) {
+      List<Memtable> more = new ArrayList<>(scan.getValue().flushedMemtables());
+      more.removeAll(kept);
+      long moreBytes = more.stream().mapToLong(Memtable::bytes).sum();
+      if (keptBytes + moreBytes > bytesMax) {
+        end(scan.getKey(), KEEPS_TOO_MUCH);
+      } else {
+        kept.addAll(more);
+        keptBytes += moreBytes;
+      }
+    }
+    return keptBytes;
+  }
+
+  private void end(OpenScan scan, Refusal refusal) {
+    if (openScans.remove(scan) != null) {
+      scan.onEnd().accept(refusal);
+    }
   }
 
   /** The number of scans that are open or being opened. */
@@ -257,12 +296,7 @@ public final class ScanManager implements AutoCloseable {
   @Override
   public void close() {
     closed.set(true);
-    openScans.forEach(
-        scan -> {
-          if (openScans.remove(scan)) {
-            scan.onEnd().accept(stopping());
-          }
-        });
+    openScans.keySet().forEach(scan -> end(scan, stopping()));
     executor.shutdown();
     try {
       boolean unused = executor.awaitTermination(CLOSE_SECONDS, TimeUnit.SECONDS);

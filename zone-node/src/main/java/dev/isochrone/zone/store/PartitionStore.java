@@ -55,11 +55,14 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PartitionStore implements AutoCloseable {
   /**
-   * The apply thread waits for the flusher when memtables reach this multiple of the memory limit.
-   * Leaders already refuse writes at the limit itself. The wait is for replay and catch-up, which
-   * can't be refused.
+   * The apply thread waits for the flusher when memtables reach this multiple of the configured
+   * memory limit, or exceed their share by one memtable. Leaders already refuse writes at the limit
+   * itself. The wait is for replay and catch-up, which can't be refused.
    */
   private static final int STALL_FACTOR = 2;
+
+  /** A share of the node's memory has room for this many memtables. */
+  private static final int MEMTABLES_PER_SHARE = 4;
 
   private final KvEngine engine;
   private final StoreConfig config;
@@ -75,6 +78,10 @@ public final class PartitionStore implements AutoCloseable {
   private final RowLookup rows;
   private final RecoveryPoints recoveryPoints;
   private volatile ActiveExports exports;
+
+  /** What the node allows the memtables, if that is less than the configuration allows. */
+  private volatile long memoryShare = Long.MAX_VALUE / 2;
+
   private final AtomicLong loggedBytes;
   private final AtomicBoolean closed = new AtomicBoolean();
 
@@ -292,7 +299,9 @@ public final class PartitionStore implements AutoCloseable {
     if (isFull()) {
       var unused = flusher.hurry();
     }
-    flusher.awaitBelow(STALL_FACTOR * config.memoryBytesMax());
+    long share = memoryShare;
+    flusher.awaitBelow(
+        Math.min(STALL_FACTOR * config.memoryBytesMax(), share + share / MEMTABLES_PER_SHARE));
   }
 
   /**
@@ -314,7 +323,8 @@ public final class PartitionStore implements AutoCloseable {
   }
 
   private boolean isFlushDue(MemtableView view) {
-    return view.active().bytes() >= config.memtableBytesMax()
+    return view.active().bytes()
+            >= Math.min(config.memtableBytesMax(), memoryShare / MEMTABLES_PER_SHARE)
         // No need to freeze a small memtable while another one is being flushed.
         || (view.frozen().isEmpty() && ticker.nanos() - firstEndNanos >= flushDelayNanos);
   }
@@ -375,7 +385,22 @@ public final class PartitionStore implements AutoCloseable {
    * Whether new writes must be refused, because the memory limit is reached or a flush has failed.
    */
   public boolean isFull() {
-    return flusher.hasFailed() || flusher.view().bytes() >= config.memoryBytesMax();
+    return flusher.hasFailed()
+        || flusher.view().bytes() >= Math.min(config.memoryBytesMax(), memoryShare);
+  }
+
+  /**
+   * Sets this store's shares of the node's memory. They only lower the configured limits. The cache
+   * shrinks at once, the memtables with the next entry.
+   */
+  public void limitMemory(long memtableBytes, long cacheBytes) {
+    memoryShare = memtableBytes;
+    cache.resize(Math.min(config.cacheBytesMax(), cacheBytes));
+  }
+
+  /** See {@link RecoveryPoints#limitLog}. */
+  public void limitLog(long entriesMax, boolean isDiskFull) {
+    recoveryPoints.limitLog(entriesMax, isDiskFull);
   }
 
   /** Whether a memtable waits for its flush. */

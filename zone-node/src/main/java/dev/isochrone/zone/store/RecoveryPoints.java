@@ -44,6 +44,14 @@ public interface RecoveryPoints {
   /** The position of the last verified checkpoint; START if there is none. Thread-safe. */
   LogPosition checkpointed();
 
+  /**
+   * Says when the next checkpoint is due at the latest. Thread-safe.
+   *
+   * @param entriesMax after this many log entries
+   * @param isDiskFull as soon as it frees a little of the log or of the store's old files
+   */
+  default void limitLog(long entriesMax, boolean isDiskFull) {}
+
   /** Whether the last attempt to make a checkpoint failed. Thread-safe. */
   default boolean isFailing() {
     return false;

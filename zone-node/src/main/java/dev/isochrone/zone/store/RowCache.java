@@ -48,7 +48,7 @@ final class RowCache {
   /** Each flush that stays costs every miss another search. */
   private static final int FLUSHES_MAX = 3;
 
-  private final long bytesMax;
+  private volatile long bytesMax;
   private final Cache<StoredKey, Optional<StoredRow>> fetched;
   private final ReadWriteLock lock = new ReentrantReadWriteLock();
   private final LongAdder hits = new LongAdder();
@@ -57,7 +57,7 @@ final class RowCache {
   /** Incremented under the write lock. */
   private final AtomicLong generation = new AtomicLong();
 
-  /** Newest first. Changed by the flusher, or while it is suspended. */
+  /** Newest first. Changed under this object's lock. */
   private volatile List<RowTable> flushes = List.of();
 
   /**
@@ -126,12 +126,19 @@ final class RowCache {
     }
     advanceGeneration();
     written.forEachKey(fetched::invalidate);
-    List<RowTable> latest = new ArrayList<>(flushes);
-    latest.add(0, written);
-    while (latest.size() > FLUSHES_MAX || bytesOf(latest) > bytesMax / 4 * 3) {
-      latest.remove(latest.size() - 1);
+    synchronized (this) {
+      List<RowTable> latest = new ArrayList<>(flushes);
+      latest.add(0, written);
+      keepLatest(latest);
     }
-    setFlushes(latest);
+  }
+
+  /** Changes the size limit, and evicts what exceeds it. */
+  synchronized void resize(long newBytesMax) {
+    if (newBytesMax != bytesMax) {
+      bytesMax = newBytesMax;
+      keepLatest(new ArrayList<>(flushes));
+    }
   }
 
   /**
@@ -141,10 +148,13 @@ final class RowCache {
   void clear() {
     advanceGeneration();
     fetched.invalidateAll();
-    setFlushes(List.of());
+    keepLatest(new ArrayList<>());
   }
 
-  private void setFlushes(List<RowTable> latest) {
+  private synchronized void keepLatest(List<RowTable> latest) {
+    while (latest.size() > FLUSHES_MAX || bytesOf(latest) > bytesMax / 4 * 3) {
+      latest.remove(latest.size() - 1);
+    }
     flushes = List.copyOf(latest);
     fetched.policy().eviction().orElseThrow().setMaximum(bytesMax - bytesOf(latest));
   }

@@ -40,6 +40,7 @@ import dev.isochrone.placement.RegionEntry;
 import dev.isochrone.server.encryption.Keyring;
 import dev.isochrone.zone.SingleMemberGroup;
 import dev.isochrone.zone.TwoRegions;
+import dev.isochrone.zone.budget.MemoryBudget;
 import dev.isochrone.zone.partition.PartitionReplica;
 import dev.isochrone.zone.partition.ResponseBatch;
 import dev.isochrone.zone.scan.ScanLimits;
@@ -64,6 +65,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * changes that. Also builds the requests of the tests.
  */
 final class GatewayFixture implements AutoCloseable {
+  static final MemoryBudget BUDGET = new MemoryBudget(256L << 20, 32L << 20);
   static final TableName VISITS = TableName.parse("visits");
   static final TableName NOTES = TableName.parse("notes");
   static final String LYON = "FR/1";
@@ -96,7 +98,8 @@ final class GatewayFixture implements AutoCloseable {
             new Gateway.Clocks(clock, () -> 0, responseBatch),
             partition -> partition == 0 ? Optional.of(replica) : Optional.empty(),
             forwarder,
-            new AtomicLong()::getAndIncrement);
+            new AtomicLong()::getAndIncrement,
+            BUDGET);
   }
 
   /** Lets the node's region be one that joined after Asia. */

@@ -11,6 +11,8 @@ import dev.isochrone.api.v1.OperationAnswer;
 import dev.isochrone.api.v1.OperationAnswers;
 import dev.isochrone.api.v1.Operations;
 import dev.isochrone.hlc.Ticker;
+import dev.isochrone.model.document.Document;
+import dev.isochrone.model.document.Value;
 import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
@@ -40,10 +42,12 @@ import io.grpc.stub.StreamObserver;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -108,6 +112,27 @@ class GatewayStreamsTest {
     assertThat(answer(read, 2).getGet().getFound()).isFalse();
     assertThat(answer(read, 1).getGet().getHeader().getVersion())
         .isEqualTo(answer(written, 7).getPut().getHeader().getVersion());
+  }
+
+  @Test
+  void getsOfOneMessage_rowsExceedAMessage_laterOnesAreRefused() throws Exception {
+    StreamObserver<Operations> stream = converse();
+    Document large = Document.of(Map.of("name", new Value.Text("x".repeat(1_000_000))));
+    stream.onNext(operations(put(1, GatewayFixture.LYON, large)));
+    assertThat(received.message().getAnswer(0).hasPut()).isTrue();
+
+    stream.onNext(
+        operations(
+            LongStream.range(2, 7)
+                .mapToObj(id -> get(id, GatewayFixture.LYON))
+                .toArray(Operation[]::new)));
+
+    List<OperationAnswer> answers = received.message().getAnswerList();
+    assertThat(answers)
+        .map(OperationAnswer::hasGet)
+        .containsExactly(true, true, true, false, false);
+    assertThat(answers.get(3).getRefused().getCodeValue())
+        .isEqualTo(RefusalCode.OVERLOADED.number());
   }
 
   @Test
@@ -202,12 +227,16 @@ class GatewayStreamsTest {
   }
 
   private static Operation put(long id, String key) throws Exception {
+    return put(id, key, GatewayFixture.CITY);
+  }
+
+  private static Operation put(long id, String key, Document document) throws Exception {
     WriteRequest put =
         WriteRequest.of(
             GatewayFixture.header(),
             TwoRegions.CITIES,
             new KeyForm.Text(key),
-            Optional.of(GatewayFixture.CITY),
+            Optional.of(document),
             Condition.None.NONE);
     return OperationWire.toProto(put).orThrow().setId(id).build();
   }

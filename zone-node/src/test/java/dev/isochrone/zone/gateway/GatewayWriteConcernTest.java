@@ -21,6 +21,7 @@ import dev.isochrone.model.request.OpenedSession;
 import dev.isochrone.model.request.RequestHeader;
 import dev.isochrone.model.request.WriteAnswer;
 import dev.isochrone.model.request.WriteConcern;
+import dev.isochrone.zone.budget.Allowance;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -127,9 +128,13 @@ class GatewayWriteConcernTest {
   @Test
   void write_tooManyWaiting_isRefusedUntilOthersAreAnswered() {
     List<CompletableFuture<Outcome<WriteAnswer>>> waiting = new ArrayList<>();
-    for (int i = 0; i < ReplicatedWrites.WAITING_MAX; i++) {
-      waiting.add(write(WriteConcern.ALL, header()));
+    long rowsMax = GatewayFixture.BUDGET.writeBytes() / Allowance.ROW_BYTES;
+    for (var write = write(WriteConcern.ALL, header());
+        !write.isDone() && waiting.size() <= rowsMax;
+        write = write(WriteConcern.ALL, header())) {
+      waiting.add(write);
     }
+    assertThat((long) waiting.size()).isBetween(rowsMax / 2, rowsMax);
     long last = outboxLast();
 
     assertThat(refusal(write(WriteConcern.ALL, header())).code()).isEqualTo(RefusalCode.OVERLOADED);

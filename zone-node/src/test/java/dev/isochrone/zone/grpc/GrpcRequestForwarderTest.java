@@ -74,7 +74,8 @@ class GrpcRequestForwarderTest {
       new GrpcRequestForwarder(
           () -> directory,
           new ForwardingGateway(TwoRegions.CLUSTER, TwoRegions.SELF, TwoRegions.EU),
-          channels);
+          channels,
+          /* writeBytesMax= */ 8 << 20);
 
   GrpcRequestForwarderTest() throws IOException {}
 

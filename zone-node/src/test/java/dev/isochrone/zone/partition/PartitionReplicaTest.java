@@ -75,6 +75,7 @@ class PartitionReplicaTest {
   private final MemoryEngine disk = new MemoryEngine();
   private long wallMillis = 1_000_000;
   private boolean diskFull;
+  private boolean isDiskExhausted;
   private final HybridClock clock = HybridClock.unbounded(() -> wallMillis, HybridClock.OFFSET_MAX);
   private PartitionReplica replica;
 
@@ -246,6 +247,29 @@ class PartitionReplicaTest {
   }
 
   @Test
+  void deletions_diskFull_areAcceptedUntilItIsExhausted() {
+    replica.tick();
+    Mutation row = put(Condition.None.NONE).mutations().get(0);
+    Command.Write delete =
+        new Command.Write(
+            List.of(
+                new Mutation(
+                    KEY,
+                    Optional.empty(),
+                    row.condition(),
+                    row.routedBy(),
+                    row.writtenBy(),
+                    Optional.empty())));
+    diskFull = true;
+
+    done(replica.write(delete, NO_DEADLINE));
+    done(replica.receive(batch(wallMillis - 2, change(1, wallMillis - 3, /* isDeletion= */ true))));
+
+    isDiskExhausted = true;
+    assertThat(refusal(replica.write(delete, NO_DEADLINE)).code()).isEqualTo(RefusalCode.DISK_FULL);
+  }
+
+  @Test
   void receive_diskFull_refusesChangesAndResumes() {
     replica.tick();
     done(replica.receive(batch(wallMillis - 2, change(1, wallMillis - 3))));
@@ -340,17 +364,21 @@ class PartitionReplicaTest {
   }
 
   private static Change change(long sequence, long millis) {
+    return change(sequence, millis, /* isDeletion= */ false);
+  }
+
+  private static Change change(long sequence, long millis, boolean isDeletion) {
     StoredKey key =
         StoredKey.row(1, new Slot(3), KeyTuple.encode(Key.of(new KeyPart.Int64(sequence))));
     Version version = new Version(1, new Stamp(HlcTimestamp.of(millis, 0), REMOTE));
     RowVersion row =
         new RowVersion(
             version,
-            false,
+            isDeletion,
             new RowVersion.WrittenBy(1, 1),
             RowVersion.CauseOf.WRITE,
             CausalContext.EMPTY,
-            Bytes.wrap(new byte[] {1, 0}));
+            isDeletion ? Bytes.EMPTY : Bytes.wrap(new byte[] {1, 0}));
     return new Change(sequence, key, RecordCodec.encode(key, row));
   }
 
@@ -431,7 +459,17 @@ class PartitionReplicaTest {
             return new SingleMemberGroup<>(state, new MemberId("a"), group);
           }
         },
-        () -> diskFull,
+        new DiskRoom() {
+          @Override
+          public boolean isFull() {
+            return diskFull;
+          }
+
+          @Override
+          public boolean isExhausted() {
+            return isDiskExhausted;
+          }
+        },
         opened -> new NoOpListener());
   }
 

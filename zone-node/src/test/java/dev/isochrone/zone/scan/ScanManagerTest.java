@@ -264,6 +264,24 @@ class ScanManagerTest {
   }
 
   @Test
+  void limitMemory_scansKeepTooManyFlushedMemtables_endsTheOldest() throws Exception {
+    fill();
+    ManualCall older = new ManualCall(node, of(ScanRange.ALL));
+    older.take();
+    assertThat(node.scans.limitMemory(0)).as("before the flush").isZero();
+    node.store.flush().join();
+    node.nanos.incrementAndGet();
+    new ManualCall(node, of(ScanRange.ALL)).take();
+
+    assertThat(node.scans.limitMemory(Long.MAX_VALUE)).isPositive();
+    assertThat(node.scans.openCount()).isEqualTo(2);
+
+    assertThat(node.scans.limitMemory(0)).isZero();
+    assertThat(older.refusal().code()).isEqualTo(RefusalCode.OVERLOADED);
+    assertThat(node.scans.openCount()).isOne();
+  }
+
+  @Test
   void close_endsScansAndRejectsNewOnes() throws Exception {
     fill();
     ManualCall call = new ManualCall(node, of(ScanRange.ALL));

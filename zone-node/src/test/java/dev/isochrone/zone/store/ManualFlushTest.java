@@ -62,6 +62,21 @@ class ManualFlushTest {
     assertThat(store.memoryBytes()).isLessThan(2 * CONFIG.memoryBytesMax());
   }
 
+  @Test
+  void limitMemory_shareBelowConfiguration_flushesRefusesAndWaitsByTheShare() {
+    store.limitMemory(/* memtableBytes= */ 4_000, /* cacheBytes= */ 0);
+
+    entry(1_500);
+    assertThat(store.isFlushPending()).isTrue();
+    assertThat(store.isFull()).isFalse();
+    entry(2_500);
+    assertThat(store.isFull()).isTrue();
+    for (int i = 0; i < 10; i++) {
+      entry(1_500);
+      assertThat(store.memoryBytes()).isLessThan(5_000);
+    }
+  }
+
   private void entry(int payloadBytes) {
     index++;
     StoredKey key = Samples.key(Math.toIntExact(index));

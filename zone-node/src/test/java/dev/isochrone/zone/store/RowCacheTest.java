@@ -175,6 +175,20 @@ class RowCacheTest {
   }
 
   @Test
+  void limitMemory_smallerShare_evictsAndStillReadsTheNewestRow() {
+    StoredRow row = put(1);
+    flush();
+    for (int n = 1; n < 200; n++) {
+      store.newest(Samples.key(n));
+    }
+
+    store.limitMemory(/* memtableBytes= */ 1 << 20, /* cacheBytes= */ 10);
+
+    assertThat(store.cacheCounts().bytes()).isLessThanOrEqualTo(10);
+    assertThat(store.newest(key)).contains(row);
+  }
+
+  @Test
   void newest_limitZero_cachesNothing() {
     try (PartitionStore uncached =
         open(

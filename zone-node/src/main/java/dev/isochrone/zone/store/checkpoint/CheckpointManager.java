@@ -49,6 +49,9 @@ public final class CheckpointManager implements RecoveryPoints {
 
   private static final int RETRIES_PER_INTERVAL = 8;
 
+  /** A full disk gets checkpoints this much more often: by default, for each segment of the log. */
+  private static final int FULL_DISK_FACTOR = 32;
+
   /** The longest total time for which a verification rests; see {@link Pace}. */
   private static final Duration DELAY_MAX = Duration.ofSeconds(5);
 
@@ -63,6 +66,8 @@ public final class CheckpointManager implements RecoveryPoints {
   private volatile LogPosition lastCheckpoint;
   private volatile boolean closing;
   private volatile boolean invalidated;
+  private volatile long entriesMax = EVERY_ENTRIES;
+  private volatile boolean isDiskFull;
 
   /** Whether the last attempt to make a checkpoint failed. */
   private volatile boolean failing;
@@ -207,10 +212,16 @@ public final class CheckpointManager implements RecoveryPoints {
     }
   }
 
+  @Override
+  public void limitLog(long entriesMax, boolean isDiskFull) {
+    this.entriesMax = Math.min(EVERY_ENTRIES, entriesMax);
+    this.isDiskFull = isDiskFull;
+  }
+
   private boolean hasLogGrown(PartitionMetadata metadata, long logBytes) {
-    int parts = failing ? RETRIES_PER_INTERVAL : 1;
+    int parts = isDiskFull ? FULL_DISK_FACTOR : failing ? RETRIES_PER_INTERVAL : 1;
     return logBytes - lastCopyLogBytes >= intervalBytes(everyBytes, engine.storedBytes()) / parts
-        || metadata.applied().index() - lastCopyIndex >= EVERY_ENTRIES / parts;
+        || metadata.applied().index() - lastCopyIndex >= entriesMax / parts;
   }
 
   /**
@@ -223,7 +234,8 @@ public final class CheckpointManager implements RecoveryPoints {
     try {
       return !failing
           && checkpointFiles.bytesOnlyInNewest(replica.liveStore())
-              > Math.max(engine.storedBytes() / 3, everyBytes / 4);
+              > Math.max(engine.storedBytes() / 3, everyBytes / 4)
+                  / (isDiskFull ? FULL_DISK_FACTOR : 1);
     } catch (IOException | UncheckedIOException e) {
       LOG.debug("{}: the checkpoint's files were not counted", replica.root(), e);
       return false;

@@ -34,8 +34,8 @@ import java.util.function.BooleanSupplier;
  * </ul>
  *
  * <p>Not thread-safe. Close it soon: neither memory nor the engine can release what it reads. It
- * holds the memtables of one view, at most twice the store's memory limit, in addition to those
- * that the store itself counts.
+ * holds the memtables of one view, also after the store has stopped counting them: {@link
+ * #flushedMemtables}.
  */
 public final class StoreSnapshot implements AutoCloseable {
   private final MemtableView view;
@@ -143,6 +143,11 @@ public final class StoreSnapshot implements AutoCloseable {
         return merged.next();
       }
     };
+  }
+
+  /** The memtables that are in memory only for snapshots like this one. Thread-safe. */
+  public List<Memtable> flushedMemtables() {
+    return view.oldestFirst().stream().filter(memtable -> memtable.flushed().isDone()).toList();
   }
 
   /** Releases the memory and the engine snapshot. Idempotent. */

@@ -1,0 +1,144 @@
+package dev.isochrone.chaos.e2e;
+
+import static dev.isochrone.cli.demo.DemoTable.EU_WEST;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.isochrone.client.IsochroneClient;
+import dev.isochrone.client.Table;
+import dev.isochrone.local.InProcessCluster;
+import dev.isochrone.local.InProcessClusterConfig;
+import dev.isochrone.model.NodeId;
+import dev.isochrone.model.Zone;
+import dev.isochrone.model.document.Document;
+import dev.isochrone.model.document.Value;
+import dev.isochrone.model.refusal.Refusal;
+import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.placement.Directory;
+import dev.isochrone.wire.cluster.LeaderOrder;
+import dev.isochrone.zone.ZoneNodeConfig;
+import dev.isochrone.zone.disk.DiskWatermarks;
+import dev.isochrone.zone.store.StoreConfig;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Nodes of a region of three have full disks: their limit is below any use. */
+@Tag("full")
+class FullDiskTest {
+  private static final NodeId A = new NodeId("eu-west-a");
+  private static final NodeId B = new NodeId("eu-west-b");
+  private static final NodeId C = new NodeId("eu-west-c");
+  private static final Document ROW = Document.of(Map.of("v", new Value.Text("x".repeat(500_000))));
+
+  @TempDir Path dir;
+
+  private final Set<NodeId> full = ConcurrentHashMap.newKeySet();
+  private ThreeRegionCluster cluster;
+  private Table table;
+
+  @BeforeEach
+  void start() throws Exception {
+    cluster =
+        ThreeRegionCluster.start(
+            dir,
+            new TreeMap<>(Map.of(EU_WEST, List.of(new Zone("a"), new Zone("b"), new Zone("c")))),
+            List.of(StrictTables.letters()),
+            InProcessClusterConfig.RegionSettings.PLAIN,
+            new Disks());
+    table = cluster.client(EU_WEST).table("letters");
+  }
+
+  @AfterEach
+  void stop() {
+    cluster.close();
+    assertThat(cluster.errors()).isEmpty();
+  }
+
+  @Test
+  void oneDiskFull_nodeHandsOverAndIsNotGivenLeadershipBack() throws Exception {
+    fill(A);
+
+    ThreeRegionCluster.await()
+        .until(() -> cluster.replica(cluster.leader(EU_WEST)).transferLeadership(A).join());
+
+    table.put("FR/1", ROW);
+    assertThat(cluster.leader(EU_WEST)).isNotEqualTo(A);
+    IsochroneClient client = cluster.client(EU_WEST);
+    ThreeRegionCluster.await()
+        .untilAsserted(
+            () ->
+                assertThatThrownBy(
+                        () -> client.leadership().transfer(new LeaderOrder(EU_WEST, 0, A)))
+                    .isInstanceOfSatisfying(
+                        RefusedException.class,
+                        refused ->
+                            assertThat(refused.refusal().code()).isEqualTo(RefusalCode.DISK_FULL)));
+  }
+
+  @Test
+  void mostDisksFull_refuseWritesButTakeDeletionsAndFreeTheirLogs() throws Exception {
+    for (int i = 0; i < 60; i++) {
+      table.put("FR/" + i, ROW);
+    }
+    assertThat(cluster.replica(cluster.leader(EU_WEST)).logBytes()).isGreaterThan(28L << 20);
+
+    fill(A);
+    fill(B);
+
+    ThreeRegionCluster.await()
+        .until(
+            () -> cluster.replica(C).checkWritable().map(Refusal::code),
+            Optional.of(RefusalCode.DISK_FULL)::equals);
+    ThreeRegionCluster.await()
+        .until(
+            () -> {
+              table.delete("FR/1");
+              return cluster.replica(A).logBytes() < 10 << 20;
+            });
+    assertThat(table.get("FR/1").document()).isEmpty();
+  }
+
+  private void fill(NodeId node) throws IOException {
+    cluster.cluster.kill(node);
+    full.add(node);
+    cluster.cluster.start(node);
+  }
+
+  private final class Disks implements InProcessCluster.NodeOverrides {
+    @Override
+    public Directory directory(NodeId node, Directory directory) {
+      return directory;
+    }
+
+    @Override
+    public ZoneNodeConfig settings(ZoneNodeConfig config) {
+      return new ZoneNodeConfig(
+          config.node(),
+          config.region(),
+          config.dataDir(),
+          config.offsetMax(),
+          config.intervals(),
+          config.group(),
+          new StoreConfig(40L << 20, 192L << 20, Duration.ofSeconds(1)),
+          config.engine(),
+          full.contains(config.node()) ? new DiskWatermarks(1e-12, 2e-12, 1e-12) : config.disk(),
+          config.retention(),
+          config.tls(),
+          config.observability(),
+          config.security());
+    }
+  }
+}

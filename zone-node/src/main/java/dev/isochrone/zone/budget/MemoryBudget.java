@@ -1,0 +1,106 @@
+package dev.isochrone.zone.budget;
+
+import java.util.Arrays;
+
+/**
+ * Divides a node's heap among everything that grows with partitions or load. The engine's cache
+ * comes first, and all other parts are fractions of the rest. They leave room for what the parts
+ * cause, such as the copies that a flush makes: docs/operating/sizing.md has the table.
+ *
+ * <p>In the default heap, a single partition gets what its own default limits allow.
+ *
+ * @param engineCacheBytes lowered to half of the heap
+ */
+public record MemoryBudget(long heapBytes, long engineCacheBytes) {
+  /** That of a node with default settings. */
+  public static final MemoryBudget DEFAULT = new MemoryBudget(1L << 30, 128L << 20);
+
+  /** Ratis keeps a record of each entry until it is purged. */
+  private static final int LOG_ENTRY_BYTES = 280;
+
+  /** A log takes this much however small its share is: one smallest segment of idle entries. */
+  private static final long LOG_BYTES_MIN = 5L << 20;
+
+  private static final long LOG_ENTRIES_MIN = 2_048;
+
+  public MemoryBudget {
+    engineCacheBytes = Math.min(engineCacheBytes, heapBytes / 2);
+  }
+
+  private long rest() {
+    return heapBytes - engineCacheBytes;
+  }
+
+  private long memtablesAndScans() {
+    return rest() * 7 / 32;
+  }
+
+  /**
+   * All memtables. They make way for scans and for logs beyond their part, down to a quarter.
+   *
+   * @param scanBytes what scans keep of flushed memtables
+   */
+  public long memtableBytes(int logs, long scanBytes) {
+    long excessOfLogs = Math.max(0, logs * LOG_BYTES_MIN - logBytes());
+    return Math.max(memtablesAndScans() / 4, memtablesAndScans() - scanBytes - excessOfLogs);
+  }
+
+  /** What scans may keep of flushed memtables. */
+  public long scanBytes() {
+    return memtablesAndScans() / 2;
+  }
+
+  /** All row caches. */
+  public long rowCacheBytes() {
+    return rest() / 12;
+  }
+
+  /** Unanswered writes of each kind: queued for a log, forwarded, waiting for other regions. */
+  public long writeBytes() {
+    return rest() / 32;
+  }
+
+  /** Changes of other regions that were received and are not applied yet. */
+  public long linkBytes() {
+    return rest() / 32;
+  }
+
+  /** One segment of each log together. */
+  public long segmentBytes() {
+    return rest() / 64;
+  }
+
+  /** How many entries each of this many logs may have. */
+  public long logEntries(int logs) {
+    return Math.max(LOG_ENTRIES_MIN, logIndexBytes() / LOG_ENTRY_BYTES / logs);
+  }
+
+  /**
+   * With more logs than this, memtables have nothing left to give, and the budget does not hold.
+   */
+  public long logsMax() {
+    return (logBytes() + memtablesAndScans() * 3 / 4) / LOG_BYTES_MIN;
+  }
+
+  private long logIndexBytes() {
+    return rest() / 11;
+  }
+
+  /** Ratis caches up to three segments of a log. */
+  private long logBytes() {
+    return logIndexBytes() + 3 * segmentBytes();
+  }
+
+  /**
+   * Divides a part among its users: half of it equally, and half in proportion to what they use. So
+   * one busy partition among many idle ones gets more than half, and none can starve another. While
+   * all together use at most half, no share is below its use.
+   */
+  public static long[] divide(long bytes, long[] used) {
+    double sum = Arrays.stream(used).sum();
+    double equal = 1.0 / used.length;
+    return Arrays.stream(used)
+        .map(own -> (long) (bytes * (equal + (sum == 0 ? equal : own / sum)) / 2))
+        .toArray();
+  }
+}
