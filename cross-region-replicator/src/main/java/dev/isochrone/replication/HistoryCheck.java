@@ -67,6 +67,10 @@ public enum HistoryCheck {
   public static SenderEvent.OnStream check(
       SenderEvent.Welcomed welcome, Outbox outbox, int batchBytesMax) {
     Inbox.Applied applied = welcome.applied();
+    if (!outbox.verifyFrontier(applied)) {
+      return new SenderEvent.Broken(
+          welcome.session(), "the peer has a time that this replica has not closed");
+    }
     long greatest = applied.greatestCursor();
     if (compare(outbox, greatest, applied.greatestFrontier(), batchBytesMax)
         == SENDER_LOST_CHANGES) {

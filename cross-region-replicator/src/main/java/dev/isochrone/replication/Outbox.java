@@ -17,6 +17,14 @@ public interface Outbox {
    */
   OutboxSlice read(long from, int bytesMax);
 
+  /**
+   * Returns whether the partition is known to have closed the times that the peer names as its
+   * frontiers. If it certainly has not, it records that its disks went back in time.
+   */
+  default boolean verifyFrontier(Inbox.Applied peer) {
+    return true;
+  }
+
   /** Whether the peer has all rows up to what it acknowledged, and gets no copy of them. */
   default boolean hasPeerAllRows() {
     return true;

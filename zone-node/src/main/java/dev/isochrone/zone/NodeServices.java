@@ -386,7 +386,12 @@ record NodeServices(
             encryptionService(params, resources, localNode),
             comparisons.forClients(),
             new LinksService(
-                new LinkPauseHandler(localNode, gateway, replicas, replicas::applyPauses))),
+                new LinkPauseHandler(
+                    localNode,
+                    gateway,
+                    replicas,
+                    replicas::applyPauses,
+                    () -> params.nodeContext().formatLevel(params.config().disk())))),
         Optional.of(new AccessInterceptor(security.access(), gateway::directory)),
         resources.connections().client());
   }

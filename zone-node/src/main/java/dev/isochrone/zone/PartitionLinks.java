@@ -23,6 +23,7 @@ import dev.isochrone.zone.disk.OutboxLimits;
 import dev.isochrone.zone.partition.ApplyResult;
 import dev.isochrone.zone.partition.DepartureRelay;
 import dev.isochrone.zone.partition.LinkedOutbox;
+import dev.isochrone.zone.partition.LossRestorer;
 import dev.isochrone.zone.partition.PartitionReplica;
 import dev.isochrone.zone.partition.PeerCopier;
 import dev.isochrone.zone.partition.RowHandOver;
@@ -58,6 +59,7 @@ public final class PartitionLinks implements PartitionReplica.Listener, AutoClos
    *
    * @param outboxLimits what the outboxes keep for peers that are away; empty while nothing may be
    *     dropped, because servers of the first release can't read what follows
+   * @param deletionsKept as for {@link LinkedOutbox}; while it is empty, no lost rows are restored
    */
   public record Context(
       LinkTransport transport,
@@ -66,7 +68,9 @@ public final class PartitionLinks implements PartitionReplica.Listener, AutoClos
       HybridClock clock,
       Ticker ticker,
       LinkListener listener,
-      Supplier<Optional<OutboxLimits>> outboxLimits) {}
+      Supplier<Optional<OutboxLimits>> outboxLimits,
+      Supplier<Optional<Duration>> deletionsKept,
+      LossRestorer.Source lostRows) {}
 
   /**
    * Work that puts rows into the outbox.
@@ -93,6 +97,7 @@ public final class PartitionLinks implements PartitionReplica.Listener, AutoClos
 
   private final DepartureRelay relay;
   private final RowHandOver handOver;
+  private final LossRestorer restorer;
   private final Residency residency;
   private final CopyRates rates = new CopyRates();
 
@@ -132,7 +137,10 @@ public final class PartitionLinks implements PartitionReplica.Listener, AutoClos
       LinkSet.Starter starter) {
     this.starter = starter;
     this.replica = replica;
-    this.outbox = new LinkedOutbox(replica, () -> context.outboxLimits().get().isPresent());
+    this.outbox =
+        new LinkedOutbox(
+            replica, () -> context.outboxLimits().get().isPresent(), context.deletionsKept());
+    this.restorer = new LossRestorer(replica, directory, context.lostRows());
     this.limitsCheckedNanos = context.ticker().nanos();
     this.relay = new DepartureRelay(replica);
     this.logged = replica.metadata().tables();
@@ -239,6 +247,9 @@ public final class PartitionLinks implements PartitionReplica.Listener, AutoClos
       restartLinks(replica.isLeader());
     }
     applyPauses();
+    if (context.deletionsKept().get().isPresent()) {
+      restorer.advance();
+    }
     @Nullable LinkSet running = runningLinks();
     if (running == null) {
       return;

@@ -8,6 +8,7 @@ import dev.isochrone.hlc.HybridClock;
 import dev.isochrone.hlc.PhysicalClock;
 import dev.isochrone.hlc.Ticker;
 import dev.isochrone.model.Endpoint;
+import dev.isochrone.model.FormatLevel;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.placement.Directory;
@@ -43,6 +44,7 @@ import dev.isochrone.zone.disk.WatchdogExits;
 import dev.isochrone.zone.encryption.NodeKeys;
 import dev.isochrone.zone.gateway.Gateway;
 import dev.isochrone.zone.grpc.CloneCheck;
+import dev.isochrone.zone.grpc.GrpcCopies;
 import dev.isochrone.zone.grpc.GrpcRemoteClocks;
 import dev.isochrone.zone.grpc.MoveCalls;
 import dev.isochrone.zone.metrics.NodeMetrics;
@@ -275,7 +277,11 @@ public final class ZoneNode implements AutoCloseable {
             replicaContext.clock(),
             replicaContext.ticker(),
             linkListener(onFailure),
-            () -> nodeContext.outboxLimits(config.disk())));
+            () -> nodeContext.outboxLimits(config.disk()),
+            () ->
+                Optional.of(config.retention().deletedRows())
+                    .filter(any -> nodeContext.formatLevel(config.disk()) >= FormatLevel.THIRD),
+            GrpcCopies.lostRows(nodeContext.directory(), resources.channels())));
   }
 
   /**

@@ -26,6 +26,7 @@ public final class SingleMemberGroup<P extends Proposal> implements Group<P> {
   /** Group behaviour that the test can change at any time. */
   public static final class Settings {
     public boolean isLeader = true;
+    public long term = 1;
     public Optional<MemberId> leader = Optional.empty();
     public Confirmation confirmation = Confirmation.CONFIRMED;
   }
@@ -61,14 +62,14 @@ public final class SingleMemberGroup<P extends Proposal> implements Group<P> {
           new ProposeOutcome.Refused(ProposeOutcome.Reason.NOT_LEADER, settings.leader));
     }
     state.onAppend(proposal);
-    LogPosition position = new LogPosition(1, index++);
+    LogPosition position = new LogPosition(settings.term, index++);
     state.apply(position, ByteBuffer.wrap(proposal.entry()).asReadOnlyBuffer(), proposal);
     return CompletableFuture.completedFuture(new ProposeOutcome.Applied(position));
   }
 
   @Override
   public long term() {
-    return 1;
+    return settings.term;
   }
 
   @Override

@@ -130,4 +130,19 @@ final class CommandNames implements Command.Cases<String> {
   public String split(Command.Split split) {
     return "split";
   }
+
+  @Override
+  public String rolledBack(Command.RolledBack rolledBack) {
+    return "rolled_back";
+  }
+
+  @Override
+  public String restore(Command.Restore restore) {
+    return "restore";
+  }
+
+  @Override
+  public String endRestore(Command.EndRestore end) {
+    return "end_restore";
+  }
 }

@@ -20,7 +20,7 @@ import picocli.CommandLine.Option;
     name = "accept-loss",
     description = {
       "Accepts that a region lost changes which another region still has, and resumes replication.",
-      "First save the lost rows, as docs/operating/lost-changes.md describes."
+      "Rarely needed, because a region takes back its lost rows by itself. Read docs/operating/lost-changes.md first."
     },
     mixinStandardHelpOptions = true,
     footerHeading = "%nExample:%n",

@@ -282,7 +282,8 @@ public final class Diagnosis {
             + ")",
         Optional.empty(),
         switch (refusal.code()) {
-          case CHANGES_LOST -> "follow docs/operating/lost-changes.md";
+          case CHANGES_LOST ->
+              "start the servers of all regions, and wait. For one that is lost for good: isochrone region forget REGION --lost. Otherwise follow docs/operating/lost-changes.md";
           case NOT_CONFIRMED ->
               "let it reach a majority of the voting controllers; see docs/operating/failover.md";
           default ->

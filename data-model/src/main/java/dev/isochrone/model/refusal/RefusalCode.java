@@ -114,7 +114,7 @@ public enum RefusalCode {
       LATER,
       "The partition lost changes that another region has, so it serves neither writes nor strong"
           + " reads.",
-      "Read with consistency eventual, in another region if possible. An operator must follow"
+      "Read with consistency eventual, in another region if possible. It takes them back once all regions answer:"
           + " docs/operating/lost-changes.md."),
   DIRECTORY_REVERTED(
       212,

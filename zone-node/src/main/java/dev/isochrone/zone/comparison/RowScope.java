@@ -40,7 +40,7 @@ public record RowScope(OriginPartition origin, int removedRegions, PeerCopier.Ow
         (key, writer) -> Succession.owner(directory, key, writer));
   }
 
-  private static int countRemoved(Collection<Departure> departures) {
+  public static int countRemoved(Collection<Departure> departures) {
     return (int) departures.stream().filter(departure -> !departure.isPending()).count();
   }
 

@@ -1,5 +1,6 @@
 package dev.isochrone.zone.gateway;
 
+import dev.isochrone.model.FormatLevel;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
@@ -11,11 +12,14 @@ import dev.isochrone.wire.cluster.LossAcceptance;
 import dev.isochrone.zone.partition.ApplyResult;
 import dev.isochrone.zone.partition.Command;
 import dev.isochrone.zone.partition.PartitionReplica;
+import dev.isochrone.zone.store.record.Lineage;
+import java.util.List;
 import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.IntSupplier;
 import java.util.function.Predicate;
 
 /**
@@ -28,6 +32,7 @@ public final class LinkPauseHandler {
   private final Gateway gateway;
   private final Gateway.Replicas replicas;
   private final Runnable applyPauses;
+  private final IntSupplier formatLevel;
 
   /**
    * Creates a handler; starts no threads.
@@ -35,7 +40,12 @@ public final class LinkPauseHandler {
    * @param applyPauses applies the pauses that the partition logs contain to the running links
    */
   public LinkPauseHandler(
-      LocalNode localNode, Gateway gateway, Gateway.Replicas replicas, Runnable applyPauses) {
+      LocalNode localNode,
+      Gateway gateway,
+      Gateway.Replicas replicas,
+      Runnable applyPauses,
+      IntSupplier formatLevel) {
+    this.formatLevel = formatLevel;
     this.localNode = localNode;
     this.gateway = gateway;
     this.replicas = replicas;
@@ -57,15 +67,44 @@ public final class LinkPauseHandler {
 
   /** Continues after a loss. Returns the partitions that do so, of those that this node leads. */
   public CompletableFuture<Outcome<NavigableSet<Integer>>> acceptLoss(LossAcceptance acceptance) {
-    Optional<Refusal> refusal = validate(acceptance.from(), acceptance.to());
+    Optional<Refusal> refusal =
+        validate(acceptance.from(), acceptance.to()).or(() -> checkAcceptable(acceptance));
     if (refusal.isPresent()) {
       return CompletableFuture.completedFuture(Outcome.refused(refusal.get()));
     }
     return acceptance.to().isPresent()
         ? record(leader -> true, leader -> leader.acceptLoss(Command.AcceptLoss.OF_PEER))
         : record(
-            leader -> leader.metadata().lineage().loss().isPresent(),
+            leader -> leader.metadata().lineage().loss().filter(this::needsOperator).isPresent(),
             leader -> leader.acceptLoss(leader.metadata().lineage().lossPosition()));
+  }
+
+  private boolean needsOperator(Lineage.Loss loss) {
+    return loss.isTooOld() || formatLevel.getAsInt() < FormatLevel.THIRD;
+  }
+
+  /** Refuses to give up changes that return by themselves, or that another home may have served. */
+  private Optional<Refusal> checkAcceptable(LossAcceptance acceptance) {
+    if (formatLevel.getAsInt() < FormatLevel.THIRD) {
+      return gateway.directory().overrides().versions().current() == 0
+          ? Optional.empty()
+          : Optional.of(
+              Refusal.of(
+                  RefusalCode.INVALID_REQUEST,
+                  "homes have moved, so the changes would vanish when their rows move here. Run 'isochrone upgrade finalize'; then they return by themselves"));
+    }
+    List<Lineage.Loss> losses =
+        localNode.region().layout().partitions().stream()
+            .flatMap(partition -> replicas.find(partition.id()).stream())
+            .flatMap(replica -> replica.metadata().lineage().loss().stream())
+            .toList();
+    return acceptance.to().isPresent()
+            || (!losses.isEmpty() && losses.stream().noneMatch(this::needsOperator))
+        ? Optional.of(
+            Refusal.of(
+                RefusalCode.INVALID_REQUEST,
+                "nothing needs to be given up: the lost changes return once all regions answer. See 'isochrone status'"))
+        : Optional.empty();
   }
 
   private CompletableFuture<Outcome<NavigableSet<Integer>>> record(

@@ -7,12 +7,16 @@ import dev.isochrone.api.internal.v1.DigestAnswer;
 import dev.isochrone.api.internal.v1.DigestRequest;
 import dev.isochrone.api.internal.v1.ListCopiesAnswer;
 import dev.isochrone.api.internal.v1.ListCopiesRequest;
+import dev.isochrone.api.internal.v1.RestoreAnswer;
+import dev.isochrone.api.internal.v1.RestoreRequest;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.ClusterId;
 import dev.isochrone.model.key.StoredKeyRange;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.model.request.Consistency;
+import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.NodeEntry;
 import dev.isochrone.zone.comparison.ComparisonThreads;
 import dev.isochrone.zone.comparison.RowScope;
@@ -21,6 +25,7 @@ import dev.isochrone.zone.comparison.StoredRows;
 import dev.isochrone.zone.gateway.Gateway;
 import dev.isochrone.zone.gateway.LocalNode;
 import dev.isochrone.zone.partition.PartitionReplica;
+import dev.isochrone.zone.partition.RestorePage;
 import dev.isochrone.zone.retention.PartitionProgress;
 import io.grpc.stub.StreamObserver;
 import java.util.Optional;
@@ -75,6 +80,38 @@ public final class CopiesService extends CopiesGrpc.CopiesImplBase {
                 CompletableFuture.completedFuture(
                     Outcome.done(PartitionProgress.of(leader.metadata()))));
     UnaryResponses.send(progress, observer, /* requestId= */ "", CopiesWire::toProto);
+  }
+
+  @Override
+  public void restore(RestoreRequest request, StreamObserver<RestoreAnswer> observer) {
+    Directory directory = gateway.directory();
+    CompletableFuture<Outcome<RestorePage>> page =
+        CopiesWire.fromProto(request, directory)
+            .fold(
+                query ->
+                    asLeader(
+                        request.getSubject(),
+                        leader -> restore(leader, directory, query, request.getSubject())),
+                CopiesService::refused);
+    UnaryResponses.send(page, observer, /* requestId= */ "", CopiesWire::toProto);
+  }
+
+  /**
+   * A confirmed leader answers also if it serves no strong reads, because it may wait for the asker
+   * in turn.
+   */
+  private CompletableFuture<Outcome<RestorePage>> restore(
+      PartitionReplica leader, Directory directory, RestorePage.Query query, CopySubject subject) {
+    if (RowScope.countRemoved(directory.departures()) != subject.getRemovedRegions()) {
+      return refused(RowScope.CHANGING);
+    }
+    return leader
+        .confirmLeadership(Consistency.STRONG)
+        .thenCompose(
+            refusal ->
+                refusal.filter(why -> why.code() == RefusalCode.NOT_CONFIRMED).isPresent()
+                    ? refused(refusal.get())
+                    : threads.read(() -> RestorePage.read(leader.store(), directory, query)));
   }
 
   private <T> CompletableFuture<Outcome<T>> read(

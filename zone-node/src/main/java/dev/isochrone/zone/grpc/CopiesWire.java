@@ -6,6 +6,8 @@ import dev.isochrone.api.internal.v1.DigestAnswer;
 import dev.isochrone.api.internal.v1.DigestRequest;
 import dev.isochrone.api.internal.v1.KeyRange;
 import dev.isochrone.api.internal.v1.ListCopiesAnswer;
+import dev.isochrone.api.internal.v1.RestoreAnswer;
+import dev.isochrone.api.internal.v1.RestoreRequest;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.Origin;
 import dev.isochrone.model.Stamp;
@@ -16,12 +18,16 @@ import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.row.CausalContext;
+import dev.isochrone.model.row.Change;
 import dev.isochrone.model.row.OriginPartition;
+import dev.isochrone.placement.Directory;
+import dev.isochrone.placement.SlotRange;
 import dev.isochrone.wire.ProtoBytes;
 import dev.isochrone.zone.comparison.RangeDigest;
 import dev.isochrone.zone.comparison.RowSource;
 import dev.isochrone.zone.comparison.RowSummary;
 import dev.isochrone.zone.comparison.SiblingSummary;
+import dev.isochrone.zone.partition.RestorePage;
 import dev.isochrone.zone.retention.PartitionProgress;
 import java.util.ArrayList;
 import java.util.List;
@@ -38,6 +44,61 @@ final class CopiesWire {
   static Outcome<OriginPartition> origin(CopySubject subject) {
     return construct(
         () -> new OriginPartition(new Origin(subject.getOrigin()), subject.getOriginPartition()));
+  }
+
+  static RestoreRequest toProto(CopySubject subject, RestorePage.Query query) {
+    return RestoreRequest.newBuilder()
+        .setSubject(subject)
+        .setFirstSlot(query.slots().first())
+        .setLastSlot(query.slots().last())
+        .setFrom(ProtoBytes.toProto(query.from()))
+        .setSince(query.since().packed())
+        .build();
+  }
+
+  static Outcome<RestorePage.Query> fromProto(RestoreRequest request, Directory directory) {
+    return construct(
+        () ->
+            new RestorePage.Query(
+                directory
+                    .origin(new Origin(request.getSubject().getOrigin()))
+                    .orElseThrow(() -> new IllegalArgumentException("its region is not known here"))
+                    .region(),
+                new SlotRange(request.getFirstSlot(), request.getLastSlot()),
+                ProtoBytes.fromProto(request.getFrom()),
+                new HlcTimestamp(request.getSince())));
+  }
+
+  static RestoreAnswer toProto(RestorePage page) {
+    RestoreAnswer.Builder answer =
+        RestoreAnswer.newBuilder()
+            .setNext(ProtoBytes.toProto(page.next()))
+            .setHomeVersion(page.homeVersion());
+    for (Change change : page.changes()) {
+      answer
+          .addCopyBuilder()
+          .setKey(ProtoBytes.toProto(change.key().bytes()))
+          .setRecord(ProtoBytes.toProto(change.record()))
+          .setIsConflict(change.kind() == Change.Kind.CONFLICT_COPY);
+    }
+    return answer.build();
+  }
+
+  static Outcome<RestorePage> fromProto(RestoreAnswer answer) {
+    return construct(
+        () -> {
+          List<Change> changes = new ArrayList<>();
+          for (RestoreAnswer.Copy copy : answer.getCopyList()) {
+            changes.add(
+                new Change(
+                    1,
+                    copy.getIsConflict() ? Change.Kind.CONFLICT_COPY : Change.Kind.COPY,
+                    StoredKey.decode(ProtoBytes.fromProto(copy.getKey())),
+                    ProtoBytes.fromProto(copy.getRecord())));
+          }
+          return new RestorePage(
+              changes, ProtoBytes.fromProto(answer.getNext()), answer.getHomeVersion());
+        });
   }
 
   static KeyRange toProto(StoredKeyRange range) {

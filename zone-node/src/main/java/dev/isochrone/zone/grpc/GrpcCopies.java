@@ -12,6 +12,7 @@ import dev.isochrone.model.key.StoredKeyRange;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.NodeEntry;
 import dev.isochrone.placement.RegionEntry;
 import dev.isochrone.wire.grpc.Channels;
@@ -21,6 +22,7 @@ import dev.isochrone.wire.grpc.LeaderCall;
 import dev.isochrone.wire.grpc.UnaryCall;
 import dev.isochrone.zone.comparison.RowScope;
 import dev.isochrone.zone.comparison.RowSource;
+import dev.isochrone.zone.partition.LossRestorer;
 import dev.isochrone.zone.retention.PartitionProgress;
 import io.grpc.MethodDescriptor;
 import io.grpc.StatusRuntimeException;
@@ -28,6 +30,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * The copies in a partition of another region, read over {@code isochrone.internal.v1.Copies}. The
@@ -84,6 +87,19 @@ public final class GrpcCopies implements RowSource {
     return call(CopiesGrpc.getListMethod(), request)
         .join()
         .fold(CopiesWire::fromProto, Outcome::refused);
+  }
+
+  /** Asks other regions for the rows that partitions of this node have lost. */
+  public static LossRestorer.Source lostRows(Supplier<Directory> directory, Channels channels) {
+    return (region, partition, asker, query) -> {
+      Directory current = directory.get();
+      GrpcCopies copies =
+          new GrpcCopies(
+              current.cluster().id(), region, partition, RowScope.of(current, asker), channels);
+      return copies
+          .call(CopiesGrpc.getRestoreMethod(), CopiesWire.toProto(copies.subject, query))
+          .thenApply(answer -> answer.fold(CopiesWire::fromProto, Outcome::refused));
+    };
   }
 
   /** Asks how far the partition has come. Does not block. */

@@ -4,12 +4,14 @@ import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.Origin;
 import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.model.request.SessionSequence;
+import dev.isochrone.model.row.Change;
 import dev.isochrone.model.row.ChangeBatch;
 import dev.isochrone.model.row.ConflictId;
 import dev.isochrone.model.row.RowKey;
 import dev.isochrone.model.row.Settlement;
 import dev.isochrone.placement.Departure;
 import dev.isochrone.zone.store.record.ActiveRule;
+import dev.isochrone.zone.store.record.Lineage;
 import dev.isochrone.zone.store.record.PartitionIdentity;
 import java.util.HashSet;
 import java.util.List;
@@ -70,6 +72,12 @@ public sealed interface Command {
     R settle(Settle settle);
 
     R split(Split split);
+
+    R rolledBack(RolledBack rolledBack);
+
+    R restore(Restore restore);
+
+    R endRestore(EndRestore end);
   }
 
   /**
@@ -428,6 +436,40 @@ public sealed interface Command {
     @Override
     public <R> R fold(Cases<R> cases) {
       return cases.split(this);
+    }
+  }
+
+  /** A peer has a time that this log never closed, so its disks went back: docs/adr/0058. */
+  record RolledBack(Lineage.Loss loss) implements Command {
+    @Override
+    public <R> R fold(Cases<R> cases) {
+      return cases.rolledBack(this);
+    }
+  }
+
+  /** Merges rows that another region has, and that the loss at this position may have taken. */
+  record Restore(long position, List<Change> changes) implements Command {
+    public Restore {
+      changes = List.copyOf(changes);
+    }
+
+    @Override
+    public <R> R fold(Cases<R> cases) {
+      return cases.restore(this);
+    }
+  }
+
+  /**
+   * Ends the loss at this position. Every peer gets a copy of all rows, because it may lack some
+   * that came back from another one.
+   *
+   * @param layoutVersion of the slots that were restored; without effect if a merge has added
+   *     others
+   */
+  record EndRestore(long position, long layoutVersion) implements Command {
+    @Override
+    public <R> R fold(Cases<R> cases) {
+      return cases.endRestore(this);
     }
   }
 }

@@ -9,6 +9,7 @@ import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.model.bytes.FormatException.Problem;
 import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.model.request.SessionSequence;
+import dev.isochrone.model.row.Change;
 import dev.isochrone.model.row.ChangeBatchCodec;
 import dev.isochrone.model.row.ConflictId;
 import dev.isochrone.model.row.OriginPartition;
@@ -16,6 +17,7 @@ import dev.isochrone.model.row.RowKey;
 import dev.isochrone.model.row.Settlement;
 import dev.isochrone.placement.SlotRange;
 import dev.isochrone.zone.store.record.DepartureCodec;
+import dev.isochrone.zone.store.record.Lineage;
 import dev.isochrone.zone.store.record.PartitionIdentity;
 import dev.isochrone.zone.store.record.RuleCodec;
 import java.util.ArrayList;
@@ -49,6 +51,9 @@ final class CommandCodec {
   private static final int SPLIT = 35;
   private static final int REMOTE_PART = 36;
   private static final int FREEZE_NAMING_FAILED = 85;
+  private static final int ROLLED_BACK = 86;
+  private static final int RESTORE = 87;
+  private static final int END_RESTORE = 88;
 
   private static final Encoder ENCODER = new Encoder();
 
@@ -101,6 +106,11 @@ final class CommandCodec {
                     origins(body));
             case CLASSIFIED_REMOTE -> classifiedRemote(body, 0);
             case REMOTE_PART -> classifiedRemote(body, body.nonNegativeLong("layout version"));
+            case ROLLED_BACK -> rolledBack(body);
+            case RESTORE -> restore(body);
+            case END_RESTORE ->
+                new Command.EndRestore(
+                    body.nonNegativeLong("position"), body.nonNegativeLong("layout version"));
             case SETTLE -> settle(body);
             case SPLIT -> new Command.Split(SplitStepCodec.decode(body));
             default -> throw new FormatException(Problem.NEWER_FORMAT, "command of kind " + kind);
@@ -207,6 +217,22 @@ final class CommandCodec {
             in.nonNegativeInt("home epoch"),
             in.nonNegativeInt("home version"));
     return new Command.Settle(ConflictId.decode(in.bytes()), settlement, routedBy);
+  }
+
+  private static Command.RolledBack rolledBack(ByteReader in) throws FormatException {
+    return new Command.RolledBack(
+        new Lineage.Loss(
+            in.origin(), in.nonNegativeLong("position"), in.hlc(), flag("too old", in.u8())));
+  }
+
+  private static Command.Restore restore(ByteReader in) throws FormatException {
+    long position = in.nonNegativeLong("position");
+    List<Change> changes = new ArrayList<>();
+    for (int left = in.count(3); left > 0; left--) {
+      Change.Kind kind = flag("conflict", in.u8()) ? Change.Kind.CONFLICT_COPY : Change.Kind.COPY;
+      changes.add(new Change(1, kind, StoredKey.decode(in.bytes()), in.bytes()));
+    }
+    return new Command.Restore(position, changes);
   }
 
   static boolean flag(String name, int number) throws FormatException {
@@ -362,6 +388,29 @@ final class CommandCodec {
     @Override
     public Bytes split(Command.Split split) {
       return framed(SPLIT, SplitStepCodec.encode(split.step()));
+    }
+
+    @Override
+    public Bytes rolledBack(Command.RolledBack rolledBack) {
+      Lineage.Loss loss = rolledBack.loss();
+      ByteWriter out = new ByteWriter().origin(loss.peer()).u64(loss.position());
+      return framed(ROLLED_BACK, out.hlc(loss.since()).u8(loss.isTooOld() ? 1 : 0));
+    }
+
+    @Override
+    public Bytes restore(Command.Restore restore) {
+      ByteWriter out = new ByteWriter(256).u64(restore.position()).varint(restore.changes().size());
+      for (Change change : restore.changes()) {
+        out.u8(change.kind() == Change.Kind.CONFLICT_COPY ? 1 : 0)
+            .bytes(change.key().bytes())
+            .bytes(change.record());
+      }
+      return framed(RESTORE, out);
+    }
+
+    @Override
+    public Bytes endRestore(Command.EndRestore end) {
+      return framed(END_RESTORE, new ByteWriter().u64(end.position()).u64(end.layoutVersion()));
     }
 
     private static ByteWriter withStep(ByteWriter out, RowStep step) {

@@ -5,6 +5,7 @@ import dev.isochrone.model.Origin;
 import dev.isochrone.model.row.Change;
 import dev.isochrone.model.row.ChangeBatch;
 import dev.isochrone.placement.Departure;
+import dev.isochrone.replication.Inbox;
 import dev.isochrone.replication.LinkSource;
 import dev.isochrone.replication.Outbox;
 import dev.isochrone.replication.OutboxSlice;
@@ -14,9 +15,12 @@ import dev.isochrone.zone.store.record.Lineage;
 import dev.isochrone.zone.store.record.PartitionMetadata;
 import dev.isochrone.zone.store.record.PeerProgress;
 import dev.isochrone.zone.store.record.SplitProgress;
+import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 
 /**
  * The outbox as links see it: numbered by positions instead of sequences (see {@link Lineage}). The
@@ -27,16 +31,28 @@ public final class LinkedOutbox implements PeerAckListener {
 
   private final PartitionReplica replica;
   private final BooleanSupplier mayCopy;
+  private final Supplier<Optional<Duration>> deletionsKept;
 
   /**
    * Creates the links' view of a replica's outbox.
    *
    * @param mayCopy whether a peer that lacks trimmed changes gets a copy of all rows: not as long
    *     as servers of the first release may have to read the log
+   * @param deletionsKept for how long regions remember deleted rows; zero: for ever. Empty below
+   *     format level 3, where only lost changes show that disks went back in time
    */
-  public LinkedOutbox(PartitionReplica replica, BooleanSupplier mayCopy) {
+  public LinkedOutbox(
+      PartitionReplica replica,
+      BooleanSupplier mayCopy,
+      Supplier<Optional<Duration>> deletionsKept) {
+    this.deletionsKept = deletionsKept;
     this.replica = replica;
     this.mayCopy = mayCopy;
+  }
+
+  /** Creates a view that does not verify the frontiers of peers. */
+  public LinkedOutbox(PartitionReplica replica, BooleanSupplier mayCopy) {
+    this(replica, mayCopy, Optional::empty);
   }
 
   /** The outbox as this peer may see it. */
@@ -175,6 +191,32 @@ public final class LinkedOutbox implements PeerAckListener {
               Math.max(atStart.layoutVersion(), metadata.identity().orElseThrow().layoutVersion()),
               Math.max(atStart.partitions(), split.partitions()),
               split.merged());
+    }
+
+    /** A new leader may not have applied its whole log yet, so a later time proves nothing. */
+    @Override
+    public boolean verifyFrontier(Inbox.Applied applied) {
+      Optional<Duration> kept = deletionsKept.get();
+      if (kept.isEmpty() || replica.metadata().isFrozen()) {
+        return true; // A departing region closes no more time, and will be no home.
+      }
+      TimeGaps known = replica.timeGaps();
+      Optional<TimeGaps.Gap> gap =
+          known.find(applied.frontier()).or(() -> known.find(applied.greatestFrontier()));
+      if (gap.isPresent()) {
+        long ageMillis = known.closed().millis() - gap.get().after().millis();
+        boolean isTooOld = !kept.get().isZero() && ageMillis >= kept.get().toMillis();
+        // Apply ignores positions before the last renumbering, which may be all that the peer has.
+        long position =
+            Math.max(
+                applied.greatestCursor(),
+                known.lineage().offset() + known.lineage().renumbered() + 1);
+        replica.note(
+            new Command.RolledBack(
+                new Lineage.Loss(peer, position, gap.get().complete(), isTooOld)));
+      }
+      return gap.isEmpty()
+          && !applied.greatestFrontier().max(applied.frontier()).isAfter(known.closed());
     }
 
     @Override

@@ -7,7 +7,7 @@ import java.time.Duration;
 
 /** Why a partition that lost changes refuses strong reads and writes. */
 final class LossRefusal {
-  /** An operator must decide first, which takes longer than other retries. */
+  /** Rows must come back first, which takes longer than other retries. */
   private static final Duration RETRY_AFTER = Duration.ofSeconds(5);
 
   private LossRefusal() {}
@@ -15,10 +15,11 @@ final class LossRefusal {
   static Refusal of(Lineage.Loss loss) {
     return Refusal.later(
         RefusalCode.CHANGES_LOST,
-        "the partition lost changes that another region ("
-            + loss.peer()
-            + ") has; an operator must restore them or accept the loss:"
-            + " docs/operating/lost-changes.md",
+        loss.isTooOld()
+            ? "the partition's disks went back further than deletions are remembered. Stop the region and use 'isochrone region forget', or let deleted rows return with 'isochrone replication accept-loss'"
+            : "the partition's disks went back in time, as another region ("
+                + loss.peer()
+                + ") has shown. It takes back its rows once all regions answer, if the cluster has controllers and no unfinished upgrade",
         RETRY_AFTER);
   }
 }

@@ -358,6 +358,21 @@ public final class PartitionReplica implements AutoCloseable {
   }
 
   /**
+   * The times that the log has skipped, as far as this replica has applied it since it was opened.
+   */
+  TimeGaps timeGaps() {
+    return stateMachine.timeGaps();
+  }
+
+  /** Merges lost rows. Completes when that is applied; refused like the changes of a peer. */
+  CompletableFuture<Outcome<ApplyResult.Acknowledged>> restore(Command.Restore rows) {
+    Optional<Refusal> full = checkSpace(/* freesSpace= */ false);
+    return full.isPresent()
+        ? CompletableFuture.completedFuture(Outcome.refused(full.get()))
+        : record(rows);
+  }
+
+  /**
    * Continues after the loss at this position: its changes are given up, and all others reach the
    * peers. Completes when that is applied; refused if this node is not the leader.
    *

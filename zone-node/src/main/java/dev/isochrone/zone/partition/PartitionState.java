@@ -347,6 +347,36 @@ public final class PartitionState {
     }
 
     @Override
+    public ApplyResult rolledBack(Command.RolledBack command) {
+      if (!lineage.isBeforeRenumbering(command.loss().position())) {
+        lineage = lineage.withLoss(command.loss());
+      }
+      return ApplyResult.Acknowledged.NOTED;
+    }
+
+    @Override
+    public ApplyResult restore(Command.Restore command) {
+      return lineage.lossPosition() == command.position()
+          ? rows.restore(command.changes(), routingRules(), commandAt)
+          : refused(RefusalCode.NOT_READY, "the loss has ended");
+    }
+
+    @Override
+    public ApplyResult endRestore(Command.EndRestore end) {
+      if (lineage.lossPosition() == end.position()
+          && identity.orElseThrow().layoutVersion() == end.layoutVersion()
+          && split
+              .adopted()
+              .isEmpty()) { // The copies would skip the rows of a merge that is under way.
+        lineage = lineage.accepted(end.position(), rows.outboxLast(), outboxTrimmed);
+        peers.replaceAll(
+            (peer, progress) ->
+                departures.isSealed(peer) ? progress : progress.copying(outboxLastBefore));
+      }
+      return ApplyResult.Acknowledged.NOTED;
+    }
+
+    @Override
     public ApplyResult peerBehind(Command.PeerBehind behind) {
       if (departures.isSealed(behind.peer())) {
         return ApplyResult.Acknowledged.NOTED;

@@ -41,10 +41,13 @@ final class PartitionStateMachine implements ReplicatedStateMachine<ProposalBatc
   private volatile boolean isFarBehindLog;
   private volatile boolean hasLeft;
   private volatile HlcTimestamp lastChange;
+  private volatile TimeGaps timeGaps;
 
-  @GuardedBy("this") private PartitionReplica.@Nullable Listener listener;
+  @GuardedBy("this")
+  private PartitionReplica.@Nullable Listener listener;
 
-  @GuardedBy("this") private boolean isLeader;
+  @GuardedBy("this")
+  private boolean isLeader;
 
   PartitionStateMachine(PartitionStore store, PartitionReplica.Context context) {
     this.store = store;
@@ -52,6 +55,7 @@ final class PartitionStateMachine implements ReplicatedStateMachine<ProposalBatc
     this.context = context;
     this.clock = context.clock();
     this.timestampAssigner = new TimestampAssigner(clock, () -> state.metadata().time().last());
+    this.timeGaps = TimeGaps.of(state.metadata());
     this.lastChange = state.metadata().time().announced().closed();
     clock.ratchet(state.metadata().time().last());
   }
@@ -75,6 +79,11 @@ final class PartitionStateMachine implements ReplicatedStateMachine<ProposalBatc
         .max(metadata().tables().split().since());
   }
 
+  /** Thread-safe. */
+  TimeGaps timeGaps() {
+    return timeGaps;
+  }
+
   /** The writes that wait for peer regions. Thread-safe. */
   PeerWaits peerWaits() {
     return peerWaits;
@@ -96,7 +105,9 @@ final class PartitionStateMachine implements ReplicatedStateMachine<ProposalBatc
     if (key != Keyring.PLAIN || decoded.mayHaveRows()) {
       context.keys().noteUse(key);
     }
+    PartitionMetadata previous = state.metadata();
     List<ApplyResult> results = state.apply(position, decoded);
+    timeGaps = timeGaps.after(previous, state.metadata());
     store.conflicts().counters().endEntry(/* proposedHere= */ batch != null);
     PartitionMetadata.Time time = state.metadata().time();
     clock.ratchet(time.last());
@@ -193,6 +204,7 @@ final class PartitionStateMachine implements ReplicatedStateMachine<ProposalBatc
     try (InputStream in = source.open()) {
       state.restart(store.install(in));
     }
+    timeGaps = TimeGaps.of(state.metadata());
     lastChange = state.metadata().time().announced().closed();
     clock.ratchet(state.metadata().time().last());
   }

@@ -14,7 +14,6 @@ import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.request.Condition;
 import dev.isochrone.model.row.CausalContext;
 import dev.isochrone.model.row.Change;
-import dev.isochrone.model.row.ChangeBatch;
 import dev.isochrone.model.row.ConflictCodec;
 import dev.isochrone.model.row.ConflictRecord;
 import dev.isochrone.model.row.RecordCodec;
@@ -204,33 +203,47 @@ final class RowApplier {
       throws FormatException {
     List<Change> arrived =
         remote.batch().changes().stream().filter(change -> change.sequence() > after).toList();
+    Origin sender = remote.batch().source().origin().origin();
     Optional<Refusal> outdated = remote.late().check(rules.freeze());
     if (arrived.isEmpty() || outdated.isPresent()) {
       return arrived.isEmpty() ? Optional.empty() : outdated;
     } else if (remote.late().candidates().isEmpty()) {
-      return applyChanges(remote.batch(), arrived, rules, at);
+      return applyChanges(sender, arrived, rules, at);
     }
     RowChangeSet late = new RowChangeSet(rows, outbox, rules.hasPeers());
     Optional<List<Change>> others = new LateRows(late, rules, before, at).add(remote, arrived);
     late.apply();
     return others.isPresent()
-        ? applyChanges(remote.batch(), others.get(), rules, at)
+        ? applyChanges(sender, others.get(), rules, at)
         : Optional.of(MORE_LATE_CHANGES);
   }
 
   private Optional<Refusal> applyChanges(
-      ChangeBatch batch, List<Change> arrived, RoutingRules rules, HlcTimestamp at)
+      Origin sender, List<Change> arrived, RoutingRules rules, HlcTimestamp at)
       throws FormatException {
     RowChangeSet changes = new RowChangeSet(rows, outbox, rules.hasPeers());
     for (Change change : arrived) {
-      Optional<Refusal> refusal =
-          addRemoteChange(changes, batch.source().origin().origin(), change, rules, at);
+      Optional<Refusal> refusal = addRemoteChange(changes, sender, change, rules, at);
       if (refusal.isPresent()) {
         return refusal;
       }
     }
     changes.apply();
     return Optional.empty();
+  }
+
+  /** Merges copies of rows and conflict records as if a link had brought them; all or none. */
+  ApplyResult restore(List<Change> copies, RoutingRules rules, HlcTimestamp at) {
+    List<Change> own =
+        copies.stream().filter(copy -> rules.identity().contains(copy.key())).toList();
+    try {
+      return applyChanges(rules.identity().self().origin(), own, rules, at)
+          .<ApplyResult>map(ApplyResult.Refused::new)
+          .orElse(ApplyResult.Acknowledged.NOTED);
+    } catch (FormatException e) {
+      return new ApplyResult.Refused(
+          Refusal.of(RefusalCode.INVALID_REQUEST, "invalid copy of a row: " + e.problem()));
+    }
   }
 
   /** Appends stored rows to the outbox. */

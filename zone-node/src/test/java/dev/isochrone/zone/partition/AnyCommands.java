@@ -22,6 +22,7 @@ import dev.isochrone.model.table.TableLocality;
 import dev.isochrone.placement.Departure;
 import dev.isochrone.placement.SlotRange;
 import dev.isochrone.zone.store.record.ActiveRule;
+import dev.isochrone.zone.store.record.Lineage;
 import dev.isochrone.zone.store.record.PartitionIdentity;
 import java.util.ArrayList;
 import java.util.List;
@@ -46,7 +47,7 @@ final class AnyCommands {
   }
 
   Command command() {
-    return switch (random.nextInt(14)) {
+    return switch (random.nextInt(18)) {
       case 0 -> write();
       case 1 -> remote();
       case 2 -> new Command.PeerAcked(origin(), sequence());
@@ -63,6 +64,21 @@ final class AnyCommands {
               new Departure(
                   new Region("gone"), origin(), oneOf(List.of(Departure.Stage.values())), time()));
       case 12 -> new Command.Relay(number(), copy().step());
+      case 13 ->
+          new Command.FreezeHomes(
+              3, /* hasFailovers= */ true, random.nextInt(4), List.of(origin()));
+      case 14 ->
+          new Command.RolledBack(
+              new Lineage.Loss(origin(), random.nextInt(1, 9), time(), random.nextBoolean()));
+      case 15 ->
+          new Command.Restore(
+              random.nextInt(1, 9),
+              List.of(
+                  Change.copy(
+                      1,
+                      Entries.key(1),
+                      Entries.change(1, 1, Entries.version(5, origin()), 1).record())));
+      case 16 -> new Command.EndRestore(random.nextInt(1, 9), 1);
       default -> init();
     };
   }

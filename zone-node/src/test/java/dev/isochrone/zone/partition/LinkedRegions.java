@@ -29,6 +29,7 @@ import dev.isochrone.zone.SingleMemberGroup;
 import dev.isochrone.zone.store.record.Cursor;
 import dev.isochrone.zone.store.record.PartitionIdentity;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -62,6 +63,12 @@ final class LinkedRegions {
   /** Whether a peer that lacks trimmed changes gets a copy of all rows. */
   boolean copies = true;
 
+  /** As for {@link LinkedOutbox}. */
+  Optional<Duration> deletionsKept = Optional.empty();
+
+  /** Of the logs of all partitions. */
+  final SingleMemberGroup.Settings logs = new SingleMemberGroup.Settings();
+
   /** Opens the home with these peers, and the two partitions of the first one. */
   LinkedRegions(Origin... peers) throws IOException {
     home = open(HOME, peers);
@@ -87,7 +94,7 @@ final class LinkedRegions {
 
   /** Sends everything that the peer region lacks, as a link does. */
   HistoryCheck replicate() {
-    LinkedOutbox reports = new LinkedOutbox(home, () -> copies);
+    LinkedOutbox reports = new LinkedOutbox(home, () -> copies, () -> deletionsKept);
     Outbox outbox = reports.forPeer(PEER);
     RegionInbox inbox = new RegionInbox(HOME_PARTITION, PEER_LAYOUT, this::deliver);
     Inbox.Applied applied = value(inbox.progress());
@@ -101,6 +108,8 @@ final class LinkedRegions {
         reports.onChangesLost(PEER, diverged.applied());
       }
       return diverged.result();
+    } else if (checked instanceof SenderEvent.Broken) {
+      return HistoryCheck.SENDER_LOST_CHANGES;
     }
     while (applied.cursor() < outbox.announced().sequence()) {
       OutboxSlice slice = outbox.read(applied.cursor(), 1);
@@ -146,8 +155,7 @@ final class LinkedRegions {
             new PartitionReplica.GroupFactory() {
               @Override
               public <P extends Proposal> Group<P> join(ReplicatedStateMachine<P> state) {
-                return new SingleMemberGroup<>(
-                    state, new MemberId("a"), new SingleMemberGroup.Settings());
+                return new SingleMemberGroup<>(state, new MemberId("a"), logs);
               }
             },
             () -> false,

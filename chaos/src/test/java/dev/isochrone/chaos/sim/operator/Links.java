@@ -1,5 +1,13 @@
 package dev.isochrone.chaos.sim.operator;
 
+import java.util.concurrent.CompletableFuture;
+import dev.isochrone.model.FormatLevel;
+import dev.isochrone.model.row.OriginPartition;
+import dev.isochrone.model.refusal.Outcome;
+import dev.isochrone.model.refusal.Refusal;
+import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.placement.RegionEntry;
+import dev.isochrone.zone.partition.RestorePage;
 import dev.isochrone.chaos.sim.SimulatedReceiver;
 import dev.isochrone.hlc.ClockReading;
 import dev.isochrone.hlc.HybridClock;
@@ -72,7 +80,8 @@ final class Links implements PartitionReplica.Listener, LinkTransport {
                 node.clock(),
                 node.scheduler::nanos,
                 LinkListener.NONE,
-                () -> Optional.of(OutboxLimits.DEFAULT)),
+                () -> Optional.of(OutboxLimits.DEFAULT),
+ () -> Optional.of(Duration.ZERO).filter(any -> node.formatLevel() >= FormatLevel.THIRD), this::readLostRows),
             (from, to, paused, dependencies, config, sessionsAbove) -> {
               sets.add(
                   LinkSet.withoutThreads(from, to, paused, dependencies, CONFIG, sessionsAbove));
@@ -107,6 +116,15 @@ final class Links implements PartitionReplica.Listener, LinkTransport {
                 });
       }
     }
+  }
+
+  private CompletableFuture<Outcome<RestorePage>> readLostRows(RegionEntry region, int partition, OriginPartition asker, RestorePage.Query query) {
+    CompletableFuture<Outcome<RestorePage>> noLeader = CompletableFuture.completedFuture(Outcome.refused(Refusal.of(RefusalCode.NO_LEADER, "no leader answers")));
+    return node.world.site(region.region()).findLeader(partition)
+        .map(leader -> node.<RestorePage>call(leader, () -> leader.ifOpen(() -> leader.replicas().find(partition)
+            .map(replica -> CompletableFuture.completedFuture(RestorePage.read(replica.store(), leader.directory(), query)))
+            .orElse(noLeader))))
+        .orElse(noLeader);
   }
 
   private void pollSoon() {

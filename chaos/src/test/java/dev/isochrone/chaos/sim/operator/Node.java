@@ -237,7 +237,7 @@ final class Node extends Server implements RequestForwarder, ClockBound.Store {
             gateway,
             new ClusterView(
                 local, entry(), gateway, bound.clock(), replicas, disk, monitoring(replicas)),
-            new LinkPauseHandler(local, gateway, replicas, () -> {}));
+            new LinkPauseHandler(local, gateway, replicas, () -> {}, this::formatLevel));
     replicas.tick();
     after(START_WAIT_MILLIS, lease::endStartWait);
     every(CLOSE_MILLIS, replicas::closeTimestamps);

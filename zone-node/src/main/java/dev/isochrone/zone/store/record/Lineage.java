@@ -1,5 +1,6 @@
 package dev.isochrone.zone.store.record;
 
+import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.Origin;
 import java.util.Optional;
 
@@ -16,7 +17,7 @@ import java.util.Optional;
  * @param renumbered the sequences after this one got new positions when the last loss was accepted
  * @param oldest peers at this position or above it, up to {@code offset + renumbered}, lack no
  *     change up to {@code renumbered} that can still be sent, and continue after it
- * @param loss the loss that no operator has accepted yet
+ * @param loss the loss that has not ended yet
  */
 public record Lineage(long offset, long renumbered, long oldest, Optional<Loss> loss) {
   /** The lineage of a partition that never lost changes. */
@@ -32,8 +33,21 @@ public record Lineage(long offset, long renumbered, long oldest, Optional<Loss> 
    * A peer has applied changes that the partition does not have.
    *
    * @param position the peer's position
+   * @param since the partition still has the versions of all regions up to this time; MIN if
+   *     unknown
+   * @param isTooOld whether other regions may have forgotten deletions that it lacks
    */
-  public record Loss(Origin peer, long position) {
+  public record Loss(Origin peer, long position, HlcTimestamp since, boolean isTooOld) {
+    /** A loss of which only the position is known. */
+    public Loss(Origin peer, long position) {
+      this(peer, position, HlcTimestamp.MIN, /* isTooOld= */ false);
+    }
+
+    /** Whether more than the position is known, which needs format level 3. */
+    public boolean isDated() {
+      return isTooOld || since.isAfter(HlcTimestamp.MIN);
+    }
+
     public Loss {
       if (position < 1) {
         throw new IllegalArgumentException("a loss at position " + position);
@@ -69,7 +83,8 @@ public record Lineage(long offset, long renumbered, long oldest, Optional<Loss> 
   }
 
   /**
-   * Accepts the loss at this position; without effect if there is no such loss.
+   * Accepts the loss at this position; without effect if there is no such loss. Of one that is too
+   * old it accepts only the age.
    *
    * @param last the last sequence of the outbox
    * @param trimmed all changes up to this sequence are deleted
@@ -77,6 +92,10 @@ public record Lineage(long offset, long renumbered, long oldest, Optional<Loss> 
   public Lineage accepted(long position, long last, long trimmed) {
     if (loss.isEmpty() || loss.get().position() != position) {
       return this;
+    } else if (loss.get().isTooOld()) {
+      Loss restorable =
+          new Loss(loss.get().peer(), position, loss.get().since(), /* isTooOld= */ false);
+      return new Lineage(offset, renumbered, oldest, Optional.of(restorable));
     }
     // If nothing was trimmed since the last loss, some peer may still be at a position before it.
     long nextOldest = trimmed == renumbered ? oldest : offset + trimmed;

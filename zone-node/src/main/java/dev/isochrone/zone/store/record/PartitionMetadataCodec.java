@@ -2,6 +2,7 @@ package dev.isochrone.zone.store.record;
 
 import dev.isochrone.conflict.ForgottenDeletions;
 import dev.isochrone.consensus.LogPosition;
+import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.Origin;
 import dev.isochrone.model.bytes.ByteReader;
 import dev.isochrone.model.bytes.ByteWriter;
@@ -218,7 +219,12 @@ public final class PartitionMetadataCodec {
     ByteWriter out = new ByteWriter(40);
     out.u64(lineage.offset()).u64(lineage.renumbered()).u64(lineage.oldest());
     out.u32(lineage.loss().map(loss -> loss.peer().number()).orElse(0));
-    return out.u64(lineage.loss().map(Lineage.Loss::position).orElse(0L)).toBytes();
+    out.u64(lineage.loss().map(Lineage.Loss::position).orElse(0L));
+    lineage
+        .loss()
+        .filter(Lineage.Loss::isDated)
+        .ifPresent(loss -> out.hlc(loss.since()).u8(loss.isTooOld() ? 1 : 0));
+    return out.toBytes();
   }
 
   private static Lineage lineage(KvEntry entry) throws FormatException {
@@ -228,10 +234,15 @@ public final class PartitionMetadataCodec {
     long oldest = in.nonNegativeLong("oldest");
     int peer = in.nonNegativeInt("peer");
     long position = in.nonNegativeLong("position");
+    boolean isDated = in.remaining() > 0;
+    HlcTimestamp since = isDated ? in.hlc() : HlcTimestamp.MIN;
+    boolean isTooOld = isDated && in.u8() != 0;
     in.checkEnd("lineage");
     try {
       Optional<Lineage.Loss> loss =
-          peer == 0 ? Optional.empty() : Optional.of(new Lineage.Loss(new Origin(peer), position));
+          peer == 0
+              ? Optional.empty()
+              : Optional.of(new Lineage.Loss(new Origin(peer), position, since, isTooOld));
       return new Lineage(offset, renumbered, oldest, loss);
     } catch (IllegalArgumentException e) {
       throw FormatException.malformed("lineage: " + e.getMessage());

@@ -11,6 +11,7 @@ import dev.isochrone.model.Stamp;
 import dev.isochrone.model.bytes.ByteWriter;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.row.CausalContext;
+import dev.isochrone.model.row.Freeze;
 import dev.isochrone.model.row.OriginPartition;
 import dev.isochrone.model.table.Partitioning;
 import dev.isochrone.model.table.TableLocality;
@@ -136,6 +137,32 @@ class PartitionMetadataCodecTest {
                 + "000000010000010000000000000000070000000000000005"
                 + "0000000c0000000100000200");
     assertThat(read(engineWith(lost))).isEqualTo(lost);
+  }
+
+  @Test
+  void read_datedLossAndFreezeThatNamesRegions_areKept() {
+    HlcTimestamp time = HlcTimestamp.of(9, 0);
+    PartitionMetadata.Tables tables = GOLDEN.tables();
+    PartitionMetadata metadata =
+        new PartitionMetadata(
+            GOLDEN.applied(),
+            GOLDEN.identity(),
+            GOLDEN.time(),
+            GOLDEN.outbox(),
+            Lineage.INTACT.withLoss(new Lineage.Loss(new Origin(2), 1, time, /* isTooOld= */ true)),
+            GOLDEN.digest(),
+            /* sessionDigest= */ 0,
+            new PartitionMetadata.Tables(
+                tables.cursors(),
+                tables.peers(),
+                tables.rules(),
+                tables.rowCounts(),
+                tables.departures(),
+                tables.forgotten(),
+                new Freeze(3, time, /* hasFailovers= */ true, List.of(new Origin(2))),
+                tables.split()));
+
+    assertThat(read(engineWith(metadata))).isEqualTo(metadata);
   }
 
   /** The bytes were computed from docs/formats.md by hand, the checksum by another program. */
