@@ -69,8 +69,7 @@ public record FailoverSurvey(
         partition,
         allHeirs().stream()
             .map(heir -> new UnreceivedQuery.Heir(heir, tableIds(heir), positions(heir, partition)))
-            .toList(),
-        Optional.of(directory).filter(any -> !directory.overrides().byTable().isEmpty()));
+            .toList());
   }
 
   private List<Region> allHeirs() {

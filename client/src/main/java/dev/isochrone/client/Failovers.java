@@ -19,6 +19,7 @@ import dev.isochrone.model.table.TableName;
 import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.NodeEntry;
 import dev.isochrone.placement.RegionEntry;
+import dev.isochrone.wire.cluster.DirectoryWire;
 import dev.isochrone.wire.cluster.NodeStatus;
 import dev.isochrone.wire.cluster.StatusWire;
 import dev.isochrone.wire.failover.Failback;
@@ -205,7 +206,7 @@ public final class Failovers {
             lastOfNode
                 .getOrDefault(node.id(), CompletableFuture.completedFuture(null))
                 .handle((done, failure) -> query.getKey())
-                .thenCompose(next -> count(next, node, deadline));
+                .thenCompose(next -> count(next, survey.directory(), node, deadline));
         lastOfNode.put(node.id(), count);
         pending.put(query.getKey().partition(), count);
       }
@@ -218,11 +219,13 @@ public final class Failovers {
   }
 
   private CompletableFuture<UnreceivedWrites> count(
-      UnreceivedQuery query, NodeEntry node, TimeLimit deadline) {
+      UnreceivedQuery query, Directory directory, NodeEntry node, TimeLimit deadline) {
     return client
         .failoverCall(
             FailoversGrpc.getCountUnreceivedMethod(),
-            FailoverWire.toProto(query),
+            FailoverWire.toProto(query).toBuilder()
+                .setDirectory(DirectoryWire.toProto(directory))
+                .build(),
             FailoverWire::fromProto,
             deadline)
         .send(address(node));

@@ -95,7 +95,7 @@ public final class LocalPartitionDelivery implements PartitionDelivery {
       PartitionReplica replica, ChangeBatch batch) {
     long layoutVersion = layout.version() == 1 ? 0 : layout.version(); // For the first release.
     return new LateChangeFinder(region, directory.get())
-        .classify(batch, replica.metadata().tables().freeze())
+        .classify(batch, replica.metadata())
         .map(remote -> new Command.Remote(batch, remote.late(), layoutVersion))
         .fold(replica::receive, LocalPartitionDelivery::<ApplyResult.Received>refused)
         .thenApply(outcome -> outcome.map(received -> applied(received.cursor())));

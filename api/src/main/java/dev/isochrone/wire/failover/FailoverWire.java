@@ -11,7 +11,6 @@ import dev.isochrone.model.Region;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.wire.FieldPath;
-import dev.isochrone.wire.cluster.DirectoryWire;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -55,7 +54,7 @@ public final class FailoverWire {
   public static CountUnreceivedRequest toProto(UnreceivedQuery query) {
     CountUnreceivedRequest.Builder request =
         CountUnreceivedRequest.newBuilder().setPartition(query.partition());
-    query.directory().map(DirectoryWire::toProto).ifPresent(request::setDirectory);
+
     for (UnreceivedQuery.Heir heir : query.heirs()) {
       request
           .addHeirBuilder()
@@ -136,10 +135,7 @@ public final class FailoverWire {
                 request.getPartition(),
                 FieldPath.of("heir")
                     .construct(
-                        () -> request.getHeirList().stream().map(FailoverWire::heir).toList()),
-                request.hasDirectory()
-                    ? Optional.of(DirectoryWire.fromProto(request.getDirectory()).orThrow())
-                    : Optional.empty()));
+                        () -> request.getHeirList().stream().map(FailoverWire::heir).toList())));
   }
 
   public static Outcome<UnreceivedWrites> fromProto(CountUnreceivedAnswer answer) {

@@ -1,19 +1,16 @@
 package dev.isochrone.wire.failover;
 
 import dev.isochrone.model.Region;
-import dev.isochrone.placement.Directory;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 
 /**
  * Asks a partition of a failed region for the writes that its heirs have not received.
  *
  * @param heirs also the new homes of rows that are still on their way from the region
- * @param directory says which rows these are; empty: the asked node's
  */
-public record UnreceivedQuery(int partition, List<Heir> heirs, Optional<Directory> directory) {
+public record UnreceivedQuery(int partition, List<Heir> heirs) {
   public UnreceivedQuery {
     heirs = List.copyOf(heirs);
   }

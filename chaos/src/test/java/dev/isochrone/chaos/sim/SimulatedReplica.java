@@ -127,7 +127,7 @@ final class SimulatedReplica {
             .mutationPoints()
             .classifyingDirectory(cluster.homes().get().directory(node.directory()));
     return new LateChangeFinder(node.region().peer().region(), known)
-        .classify(batch, replica().metadata().tables().freeze())
+        .classify(batch, replica().metadata())
         .fold(
             replica()::receive,
             refusal -> CompletableFuture.completedFuture(Outcome.refused(refusal)));

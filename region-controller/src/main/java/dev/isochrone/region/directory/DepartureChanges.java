@@ -99,6 +99,7 @@ record DepartureChanges(GlobalDirectoryState state) {
             state
                 .nextVersion()
                 .departures(state.departures().with(departure, begin.heir().or(() -> earlierHeir)))
+                .homes(homesWithout(departure))
                 .build());
     boolean hasRows = known.published().isPresent();
     Optional<Refusal> refusal =
@@ -106,6 +107,25 @@ record DepartureChanges(GlobalDirectoryState state) {
     return refusal.isPresent()
         ? new CommandResult<>(state, refusal)
         : CommandResult.done(hasRows ? begun.withLearners() : begun.remove(List.of(departure)));
+  }
+
+  /**
+   * If the last region that is not failed over is lost, no region is left to take late writes, so
+   * the others' failovers could never end. They end now: the next homes wait for all writes, as
+   * after a move.
+   */
+  private MovedHomes homesWithout(Departure departure) {
+    List<Region> remaining =
+        state.directory().regions().keySet().stream()
+            .filter(
+                region ->
+                    !region.equals(departure.region()) && !state.departures().contains(region))
+            .toList();
+    return departure.isSealed()
+            && state.formatLevel() >= FormatLevel.THIRD
+            && remaining.stream().allMatch(state.homes()::isFailedOver)
+        ? state.homes().withoutFailovers(remaining)
+        : state.homes();
   }
 
   CommandResult<GlobalDirectoryState> end(List<Departure> departures) {

@@ -9,6 +9,7 @@ import static dev.isochrone.region.directory.Places.EU;
 import static dev.isochrone.region.directory.Places.US;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.isochrone.model.FormatLevel;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.home.HomeScope;
 import dev.isochrone.model.home.MovedScope;
@@ -44,6 +45,20 @@ class HomeChangesTest {
 
   HomeChangesTest() {
     homes.create("users", byCountry());
+  }
+
+  @Test
+  void lose_heirOfAllOtherRegions_endsTheirFailovers() {
+    homes.apply(new GlobalDirectoryCommand.RaiseFormatLevel(FormatLevel.THIRD));
+    homes.apply(homes.failOver(US, ASIA));
+    homes.apply(homes.failOver(EU, ASIA));
+
+    homes.apply(homes.lose(ASIA, Optional.of(EU)));
+    homes.apply(homes.endDepartures());
+
+    assertThat(homes.state.homes().versions().failovers()).isEmpty();
+    assertThat(homes.home("users", key("NL", 1)).region()).isEqualTo(EU);
+    assertThat(homes.home("users", key("NL", 1)).former()).containsKey(US);
   }
 
   @Test

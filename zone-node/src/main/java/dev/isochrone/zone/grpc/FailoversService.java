@@ -17,7 +17,9 @@ import dev.isochrone.hlc.TimeLimit;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.placement.Directory;
 import dev.isochrone.server.directory.ControllerClient;
+import dev.isochrone.wire.cluster.DirectoryWire;
 import dev.isochrone.wire.failover.FailoverWire;
 import dev.isochrone.wire.failover.UnreceivedQuery;
 import dev.isochrone.wire.failover.UnreceivedWrites;
@@ -89,13 +91,21 @@ public final class FailoversService extends FailoversGrpc.FailoversImplBase {
   public void countUnreceived(
       CountUnreceivedRequest request, StreamObserver<CountUnreceivedAnswer> observer) {
     UnaryResponses.send(
-        threads.read(() -> FailoverWire.fromProto(request).fold(this::count, Outcome::refused)),
-        observer,
-        /* requestId= */ "",
-        FailoverWire::toProto);
+        threads.read(() -> count(request)), observer, /* requestId= */ "", FailoverWire::toProto);
   }
 
-  private Outcome<UnreceivedWrites> count(UnreceivedQuery query) {
+  private Outcome<UnreceivedWrites> count(CountUnreceivedRequest request) {
+    Outcome<Directory> homes =
+        request.hasDirectory()
+            ? DirectoryWire.fromProto(request.getDirectory())
+            : Outcome.done(gateway.directory());
+    return FailoverWire.fromProto(request)
+        .fold(
+            query -> homes.fold(directory -> count(query, directory), Outcome::refused),
+            Outcome::refused);
+  }
+
+  private Outcome<UnreceivedWrites> count(UnreceivedQuery query, Directory directory) {
     Optional<PartitionReplica> replica = replicas.findReadable(query.partition());
     if (replica.isEmpty()) {
       return Outcome.refused(
@@ -106,7 +116,7 @@ public final class FailoversService extends FailoversGrpc.FailoversImplBase {
     return Outcome.done(
         UnreceivedCounter.count(
             gateway.localRegion(),
-            query.directory().orElseGet(gateway::directory),
+            directory,
             replica.get(),
             query.heirs(),
             TimeLimit.in(COUNT_MAX, gateway.ticker())));

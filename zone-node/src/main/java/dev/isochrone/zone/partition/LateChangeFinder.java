@@ -1,5 +1,6 @@
 package dev.isochrone.zone.partition;
 
+import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.Origin;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.bytes.FormatException;
@@ -15,7 +16,9 @@ import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.Home;
 import dev.isochrone.placement.Placement;
+import dev.isochrone.placement.RegionEntry;
 import dev.isochrone.zone.partition.LateChanges.Candidate;
+import dev.isochrone.zone.store.record.PartitionMetadata;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -39,9 +42,10 @@ public record LateChangeFinder(Region region, Directory directory) {
    * The command that applies a batch. Late changes are refused until their sender knows of its
    * failover, because it would count the acknowledgement for write concerns.
    *
-   * @param frozen the last freeze in the leader's log
+   * @param log the leader's applied state
    */
-  public Outcome<Command.Remote> classify(ChangeBatch batch, Freeze frozen) {
+  public Outcome<Command.Remote> classify(ChangeBatch batch, PartitionMetadata log) {
+    Freeze frozen = log.tables().freeze();
     if (batch.changes().isEmpty() || (versions().failovers().isEmpty() && !frozen.hasFailovers())) {
       return Outcome.done(new Command.Remote(batch));
     }
@@ -49,7 +53,7 @@ public record LateChangeFinder(Region region, Directory directory) {
     List<Candidate> candidates = new ArrayList<>();
     try {
       for (Change change : batch.changes()) {
-        find(change, sender).ifPresent(candidates::add);
+        find(change, sender, log).ifPresent(candidates::add);
       }
     } catch (FormatException e) {
       return Outcome.refused(
@@ -63,20 +67,38 @@ public record LateChangeFinder(Region region, Directory directory) {
             new Command.Remote(batch, new LateChanges(versions().current(), candidates)));
   }
 
-  private Optional<Candidate> find(Change change, Origin sender) throws FormatException {
+  private Optional<Candidate> find(Change change, Origin sender, PartitionMetadata log)
+      throws FormatException {
     Optional<Region> writer =
         switch (change.kind()) {
           case ROW -> failed(sender);
           case COPY -> failed(change.subject().version().origin());
           case CONFLICT, CONFLICT_WITHDRAWN, CONFLICT_COPY -> Optional.empty();
         };
-    Optional<TableSpec> table = writer.flatMap(any -> directory.table(change.key().tableId()));
+    Optional<TableSpec> table =
+        writer
+            .filter(failed -> !lacksFirstCopy(failed, log))
+            .flatMap(any -> directory.table(change.key().tableId()));
     return table.isEmpty()
         ? Optional.empty()
         : Placement.place(directory, table.get(), KeyTuple.decode(change.key().tuple()))
             .fold(
                 place -> candidate(change.sequence(), writer.orElseThrow(), place.home()),
                 noHome -> Optional.empty());
+  }
+
+  /**
+   * A new region serves no rows of an older one before it has their first copy, so no reader has
+   * missed them.
+   */
+  private boolean lacksFirstCopy(Region writer, PartitionMetadata log) {
+    return directory.joinedLater().contains(region)
+        && directory
+            .region(writer)
+            .map(RegionEntry::origin)
+            .filter(origin -> origin.compareTo(log.identity().orElseThrow().self().origin()) < 0)
+            .filter(origin -> OriginFrontier.of(log, origin).frontier().equals(HlcTimestamp.MIN))
+            .isPresent();
   }
 
   private Optional<Candidate> candidate(long sequence, Region writer, Home home) {

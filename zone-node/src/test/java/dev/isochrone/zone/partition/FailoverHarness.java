@@ -255,7 +255,7 @@ final class FailoverHarness implements AutoCloseable {
               0,
               slice.changes(),
               from.metadata().tables().freeze());
-      return new LateChangeFinder(region, directory).classify(batch, metadata().tables().freeze());
+      return new LateChangeFinder(region, directory).classify(batch, metadata());
     }
 
     /** Takes all changes of the sender in one batch. */

@@ -19,11 +19,14 @@ import dev.isochrone.model.row.ConflictRecord;
 import dev.isochrone.model.row.ConflictRecord.State;
 import dev.isochrone.model.row.RowVersion;
 import dev.isochrone.model.row.Settlement;
+import dev.isochrone.placement.CopyPlan;
 import dev.isochrone.placement.Departure;
 import dev.isochrone.placement.Directory;
 import dev.isochrone.zone.partition.FailoverHarness.Member;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -133,6 +136,31 @@ class LateWritesTest {
     assertThat(heir.isServing()).isFalse();
     assertThat(heir.document(0)).contains(document(1));
     assertThat(heir.conflicts()).isEmpty();
+  }
+
+  @Test
+  void receive_heirIsNewAndLacksItsFirstCopy_appliesTheChange() {
+    Directory moved = FailoverHarness.moved(THIRD, 3, Map.of(OLD, 3), Map.of(OLD, 3));
+    Directory failed =
+        new Directory(
+            1,
+            moved.cluster(),
+            moved.regions(),
+            moved.tables(),
+            moved.domains(),
+            moved.overrides(),
+            moved.lastTableId(),
+            List.of(),
+            Set.of(THIRD),
+            CopyPlan.NONE);
+    old.put(0, document(1));
+    old.follow(failed);
+    third.follow(failed);
+
+    third.receive(old);
+
+    assertThat(third.document(0)).contains(document(1));
+    assertThat(third.conflicts()).isEmpty();
   }
 
   @Test

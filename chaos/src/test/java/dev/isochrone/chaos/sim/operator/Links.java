@@ -1,21 +1,19 @@
 package dev.isochrone.chaos.sim.operator;
 
-import java.util.concurrent.CompletableFuture;
-import dev.isochrone.model.FormatLevel;
-import dev.isochrone.model.row.OriginPartition;
-import dev.isochrone.model.refusal.Outcome;
-import dev.isochrone.model.refusal.Refusal;
-import dev.isochrone.model.refusal.RefusalCode;
-import dev.isochrone.placement.RegionEntry;
-import dev.isochrone.zone.partition.RestorePage;
 import dev.isochrone.chaos.sim.SimulatedReceiver;
 import dev.isochrone.hlc.ClockReading;
 import dev.isochrone.hlc.HybridClock;
 import dev.isochrone.hlc.ObserveResult;
+import dev.isochrone.model.FormatLevel;
 import dev.isochrone.model.NodeId;
 import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.model.refusal.Outcome;
+import dev.isochrone.model.refusal.Refusal;
+import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.row.ChangeBatch;
 import dev.isochrone.model.row.ChangeBatchCodec;
+import dev.isochrone.model.row.OriginPartition;
+import dev.isochrone.placement.RegionEntry;
 import dev.isochrone.placement.Residency;
 import dev.isochrone.replication.BatchValidator;
 import dev.isochrone.replication.ClockSkewGuard;
@@ -35,11 +33,13 @@ import dev.isochrone.zone.PartitionLinks;
 import dev.isochrone.zone.disk.OutboxLimits;
 import dev.isochrone.zone.partition.DirectoryOwners;
 import dev.isochrone.zone.partition.PartitionReplica;
+import dev.isochrone.zone.partition.RestorePage;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 
@@ -81,7 +81,10 @@ final class Links implements PartitionReplica.Listener, LinkTransport {
                 node.scheduler::nanos,
                 LinkListener.NONE,
                 () -> Optional.of(OutboxLimits.DEFAULT),
- () -> Optional.of(Duration.ZERO).filter(any -> node.formatLevel() >= FormatLevel.THIRD), this::readLostRows),
+                () ->
+                    Optional.of(Duration.ZERO)
+                        .filter(any -> node.formatLevel() >= FormatLevel.THIRD),
+                this::readLostRows),
             (from, to, paused, dependencies, config, sessionsAbove) -> {
               sets.add(
                   LinkSet.withoutThreads(from, to, paused, dependencies, CONFIG, sessionsAbove));
@@ -118,12 +121,30 @@ final class Links implements PartitionReplica.Listener, LinkTransport {
     }
   }
 
-  private CompletableFuture<Outcome<RestorePage>> readLostRows(RegionEntry region, int partition, OriginPartition asker, RestorePage.Query query) {
-    CompletableFuture<Outcome<RestorePage>> noLeader = CompletableFuture.completedFuture(Outcome.refused(Refusal.of(RefusalCode.NO_LEADER, "no leader answers")));
-    return node.world.site(region.region()).findLeader(partition)
-        .map(leader -> node.<RestorePage>call(leader, () -> leader.ifOpen(() -> leader.replicas().find(partition)
-            .map(replica -> CompletableFuture.completedFuture(RestorePage.read(replica.store(), leader.directory(), query)))
-            .orElse(noLeader))))
+  private CompletableFuture<Outcome<RestorePage>> readLostRows(
+      RegionEntry region, int partition, OriginPartition asker, RestorePage.Query query) {
+    CompletableFuture<Outcome<RestorePage>> noLeader =
+        CompletableFuture.completedFuture(
+            Outcome.refused(Refusal.of(RefusalCode.NO_LEADER, "no leader answers")));
+    return node.world
+        .site(region.region())
+        .findLeader(partition)
+        .map(
+            leader ->
+                node.<RestorePage>call(
+                    leader,
+                    () ->
+                        leader.ifOpen(
+                            () ->
+                                leader
+                                    .replicas()
+                                    .find(partition)
+                                    .map(
+                                        replica ->
+                                            CompletableFuture.completedFuture(
+                                                RestorePage.read(
+                                                    replica.store(), leader.directory(), query)))
+                                    .orElse(noLeader))))
         .orElse(noLeader);
   }
 

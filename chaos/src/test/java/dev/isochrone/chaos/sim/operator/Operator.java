@@ -135,7 +135,7 @@ final class Operator extends Server {
                                 query.partition(),
                                 UnreceivedCounter.count(
                                     site.region(),
-                                    query.directory().orElseGet(node::directory),
+                                    survey.directory(),
                                     replica,
                                     query.heirs(),
                                     TimeLimit.in(Duration.ofSeconds(1), scheduler::nanos))));
