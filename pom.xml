@@ -55,6 +55,7 @@
     <tests.excluded>ci | full</tests.excluded>
     <seeds.percent>20</seeds.percent>
     <sim.seeds>60</sim.seeds>
+    <operator.seeds>10</operator.seeds>
     <docs.pages>README.md</docs.pages>
     <tests.processes.phase>none</tests.processes.phase>
     <tests.chaos.tier>1</tests.chaos.tier>
@@ -572,6 +573,7 @@
             <chaos.required>${chaos.required}</chaos.required>
             <seeds.percent>${seeds.percent}</seeds.percent>
             <sim.seeds>${sim.seeds}</sim.seeds>
+            <operator.seeds>${operator.seeds}</operator.seeds>
             <docs.pages>${docs.pages}</docs.pages>
             <junit.jupiter.extensions.autodetection.enabled>true</junit.jupiter.extensions.autodetection.enabled>
           </systemPropertyVariables>
@@ -614,6 +616,7 @@
       <properties>
         <tests.excluded>full</tests.excluded>
         <sim.seeds>300</sim.seeds>
+        <operator.seeds>50</operator.seeds>
         <tests.processes.phase>test</tests.processes.phase>
         <tests.chaos.tier>4</tests.chaos.tier>
         <isochrone.archive.skip>false</isochrone.archive.skip>
@@ -627,6 +630,7 @@
         <docs.pages>.*</docs.pages>
         <seeds.percent>100</seeds.percent>
         <sim.seeds>300</sim.seeds>
+        <operator.seeds>50</operator.seeds>
         <tests.processes.phase>test</tests.processes.phase>
         <tests.chaos.tier>4</tests.chaos.tier>
         <isochrone.archive.skip>false</isochrone.archive.skip>

@@ -18,7 +18,7 @@ import javax.tools.ToolProvider;
  * needs no switches for mutations, and a mutation that no longer matches the source makes its test
  * fail.
  */
-enum MutatedClass {
+public enum MutatedClass {
   /** A leader answers strong reads without confirming its leadership. */
   READS_UNCONFIRMED(
       "zone-node/src/main/java/dev/isochrone/zone/partition/PartitionReplica.java",
@@ -119,6 +119,18 @@ enum MutatedClass {
       "? Optional.empty() : EXPIRED;",
       "? Optional.empty() : Optional.empty();"),
 
+  /** A failed-over region serves although its links have told it of the failover. */
+  FAILOVER_UNHEARD(
+      "zone-node/src/main/java/dev/isochrone/zone/partition/Ownership.java",
+      "if (hasHeardOfOwnFailover())",
+      "if (false)"),
+
+  /** The rows of a forgotten region move while it has a lease. */
+  FORGOTTEN_UNFENCED(
+      "region-controller/src/main/java/dev/isochrone/region/control/RegionFailovers.java",
+      ".filter(Departure::isSealed)",
+      ".filter(any -> false)"),
+
   /** A new partition begins without the rows of its slots. */
   ROWS_NOT_ADOPTED(
       "zone-node/src/main/java/dev/isochrone/zone/partition/SplitApplier.java",
@@ -160,13 +172,18 @@ enum MutatedClass {
 
   /** Compiles the mutated class, and returns the class path for servers that contain the bug. */
   String classPath(Path scratch) throws IOException {
+    return compile(scratch, InstalledServers.classPath()) + ":" + InstalledServers.classPath();
+  }
+
+  /** Compiles the mutated class, and returns the directory that has it. */
+  public Path compile(Path scratch, String classPath) throws IOException {
     Path sourceFile = Path.of("..").resolve(source);
     String text = text();
     Path classes = Files.createDirectories(scratch.resolve("classes"));
     Path mutated = scratch.resolve(sourceFile.getFileName().toString());
     Files.writeString(mutated, text.replace(original, replacement));
-    compile(mutated, classes);
-    return classes + ":" + InstalledServers.classPath();
+    compile(mutated, classes, classPath);
+    return classes;
   }
 
   /** The source, which must contain the place of the mutation exactly once. */
@@ -178,19 +195,13 @@ enum MutatedClass {
     return text;
   }
 
-  private static void compile(Path file, Path classes) throws IOException {
+  private static void compile(Path file, Path classes, String classPath) throws IOException {
     JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
     StringWriter errors = new StringWriter();
     try (StandardJavaFileManager files =
         compiler.getStandardFileManager(null, null, StandardCharsets.UTF_8)) {
       List<String> options =
-          Arrays.asList(
-              "-proc:none",
-              "-nowarn",
-              "-d",
-              classes.toString(),
-              "-cp",
-              InstalledServers.classPath());
+          Arrays.asList("-proc:none", "-nowarn", "-d", classes.toString(), "-cp", classPath);
       if (!compiler
           .getTask(errors, files, null, options, null, files.getJavaFileObjects(file))
           .call()) {

@@ -146,6 +146,8 @@ class SimulatorTest {
     ArchRuleDefinition.noClasses()
         .that()
         .haveSimpleNameNotEndingWith("Test")
+        .and()
+        .doNotHaveSimpleName("VirtualThread")
         .should()
         .dependOnClassesThat()
         .belongToAnyOf(

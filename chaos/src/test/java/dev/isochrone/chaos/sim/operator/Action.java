@@ -3,6 +3,7 @@ package dev.isochrone.chaos.sim.operator;
 import dev.isochrone.chaos.sim.SimulationScheduler;
 import java.util.Collections;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
@@ -21,8 +22,10 @@ enum Action {
   SPLIT(2, run -> run.operator().split(run.site())),
   MERGE(3, run -> run.operator().merge(run.site())),
   DRAIN(1, run -> run.operator().drain(run.site())),
+  ROTATE_KEY(2, run -> run.operator().rotateKey(run.site())),
   PAUSE_LINK(1, run -> run.operator().pauseLink(run.site(), run.anySite(), true)),
   RESUME_LINK(2, run -> run.operator().pauseLink(run.site(), run.anySite(), false)),
+  ACCEPT_LOSS(1, run -> run.operator().acceptLoss(run.site())),
   FINALIZE(1, run -> run.operator().finalizeUpgrade()),
 
   KILL(2, run -> run.faults().kill(run.site())),
@@ -30,6 +33,7 @@ enum Action {
   ISOLATE(2, run -> run.faults().isolate(run.site())),
   CUT_LINK(2, run -> run.faults().cutLink(run.site(), run.anySite())),
   EMPTY_DISK(1, run -> run.faults().emptyDisk(run.site())),
+  OLDER_DISKS(3, run -> run.faults().olderDisks(run.site())),
   DESTROY(1, run -> run.faults().destroy(run.site()));
 
   private final int weight;
@@ -46,11 +50,18 @@ enum Action {
    * The actions of one seed, each as often as its weight says. Leaving some out lets the others
    * meet more often.
    */
-  static List<Action> choose(SimulationScheduler scheduler) {
+  static List<Action> choose(SimulationScheduler scheduler, Set<Action> allowed) {
     return Stream.of(values())
-        .filter(action -> action == MOVE || scheduler.chance(60))
+        .filter(allowed::contains)
+        .filter(
+            action -> action == MOVE || allowed.size() < values().length || scheduler.chance(60))
         .flatMap(action -> Collections.nCopies(action.weight, action).stream())
         .toList();
+  }
+
+  /** Before an upgrade has ended, the product can't keep all promises in these. */
+  boolean needsNewestFormats() {
+    return this == FAIL_OVER || this == FORGET || this == OLDER_DISKS || this == DESTROY;
   }
 
   void begin(OperatorRun run) {

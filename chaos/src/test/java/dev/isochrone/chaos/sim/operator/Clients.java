@@ -92,7 +92,7 @@ final class Clients extends Server {
 
   private Row chooseRow() {
     if (rows.isEmpty() || scheduler.chance(8)) {
-      return addRow(scheduler.random().nextInt(World.FIRST_REGIONS));
+      return addRow(scheduler.random().nextInt(Row.GROUPS));
     }
     return scheduler.oneOf(
         rows.subList(
@@ -138,7 +138,8 @@ final class Clients extends Server {
             ++writes,
             previous,
             previous.isPresent() && !isStopped && row.mayBeDeleted() && scheduler.chance(8),
-            concern);
+            concern,
+            row.place(directory).home());
     Condition condition = Condition.on(previous.flatMap(any -> read.header().version()));
     row.writes().add(write);
     this.<WriteAnswer>send(

@@ -8,6 +8,7 @@ import dev.isochrone.model.row.RowVersion;
 import dev.isochrone.placement.RowPlace;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** What a replica stores of a row. */
 record Copy(Node node, Optional<RowVersion> version, List<ConflictRecord> conflicts) {
@@ -39,6 +40,11 @@ record Copy(Node node, Optional<RowVersion> version, List<ConflictRecord> confli
                         .stream()
                         .filter(conflict -> conflict.key().equals(key))
                         .toList()));
+  }
+
+  /** The row and its lost versions. */
+  Stream<RowVersion> versions() {
+    return Stream.concat(version.stream(), conflicts.stream().map(ConflictRecord::loser));
   }
 
   /** Whether both have the same version, and records of the same lost versions. */

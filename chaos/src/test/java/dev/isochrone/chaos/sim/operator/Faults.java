@@ -5,7 +5,9 @@ import dev.isochrone.consensus.MemberId;
 import dev.isochrone.model.NodeId;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.BiPredicate;
+import java.util.stream.Stream;
 
 /**
  * Breaks servers and networks. Most faults end by themselves; killed servers can stay down until
@@ -17,6 +19,10 @@ final class Faults {
   private final World world;
   private final SimulationScheduler scheduler;
   private final List<Runnable> repairs = new ArrayList<>();
+  private Optional<Backup> backup = Optional.empty();
+
+  /** Copies of all disks of a region, but for its controller's vote in the global directory. */
+  private record Backup(Site site, long millis, List<Object> circumstances, List<Runnable> disks) {}
 
   Faults(World world) {
     this.world = world;
@@ -26,7 +32,7 @@ final class Faults {
   void kill(Site site) {
     for (Server server : victims(site)) {
       server.kill();
-      if (scheduler.chance(80)) {
+      if (scheduler.chance(70)) {
         repairLater(server::start);
       }
     }
@@ -106,6 +112,63 @@ final class Faults {
     }
   }
 
+  /** The first call stops a region, and copies its disks. The second one puts the copies back. */
+  void olderDisks(Site site) {
+    if (backup.isEmpty()
+        && site.nodes().stream().allMatch(Node::isOpen)
+        && site.directory().moves().isEmpty()
+        && !site.isDestroyed()) {
+      site.servers().forEach(Server::kill);
+      scheduler.trace("the disks of " + site + " are copied");
+      List<Runnable> disks =
+          Stream.concat(
+                  Stream.of(site.controller().backUp()), site.nodes().stream().map(Node::backUp))
+              .toList();
+      backup = Optional.of(new Backup(site, scheduler.millis(), circumstances(site), disks));
+      site.servers().forEach(Server::start);
+    } else if (world.history().rollback().isEmpty()) {
+      backup
+          .filter(
+              copy ->
+                  copy.circumstances().equals(circumstances(copy.site()))
+                      && scheduler.millis() > copy.millis() + 3_000)
+          .ifPresent(this::restore);
+    }
+  }
+
+  /**
+   * What must not have changed since a backup: no software could fence the older disks, or find
+   * their partitions.
+   */
+  private List<Object> circumstances(Site site) {
+    return List.of(
+        site.nodes(),
+        site.directory().version(),
+        world.global().leases().version(),
+        world.members().contains(site));
+  }
+
+  private void restore(Backup copy) {
+    Site site = copy.site();
+    site.servers().forEach(Server::kill);
+    scheduler.trace(site + " gets its older disks");
+    scheduler.count("regions with older disks");
+    copy.disks().forEach(Runnable::run);
+    List<Write> elsewhere =
+        world.history().rows().stream()
+            .flatMap(
+                row ->
+                    Copy.all(world, row).stream()
+                        .flatMap(Copy::versions)
+                        .flatMap(version -> row.lineage(version).stream()))
+            .toList();
+    world
+        .history()
+        .onRollback(
+            new History.Rollback(site.region(), copy.millis(), scheduler.millis(), elsewhere));
+    repairLater(() -> site.servers().forEach(Server::start));
+  }
+
   /** One server of a region, its nodes, or all of its servers. */
   private List<Server> victims(Site site) {
     List<Server> running = site.servers().stream().filter(Server::isUp).toList();
@@ -127,10 +190,20 @@ final class Faults {
         });
   }
 
-  /** Ends all faults that end by themselves. */
+  /**
+   * Ends all faults that end by themselves. In some regions, a zone fails just as the others
+   * return.
+   */
   void stop() {
     scheduler.trace("faults end");
     repairs.forEach(Runnable::run);
     repairs.clear();
+    for (Site site : world.members()) {
+      if (site.nodes().size() > 2 && scheduler.chance(30)) {
+        site.nodes().forEach(Node::start);
+        scheduler.oneOf(site.nodes()).kill();
+        site.controller().kill();
+      }
+    }
   }
 }

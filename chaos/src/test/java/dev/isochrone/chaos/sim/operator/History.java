@@ -5,6 +5,7 @@ import dev.isochrone.client.FailoverPreview;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.Version;
+import dev.isochrone.model.request.WriteConcern;
 import dev.isochrone.model.table.HomeVersions;
 import dev.isochrone.placement.Departure;
 import dev.isochrone.region.directory.GlobalDirectoryState;
@@ -61,12 +62,31 @@ final class History {
   record Preview(
       Region region, int homeVersion, long beganMillis, FailoverPreview.TableChange table) {}
 
+  /**
+   * A region went back to older disks.
+   *
+   * @param elsewhere the writes that running nodes of other regions had then
+   */
+  record Rollback(Region region, long copiedMillis, long millis, List<Write> elsewhere) {
+    /** Whether a write may have been on no other disk than the discarded ones. */
+    boolean mayHaveDestroyed(Write write) {
+      Answer answer = write.answer().orElseThrow();
+      return answer.region().equals(region)
+          && copiedMillis < answer.endedMillis()
+          && answer.beganMillis() < millis
+          && !write.concern().equals(WriteConcern.ALL)
+          && !elsewhere.contains(write);
+    }
+  }
+
   private final SimulationScheduler scheduler;
   private final List<Row> rows = new ArrayList<>();
   private final List<Ouster> ousters = new ArrayList<>();
+  private final SortedMap<Integer, Long> failoverEnds = new TreeMap<>();
   private final List<Preview> previews = new ArrayList<>();
   private final SortedMap<Region, HlcTimestamp> lostAfter = new TreeMap<>();
   private final Set<Region> forgottenUnfenced = new TreeSet<>();
+  private Optional<Rollback> rollback = Optional.empty();
 
   History(SimulationScheduler scheduler) {
     this.scheduler = scheduler;
@@ -85,6 +105,9 @@ final class History {
                 ousters.add(new Ouster(region, version, scheduler.millis(), hasLeases));
               }
             });
+    before.homes().versions().failovers().values().stream()
+        .filter(version -> !homes.failovers().containsValue(version))
+        .forEach(version -> failoverEnds.put(version, scheduler.millis()));
     for (Departure departure : after.departures().all()) {
       Region region = departure.region();
       if (departure.wasLost() && !before.departures().isRemoved(region) && !hasLeases) {
@@ -117,12 +140,28 @@ final class History {
     }
   }
 
+  void onRollback(Rollback done) {
+    rollback = Optional.of(done);
+  }
+
+  Optional<Rollback> rollback() {
+    return rollback;
+  }
+
   List<Row> rows() {
     return rows;
   }
 
   List<Ouster> ousters() {
     return ousters;
+  }
+
+  /** Whether nothing else took rows away before all regions had the late writes of a failover. */
+  boolean wasAlone(Ouster failover) {
+    long end = failoverEnds.getOrDefault(failover.version(), Long.MAX_VALUE);
+    return rollback.isEmpty()
+        && ousters.stream()
+            .noneMatch(other -> failover.millis() < other.millis() && other.millis() <= end);
   }
 
   List<Preview> previews() {

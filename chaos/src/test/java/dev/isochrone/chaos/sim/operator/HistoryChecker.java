@@ -51,10 +51,12 @@ final class HistoryChecker {
       if (history.ousters().stream().noneMatch(ouster -> mayMissHeir(ouster, read.answer()))) {
         kept.stream()
             .filter(write -> !read.lineage().contains(write))
+            .filter(missed -> wasKnown(row, missed, read.answer().beganMillis()))
+            .filter(missed -> !wasLostMeanwhile(missed, read.answer()))
             .forEach(
                 missed ->
                     require(
-                        !wasKnown(row, missed, read.answer().beganMillis()),
+                        false,
                         "a strong read was stale",
                         row,
                         read.answer() + " missed " + missed));
@@ -68,6 +70,11 @@ final class HistoryChecker {
         conflicts.stream().anyMatch(conflict -> row.lineage(conflict.loser()).contains(write));
     HlcTimestamp lostAfter = history.lostAfter().get(answer.region());
     boolean isGivenUp = lostAfter != null && time(write).isAfter(lostAfter);
+    if (!isRecorded
+        && history.rollback().filter(rollback -> rollback.mayHaveDestroyed(write)).isPresent()) {
+      scheduler.count("writes destroyed with their disks");
+      return;
+    }
     require(isRecorded || isGivenUp, "an acknowledged write vanished", row, write);
     require(
         !write.concern().equals(WriteConcern.ALL), "a write with concern all was lost", row, write);
@@ -95,6 +102,22 @@ final class HistoryChecker {
     return !ouster.isFenced() && ouster.precedes(answer);
   }
 
+  /**
+   * An heir misses the writes that have not reached it. They can return if it is ousted in turn,
+   * and the next heir has them.
+   */
+  private boolean wasLostMeanwhile(Write write, History.Answer read) {
+    return history.ousters().stream()
+            .anyMatch(
+                second -> second.region().equals(read.region()) && second.version() > read.epoch())
+        && history.ousters().stream()
+            .anyMatch(
+                first ->
+                    first.version() <= read.epoch()
+                        && first.region().equals(write.home().region())
+                        && write.home().epoch() < first.version());
+  }
+
   /** Whether a write was acknowledged or read before this time. */
   private static boolean wasKnown(Row row, Write write, long millis) {
     Stream<History.Answer> reads =
@@ -117,8 +140,7 @@ final class HistoryChecker {
                 preview ->
                     Math.max(HomeVersions.FIRST, preview.homeVersion() + 1) == failover.version())
             .toList();
-    if (!previews.isEmpty()
-        && history.ousters().stream().noneMatch(other -> other.millis() > failover.millis())) {
+    if (!previews.isEmpty() && history.wasAlone(failover)) {
       List<Write> ofRegion =
           lost.stream().filter(write -> isLostBy(failover, write.answer().orElseThrow())).toList();
       scheduler.count("checked previews");

@@ -69,6 +69,7 @@ final class Node extends Server implements RequestForwarder, ClockBound.Store {
   /** The product's parts in one run of the process. */
   private record Parts(
       ClockBound bound,
+      Keyring keys,
       RegionLease lease,
       Replicas replicas,
       Gateway gateway,
@@ -152,30 +153,54 @@ final class Node extends Server implements RequestForwarder, ClockBound.Store {
         });
   }
 
+  /** Asks the controller, or another node if that does not answer. Some directories come late. */
   private void fetchDirectory() {
     Controller controller = site.controller();
-    if (!reaches(controller)) {
-      return;
+    if (reaches(controller)) {
+      knowsVoters = true;
+      Controller.Parts source = controller.parts();
+      if (isNewer(source.global().state().version(), source.region().state().version())
+          && source.plane().view(Optional.of(World.CLUSTER))
+              instanceof Outcome.Done<DirectoryView> done) {
+        take(done.value());
+      }
+    } else {
+      world
+          .anyOf(site.openNodes())
+          .filter(this::reaches)
+          .map(Node::view)
+          .filter(other -> isNewer(other.globalVersion(), other.regionVersion()))
+          .ifPresent(this::take);
     }
-    knowsVoters = true;
-    long global = controller.parts().global().state().version();
-    long region = controller.parts().region().state().version();
+  }
+
+  private boolean isNewer(long global, long region) {
     DirectoryView known = view;
-    boolean isNewer =
-        known == null
-            || (global >= known.globalVersion()
-                && region >= known.regionVersion()
-                && global + region > known.globalVersion() + known.regionVersion());
-    // Some directories come late.
-    if (isNewer
-        && scheduler.chance(60)
-        && controller.parts().plane().view(Optional.of(World.CLUSTER))
-            instanceof Outcome.Done<DirectoryView> done) {
-      view = done.value();
-      if (parts != null) {
-        parts.lease().onPolicy(directory().overrides().versions().leases());
+    return known == null
+        || (global >= known.globalVersion()
+            && region >= known.regionVersion()
+            && global + region > known.globalVersion() + known.regionVersion());
+  }
+
+  private void take(DirectoryView next) {
+    if (scheduler.chance(60)) {
+      view = next;
+      if (isOpen()) {
+        followDirectory();
       }
     }
+  }
+
+  private void followDirectory() {
+    parts().lease().onPolicy(directory().overrides().versions().leases());
+    view()
+        .region()
+        .keys()
+        .ifPresent(
+            keys -> {
+              keys.wrapped().keySet().forEach(id -> parts().keys().add(site.key(id)));
+              parts().keys().find(keys.primary()).ifPresent(parts().keys()::setPrimary);
+            });
   }
 
   private void renewLease() {
@@ -214,11 +239,12 @@ final class Node extends Server implements RequestForwarder, ClockBound.Store {
             /* mayBeFailedOver= */ !stores.isEmpty() && directory().regions().size() > 1,
             scheduler::nanos);
     ResponseBatch responses = new ResponseBatch();
+    Keyring keys = Keyring.of();
     Replicas replicas =
         new Replicas(
             this,
             stores,
-            new PartitionReplica.Context(bound.clock(), scheduler::nanos, responses, Keyring.of()));
+            new PartitionReplica.Context(bound.clock(), scheduler::nanos, responses, keys));
     LocalNode local = new LocalNode(id(), replicas::region, lease::check);
     Gateway gateway =
         new Gateway(
@@ -232,6 +258,7 @@ final class Node extends Server implements RequestForwarder, ClockBound.Store {
     parts =
         new Parts(
             bound,
+            keys,
             lease,
             replicas,
             gateway,
@@ -372,12 +399,24 @@ final class Node extends Server implements RequestForwarder, ClockBound.Store {
     return parts != null;
   }
 
+  DirectoryView view() {
+    return Objects.requireNonNull(view);
+  }
+
   Directory directory() {
-    return Objects.requireNonNull(view).directory();
+    return view().directory();
   }
 
   int formatLevel() {
-    return Objects.requireNonNull(view).global().formatLevel();
+    return view().global().formatLevel();
+  }
+
+  boolean isBeforeUpgrade() {
+    return view != null && formatLevel() < FormatLevel.NEWEST;
+  }
+
+  boolean hasDirectory() {
+    return view != null;
   }
 
   NodeStatus status() {

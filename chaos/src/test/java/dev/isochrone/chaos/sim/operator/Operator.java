@@ -6,6 +6,7 @@ import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.hlc.TimeLimit;
 import dev.isochrone.model.FormatLevel;
 import dev.isochrone.model.NodeId;
+import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.home.HomeScope;
 import dev.isochrone.model.home.MoveReason;
 import dev.isochrone.model.home.ScopePath;
@@ -17,6 +18,8 @@ import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.PartitionEntry;
 import dev.isochrone.region.directory.GlobalDirectoryCommand;
 import dev.isochrone.region.directory.RegionDirectoryCommand;
+import dev.isochrone.server.encryption.RegionKeys;
+import dev.isochrone.server.encryption.WrappingKeyUri;
 import dev.isochrone.wire.cluster.LinkOrder;
 import dev.isochrone.wire.cluster.LossAcceptance;
 import dev.isochrone.wire.cluster.NodeStatus;
@@ -46,7 +49,7 @@ import java.util.function.Function;
 final class Operator extends Server {
 
   private static final int NODES_MAX = 5;
-  private static final long POLL_MILLIS = 200;
+  private static final long POLL_MILLIS = 1_000;
 
   private int requests;
 
@@ -151,7 +154,7 @@ final class Operator extends Server {
         parts -> parts.failovers().failOver(World.CLUSTER, request),
         plan -> {
           if (plan.stage() != FailoverPlan.Stage.DONE) {
-            after(5 * POLL_MILLIS, () -> failOver(request));
+            after(POLL_MILLIS, () -> failOver(request));
           }
         });
   }
@@ -166,7 +169,8 @@ final class Operator extends Server {
   void setLeases() {
     Duration length = Duration.ofSeconds(scheduler.chance(20) ? 0 : scheduler.between(2, 6));
     LeasePolicy.Settings settings =
-        new LeasePolicy.Settings(length, length.multipliedBy(scheduler.chance(20) ? 2 : 0));
+        new LeasePolicy.Settings(
+            length, length.multipliedBy(world.isUpgraded() && scheduler.chance(20) ? 2 : 0));
     order(
         "leases",
         settings,
@@ -322,6 +326,28 @@ final class Operator extends Server {
                 done -> site.node(id).destroy());
           }
         });
+  }
+
+  /** Adds a key, or makes the last one primary. Like {@code KeyChanges}, it needs all nodes. */
+  void rotateKey(Site site) {
+    Optional<RegionKeys> keys = site.directory().keys();
+    if (site.directory().nodes().keySet().stream()
+        .map(site::node)
+        .allMatch(node -> node.isOpen() && node.view().region().keys().equals(keys))) {
+      Bytes wrapped = Bytes.wrap(new byte[1]);
+      RegionKeys next =
+          keys.map(
+                  now ->
+                      now.primary() < now.last() ? now.activating(now.last()) : now.adding(wrapped))
+              .orElseGet(() -> RegionKeys.first(WrappingKeyUri.parse("file:/unused"), wrapped));
+      order(
+          site.controller(),
+          next.primary() == next.last() ? "activate key" : "add key",
+          site,
+          parts ->
+              parts.plane().nodes().change(World.CLUSTER, new RegionDirectoryCommand.SetKeys(next)),
+          done -> {});
+    }
   }
 
   // Links

@@ -9,8 +9,10 @@ import dev.isochrone.region.directory.GlobalDirectoryCommand;
 import dev.isochrone.region.directory.GlobalDirectoryState;
 import dev.isochrone.region.directory.RegionSpec;
 import java.time.Duration;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 
@@ -43,9 +45,14 @@ final class OperatorRun {
    * violation.
    */
   static SimulationScheduler run(long seed) {
+    return run(seed, EnumSet.allOf(Action.class));
+  }
+
+  /** The same with just these actions. */
+  static SimulationScheduler run(long seed, Set<Action> actions) {
     SimulationScheduler scheduler = new SimulationScheduler(seed);
     try {
-      new OperatorRun(scheduler).run();
+      new OperatorRun(scheduler).run(actions);
     } catch (RuntimeException | Error e) {
       throw new AssertionError(
           "seed %d: %s%n%s".formatted(seed, e.getMessage(), scheduler.traceTail()), e);
@@ -53,17 +60,20 @@ final class OperatorRun {
     return scheduler;
   }
 
-  private void run() {
-    createCluster();
+  private void run(Set<Action> allowed) {
+    List<Action> actions = Action.choose(scheduler, allowed);
+    createCluster(actions.contains(Action.FINALIZE) && scheduler.chance(25));
     clients.start();
-    List<Action> actions = Action.choose(scheduler);
     long end = scheduler.millis() + ACTION_MILLIS;
     scheduler.runUntil(scheduler.millis() + 1_000);
     while (scheduler.millis() < end) {
       if (scheduler.chance(8) || !world.members().contains(suspect)) {
         suspect = anySite();
       }
-      scheduler.oneOf(actions).begin(this);
+      Action action = scheduler.oneOf(actions);
+      if (!action.needsNewestFormats() || world.isUpgraded()) {
+        action.begin(this);
+      }
       scheduler.runUntil(scheduler.millis() + scheduler.between(1, PAUSE_MILLIS_MAX));
     }
     faults.stop();
@@ -73,11 +83,13 @@ final class OperatorRun {
     new HistoryChecker(world).check();
   }
 
-  private void createCluster() {
+  private void createCluster(boolean isUpgrading) {
     operator.start();
     world.sites().forEach(site -> site.servers().forEach(Server::start));
     List<RegionSpec> regions = world.sites().stream().map(Site::spec).toList();
-    commit(new GlobalDirectoryCommand.RaiseFormatLevel(FormatLevel.NEWEST));
+    commit(
+        new GlobalDirectoryCommand.RaiseFormatLevel(
+            isUpgrading ? FormatLevel.SECOND : FormatLevel.NEWEST));
     commit(
         new GlobalDirectoryCommand.Init(new Directory.Cluster(World.CLUSTER, World.NAME), regions));
     commit(new GlobalDirectoryCommand.CreateTable("table", Row.table(world.sites())));

@@ -4,19 +4,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.SortedMap;
 import java.util.TreeMap;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Runs the random operator. {@code -Doperator.seeds=N -Doperator.from=S} selects other seeds. */
-@Tag("full")
+@org.junit.jupiter.api.Tag("full")
 class RandomOperatorTest {
   private static final Logger LOG = LoggerFactory.getLogger(RandomOperatorTest.class);
 
   @Test
   void run_overlappingOperationsAndFaults_losesNothingAndRecovers() {
-    long from = Long.getLong("operator.from", 7);
+    long from = Long.getLong("operator.from", 1);
     long seeds = Long.getLong("operator.seeds", 10);
     SortedMap<String, Integer> counts = new TreeMap<>();
 
@@ -28,6 +27,27 @@ class RandomOperatorTest {
 
     LOG.info("{} seeds: {}", seeds, counts);
     assertThat(counts.get("acknowledged writes")).isGreaterThan(20 * (int) seeds);
+    if (seeds >= 50) {
+      assertThat(counts)
+          .as("what must occur, or the seeds prove little")
+          .containsKeys(
+              "move",
+              "failovers with leases",
+              "failovers without leases",
+              "failback",
+              "add",
+              "removed regions",
+              "forgotten regions",
+              "steps Begin",
+              "steps Take",
+              "moved replicas",
+              "empty disks of nodes",
+              "regions with older disks",
+              "activate key",
+              "finalize",
+              "checked previews",
+              "writes that are conflict records");
+    }
   }
 
   @Test

@@ -13,9 +13,12 @@ import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.request.ReadAnswer;
 import dev.isochrone.model.request.WriteConcern;
 import dev.isochrone.placement.Directory;
+import dev.isochrone.placement.Layout;
+import dev.isochrone.placement.PartitionEntry;
 import dev.isochrone.placement.RowPlace;
 import dev.isochrone.wire.cluster.NodeStatus;
 import dev.isochrone.wire.cluster.PendingRemovals;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -41,6 +44,9 @@ final class Recovery {
   private final Operator operator;
   private final Clients clients;
 
+  /** The regions whose failback the status has named. */
+  private final Set<Site> failedOver = new LinkedHashSet<>();
+
   Recovery(World world, Operator operator, Clients clients) {
     this.world = world;
     this.scheduler = world.scheduler();
@@ -49,12 +55,17 @@ final class Recovery {
   }
 
   void run() {
+    awaitLeaders();
     long end = scheduler.millis() + MILLIS_MAX;
     long explainedMillis = scheduler.millis();
     while (true) {
       finishOwnWork();
       List<Problem> problems = status();
       problems.forEach(this::takeStep);
+      if (problems.isEmpty()) {
+        failedOver.forEach(operator::failBack);
+        failedOver.clear();
+      }
       scheduler.runUntil(scheduler.millis() + ROUND_MILLIS);
       Optional<String> obstacle =
           problems.stream().map(Problem::says).reduce((a, b) -> a + "; " + b);
@@ -68,6 +79,23 @@ final class Recovery {
         throw new AssertionError("the status finds no problems, but " + obstacle.get());
       } else if (scheduler.millis() > end) {
         throw new AssertionError("the steps of the status don't help: " + obstacle.get());
+      }
+    }
+  }
+
+  /** Partitions of which most replicas run need neither an operator nor a controller. */
+  private void awaitLeaders() {
+    long end = scheduler.millis() + UNREPORTED_MILLIS_MAX;
+    for (Site site : world.members()) {
+      for (PartitionEntry partition :
+          site.directory().layout().map(Layout::partitions).orElse(List.of())) {
+        while (site.hasMajority(partition) && site.findLeader(partition.id()).isEmpty()) {
+          scheduler.require(
+              scheduler.millis() < end,
+              () ->
+                  "most replicas of " + site + "/" + partition.id() + " run, but it has no leader");
+          scheduler.runUntil(scheduler.millis() + ROUND_MILLIS);
+        }
       }
     }
   }
@@ -118,10 +146,19 @@ final class Recovery {
                 name -> world.sites().stream().filter(site -> name.matches(site + "([-/].*)?")))
             .toList();
     switch (problem.kind()) {
-      case REGION_SILENT, REGION_FAILED_OVER -> bringBack(named.get(0));
+      case REGION_SILENT -> bringBack(named.get(0));
+      case REGION_FAILED_OVER -> {
+        bringBack(named.get(0));
+        failedOver.add(named.get(0));
+      }
       case NODE_SILENT -> bringBack(named.get(0).node(new NodeId(problem.where())));
       case CONTROLLER_SILENT -> named.get(0).controller().start();
       case LINK_PAUSED -> operator.pauseLink(named.get(0), named.get(1), /* isPaused= */ false);
+      case WRITES_REFUSED -> {
+        if (problem.next().contains("lost-changes")) {
+          operator.acceptLoss(named.get(0));
+        }
+      }
       default -> {} // Wait.
     }
   }

@@ -30,6 +30,9 @@ import java.util.stream.Stream;
 record Row(Key key, List<Write> writes, List<Row.Read> reads) {
   static final TableName TABLE = TableName.parse("users");
 
+  /** Rows move in groups. */
+  static final int GROUPS = 6;
+
   /** A strong read, and the writes that it has returned or that these have superseded. */
   record Read(History.Answer answer, List<Write> lineage) {}
 
@@ -40,10 +43,12 @@ record Row(Key key, List<Write> writes, List<Row.Read> reads) {
         new ArrayList<>());
   }
 
-  /** The table, in which each of these regions is the first home of one group of rows. */
+  /** The table, in which each of these regions is the first home of some groups of rows. */
   static TableSpec table(List<Site> homes) {
     SortedMap<String, Region> byGroup = new TreeMap<>();
-    homes.forEach(home -> byGroup.put("g" + byGroup.size(), home.region()));
+    for (int group = 0; group < GROUPS; group++) {
+      byGroup.put("g" + group, homes.get(group % homes.size()).region());
+    }
     return new TableSpec(
         1,
         TABLE,

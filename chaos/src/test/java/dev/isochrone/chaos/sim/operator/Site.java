@@ -8,6 +8,7 @@ import dev.isochrone.region.directory.RegionDirectoryState;
 import dev.isochrone.region.directory.RegionRole;
 import dev.isochrone.region.directory.RegionSpec;
 import dev.isochrone.region.directory.RegionTopology;
+import dev.isochrone.server.encryption.DataKey;
 import dev.isochrone.zone.partition.PartitionReplica;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -25,6 +26,7 @@ final class Site {
   private final List<Node> nodes = new ArrayList<>();
   private final SortedMap<Integer, RaftLog> logs = new TreeMap<>();
   private final Controller controller;
+  private final SortedMap<Integer, DataKey> keys = new TreeMap<>();
 
   Site(World world, Region region, RegionTopology topology) {
     this.world = world;
@@ -56,6 +58,23 @@ final class Site {
                 world.scheduler(),
                 world.network().lan(),
                 partition.replicas().stream().map(PartitionReplica::member).toList()));
+  }
+
+  /** Whether most members of the partition's log run, and one of them has opened it. */
+  boolean hasMajority(PartitionEntry partition) {
+    List<Node> running =
+        nodes().stream()
+            .filter(node -> node.isUp() && node.hasDirectory())
+            .filter(node -> logs.containsKey(partition.log()) && log(partition).hasMember(node))
+            .toList();
+    return running.stream()
+            .anyMatch(node -> node.isOpen() && node.replicas().find(partition.id()).isPresent())
+        && 2 * running.size() > log(partition).group().members().size();
+  }
+
+  /** The key with this number, as unwrapping would return it. */
+  DataKey key(int id) {
+    return keys.computeIfAbsent(id, DataKey::generate);
   }
 
   Collection<RaftLog> logs() {

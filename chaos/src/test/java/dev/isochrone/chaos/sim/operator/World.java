@@ -2,6 +2,7 @@ package dev.isochrone.chaos.sim.operator;
 
 import dev.isochrone.chaos.sim.SimulationScheduler;
 import dev.isochrone.model.ClusterId;
+import dev.isochrone.model.FormatLevel;
 import dev.isochrone.model.Region;
 import dev.isochrone.placement.Departure;
 import dev.isochrone.placement.Directory;
@@ -76,6 +77,12 @@ final class World {
   /** The controllers that were configured with a vote. */
   List<Controller> firstVoters() {
     return sites.stream().limit(FIRST_REGIONS).map(Site::controller).toList();
+  }
+
+  /** Whether the controllers and all nodes know that the upgrade has ended. */
+  boolean isUpgraded() {
+    return global.formatLevel() == FormatLevel.NEWEST
+        && sites.stream().flatMap(site -> site.nodes().stream()).noneMatch(Node::isBeforeUpgrade);
   }
 
   /** The regions that ever had machines. */

@@ -3,6 +3,7 @@ package dev.isochrone.chaos.sim.operator;
 import dev.isochrone.model.document.Document;
 import dev.isochrone.model.document.Value;
 import dev.isochrone.model.request.WriteConcern;
+import dev.isochrone.placement.Home;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -17,10 +18,12 @@ final class Write {
   private final Optional<Write> previous;
   private final boolean isDeletion;
   private final WriteConcern concern;
+  private final Home home;
   private Optional<History.Answer> answer = Optional.empty();
   private boolean isRefused;
 
-  Write(int id, Optional<Write> previous, boolean isDeletion, WriteConcern concern) {
+  Write(int id, Optional<Write> previous, boolean isDeletion, WriteConcern concern, Home home) {
+    this.home = home;
     this.id = id;
     this.previous = previous;
     this.isDeletion = isDeletion;
@@ -54,6 +57,11 @@ final class Write {
   /** The acknowledgement; empty if there was none. */
   Optional<History.Answer> answer() {
     return answer;
+  }
+
+  /** Where the write was sent. */
+  Home home() {
+    return home;
   }
 
   boolean isFirst() {

@@ -1,0 +1,64 @@
+package dev.isochrone.chaos.sim.operator;
+
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.isochrone.chaos.drill.MutatedClass;
+import dev.isochrone.chaos.sim.SimulationScheduler;
+import java.io.File;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The random operator finds planted bugs, if it has the actions that they need. */
+@Tag("full")
+class OperatorMutantsTest {
+  private static final int SEEDS = 200;
+
+  /** Runs seeds until one fails. It is loaded together with the mutated class. */
+  public record Search(String actions) implements Runnable {
+    @Override
+    public void run() {
+      Set<Action> allowed =
+          Stream.of(actions.split(" ")).map(Action::valueOf).collect(Collectors.toSet());
+      for (long seed = 1; seed <= SEEDS; seed++) {
+        SimulationScheduler unused = OperatorRun.run(seed, allowed);
+      }
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "FAILOVER_UNHEARD, FAIL_OVER ISOLATE, a row had two homes",
+    "FORGOTTEN_UNFENCED, LEASES ISOLATE FORGET, a fenced region served",
+    "ROWS_NOT_TAKEN_BACK, SPLIT MERGE, has different copies|vanished"
+  })
+  void run_withMutant_fails(
+      MutatedClass mutant, String actions, String violation, @TempDir Path dir) throws Exception {
+    String classPath = System.getProperty("java.class.path");
+    List<URL> urls = new ArrayList<>(List.of(mutant.compile(dir, classPath).toUri().toURL()));
+    for (String entry : classPath.split(File.pathSeparator, -1)) {
+      urls.add(Path.of(entry).toUri().toURL());
+    }
+
+    try (URLClassLoader loader =
+        new URLClassLoader(urls.toArray(URL[]::new), ClassLoader.getPlatformClassLoader())) {
+      Runnable search =
+          (Runnable)
+              loader
+                  .loadClass(Search.class.getName())
+                  .getConstructor(String.class)
+                  .newInstance(actions);
+
+      assertThatThrownBy(search::run).message().containsPattern("^seed .*(" + violation + ")");
+    }
+  }
+}
