@@ -199,7 +199,7 @@ public enum RefusalCode {
   SESSION_EXPIRED(
       409,
       NEVER,
-      "The session has expired, or is too old for its first write in this partition.",
+      "The session has expired, is too old for its first write in this partition, or belongs to another caller.",
       "Open a new session. Read the row to see whether a write of the old session took effect."),
   ANSWER_FORGOTTEN(
       410,
