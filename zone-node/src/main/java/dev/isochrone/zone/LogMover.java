@@ -229,7 +229,7 @@ final class LogMover implements AutoCloseable {
       log(log, "has lost the partitions " + partitions + ", which have their own now");
     } else if (group.isLeader()) {
       division.propose(region, log, group, partitions);
-    } else if (isMissed(region, log, partitions)) {
+    } else if (isMissed(region, partitions)) {
       LOG.warn("log {}: fetching the partitions {}, which left it long ago", log, partitions);
       context.replicas().abandon(log, partitions);
     }
@@ -237,13 +237,13 @@ final class LogMover implements AutoCloseable {
 
   /**
    * Whether this node was away while the partitions left the log, and can't catch up: it needs a
-   * whole state, but another member has these partitions in their next log. So it had missed
-   * entries of theirs, and others have all of them.
+   * whole state, but a node of their next log has these partitions there. So it had missed entries
+   * of theirs, and others have all of them.
    */
-  private boolean isMissed(RegionEntry region, int log, NavigableSet<Integer> partitions) {
+  private boolean isMissed(RegionEntry region, NavigableSet<Integer> partitions) {
     int next = partitions.first();
     return context.replicas().logs().isFetchFailing(partitions)
-        && region.hosts(log).stream()
+        && region.hosts(next).stream()
             .filter(node -> !node.equals(context.self()))
             .map(node -> ask(region, next, PartitionReplica.member(node)).join())
             .anyMatch(answer -> answer instanceof Outcome.Done<?>);

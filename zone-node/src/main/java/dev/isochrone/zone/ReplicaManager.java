@@ -178,6 +178,7 @@ final class ReplicaManager implements Gateway.Replicas {
       }
       for (PartitionEntry partition : logs.beginOpening(log)) {
         if (context.data().logNotes().isDeleting(partition.id())) {
+          context.ratis().noteMissedFounding(logs.subject(log).group());
           deleteFiles(partition.id());
           context.data().logNotes().onDeleted(partition.id());
         }

@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.slf4j.Logger;
@@ -79,6 +80,19 @@ record GroupFiles(Path directory, GroupId id) {
     LogFiles.beginTerm(log(), end.term());
     sync(root());
     sync(directory);
+  }
+
+  /** Any entry has a later term than 0, and every log with entries has those of the founding. */
+  void noteMissedFounding() throws IOException {
+    Files.createDirectories(log());
+    if (!hasVotes()) {
+      LogFiles.beginTerm(log(), 0);
+    }
+    if (CutNote.read(log()).isEmpty()) {
+      new CutNote(0, CutNote.Cause.DAMAGED, Set.of()).write(log());
+    }
+    LogFiles.sync(root());
+    LogFiles.sync(directory);
   }
 
   /**

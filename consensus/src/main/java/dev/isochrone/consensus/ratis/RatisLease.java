@@ -13,9 +13,9 @@ import org.apache.ratis.server.RaftServer;
  * ReadIndexHeartbeats}). So an idle leader would confirm reads after another one was elected.
  */
 final class RatisLease {
-  private static final Method ROLE = method("RaftServerImpl", "getRole");
-  private static final Method LEADER_STATE = method("RoleInfo", "getLeaderState");
-  private static final Method HAS_LEASE = method("LeaderStateImpl", "hasLease");
+  private static final Method ROLE = RatisInternals.method("RaftServerImpl", "getRole");
+  private static final Method LEADER_STATE = RatisInternals.method("RoleInfo", "getLeaderState");
+  private static final Method HAS_LEASE = RatisInternals.method("LeaderStateImpl", "hasLease");
 
   private RatisLease() {}
 
@@ -26,16 +26,6 @@ final class RatisLease {
       return leader.isPresent() && (Boolean) HAS_LEASE.invoke(leader.get());
     } catch (ReflectiveOperationException e) {
       return false; // The caller asks a majority instead.
-    }
-  }
-
-  private static Method method(String type, String name) {
-    try {
-      Method method = Class.forName("org.apache.ratis.server.impl." + type).getDeclaredMethod(name);
-      method.setAccessible(true);
-      return method;
-    } catch (ReflectiveOperationException e) {
-      throw new LinkageError("this version of Ratis has no " + type + "." + name, e);
     }
   }
 }

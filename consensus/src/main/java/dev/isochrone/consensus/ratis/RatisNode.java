@@ -68,6 +68,7 @@ public final class RatisNode implements AutoCloseable {
   private final RaftServer server;
   private final GroupGate gate;
   private final CutLogGuard cutLogs;
+  private final VoteGuard votes;
   private final ExecutorService callExecutor;
   private final Optional<RaftTls> tls;
   private final PeerProbe probe;
@@ -86,6 +87,7 @@ public final class RatisNode implements AutoCloseable {
       RaftServer server,
       GroupGate gate,
       CutLogGuard cutLogs,
+      VoteGuard votes,
       ExecutorService callExecutor,
       Optional<RaftTls> tls) {
     this.config = config;
@@ -95,6 +97,7 @@ public final class RatisNode implements AutoCloseable {
     this.server = server;
     this.gate = gate;
     this.cutLogs = cutLogs;
+    this.votes = votes;
     this.callExecutor = callExecutor;
     this.tls = tls;
     this.probe = new PeerProbe(server);
@@ -154,6 +157,7 @@ public final class RatisNode implements AutoCloseable {
     MatchIndexGuard matchIndexGuard = new MatchIndexGuard();
     InstallGuard installGuard = new InstallGuard(machines);
     CutLogGuard cutLogs = new CutLogGuard();
+    VoteGuard votes = new VoteGuard();
     ExecutorService callExecutor = callExecutor(config.listen().id());
     Optional<RaftTls> tls = config.tls().map(RaftTls::new);
     RaftServer server =
@@ -166,6 +170,7 @@ public final class RatisNode implements AutoCloseable {
                     connections,
                     cutLogs,
                     List.of(
+                        votes,
                         cutLogs,
                         new CommitIndexGuard(),
                         matchIndexGuard,
@@ -198,6 +203,7 @@ public final class RatisNode implements AutoCloseable {
         server,
         gate,
         cutLogs,
+        votes,
         callExecutor,
         tls);
   }
@@ -238,11 +244,18 @@ public final class RatisNode implements AutoCloseable {
   }
 
   /**
+   * Prepares to join such a group without the entries of the former one. The member then helps to
+   * elect only a candidate that has entries. Idempotent.
+   */
+  public void noteMissedFounding(GroupId id) throws IOException {
+    files(id).noteMissedFounding();
+  }
+
+  /**
    * Makes this node a member of the group. Continues from the existing log, if there is one.
    *
    * @param members all members, including this one; ignored if the log already names members. Empty
-   *     if the group has yet to accept this node: until then it neither votes nor stands for
-   *     election
+   *     if the group has yet to accept this node: until then it does not stand for election
    * @param state used only by this member until the group is closed
    * @throws LogLostException if there is a state, but its log is missing or begins after it
    * @throws LogDamagedException if the log needs a {@link #repair}
@@ -278,6 +291,7 @@ public final class RatisNode implements AutoCloseable {
       cutLogs.add(id, files(id).log(), state);
       add(raftId, files(id).hasLeft() ? List.of() : members);
       ApplySignal.replace(group.division(), new LastingSignal(id));
+      votes.add(raftId, group.division(), files(id).hasLeft());
     } catch (IOException | RuntimeException | LinkageError e) {
       machines.remove(raftId);
       cutLogs.remove(raftId);
@@ -375,6 +389,7 @@ public final class RatisNode implements AutoCloseable {
 
   private void leave(GroupId id) throws IOException {
     RaftGroupId raftId = RaftGroupId.valueOf(id.value());
+    votes.remove(raftId);
     try {
       perform(
           GroupManagementRequest.newRemove(

@@ -1,0 +1,181 @@
+package dev.isochrone.consensus.ratis;
+
+import java.lang.reflect.Method;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import org.apache.ratis.proto.RaftProtos.RaftRpcReplyProto;
+import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
+import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.thirdparty.io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
+import org.apache.ratis.thirdparty.io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
+import org.apache.ratis.thirdparty.io.grpc.Metadata;
+import org.apache.ratis.thirdparty.io.grpc.ServerCall;
+import org.apache.ratis.thirdparty.io.grpc.ServerCallHandler;
+import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
+import org.apache.ratis.thirdparty.io.grpc.Status;
+import org.apache.ratis.util.LifeCycle;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Makes the vote of a member count that was away while its group began or changed: docs/adr/0053.
+ * Raft needs these votes, but Ratis 3.3.0 withholds them:
+ *
+ * <ul>
+ *   <li>A candidate ignores a vote from an empty log, which it takes for a lost disk. So the answer
+ *       does not say that the log is empty; lost disks are refused before they join a group.
+ *   <li>A member does not vote if its own log lacks the entry that admitted it or the candidate.
+ *       This guard then votes for it by Raft's rules, which don't consult the voter's members.
+ * </ul>
+ *
+ * <p>Must run inside {@link GroupGate} and {@link CutLogGuard}. Thread-safe.
+ */
+final class VoteGuard implements ServerInterceptor {
+  private static final Method STATE = RatisInternals.method("RaftServerImpl", "getState");
+  private static final Method FOLLOW =
+      RatisInternals.method(
+          "RaftServerImpl",
+          "changeToFollowerAndPersistMetadata",
+          long.class,
+          boolean.class,
+          Object.class);
+  private static final Method LAST_ENTRY = RatisInternals.method("ServerState", "getLastEntry");
+  private static final Method VOTED_FOR = RatisInternals.method("ServerState", "getVotedFor");
+  private static final Method GRANT =
+      RatisInternals.method("ServerState", "grantVote", RaftPeerId.class);
+  private static final Method PERSIST = RatisInternals.method("ServerState", "persistMetadata");
+
+  private final Map<RaftGroupId, Voter> voters = new ConcurrentHashMap<>();
+
+  /**
+   * @param hasLeft whether it once deleted its log. Until the group has accepted it again, it could
+   *     elect a former member that lacks entries which it had acknowledged
+   */
+  private record Voter(RaftServer.Division self, boolean hasLeft) {
+    /** Whether Ratis would refuse the candidate only because of the members that it knows. */
+    boolean lacksMembersFor(RaftPeerId candidate) {
+      LifeCycle.State state = self.getInfo().getLifeCycleState();
+      return state == LifeCycle.State.STARTING
+          ? !hasLeft
+          : state == LifeCycle.State.RUNNING
+              && self.getRaftConf().getPeer(candidate) == null
+              && self.getInfo().getLeaderId() == null;
+    }
+
+    /** Votes durably if Raft allows it and Ratis does not; returns whether it did. */
+    boolean grants(RequestVoteRequestProto request) throws ReflectiveOperationException {
+      RaftPeerId candidate = RaftPeerId.valueOf(request.getServerRequest().getRequestorId());
+      TermIndex offered = TermIndex.valueOf(request.getCandidateLastEntry());
+      long term = request.getCandidateTerm();
+      Object state = STATE.invoke(self);
+      CompletableFuture<?> following;
+      synchronized (self) { // Ratis' lock of the member.
+        TermIndex own = (TermIndex) LAST_ENTRY.invoke(state);
+        boolean isUpToDate = offered.getTerm() > 0 && (own == null || offered.compareTo(own) >= 0);
+        if (!isUpToDate || !lacksMembersFor(candidate)) {
+          return false;
+        } else if (request.getPreVote()) {
+          return true;
+        }
+        long current = self.getInfo().getCurrentTerm();
+        Object votedFor = VOTED_FOR.invoke(state);
+        if (term < current
+            || (term == current && votedFor != null && !votedFor.equals(candidate))) {
+          return false;
+        }
+        following = (CompletableFuture<?>) FOLLOW.invoke(self, term, true, "vote");
+        GRANT.invoke(state, candidate);
+        PERSIST.invoke(state);
+      }
+      following.join();
+      return true;
+    }
+  }
+
+  /** Guards a group that has started, and so knows its term and vote. */
+  void add(RaftGroupId group, RaftServer.Division self, boolean hasLeft) {
+    voters.put(group, new Voter(self, hasLeft));
+  }
+
+  /** The group is about to stop. */
+  void remove(RaftGroupId group) {
+    voters.remove(group);
+  }
+
+  @Override
+  public <Q, A> ServerCall.Listener<Q> interceptCall(
+      ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
+    ServerCall<Q, A> answering =
+        new SimpleForwardingServerCall<>(call) {
+          @Override
+          public void sendMessage(A answer) {
+            super.sendMessage(
+                answer instanceof RequestVoteReplyProto reply && reply.getLastEntry().getTerm() <= 0
+                    ? asAnswer(call, reply.toBuilder().clearLastEntry().build())
+                    : answer);
+          }
+        };
+    return new SimpleForwardingServerCallListener<>(next.startCall(answering, headers)) {
+      private @Nullable RequestVoteRequestProto vote;
+
+      @Override
+      public void onMessage(Q message) {
+        vote = message instanceof RequestVoteRequestProto request ? request : null;
+        super.onMessage(message);
+      }
+
+      /** Ratis processes a vote request here. */
+      @Override
+      public void onHalfClose() {
+        try {
+          Optional<RequestVoteReplyProto> granted = vote == null ? Optional.empty() : grant(vote);
+          if (granted.isEmpty()) {
+            super.onHalfClose();
+            return;
+          }
+          call.sendHeaders(new Metadata());
+          call.sendMessage(asAnswer(call, granted.get()));
+          call.close(Status.OK, new Metadata());
+        } catch (ReflectiveOperationException e) {
+          call.close(
+              Status.UNAVAILABLE.withDescription("no vote: " + e.getCause()), new Metadata());
+        }
+      }
+    };
+  }
+
+  /** The answer in place of Ratis' own; empty if Ratis may decide. */
+  private Optional<RequestVoteReplyProto> grant(RequestVoteRequestProto request)
+      throws ReflectiveOperationException {
+    RaftRpcRequestProto from = request.getServerRequest();
+    Voter voter = voters.get(RaftGroupId.valueOf(from.getRaftGroupId().getId()));
+    if (voter == null || !voter.grants(request)) {
+      return Optional.empty();
+    }
+    RequestVoteReplyProto.Builder reply =
+        RequestVoteReplyProto.newBuilder()
+            .setServerReply(
+                RaftRpcReplyProto.newBuilder()
+                    .setRequestorId(from.getRequestorId())
+                    .setReplyId(from.getReplyId())
+                    .setRaftGroupId(from.getRaftGroupId())
+                    .setCallId(from.getCallId())
+                    .setSuccess(true))
+            .setTerm(voter.self().getInfo().getCurrentTerm());
+    // A candidate whose log was cut relies on it.
+    if (LAST_ENTRY.invoke(STATE.invoke(voter.self())) instanceof TermIndex last) {
+      reply.setLastEntry(last.toProto());
+    }
+    return Optional.of(reply.build());
+  }
+
+  private static <A> A asAnswer(ServerCall<?, A> call, RequestVoteReplyProto reply) {
+    return call.getMethodDescriptor().parseResponse(reply.toByteString().newInput());
+  }
+}
