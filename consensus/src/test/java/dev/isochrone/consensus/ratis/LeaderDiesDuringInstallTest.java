@@ -2,15 +2,19 @@ package dev.isochrone.consensus.ratis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.isochrone.consensus.Group;
 import dev.isochrone.consensus.MemberId;
+import dev.isochrone.consensus.MemberStatus;
 import dev.isochrone.consensus.ProposeOutcome.Applied;
 import dev.isochrone.consensus.StateSource;
 import dev.isochrone.consensus.StateTransfer;
+import dev.isochrone.consensus.TestProposal;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.CountDownLatch;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -86,6 +90,44 @@ class LeaderDiesDuringInstallTest {
       assertThat(harness.stateMachine(away).violations()).isEmpty();
       assertThat(harness.failure(away)).isEmpty();
     }
+  }
+
+  /** What the watchdog sees and does while the only other member fetches a state. */
+  @Tag("full")
+  @Test
+  void leaderResigns_duringInstall_commitsAfterIt(@TempDir Path directory) throws Exception {
+    try (RatisNodes nodes =
+            new RatisNodes(
+                3, directory, RatisGroupContractTest.QUICK, RatisGroupContractTest::smallSegments);
+        RatisGroupHarness harness =
+            new RatisGroupHarness(nodes, transfer -> slow(transfer, true))) {
+      MemberId leader = harness.leader();
+      MemberId away = harness.followers(leader).get(0);
+      harness.stop(away);
+      propose(harness, leader, "a", ENTRIES);
+      purge(harness, leader);
+      harness.start(away);
+      requested.await();
+      harness.stop(harness.followers(leader).get(1));
+      Group<TestProposal> group = harness.group(leader);
+      var unused = group.propose(new TestProposal("b"));
+
+      for (int round = 0; round < 3; round++) {
+        harness.until("it leads and waits", () -> isWaiting(group.status()));
+        long term = group.term();
+        group.resign();
+        harness.until("another term", () -> group.term() > term);
+      }
+      leaderDied.countDown();
+
+      propose(harness, harness.leader(), "c", 1);
+      harness.until("applied", () -> harness.stateMachine(away).texts().contains("c0"));
+    }
+  }
+
+  private static boolean isWaiting(MemberStatus status) {
+    return status.role() instanceof MemberStatus.Leader
+        && status.storedIndex() > status.commitIndex();
   }
 
   /** A state takes minutes to fetch; here, until the leader has died. */
