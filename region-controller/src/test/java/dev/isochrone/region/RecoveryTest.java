@@ -22,6 +22,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -89,6 +90,30 @@ class RecoveryTest {
             .hasMessageContaining(dir.resolve("eu-c0/region").toString())
             .hasMessageContaining("Restore only this file from a backup");
       }
+    }
+  }
+
+  @Tag("full")
+  @Test
+  void tornLogs_ofAllControllers_keepTheDirectory() throws IOException {
+    try (Controllers controllers = threeControllers().startAll()) {
+      controllers.callLeader(at -> at.init(init(Places.spec(EU, RegionRole.DATA))), EU);
+      register(controllers, 1);
+      List.of("eu-c0", "eu-c1", "eu-c2").forEach(controllers::stop);
+      byte[] laterSector = new byte[1_024];
+      laterSector[laterSector.length - 1] = 1;
+      try (Stream<Path> open =
+          Files.find(dir, 9, (file, any) -> file.toString().contains("log_inprogress_"))) {
+        for (Path segment : open.toList()) {
+          Files.write(segment, laterSector, StandardOpenOption.APPEND);
+        }
+      }
+
+      controllers.startAll();
+
+      awaitNode(controllers, "eu-c1", 3);
+      register(controllers, 1);
+      assertThat(controllers.failures).isEmpty();
     }
   }
 

@@ -25,6 +25,7 @@ import dev.isochrone.server.Connections;
 import dev.isochrone.server.ListenConfig;
 import dev.isochrone.server.RpcServer;
 import dev.isochrone.server.access.AccessControl;
+import dev.isochrone.server.disk.DiskReserve;
 import dev.isochrone.wire.cluster.NodeStatus;
 import dev.isochrone.wire.grpc.Address;
 import dev.isochrone.wire.grpc.ChannelConfig;
@@ -77,6 +78,7 @@ public final class ZoneNode implements AutoCloseable {
 
   private static final long TICK_MILLIS = 200;
   private static final long DISK_MILLIS = 1_000;
+  private static final long RESERVE_MILLIS = 60_000;
   private static final long CLONE_CHECK_MILLIS = 10_000;
 
   /**
@@ -405,6 +407,7 @@ public final class ZoneNode implements AutoCloseable {
                   .run(nodeContext.directory().get())
                   .thenAccept(clone -> clone.map(Refusal::asException).ifPresent(onFailure));
         });
+    tasks.every(RESERVE_MILLIS, DiskReserve.in(nodeContext.data().root())::refill);
     nodeContext
         .controllers()
         .ifPresent(

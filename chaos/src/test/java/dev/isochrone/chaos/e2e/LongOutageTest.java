@@ -2,9 +2,11 @@ package dev.isochrone.chaos.e2e;
 
 import static dev.isochrone.cli.demo.DemoTable.EU_WEST;
 import static dev.isochrone.cli.demo.DemoTable.US_EAST;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import dev.isochrone.cli.Main;
 import dev.isochrone.cli.demo.DemoTable;
 import dev.isochrone.client.ClientConfig;
 import dev.isochrone.client.IsochroneClient;
@@ -31,11 +33,15 @@ import dev.isochrone.zone.store.record.PartitionMetadata;
 import dev.isochrone.zone.store.transfer.FetchedStates;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -154,6 +160,45 @@ class LongOutageTest {
     cluster.cluster.kill(follower);
     cluster.cluster.start(follower); // Starts from the installed state.
     awaitEqualReplicas(cluster, partitions);
+  }
+
+  /** Store and checkpoint share the damaged files, and the log that made them is purged. */
+  @Tag("full")
+  @Test
+  void rebuild_storeAndCheckpointDamaged_catchesUpFromPeers() throws Exception {
+    ThreeRegionCluster cluster = startWithShortLog(3);
+    NodeId follower = follower(cluster);
+    Path data = dir.resolve(follower.name());
+    Table table = cluster.client(EU_WEST).table("letters");
+    for (int large = 0; large < 14; large++) {
+      put(cluster, table, "FR/" + (100 + large), text("x".repeat(LARGE_ROW_BYTES)));
+    }
+    awaitEqualReplicas(cluster, 3);
+    cluster.cluster.stop(follower);
+    Files.delete(files(data, "log_0-.*").get(0)); // as a purge does
+    for (Path file : files(data, ".*[.]xd")) {
+      String content = Files.readString(file, ISO_8859_1);
+      Files.delete(file); // The engine makes full files read-only.
+      Files.writeString(file, content.replace("xxxx", "xxxy"), ISO_8859_1);
+    }
+
+    PrintWriter output = new PrintWriter(new StringWriter());
+    assertThat(Main.run(output, output, "node", "rebuild", data.toString())).isZero();
+    cluster.cluster.start(follower);
+
+    awaitEqualReplicas(cluster, 3);
+    assertThat(table.get("FR/100", Consistency.STRONG).document())
+        .contains(text("x".repeat(LARGE_ROW_BYTES)));
+    assertThat(data.resolve("identity.properties")).content().contains("format.level=3");
+    cluster.cluster.kill(follower);
+    cluster.cluster.start(follower);
+    awaitEqualReplicas(cluster, 3);
+  }
+
+  private static List<Path> files(Path tree, String pattern) throws IOException {
+    try (Stream<Path> all = Files.walk(tree)) {
+      return all.filter(file -> file.getFileName().toString().matches(pattern)).toList();
+    }
   }
 
   /** A fetched state remains on disk until its installation has completed. */

@@ -8,6 +8,7 @@ import dev.isochrone.region.config.ControllerFile;
 import dev.isochrone.region.metrics.ControllerMetrics;
 import dev.isochrone.server.config.EnvironmentOverrides;
 import dev.isochrone.server.diagnostics.ProcessDiagnostics;
+import dev.isochrone.server.disk.DiskReserve;
 import dev.isochrone.server.metrics.JvmMeters;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -63,10 +64,13 @@ public final class ControllerCommand implements Callable<Integer> {
           new ProcessDiagnostics(Optional.of(log), Files.readString(config));
       CompletableFuture<Boolean> stop = new CompletableFuture<>();
       lifetime.onEnd(() -> stop.complete(true));
+      DiskReserve reserve = DiskReserve.in(regionControllerConfig.dataDir());
+      reserve.releaseIfFull();
       RegionController controller =
           RegionController.start(
               regionControllerConfig, process, Ticker.system(), stop, lifetime::fail);
       shutdown.add(controller::close);
+      reserve.refill();
       HttpPages pages = new HttpPages(regionControllerConfig.tls(), shutdown);
       if (settings.http().isPresent()) {
         ControllerMetrics metrics = controller.metrics();

@@ -1,7 +1,9 @@
 package dev.isochrone.cli.server;
 
+import dev.isochrone.cli.node.AcceptDamageCommand;
 import dev.isochrone.cli.node.DrainCommand;
 import dev.isochrone.cli.node.ListCommand;
+import dev.isochrone.cli.node.RebuildCommand;
 import dev.isochrone.cli.node.RemoveCommand;
 import dev.isochrone.cli.node.ReplaceCommand;
 import dev.isochrone.hlc.PhysicalClock;
@@ -10,6 +12,7 @@ import dev.isochrone.local.deployment.LocalDeployment;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.server.config.EnvironmentOverrides;
 import dev.isochrone.server.diagnostics.ProcessDiagnostics;
+import dev.isochrone.server.disk.DiskReserve;
 import dev.isochrone.server.metrics.JvmMeters;
 import dev.isochrone.wire.tls.Credentials;
 import dev.isochrone.zone.ClusterMembership;
@@ -46,7 +49,9 @@ import picocli.CommandLine.Spec;
       ListCommand.class,
       ReplaceCommand.class,
       DrainCommand.class,
-      RemoveCommand.class
+      RemoveCommand.class,
+      RebuildCommand.class,
+      AcceptDamageCommand.class
     },
     footerHeading = "%nExample:%n",
     footer = "  isochrone node --config docs/examples/eu-west-a.yaml")
@@ -77,7 +82,10 @@ public final class NodeCommand implements Callable<Integer> {
       if (stdin.isSet()) {
         lifetime.stopAtEndOf(System.in);
       }
+      DiskReserve reserve = DiskReserve.in(settings.config().dataDir());
+      reserve.releaseIfFull();
       NodeContext nodeContext = openContext(settings, lifetime, shutdown);
+      reserve.refill();
       ZoneNode.Clocks clocks = new ZoneNode.Clocks(PhysicalClock.system(), Ticker.system());
       ZoneNode node =
           ZoneNode.start(

@@ -251,7 +251,8 @@ public final class Diagnosis {
           "partition " + where + " has no leader: it accepts neither writes nor strong reads",
           leaderlessSince(region, partition),
           missing(region, partition, Optional.empty()).isEmpty()
-              ? "isochrone debug collect, if this lasts for more than a few seconds"
+              ? "isochrone debug collect, if this lasts for more than a few seconds. If the nodes"
+                  + " log a torn or damaged file, see 'A damaged replica' in docs/operating/regions.md"
               : START_NODE);
     } else {
       reportMissingReplicas(region, partition, leader.get());

@@ -35,7 +35,7 @@ public enum RefusalCode {
       103,
       ELSEWHERE,
       "The data of this replica fails its checksum.",
-      "Read from another replica, and rebuild this one."),
+      "Read from another replica, and rebuild this one with 'isochrone node rebuild'."),
   NOT_TRUSTED(
       104,
       ELSEWHERE,

@@ -1,0 +1,62 @@
+package dev.isochrone.zone.offline;
+
+import dev.isochrone.consensus.GroupId;
+import dev.isochrone.consensus.MemberId;
+import dev.isochrone.consensus.ratis.OfflineLog;
+import dev.isochrone.model.NodeId;
+import dev.isochrone.zone.disk.DataDirectory;
+import dev.isochrone.zone.store.checkpoint.CheckpointManager;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * Leaves an operator's decisions about damage in a data directory. They only write notes, so the
+ * server may be running.
+ */
+public record Repairs(DataDirectory data) {
+  /**
+   * Lets the next start replace stores by their checkpoints, and damaged checkpoints by the states
+   * of other replicas.
+   *
+   * @param partitions empty for all
+   * @return the partitions
+   * @throws IOException also if the node lacks one of them, or has the only replica
+   */
+  public List<Integer> requestRebuild(List<Integer> partitions) throws IOException {
+    List<Integer> stored = data.partitions();
+    if (stored.isEmpty() || !stored.containsAll(partitions)) {
+      throw new IOException(data.root() + " has the partitions " + stored);
+    }
+    for (OfflineLog log : OfflineLog.list(data.raft())) {
+      if (log.isSoleMember()) { // With a damaged checkpoint, the node would not start again.
+        throw new IOException(
+            data.root() + " has the only replica. Save its readable rows with 'isochrone export'");
+      }
+    }
+    List<Integer> chosen = partitions.isEmpty() ? stored : partitions;
+    for (int partition : chosen) {
+      CheckpointManager.requestRebuild(data.partition(partition));
+    }
+    return chosen;
+  }
+
+  /**
+   * Calls {@link OfflineLog#acceptDamage} for all logs; also for those of a controller.
+   *
+   * @return the groups whose logs were cut
+   */
+  public List<GroupId> acceptDamage(List<NodeId> without) throws IOException {
+    Set<MemberId> lost =
+        without.stream().map(node -> new MemberId(node.name())).collect(Collectors.toSet());
+    List<GroupId> accepted = new ArrayList<>();
+    for (OfflineLog log : OfflineLog.list(data.raft())) {
+      if (log.acceptDamage(lost)) {
+        accepted.add(log.group());
+      }
+    }
+    return accepted;
+  }
+}
