@@ -265,6 +265,7 @@ final class Node extends Server implements RequestForwarder, ClockBound.Store {
             new ClusterView(
                 local, entry(), gateway, bound.clock(), replicas, disk, monitoring(replicas)),
             new LinkPauseHandler(local, gateway, replicas, () -> {}, this::formatLevel));
+    followDirectory();
     replicas.tick();
     after(START_WAIT_MILLIS, lease::endStartWait);
     every(CLOSE_MILLIS, replicas::closeTimestamps);

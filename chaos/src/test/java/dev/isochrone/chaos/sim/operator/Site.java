@@ -26,6 +26,7 @@ final class Site {
   private final List<Node> nodes = new ArrayList<>();
   private final SortedMap<Integer, RaftLog> logs = new TreeMap<>();
   private final Controller controller;
+private boolean isRestored;
   private final SortedMap<Integer, DataKey> keys = new TreeMap<>();
 
   Site(World world, Region region, RegionTopology topology) {
@@ -77,7 +78,21 @@ final class Site {
     return keys.computeIfAbsent(id, DataKey::generate);
   }
 
-  Collection<RaftLog> logs() {
+  void onRestored() { isRestored = true; }
+
+/** Whether clients may reach the region. With older disks, it would serve old rows until its links have opened. */
+boolean admitsClients() {
+  isRestored = isRestored && !directory().layout().orElseThrow().partitions().stream().allMatch(partition -> isLinked(partition.id()));
+  return !isRestored;
+}
+
+private boolean isLinked(int partition) {
+  return findLeader(partition).map(leader -> leader.replicas().links(partition))
+      .filter(links -> links.size() >= world.members().size() - 1)
+      .filter(links -> links.stream().allMatch(link -> link.state() == ReplicaStatus.LinkState.STREAMING)).isPresent();
+}
+
+Collection<RaftLog> logs() {
     return logs.values();
   }
 
