@@ -182,7 +182,10 @@ final class Clients extends Server {
     RowPlace place = row.place(directory);
     Home home = place.home();
     int partition = directory.region(home.region()).orElseThrow().layout().owner(place.slot()).id();
-    Optional<Node> leader = Optional.of(world.site(home.region())).filter(Site::admitsClients).flatMap(site -> site.findLeader(partition));
+    Optional<Node> leader =
+        Optional.of(world.site(home.region()))
+            .filter(Site::admitsClients)
+            .flatMap(site -> site.findLeader(partition));
     if (leader.isEmpty()) {
       onOutcome.accept(
           Outcome.refused(

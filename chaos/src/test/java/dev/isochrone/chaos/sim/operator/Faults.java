@@ -154,7 +154,7 @@ final class Faults {
     scheduler.trace(site + " gets its older disks");
     scheduler.count("regions with older disks");
     copy.disks().forEach(Runnable::run);
-site.onRestored();
+    site.onRestored();
     List<Write> elsewhere =
         world.history().rows().stream()
             .flatMap(

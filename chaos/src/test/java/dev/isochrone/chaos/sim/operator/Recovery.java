@@ -85,6 +85,8 @@ final class Recovery {
 
   /** Partitions of which most replicas run need neither an operator nor a controller. */
   private void awaitLeaders() {
+    // A leader without a majority takes this long to step down.
+    scheduler.runUntil(scheduler.millis() + 2 * RaftLog.CONFIG.electionTimeoutMax().toMillis());
     long end = scheduler.millis() + UNREPORTED_MILLIS_MAX;
     for (Site site : world.members()) {
       for (PartitionEntry partition :

@@ -9,6 +9,7 @@ import dev.isochrone.region.directory.RegionRole;
 import dev.isochrone.region.directory.RegionSpec;
 import dev.isochrone.region.directory.RegionTopology;
 import dev.isochrone.server.encryption.DataKey;
+import dev.isochrone.wire.cluster.ReplicaStatus;
 import dev.isochrone.zone.partition.PartitionReplica;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -26,7 +27,7 @@ final class Site {
   private final List<Node> nodes = new ArrayList<>();
   private final SortedMap<Integer, RaftLog> logs = new TreeMap<>();
   private final Controller controller;
-private boolean isRestored;
+  private boolean isRestored;
   private final SortedMap<Integer, DataKey> keys = new TreeMap<>();
 
   Site(World world, Region region, RegionTopology topology) {
@@ -78,21 +79,33 @@ private boolean isRestored;
     return keys.computeIfAbsent(id, DataKey::generate);
   }
 
-  void onRestored() { isRestored = true; }
+  void onRestored() {
+    isRestored = true;
+  }
 
-/** Whether clients may reach the region. With older disks, it would serve old rows until its links have opened. */
-boolean admitsClients() {
-  isRestored = isRestored && !directory().layout().orElseThrow().partitions().stream().allMatch(partition -> isLinked(partition.id()));
-  return !isRestored;
-}
+  /**
+   * Whether clients may reach the region. With older disks, it would serve old rows until its links
+   * have opened.
+   */
+  boolean admitsClients() {
+    isRestored =
+        isRestored
+            && !directory().layout().orElseThrow().partitions().stream()
+                .allMatch(partition -> isLinked(partition.id()));
+    return !isRestored;
+  }
 
-private boolean isLinked(int partition) {
-  return findLeader(partition).map(leader -> leader.replicas().links(partition))
-      .filter(links -> links.size() >= world.members().size() - 1)
-      .filter(links -> links.stream().allMatch(link -> link.state() == ReplicaStatus.LinkState.STREAMING)).isPresent();
-}
+  private boolean isLinked(int partition) {
+    return findLeader(partition)
+        .map(leader -> leader.replicas().links(partition))
+        .filter(links -> links.size() >= world.members().size() - 1)
+        .filter(
+            links ->
+                links.stream().allMatch(link -> link.state() == ReplicaStatus.LinkState.STREAMING))
+        .isPresent();
+  }
 
-Collection<RaftLog> logs() {
+  Collection<RaftLog> logs() {
     return logs.values();
   }
 
