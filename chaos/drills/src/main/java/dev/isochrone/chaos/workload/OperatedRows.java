@@ -38,6 +38,7 @@ public final class OperatedRows implements WorkloadDefinition {
   /** Of each home; enough to meet every partition that has a quarter of the slots. */
   private static final int HOT_ROWS = 16;
 
+  private static final int GATEWAY_ATTEMPTS_MAX = 5;
   private static final Duration INTERVAL = Duration.ofMillis(400);
   private static final Action.Read STRONG = new Action.Read(Level.STRONG);
 
@@ -166,12 +167,25 @@ public final class OperatedRows implements WorkloadDefinition {
       for (int i = 0; i < gateways.size() && refusals.isEmpty(); i++) {
         Endpoint node = gateways.get(i);
         String key = hotRow(home, i % HOT_ROWS);
-        Request<ReadAnswer> get = () -> context.nodeCalls().get(node, context.table(), key);
+        Request<ReadAnswer> get = () -> getPatiently(node, key);
         String what = "a strong read of " + key + " through " + node.node();
         context.newWorker(near).read(key, STRONG, noting(refusals, what, get));
       }
     }
     return refusals.stream().findFirst();
+  }
+
+  /** A call to a single node has little time, and the first one must also connect. */
+  private ReadAnswer getPatiently(Endpoint node, String key) throws RefusedException {
+    for (int attempt = 1; ; attempt++) {
+      try {
+        return context.nodeCalls().get(node, context.table(), key);
+      } catch (RefusedException e) {
+        if (attempt == GATEWAY_ATTEMPTS_MAX) {
+          throw e;
+        }
+      }
+    }
   }
 
   private static <T> Request<T> noting(List<String> refusals, String what, Request<T> request) {
