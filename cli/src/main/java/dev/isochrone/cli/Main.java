@@ -251,6 +251,11 @@ public final class Main implements Runnable {
       err.println("isochrone: " + describe(failure));
       return ExitCode.INPUT.number();
     }
+    if (failure instanceof InterruptedException) {
+      Thread.currentThread().interrupt();
+      err.println("isochrone: interrupted; what the command has begun goes on");
+      return ExitCode.UNKNOWN.number();
+    }
     LoggerFactory.getLogger(Main.class).error("{} failed", command.getCommandName(), failure);
     err.println("isochrone: internal error: " + failure);
     return ExitCode.DEFECT.number();

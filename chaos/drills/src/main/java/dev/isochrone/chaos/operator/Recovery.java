@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,6 +33,8 @@ final class Recovery {
 
   /** Elections, splits and moves pause some rows without being a problem. */
   private static final Duration UNREPORTED_MAX = Duration.ofMinutes(1);
+
+  private static final int DESCRIBED_MAX = 3;
 
   private final OperatorSoak.Params params;
   private final Shape shape;
@@ -157,10 +160,14 @@ final class Recovery {
 
   /** Servers start also during the faults, because other stories may wait for them. */
   private void follow(JsonNode problems, Directory directory, boolean repairs) throws IOException {
+    boolean isUpgradeFinal = !problems.findValuesAsText("what").contains("upgrade-not-final");
     for (JsonNode problem : problems) {
       Advice advice =
           Advice.of(
-              problem.path("where").asText(), problem.path("next").asText(), servers.lost(shape));
+              problem.path("where").asText(),
+              problem.path("next").asText(),
+              servers.lost(shape),
+              isUpgradeFinal);
       if (advice.startsServers()) {
         servers
             .startStopped(directory)
@@ -172,14 +179,14 @@ final class Recovery {
     }
   }
 
-  /** The first problem is the most serious one. */
+  /** The first problems are the most serious ones. */
   private static String describe(JsonNode problems) {
-    JsonNode first = problems.path(0);
-    return "status says: %s (next: %s)%s"
+    return "status says: %s (next: %s)"
         .formatted(
-            first.path("says").asText(),
-            first.path("next").asText(),
-            problems.size() == 1 ? "" : ", and " + (problems.size() - 1) + " more");
+            problems.findValuesAsText("says").stream()
+                .limit(DESCRIBED_MAX)
+                .collect(Collectors.joining(" | ")),
+            problems.path(0).path("next").asText());
   }
 
   /** Returns the addresses at which clients reach the nodes. */

@@ -33,7 +33,7 @@ public record Advice(boolean startsServers, List<String> commands) {
    * @param where the problem's location, such as {@code eu-west/0}
    * @param lost the nodes and regions that can't come back
    */
-  public static Advice of(String where, String next, Set<String> lost) {
+  public static Advice of(String where, String next, Set<String> lost, boolean isUpgradeFinal) {
     String[] sentences = next.split("\\. ", -1);
     List<String> commands = new ArrayList<>();
     for (int i = 0; i < sentences.length; i++) {
@@ -44,8 +44,8 @@ public record Advice(boolean startsServers, List<String> commands) {
         }
       }
     }
-    if (sentences[0].contains("lost-changes.md")) {
-      // The page copies lost rows back first. The only such region has an heir that holds them.
+    if (next.contains("lost-changes.md") && !isUpgradeFinal) {
+      // Afterwards rows return by themselves. The page also copies rows back, but an heir has them.
       commands.add("replication accept-loss --from " + where.split("/", -1)[0]);
     }
     return new Advice(START.matcher(sentences[0]).find(), commands);

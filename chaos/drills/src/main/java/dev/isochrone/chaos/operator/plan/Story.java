@@ -123,8 +123,6 @@ public enum Story {
       script.failOver(region, script.region(region));
       script.add(Verb.REVERT_DISK, region);
       script.add(Verb.START, region);
-      script.await(15, 25);
-      script.run(PATIENTLY, "replication accept-loss --from %s", region);
       script.failBack(region);
     }
 

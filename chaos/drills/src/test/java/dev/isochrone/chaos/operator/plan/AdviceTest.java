@@ -13,13 +13,14 @@ class AdviceTest {
 
   @Test
   void of_regionThatCanReturn_startsItAndDoesNotForgetIt() {
-    assertThat(Advice.of("east", FAILED_OVER, Set.of("west")))
+    assertThat(Advice.of("east", FAILED_OVER, Set.of("west"), /* isUpgradeFinal= */ true))
         .isEqualTo(new Advice(/* startsServers= */ true, List.of("region failback east")));
   }
 
   @Test
   void of_lostRegion_forgetsIt() {
-    assertThat(Advice.of("east", FAILED_OVER, Set.of("east")).commands())
+    assertThat(
+            Advice.of("east", FAILED_OVER, Set.of("east"), /* isUpgradeFinal= */ true).commands())
         .contains("region forget east --lost --yes");
   }
 
@@ -27,21 +28,33 @@ class AdviceTest {
   void of_commandWithOptions_takesItWholeAndStartsNothing() {
     assertThat(
             Advice.of(
-                "east/0 -> west", "isochrone replication resume --from east --to west", Set.of()))
+                "east/0 -> west",
+                "isochrone replication resume --from east --to west",
+                Set.of(),
+                /* isUpgradeFinal= */ true))
         .isEqualTo(
             new Advice(
                 /* startsServers= */ false, List.of("replication resume --from east --to west")));
   }
 
   @Test
-  void of_lostChanges_acceptsTheLossOfTheRegion() {
-    assertThat(Advice.of("east/1", "follow docs/operating/lost-changes.md", Set.of()).commands())
+  void of_lostChanges_acceptsTheLossOnlyDuringAnUpgrade() {
+    String next = "start the servers, and wait. Otherwise follow docs/operating/lost-changes.md";
+
+    assertThat(Advice.of("east/1", next, Set.of(), /* isUpgradeFinal= */ false).commands())
         .containsExactly("replication accept-loss --from east");
+    assertThat(Advice.of("east/1", next, Set.of(), /* isUpgradeFinal= */ true).commands())
+        .isEmpty();
   }
 
   @Test
   void of_commandThatRepairsNothing_doesNothing() {
-    assertThat(Advice.of("east/0", "isochrone debug collect, if this lasts", Set.of()))
+    assertThat(
+            Advice.of(
+                "east/0",
+                "isochrone debug collect, if this lasts",
+                Set.of(),
+                /* isUpgradeFinal= */ true))
         .isEqualTo(new Advice(/* startsServers= */ false, List.of()));
   }
 }

@@ -60,7 +60,7 @@ class PlannerTest {
         // A split while one node is down; then another one is lost, and the first one returns.
         "kill (wide-.);.* partition split wide .* (empty-disk|discard) (?!\\1)wide-.; start \\1;",
         // A failback to a region that was restored from older disks.
-        "copy-disk (\\S+);.* failover \\1 .* revert-disk \\1;.* accept-loss --from \\1;.* failback \\1",
+        "copy-disk (\\S+);.* failover \\1 .* revert-disk \\1;.* failback \\1",
         // The nodes of a failed-over region run without its controller, and without leases.
         "leases --off;.* kill (\\S+)-controller;.* failover \\1 .* start nodes of \\1; wait [34].s",
         // A failover to a third region while a move waits for its link.
