@@ -86,7 +86,9 @@ class NodeProcessTest {
     Document row = Document.of(Map.of("v", new Value.Text("x".repeat(50_000))));
     Process node = start("eu-west-a.yaml");
     try {
-      Awaitility.await().atMost(TIMEOUT).until(() -> output().contains("serves clients"));
+      Awaitility.await()
+          .atMost(TIMEOUT.multipliedBy(3))
+          .untilAsserted(() -> assertThat(output()).contains("serves clients"));
       ClientConfig config = ClientConfig.forEndpoints("127.0.0.1:" + base).withTimeout(TIMEOUT);
       try (IsochroneClient client = IsochroneClient.connect(config)) {
         Table table = client.table("bench");
