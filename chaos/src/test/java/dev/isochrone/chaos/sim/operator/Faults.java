@@ -3,9 +3,12 @@ package dev.isochrone.chaos.sim.operator;
 import dev.isochrone.chaos.sim.SimulationScheduler;
 import dev.isochrone.consensus.MemberId;
 import dev.isochrone.model.NodeId;
+import dev.isochrone.model.Region;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.function.BiPredicate;
 import java.util.stream.Stream;
 
@@ -155,14 +158,14 @@ final class Faults {
     scheduler.count("regions with older disks");
     copy.disks().forEach(Runnable::run);
     site.onRestored();
-    List<Write> elsewhere =
-        world.history().rows().stream()
-            .flatMap(
-                row ->
-                    Copy.all(world, row).stream()
-                        .flatMap(Copy::versions)
-                        .flatMap(version -> row.lineage(version).stream()))
-            .toList();
+    SortedMap<Region, List<Write>> elsewhere = new TreeMap<>();
+    for (Row row : world.history().rows()) {
+      for (Copy other : Copy.all(world, row)) {
+        List<Write> writes =
+            elsewhere.computeIfAbsent(other.node().site().region(), any -> new ArrayList<>());
+        other.versions().map(row::lineage).forEach(writes::addAll);
+      }
+    }
     world
         .history()
         .onRollback(

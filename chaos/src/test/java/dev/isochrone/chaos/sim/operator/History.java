@@ -65,17 +65,20 @@ final class History {
   /**
    * A region went back to older disks.
    *
-   * @param elsewhere the writes that running nodes of other regions had then
+   * @param elsewhere by region, the writes that its running nodes had then
    */
-  record Rollback(Region region, long copiedMillis, long millis, List<Write> elsewhere) {
-    /** Whether a write may have been on no other disk than the discarded ones. */
-    boolean mayHaveDestroyed(Write write) {
+  record Rollback(
+      Region region, long copiedMillis, long millis, SortedMap<Region, List<Write>> elsewhere) {
+    /** Whether a write may have been only on the discarded disks, and in forgotten regions. */
+    boolean mayHaveDestroyed(Write write, Set<Region> forgotten) {
       Answer answer = write.answer().orElseThrow();
       return answer.region().equals(region)
           && copiedMillis < answer.endedMillis()
           && answer.beganMillis() < millis
           && !write.concern().equals(WriteConcern.ALL)
-          && !elsewhere.contains(write);
+          && elsewhere.entrySet().stream()
+              .noneMatch(
+                  other -> !forgotten.contains(other.getKey()) && other.getValue().contains(write));
     }
   }
 

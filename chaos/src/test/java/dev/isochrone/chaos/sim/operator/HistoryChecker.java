@@ -71,7 +71,10 @@ final class HistoryChecker {
     HlcTimestamp lostAfter = history.lostAfter().get(answer.region());
     boolean isGivenUp = lostAfter != null && time(write).isAfter(lostAfter);
     if (!isRecorded
-        && history.rollback().filter(rollback -> rollback.mayHaveDestroyed(write)).isPresent()) {
+        && history
+            .rollback()
+            .filter(rollback -> rollback.mayHaveDestroyed(write, history.lostAfter().keySet()))
+            .isPresent()) {
       scheduler.count("writes destroyed with their disks");
       return;
     }
@@ -103,13 +106,23 @@ final class HistoryChecker {
   }
 
   /**
-   * An heir misses the writes that have not reached it. They can return if it is ousted in turn,
-   * and the next heir has them.
+   * An heir misses the writes that have not reached it. They can return if it loses the row or its
+   * disks in turn.
    */
   private boolean wasLostMeanwhile(Write write, History.Answer read) {
-    return history.ousters().stream()
-            .anyMatch(
-                second -> second.region().equals(read.region()) && second.version() > read.epoch())
+    boolean hasHeirFailed =
+        history.ousters().stream()
+                .anyMatch(
+                    second ->
+                        second.region().equals(read.region()) && second.version() > read.epoch())
+            || history
+                .rollback()
+                .filter(
+                    rollback ->
+                        rollback.region().equals(read.region())
+                            && read.beganMillis() < rollback.millis())
+                .isPresent();
+    return hasHeirFailed
         && history.ousters().stream()
             .anyMatch(
                 first ->

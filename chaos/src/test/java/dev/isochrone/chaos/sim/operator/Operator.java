@@ -254,7 +254,7 @@ final class Operator extends Server {
   void split(Site site) {
     site.directory()
         .layout()
-        .filter(layout -> layout.partitions().size() < 3)
+        .filter(layout -> layout.partitions().size() < 3 && site.admitsClients())
         .ifPresent(
             layout -> {
               var command =

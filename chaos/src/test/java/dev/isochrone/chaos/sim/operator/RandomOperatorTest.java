@@ -9,7 +9,6 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Runs the random operator. {@code -Doperator.seeds=N -Doperator.from=S} selects other seeds. */
-@org.junit.jupiter.api.Tag("full")
 class RandomOperatorTest {
   private static final Logger LOG = LoggerFactory.getLogger(RandomOperatorTest.class);
 
