@@ -222,7 +222,11 @@ final class CommandCodec {
   private static Command.RolledBack rolledBack(ByteReader in) throws FormatException {
     return new Command.RolledBack(
         new Lineage.Loss(
-            in.origin(), in.nonNegativeLong("position"), in.hlc(), flag("too old", in.u8())));
+            in.origin(),
+            in.nonNegativeLong("position"),
+            in.hlc(),
+            flag("too old", in.u8()),
+            new Lineage.Skipped(in.hlc(), in.hlc())));
   }
 
   private static Command.Restore restore(ByteReader in) throws FormatException {
@@ -394,7 +398,8 @@ final class CommandCodec {
     public Bytes rolledBack(Command.RolledBack rolledBack) {
       Lineage.Loss loss = rolledBack.loss();
       ByteWriter out = new ByteWriter().origin(loss.peer()).u64(loss.position());
-      return framed(ROLLED_BACK, out.hlc(loss.since()).u8(loss.isTooOld() ? 1 : 0));
+      out.hlc(loss.since()).u8(loss.isTooOld() ? 1 : 0);
+      return framed(ROLLED_BACK, out.hlc(loss.skipped().after()).hlc(loss.skipped().before()));
     }
 
     @Override

@@ -204,7 +204,7 @@ public final class LinkedOutbox implements PeerAckListener {
       Optional<TimeGaps.Gap> gap =
           known.find(applied.frontier()).or(() -> known.find(applied.greatestFrontier()));
       if (gap.isPresent()) {
-        long ageMillis = known.closed().millis() - gap.get().after().millis();
+        long ageMillis = known.closed().millis() - gap.get().skipped().after().millis();
         boolean isTooOld = !kept.get().isZero() && ageMillis >= kept.get().toMillis();
         // Apply ignores positions before the last renumbering, which may be all that the peer has.
         long position =
@@ -213,7 +213,8 @@ public final class LinkedOutbox implements PeerAckListener {
                 known.lineage().offset() + known.lineage().renumbered() + 1);
         replica.note(
             new Command.RolledBack(
-                new Lineage.Loss(peer, position, gap.get().complete(), isTooOld)));
+                new Lineage.Loss(
+                    peer, position, gap.get().complete(), isTooOld, gap.get().skipped())));
       }
       return gap.isEmpty()
           && !applied.greatestFrontier().max(applied.frontier()).isAfter(known.closed());

@@ -357,7 +357,8 @@ public final class PartitionState {
     @Override
     public ApplyResult restore(Command.Restore command) {
       return lineage.lossPosition() == command.position()
-          ? rows.restore(command.changes(), routingRules(), commandAt)
+          ? rows.restore(
+              command.changes(), lineage.loss().orElseThrow().skipped(), routingRules(), commandAt)
           : refused(RefusalCode.NOT_READY, "the loss has ended");
     }
 

@@ -25,6 +25,7 @@ import dev.isochrone.zone.session.SessionTable;
 import dev.isochrone.zone.store.PartitionStore;
 import dev.isochrone.zone.store.record.ActiveRule;
 import dev.isochrone.zone.store.record.Digest;
+import dev.isochrone.zone.store.record.Lineage;
 import dev.isochrone.zone.store.record.PartitionMetadata;
 import dev.isochrone.zone.store.record.RowCountKey;
 import dev.isochrone.zone.store.record.StoredRow;
@@ -233,17 +234,56 @@ final class RowApplier {
   }
 
   /** Merges copies of rows and conflict records as if a link had brought them; all or none. */
-  ApplyResult restore(List<Change> copies, RoutingRules rules, HlcTimestamp at) {
-    List<Change> own =
-        copies.stream().filter(copy -> rules.identity().contains(copy.key())).toList();
+  ApplyResult restore(
+      List<Change> copies, Lineage.Skipped lost, RoutingRules rules, HlcTimestamp at) {
+    Origin self = rules.identity().self().origin();
+    RowChangeSet changes = new RowChangeSet(rows, outbox, rules.hasPeers());
     try {
-      return applyChanges(rules.identity().self().origin(), own, rules, at)
-          .<ApplyResult>map(ApplyResult.Refused::new)
-          .orElse(ApplyResult.Acknowledged.NOTED);
+      for (Change copy : copies) {
+        if (rules.identity().contains(copy.key())) {
+          findRival(changes, copy, lost, rules, at)
+              .filter(conflict -> changes.conflict(conflict.id()).isEmpty())
+              .ifPresent(changes::shareConflict);
+          Optional<Refusal> refusal = addRemoteChange(changes, self, copy, rules, at);
+          if (refusal.isPresent()) {
+            return new ApplyResult.Refused(refusal.get());
+          }
+        }
+      }
     } catch (FormatException e) {
       return new ApplyResult.Refused(
           Refusal.of(RefusalCode.INVALID_REQUEST, "invalid copy of a row: " + e.problem()));
     }
+    changes.apply();
+    return ApplyResult.Acknowledged.NOTED;
+  }
+
+  /**
+   * A partition with older disks takes writes until it notices its loss. Such a write and the lost
+   * version of its row did not know of each other, so this returns the record of the loser.
+   */
+  private static Optional<ConflictRecord> findRival(
+      RowChangeSet changes, Change copy, Lineage.Skipped lost, RoutingRules rules, HlcTimestamp at)
+      throws FormatException {
+    StoredKey key = copy.key();
+    Origin self = rules.identity().self().origin();
+    Optional<StoredRow> written =
+        changes
+            .newest(key)
+            .filter(row -> row.version().stamp().origin().equals(self))
+            .filter(row -> lost.precedes(row.version().stamp().at()));
+    boolean hasHome = rules.forRow(key).filter(rule -> rule.policy().isEmpty()).isPresent();
+    if (written.isEmpty() || !hasHome || copy.kind() != Change.Kind.COPY) {
+      return Optional.empty();
+    }
+    RowVersion own = RepeatedVersions.decode(key, written.get());
+    RowVersion returned = RecordCodec.decode(key, copy.record());
+    if (returned.version().compareTo(own.version()) > 0) {
+      return Optional.of(ConflictRecord.late(key, own, returned.version(), at));
+    }
+    return lost.contains(returned.version().stamp().at())
+        ? Optional.of(ConflictRecord.late(key, returned, own.version(), at))
+        : Optional.empty();
   }
 
   /** Appends stored rows to the outbox. */

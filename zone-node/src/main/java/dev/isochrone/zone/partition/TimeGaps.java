@@ -23,11 +23,11 @@ record TimeGaps(HlcTimestamp closed, long term, Lineage lineage, List<Gap> gaps)
   private static final int GAPS_MAX = 16;
 
   /**
-   * No entry has closed a time between these two.
+   * Times that no entry has closed.
    *
    * @param complete at its begin, the partition had the versions of all regions up to this time
    */
-  record Gap(HlcTimestamp after, HlcTimestamp before, HlcTimestamp complete) {}
+  record Gap(Lineage.Skipped skipped, HlcTimestamp complete) {}
 
   /** Begins with a state that was opened or installed. */
   static TimeGaps of(PartitionMetadata state) {
@@ -42,15 +42,13 @@ record TimeGaps(HlcTimestamp closed, long term, Lineage lineage, List<Gap> gaps)
     } else if (!next.isAfter(closed) || state.applied().term() == term) {
       return new TimeGaps(next, term, state.lineage(), gaps);
     }
-    Gap gap = new Gap(closed, next, complete(before));
+    Gap gap = new Gap(new Lineage.Skipped(closed, next), complete(before));
     List<Gap> newest = Stream.concat(Stream.of(gap), gaps.stream()).limit(GAPS_MAX).toList();
     return new TimeGaps(next, state.applied().term(), state.lineage(), newest);
   }
 
   Optional<Gap> find(HlcTimestamp time) {
-    return gaps.stream()
-        .filter(gap -> time.isAfter(gap.after()) && gap.before().isAfter(time))
-        .findAny();
+    return gaps.stream().filter(gap -> gap.skipped().contains(time)).findAny();
   }
 
   private HlcTimestamp complete(PartitionMetadata state) {

@@ -65,7 +65,12 @@ class AcceptLossTest {
     done(
         node.replica.record(
             new Command.RolledBack(
-                new Lineage.Loss(new Origin(2), 5, HlcTimestamp.MIN, /* isTooOld= */ true))));
+                new Lineage.Loss(
+                    new Origin(2),
+                    5,
+                    HlcTimestamp.MIN,
+                    /* isTooOld= */ true,
+                    Lineage.Skipped.UNKNOWN))));
 
     assertThat(done(accept(FormatLevel.THIRD))).containsExactly(0);
     assertThat(node.replica.metadata().lineage().loss())

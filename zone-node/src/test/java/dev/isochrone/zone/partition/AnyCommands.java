@@ -69,7 +69,12 @@ final class AnyCommands {
               3, /* hasFailovers= */ true, random.nextInt(4), List.of(origin()));
       case 14 ->
           new Command.RolledBack(
-              new Lineage.Loss(origin(), random.nextInt(1, 9), time(), random.nextBoolean()));
+              new Lineage.Loss(
+                  origin(),
+                  random.nextInt(1, 9),
+                  time(),
+                  random.nextBoolean(),
+                  new Lineage.Skipped(time(), time())));
       case 15 ->
           new Command.Restore(
               random.nextInt(1, 9),

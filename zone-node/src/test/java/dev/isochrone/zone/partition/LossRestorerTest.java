@@ -5,6 +5,7 @@ import static dev.isochrone.zone.partition.Entries.REMOTE;
 import static dev.isochrone.zone.partition.Entries.REMOTE_2;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.isochrone.model.Version;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
@@ -81,6 +82,26 @@ class LossRestorerTest {
     assertThat(copier.next()).isPresent();
     assertThat(regions.replicate()).isEqualTo(HistoryCheck.SHARED);
     assertThat(liveRows(regions.peer)).containsExactly(2L, 3L, 4L);
+  }
+
+  @Test
+  void advance_rowsWrittenBeforeTheLossWasNoticed_recordsOnlyVersionsThatTheDisksLacked()
+      throws IOException {
+    regions.wallMillis += 100;
+    regions.write(3);
+    regions.replicate();
+    Version lost = regions.home.store().newest(Entries.key(3)).orElseThrow().version();
+    rollBack(Duration.ofHours(1));
+    regions.write(2, 3);
+    regions.replicate();
+
+    restore();
+
+    PartitionRows rows = new PartitionRows(regions.home.store(), regions.home.metadata());
+    assertThat(rows.conflicts(Entries.key(3)))
+        .extracting(conflict -> conflict.loser().version())
+        .containsExactly(lost);
+    assertThat(rows.conflicts(Entries.key(2))).isEmpty();
   }
 
   @Test

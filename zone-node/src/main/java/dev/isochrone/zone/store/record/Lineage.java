@@ -29,6 +29,20 @@ public record Lineage(long offset, long renumbered, long oldest, Optional<Loss> 
    */
   private static final long GAP = 1L << 32;
 
+  /** The last time that older disks had closed, and the first one that their log closed again. */
+  public record Skipped(HlcTimestamp after, HlcTimestamp before) {
+    public static final Skipped UNKNOWN = new Skipped(HlcTimestamp.MIN, HlcTimestamp.MIN);
+
+    public boolean contains(HlcTimestamp time) {
+      return time.isAfter(after) && before.isAfter(time);
+    }
+
+    /** Whether this time is known to be after the start with the older disks. */
+    public boolean precedes(HlcTimestamp time) {
+      return !equals(UNKNOWN) && !before.isAfter(time);
+    }
+  }
+
   /**
    * A peer has applied changes that the partition does not have.
    *
@@ -36,16 +50,18 @@ public record Lineage(long offset, long renumbered, long oldest, Optional<Loss> 
    * @param since the partition still has the versions of all regions up to this time; MIN if
    *     unknown
    * @param isTooOld whether other regions may have forgotten deletions that it lacks
+   * @param skipped the time for which its log is lost
    */
-  public record Loss(Origin peer, long position, HlcTimestamp since, boolean isTooOld) {
+  public record Loss(
+      Origin peer, long position, HlcTimestamp since, boolean isTooOld, Skipped skipped) {
     /** A loss of which only the position is known. */
     public Loss(Origin peer, long position) {
-      this(peer, position, HlcTimestamp.MIN, /* isTooOld= */ false);
+      this(peer, position, HlcTimestamp.MIN, /* isTooOld= */ false, Skipped.UNKNOWN);
     }
 
     /** Whether more than the position is known, which needs format level 3. */
     public boolean isDated() {
-      return isTooOld || since.isAfter(HlcTimestamp.MIN);
+      return !equals(new Loss(peer, position));
     }
 
     public Loss {
@@ -94,7 +110,12 @@ public record Lineage(long offset, long renumbered, long oldest, Optional<Loss> 
       return this;
     } else if (loss.get().isTooOld()) {
       Loss restorable =
-          new Loss(loss.get().peer(), position, loss.get().since(), /* isTooOld= */ false);
+          new Loss(
+              loss.get().peer(),
+              position,
+              loss.get().since(),
+              /* isTooOld= */ false,
+              loss.get().skipped());
       return new Lineage(offset, renumbered, oldest, Optional.of(restorable));
     }
     // If nothing was trimmed since the last loss, some peer may still be at a position before it.

@@ -223,7 +223,12 @@ public final class PartitionMetadataCodec {
     lineage
         .loss()
         .filter(Lineage.Loss::isDated)
-        .ifPresent(loss -> out.hlc(loss.since()).u8(loss.isTooOld() ? 1 : 0));
+        .ifPresent(
+            loss ->
+                out.hlc(loss.since())
+                    .u8(loss.isTooOld() ? 1 : 0)
+                    .hlc(loss.skipped().after())
+                    .hlc(loss.skipped().before()));
     return out.toBytes();
   }
 
@@ -237,12 +242,14 @@ public final class PartitionMetadataCodec {
     boolean isDated = in.remaining() > 0;
     HlcTimestamp since = isDated ? in.hlc() : HlcTimestamp.MIN;
     boolean isTooOld = isDated && in.u8() != 0;
+    Lineage.Skipped skipped =
+        isDated ? new Lineage.Skipped(in.hlc(), in.hlc()) : Lineage.Skipped.UNKNOWN;
     in.checkEnd("lineage");
     try {
       Optional<Lineage.Loss> loss =
           peer == 0
               ? Optional.empty()
-              : Optional.of(new Lineage.Loss(new Origin(peer), position, since, isTooOld));
+              : Optional.of(new Lineage.Loss(new Origin(peer), position, since, isTooOld, skipped));
       return new Lineage(offset, renumbered, oldest, loss);
     } catch (IllegalArgumentException e) {
       throw FormatException.malformed("lineage: " + e.getMessage());

@@ -149,7 +149,9 @@ class PartitionMetadataCodecTest {
             GOLDEN.identity(),
             GOLDEN.time(),
             GOLDEN.outbox(),
-            Lineage.INTACT.withLoss(new Lineage.Loss(new Origin(2), 1, time, /* isTooOld= */ true)),
+            Lineage.INTACT.withLoss(
+                new Lineage.Loss(
+                    new Origin(2), 1, time, /* isTooOld= */ true, new Lineage.Skipped(time, time))),
             GOLDEN.digest(),
             /* sessionDigest= */ 0,
             new PartitionMetadata.Tables(
