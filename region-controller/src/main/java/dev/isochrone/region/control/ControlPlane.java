@@ -74,6 +74,7 @@ public final class ControlPlane {
             regionDirectory,
             watch,
             this::checkCluster,
+            this::checkRegionReverted,
             () -> globalDirectory.state().formatLevel());
   }
 
@@ -166,8 +167,18 @@ public final class ControlPlane {
     }
     return revertGuard
         .refusal()
+        .or(this::checkRegionReverted)
         .<Outcome<DirectoryView>>map(Outcome::refused)
         .orElseGet(() -> view(cluster));
+  }
+
+  /** Only the leader can tell, because a follower may just lag behind. */
+  private Optional<Refusal> checkRegionReverted() {
+    // Read first: a publication follows its change of the region's directory.
+    GlobalDirectoryState global = globalDirectory.state();
+    return regionDirectory.isLeader()
+        ? regionDirectory.state().checkPublished(global)
+        : Optional.empty();
   }
 
   /** Learns that a node has a copy of the directories, which this controller may have lost. */

@@ -38,6 +38,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.IntSupplier;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -52,6 +53,7 @@ public final class RegionNodes {
   private final ReplicatedDirectory<RegionDirectoryCommand, RegionDirectoryState> directory;
   private final Watch watch;
   private final Function<ClusterId, Optional<Refusal>> checkCluster;
+  private final Supplier<Optional<Refusal>> checkReverted;
   private final IntSupplier formatLevel;
   private final LogReports logReports = new LogReports();
   private volatile List<String> loadNotes = List.of();
@@ -103,11 +105,13 @@ public final class RegionNodes {
       ReplicatedDirectory<RegionDirectoryCommand, RegionDirectoryState> directory,
       Watch watch,
       Function<ClusterId, Optional<Refusal>> checkCluster,
+      Supplier<Optional<Refusal>> checkReverted,
       IntSupplier formatLevel) {
     this.region = region;
     this.directory = directory;
     this.watch = watch;
     this.checkCluster = checkCluster;
+    this.checkReverted = checkReverted;
     this.formatLevel = formatLevel;
   }
 
@@ -293,7 +297,7 @@ public final class RegionNodes {
 
   private CompletableFuture<Outcome<RegionDirectoryState>> replace(
       RegionDirectoryState state, NodeId node, Optional<NodeId> by, boolean isDryRun) {
-    Optional<Refusal> unsupported = checkFormats();
+    Optional<Refusal> unsupported = checkChangeable();
     if (unsupported.isPresent()) {
       return refused(unsupported.get());
     }
@@ -327,7 +331,7 @@ public final class RegionNodes {
    */
   public CompletableFuture<Outcome<RegionDirectoryState>> change(
       ClusterId cluster, RegionDirectoryCommand command) {
-    Optional<Refusal> refusal = checkCluster.apply(cluster).or(this::checkFormats);
+    Optional<Refusal> refusal = checkCluster.apply(cluster).or(this::checkChangeable);
     return refusal.isPresent() ? refused(refusal.get()) : directory.propose(command);
   }
 
@@ -366,15 +370,15 @@ public final class RegionNodes {
   private Outcome<RegionDirectoryState> tryOut(
       RegionDirectoryState state, RegionDirectoryCommand command) {
     CommandResult<RegionDirectoryState> result = state.apply(command);
-    return checkFormats()
+    return checkChangeable()
         .or(result::refusal)
         .<Outcome<RegionDirectoryState>>map(Outcome::refused)
         .orElse(Outcome.done(result.state()));
   }
 
-  private Optional<Refusal> checkFormats() {
+  private Optional<Refusal> checkChangeable() {
     return mayUseNewFormats()
-        ? Optional.empty()
+        ? checkReverted.get()
         : Optional.of(
             Refusal.of(
                 RefusalCode.INVALID_REQUEST,
@@ -384,10 +388,10 @@ public final class RegionNodes {
 
   // Upkeep
 
-  /** What is due now; nothing while servers may go back to the first release. */
+  /** What is due now; nothing while the directory may not be changed. */
   public Optional<RegionDirectoryCommand> upkeep() {
     RegionDirectoryState state = directory.state();
-    return mayUseNewFormats()
+    return checkChangeable().isEmpty()
         ? Upkeep.of(state, presence(state), watch.replaceAfter()).step()
         : Optional.empty();
   }

@@ -394,6 +394,25 @@ public record RegionDirectoryState(
                             known.getValue())));
   }
 
+  /**
+   * Refuses a directory that lacks changes which it has published. A further change could reuse the
+   * id of a partition that other regions know.
+   */
+  public Optional<Refusal> checkPublished(GlobalDirectoryState global) {
+    return binding.flatMap(
+        bound ->
+            Optional.ofNullable(global.regions().get(bound.region()))
+                .filter(known -> known.origin().equals(bound.origin()))
+                .map(RegionRecord::publishedVersion)
+                .filter(published -> published > version)
+                .map(
+                    published ->
+                        Refusal.of(
+                            RefusalCode.DIRECTORY_REVERTED,
+                            "the directory of region %1$s ends at version %2$d, but had reached %3$d: its controllers have older copies of their disks. If its nodes have their newest disks, start the controllers with empty ones. Otherwise stop the region, and run 'isochrone region forget %1$s --lost'"
+                                .formatted(bound.region(), version, published))));
+  }
+
   private CommandResult<RegionDirectoryState> refused(RefusalCode code, String why) {
     return CommandResult.refused(this, code, why);
   }

@@ -50,6 +50,22 @@ class PartitionSplitsTest {
   }
 
   @Test
+  void checkPublished_directoryFromBeforeAPublishedSplit_namesTheWayOut() {
+    GlobalDirectoryState global = Places.allPlaced();
+    RegionDirectoryState older = Places.placed(global, Places.EU);
+    RegionDirectoryState split = older.apply(new SplitPartition(0, 1)).state();
+    GlobalDirectoryState published =
+        global
+            .apply(ReconcileSteps.next(Places.EU, global, split).globalCommand().orElseThrow())
+            .state();
+
+    assertThat(split.checkPublished(global)).isEmpty();
+    assertThat(split.checkPublished(published)).isEmpty();
+    assertThat(older.checkPublished(published).orElseThrow().message())
+        .contains("region forget eu-west --lost");
+  }
+
+  @Test
   void split_singleSlot_isRefused() {
     RegionDirectoryState state = placed;
     long version = 1;
