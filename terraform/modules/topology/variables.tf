@@ -20,7 +20,7 @@ variable "regions" {
     replicas: copies of each partition, one per zone; an odd number.
     partitions: parts of the region's rows, 1 to 1024, when it is created. It needs two for each node of a zone; later ones come from splits.
     witness: if true, the region votes but stores no rows, and has only controllers.
-    joined_later: true for a region that is added to the running cluster. It gets copies of all rows, and has no vote.
+    joined_later: true for a region that is added to the running cluster. It gets copies of all rows, and then a vote.
     location: latitude and longitude in degrees, north and east positive; for tables whose rows live in the nearest region.
   EOT
   type = map(object({

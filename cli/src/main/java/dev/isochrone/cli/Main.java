@@ -25,6 +25,7 @@ import dev.isochrone.cli.region.LeaderCommand;
 import dev.isochrone.cli.region.RegionCommand;
 import dev.isochrone.cli.replication.ReplicationCommand;
 import dev.isochrone.cli.server.ControllerCommand;
+import dev.isochrone.cli.server.DirectoryCommand;
 import dev.isochrone.cli.server.InitCommand;
 import dev.isochrone.cli.server.NodeCommand;
 import dev.isochrone.cli.shell.ShellCommand;
@@ -88,6 +89,7 @@ import picocli.CommandLine.Spec;
       ConflictsCommand.class,
       ControllerCommand.class,
       InitCommand.class,
+      DirectoryCommand.class,
       NodeCommand.class,
       UpgradeCommand.class,
       EncryptionCommand.class,

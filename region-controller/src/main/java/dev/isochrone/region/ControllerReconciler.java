@@ -1,22 +1,18 @@
 package dev.isochrone.region;
 
 import dev.isochrone.model.ClusterId;
-import dev.isochrone.model.NodeId;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.region.RegionControllerConfig.ControllerEntry;
 import dev.isochrone.region.control.ControllerRegistry;
-import dev.isochrone.region.control.GlobalDirectory;
-import dev.isochrone.region.control.MirroredGlobalDirectory;
 import dev.isochrone.region.control.RegionNodes;
 import dev.isochrone.region.control.RevertGuard;
 import dev.isochrone.region.control.VotingGlobalDirectory;
 import dev.isochrone.region.directory.DirectoryVersion;
 import dev.isochrone.region.directory.GlobalDirectoryCommand;
 import dev.isochrone.region.directory.GlobalDirectoryState;
-import dev.isochrone.region.directory.PublishedRegion;
 import dev.isochrone.region.directory.ReconcileSteps;
 import dev.isochrone.region.directory.RegionDirectoryCommand;
 import dev.isochrone.region.directory.RegionDirectoryState;
@@ -24,12 +20,12 @@ import dev.isochrone.region.directory.RegionRecord;
 import dev.isochrone.region.grpc.ControllerPeerClient;
 import dev.isochrone.region.store.ControllerDataDirectory;
 import dev.isochrone.region.store.ReplicatedDirectory;
+import dev.isochrone.region.store.ReplicatedDirectory.MemberEndpoint;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
@@ -52,36 +48,28 @@ final class ControllerReconciler {
   private final Region region;
   private final GlobalDirectoryCommand.BindController self;
   private final ControllerDataDirectory disk;
-  private final GlobalDirectory globalDirectory;
+  private final VotingGlobalDirectory globalDirectory;
   private final ReplicatedDirectory<RegionDirectoryCommand, RegionDirectoryState> regionDirectory;
   private final Function<List<ControllerEntry>, ControllerPeerClient> peers;
   private final RevertGuard revertGuard;
   private final RegionNodes nodes;
-  private final DirectoryMembers regionMembers;
-  private final DirectoryMembers voterMembers;
-  private final NodeCopies copies;
-  private final GlobalRestore globalRestore;
+  private final ControllerRoster roster;
   private final boolean isFirstDisk;
 
   private int rounds;
   private int questions;
 
-  // These three leave out the regions that were removed.
+  // These two leave out the regions that were removed.
   private RegionControllerConfig config;
-  private ControllerPeerClient voters;
   private LaterDisk laterDisk;
+
+  // The voters as the roster named them last, and their client.
+  private List<MemberEndpoint> knownVoters;
+  private ControllerPeerClient voters;
 
   /** The last question whether a later disk has replaced this one. */
   private CompletableFuture<Optional<Refusal>> replaced =
       CompletableFuture.completedFuture(Optional.empty());
-
-  /** Whether the region's directory depends on the disk of this controller alone. */
-  private final boolean isAlone;
-
-  /** Whether the global directory depends on the disk of this controller alone. */
-  private final boolean votesAlone;
-
-  private CompletableFuture<?> restoring = CompletableFuture.completedFuture(null);
 
   private CompletableFuture<?> step = CompletableFuture.completedFuture(null);
   private CompletableFuture<?> binding = CompletableFuture.completedFuture(null);
@@ -97,13 +85,12 @@ final class ControllerReconciler {
   ControllerReconciler(
       RegionControllerConfig config,
       ControllerDataDirectory disk,
-      GlobalDirectory globalDirectory,
+      VotingGlobalDirectory globalDirectory,
       ReplicatedDirectory<RegionDirectoryCommand, RegionDirectoryState> regionDirectory,
       Function<List<ControllerEntry>, ControllerPeerClient> peers,
       RevertGuard revertGuard,
       RegionNodes nodes,
-      NodeCopies copies,
-      GlobalRestore globalRestore) {
+      ControllerRoster roster) {
     this.region = config.self().region();
     this.self = new GlobalDirectoryCommand.BindController(disk.member(), disk.instance());
     this.disk = disk;
@@ -111,17 +98,13 @@ final class ControllerReconciler {
     this.regionDirectory = regionDirectory;
     this.config = config;
     this.peers = peers;
-    this.voters = peers.apply(config.voters());
+    this.roster = roster;
+    this.knownVoters = roster.voters();
+    this.voters = roster.client(knownVoters);
     this.revertGuard = revertGuard;
     this.nodes = nodes;
-    this.regionMembers = new DirectoryMembers("region", config.regionMembers(), config.ids());
-    this.voterMembers = new DirectoryMembers("global", config.voters(), config.ids());
     this.laterDisk = LaterDisk.of(config, disk.member(), peers);
     this.isFirstDisk = disk.member().equals(config.controller());
-    this.copies = copies;
-    this.globalRestore = globalRestore;
-    this.votesAlone = config.voters().equals(List.of(config.self()));
-    this.isAlone = config.regionMembers().size() == 1;
   }
 
   /**
@@ -132,27 +115,22 @@ final class ControllerReconciler {
    */
   void reconcile() throws RefusedException {
     followRemovals();
-    if (globalDirectory instanceof MirroredGlobalDirectory mirror && mirroring.isDone()) {
-      mirroring =
-          voters.mirror(mirror.state().version()).thenAccept(copy -> updateMirror(mirror, copy));
+    if (!roster.voters().equals(knownVoters)) {
+      knownVoters = roster.voters();
+      voters = roster.client(knownVoters);
+    }
+    if (globalDirectory.group().isMember()) {
+      isCopyOlder = false;
+    } else if (mirroring.isDone()) {
+      mirroring = voters.mirror(globalDirectory.state().version()).thenAccept(this::updateMirror);
     }
     bind();
-    // After a restart the directory looks empty until this controller has applied its log.
-    boolean isEmpty =
-        globalDirectory instanceof VotingGlobalDirectory voted
-            && voted.group().isLeader()
-            && voted.state().cluster().isEmpty();
-    if (votesAlone && isEmpty && restoring.isDone()) {
-      globalRestore
-          .next()
-          .ifPresent(
-              restore ->
-                  restoring =
-                      globalDirectory
-                          .propose(restore)
-                          .thenAccept(outcome -> log(restore.getClass(), outcome)));
+    if (!regionDirectory.isMember()) {
+      log(
+          "Join",
+          "waits until the region's other controllers accept this disk. If most of them are lost,"
+              + " see 'The majority is lost' in docs/operating/regions.md");
     }
-    replaceLostDisks();
     if (confirming.isDone()) {
       confirming = confirmNewestVersion();
     }
@@ -172,68 +150,51 @@ final class ControllerReconciler {
     RegionControllerConfig remaining = config.withoutRemoved(global.departures());
     if (!remaining.equals(config)) {
       config = remaining;
-      voters = peers.apply(config.voters());
+
       laterDisk = LaterDisk.of(config, disk.member(), peers);
     }
     if (global.departures().isRemoved(region)) {
       log("Removed", "was removed from the cluster; stop its servers");
     }
-    if (globalDirectory instanceof VotingGlobalDirectory voted
+    if (globalDirectory.group().isMember()
         && mirroring.isDone()
-        && (global.departures().contains(region) || !voted.group().isLeaderKnown())) {
-      disk.cluster().ifPresent(cluster -> askNextVoter(voted, cluster));
+        && (global.departures().contains(region) || !globalDirectory.group().isLeaderKnown())) {
+      disk.cluster().ifPresent(this::askNextController);
     }
   }
 
-  /** Takes turns, because a voter that answers may have been removed, too. */
-  private void askNextVoter(VotingGlobalDirectory voted, ClusterId cluster) {
-    ControllerEntry voter = config.voters().get(Math.floorMod(questions++, config.voters().size()));
-    if (!voter.equals(config.self())) {
+  /** Takes turns, because a controller that answers may have been removed, too. */
+  private void askNextController(ClusterId cluster) {
+    List<MemberEndpoint> others = roster.others();
+    if (!others.isEmpty()) {
       mirroring =
-          peers
-              .apply(List.of(voter))
-              .mirror(voted.state().version())
+          roster
+              .client(List.of(others.get(Math.floorMod(questions++, others.size()))))
+              .mirror(globalDirectory.state().version())
               .thenAccept(
-                  answer -> {
-                    if (answer instanceof Outcome.Done<Optional<GlobalDirectoryState>> done) {
-                      done.value().ifPresent(copy -> voted.updateIfRemoved(cluster, region, copy));
-                    }
-                  });
+                  answer ->
+                      answer
+                          .fold(copy -> copy, why -> Optional.<GlobalDirectoryState>empty())
+                          .filter(copy -> copy.departures().isRemoved(region))
+                          .filter(copy -> copy.cluster().orElseThrow().id().equals(cluster))
+                          .ifPresent(globalDirectory::updateIfNewer));
     }
   }
 
   private void reconcileRegion() {
     GlobalDirectoryState global = globalDirectory.state();
-    Optional<PublishedRegion> lost =
+    boolean isPublished =
         Optional.ofNullable(global.regions().get(region))
-            .filter(record -> isAlone && regionDirectory.state().binding().isEmpty())
-            .flatMap(RegionRecord::published);
-    if (lost.isPresent()) {
-      copies
-          .newest(global.cluster().orElseThrow().id(), lost.get())
-          .ifPresent(
-              copy -> changeRegionDirectory(new RegionDirectoryCommand.Restore(copy.region())));
-    } else {
-      ReconcileSteps steps = ReconcileSteps.next(region, global, regionDirectory.state());
-      steps.regionCommand().ifPresent(this::changeRegionDirectory);
-      steps.globalCommand().ifPresent(this::changeGlobalDirectory);
-      if (steps.equals(ReconcileSteps.NONE)) {
-        nodes.upkeep().ifPresent(this::changeRegionDirectory);
-      }
+            .flatMap(RegionRecord::published)
+            .isPresent();
+    if (isPublished && regionDirectory.state().binding().isEmpty()) {
+      return; // The region's directory is lost; see DirectoryRestore.
     }
-  }
-
-  private void replaceLostDisks() {
-    Set<NodeId> disks = globalDirectory.state().controllers().keySet();
-    regionMembers.advance(regionDirectory.group(), disks, any -> false);
-    if (globalDirectory instanceof VotingGlobalDirectory voted) {
-      voterMembers.advance(voted.group().group(), disks, voted.state().departures()::isRemoved);
-    }
-    if (regionDirectory.group().members().isEmpty()) {
-      log(
-          "Join",
-          "waits until the region's other controllers accept this disk. If most of them are lost,"
-              + " see 'A lost disk' in docs/operating/regions.md");
+    ReconcileSteps steps = ReconcileSteps.next(region, global, regionDirectory.state());
+    steps.regionCommand().ifPresent(this::changeRegionDirectory);
+    steps.globalCommand().ifPresent(this::changeGlobalDirectory);
+    if (steps.equals(ReconcileSteps.NONE)) {
+      nodes.upkeep().ifPresent(this::changeRegionDirectory);
     }
   }
 
@@ -293,17 +254,16 @@ final class ControllerReconciler {
     }
   }
 
-  private void updateMirror(
-      MirroredGlobalDirectory mirror, Outcome<Optional<GlobalDirectoryState>> answer) {
+  private void updateMirror(Outcome<Optional<GlobalDirectoryState>> answer) {
     if (!(answer instanceof Outcome.Done<Optional<GlobalDirectoryState>> done)) {
       return;
     }
-    GlobalDirectoryState copy = done.value().orElseGet(mirror::state);
-    boolean isSameCluster = mirror.updateIfNewer(copy);
-    isCopyOlder = isSameCluster && copy.version() < mirror.state().version();
+    GlobalDirectoryState copy = done.value().orElseGet(globalDirectory::state);
+    boolean isSameCluster = globalDirectory.updateIfNewer(copy);
+    isCopyOlder = isSameCluster && copy.version() < globalDirectory.state().version();
     if (!isSameCluster) {
       LOG.error(
-          "a controller that is configured as a voter belongs to another cluster; ignoring its"
+          "a controller that is known as a voter belongs to another cluster; ignoring its"
               + " directory");
     }
   }

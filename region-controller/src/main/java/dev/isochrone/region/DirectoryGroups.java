@@ -1,6 +1,5 @@
 package dev.isochrone.region;
 
-import dev.isochrone.consensus.Group;
 import dev.isochrone.consensus.GroupContext;
 import dev.isochrone.consensus.GroupId;
 import dev.isochrone.consensus.Member;
@@ -10,17 +9,22 @@ import dev.isochrone.consensus.ratis.LogLostException;
 import dev.isochrone.consensus.ratis.RatisNode;
 import dev.isochrone.model.FormatLevel;
 import dev.isochrone.model.NodeId;
-import dev.isochrone.model.Region;
 import dev.isochrone.region.RegionControllerConfig.ControllerEntry;
 import dev.isochrone.region.directory.DiskName;
+import dev.isochrone.region.directory.GlobalDirectoryCommand;
+import dev.isochrone.region.directory.GlobalDirectoryState;
+import dev.isochrone.region.directory.RegionDirectoryCommand;
+import dev.isochrone.region.directory.RegionDirectoryState;
 import dev.isochrone.region.grpc.CheckpointFetcher;
 import dev.isochrone.region.store.ControllerDataDirectory;
 import dev.isochrone.region.store.DirectoryCheckpointFile;
-import dev.isochrone.region.store.DirectoryProposal;
 import dev.isochrone.region.store.DirectoryStateMachine;
 import dev.isochrone.region.store.DirectoryType;
 import dev.isochrone.region.store.ExportedCheckpoint;
 import dev.isochrone.region.store.ReplicatedDirectory;
+import dev.isochrone.region.votes.Generation;
+import dev.isochrone.region.votes.Seat;
+import dev.isochrone.region.votes.Survey;
 import dev.isochrone.wire.grpc.Address;
 import dev.isochrone.wire.grpc.Channels;
 import java.io.IOException;
@@ -48,110 +52,135 @@ import org.slf4j.LoggerFactory;
  * log must be there in any case.
  *
  * @param stop ends a join that waits for another member when it completes
- * @param onFailure notified when a Raft member failed
+ * @param onFailure stops the controller
  */
 record DirectoryGroups(
     RegionControllerConfig config,
     ControllerDataDirectory disk,
+    ControllerRoster roster,
     Channels channels,
     RatisNode ratis,
     CompletableFuture<?> stop,
     Consumer<Throwable> onFailure) {
   private static final Logger LOG = LoggerFactory.getLogger(DirectoryGroups.class);
   private static final Duration RETRY_DELAY = Duration.ofMillis(500);
+  private static final String GLOBAL = "global";
+
+  /** A controller's seats in both directories. */
+  record Seats(
+      DirectorySeat<GlobalDirectoryCommand, GlobalDirectoryState> global,
+      DirectorySeat<RegionDirectoryCommand, RegionDirectoryState> region) {}
 
   /**
-   * Loads a directory's checkpoint and joins the directory's Raft group.
-   *
-   * @param name of the checkpoint's file
-   * @param controllers all members of the group
-   * @throws IOException the votes are lost, or the directory is lost and no other controller has it
+   * Takes this controller's seats in the latest generations that the other controllers name, so
+   * that a voter that returns after a restore never votes in its former group.
    */
-  <C, S> ReplicatedDirectory<C, S> join(
-      DirectoryType<C, S> type, String name, List<ControllerEntry> controllers) throws IOException {
-    GroupId id = groupId(name);
-    if (disk.hasLogs() && !RatisNode.hasVotes(disk.raft(), id)) {
+  Seats open() throws IOException {
+    Seat waiting = Seat.waiting(disk.member());
+    Survey survey = roster.survey(roster.report(disk, waiting, waiting)).join();
+    roster.learn(survey.global());
+    // Votes may have moved since the cluster was created, so the configuration says nothing.
+    boolean isLate = !disk.hasLogs() && roster.fetchNewest().hasMovingVotes();
+    DirectorySeat<RegionDirectoryCommand, RegionDirectoryState> region =
+        DirectorySeat.open(
+            this,
+            DirectoryType.region(),
+            "region",
+            founders(config.regionMembers()),
+            survey.of(config.self().region()).generation());
+    DirectorySeat<GlobalDirectoryCommand, GlobalDirectoryState> global =
+        DirectorySeat.open(
+            this,
+            DirectoryType.global(),
+            GLOBAL,
+            config.self().votes() && !isLate ? founders(config.voters()) : List.of(),
+            survey.global().generation());
+    disk.noteLogs();
+    return new Seats(global, region);
+  }
+
+  /** Refuses a disk that was in this group, and has lost its votes. */
+  void requireVotes(String name, Generation generation) throws IOException {
+    if (!RatisNode.hasVotes(disk.raft(), groupId(name, generation))) {
       throw new IOException(
           "the Raft log of the directory '%s' is missing in %s. Without it controller %s has lost its votes and must not start. Put the files back as they were when it stopped, never an older copy. If they are lost, see 'A lost disk' in docs/operating/regions.md."
               .formatted(name, disk.raft(), config.controller()));
     }
-    List<Member> founders = founders(controllers);
-    Path file = disk.root().resolve(name);
+  }
+
+  /**
+   * Loads a directory's checkpoint and joins the directory's Raft group.
+   *
+   * @param name {@code global} or {@code region}
+   * @param founders the first members; empty if the group has yet to admit this disk
+   * @param onStopped notified when Ratis has stopped the member
+   * @throws IOException the directory is lost and no other controller has it
+   */
+  <C, S> ReplicatedDirectory<C, S> join(
+      DirectoryType<C, S> type,
+      String name,
+      Generation generation,
+      List<Member> founders,
+      Consumer<Throwable> onStopped)
+      throws IOException {
+    GroupId id = groupId(name, generation);
+    if (ratis.isDeleting(id)) {
+      delete(name, generation);
+    }
+    String file = name + generation.suffix();
     DirectoryStateMachine<C, S> stateMachine =
-        DirectoryStateMachine.open(type, new DirectoryCheckpointFile<>(disk.root(), name, type));
-    CheckpointFetcher fetcher = new CheckpointFetcher(id, addresses(controllers), channels);
+        DirectoryStateMachine.open(type, new DirectoryCheckpointFile<>(disk.root(), file, type));
+    CheckpointFetcher fetcher = new CheckpointFetcher(id, () -> addresses(name), channels);
+    // Leadership is never confirmed with the other members, because controllers serve no strong
+    // reads: commands go through the log, and a served directory may be old but has its version.
+    GroupContext context =
+        new GroupContext(
+            (member, answer) -> {}, fetcher, (group, cause) -> onStopped.accept(cause));
+    ReplicatedDirectory.GroupFactory<S> group =
+        state -> {
+          try {
+            return ratis.join(id, founders, state, context);
+          } catch (LogDamagedException e) {
+            disk.raiseFormatLevel(FormatLevel.THIRD);
+            ratis.repair(id, founders, state);
+            return ratis.join(id, founders, state, context);
+          }
+        };
     try {
-      return join(stateMachine, controllers, founders, fetcher);
+      return ReplicatedDirectory.open(stateMachine, roster.all(), group);
     } catch (LogLostException e) {
       if (e.logStart().isEmpty()) {
         throw e;
       }
-      stateMachine.install(fetch(fetcher, file, e.logStart().getAsLong()));
-      return join(stateMachine, controllers, founders, fetcher);
+      stateMachine.install(fetch(fetcher, disk.root().resolve(file), e.logStart().getAsLong()));
+      return ReplicatedDirectory.open(stateMachine, roster.all(), group);
     }
   }
 
-  private <C, S> ReplicatedDirectory<C, S> join(
-      DirectoryStateMachine<C, S> stateMachine,
-      List<ControllerEntry> controllers,
-      List<Member> founders,
-      CheckpointFetcher fetcher)
-      throws IOException {
-    Map<NodeId, ReplicatedDirectory.MemberEndpoint> members =
-        controllers.stream()
-            .collect(
-                Collectors.toMap(
-                    ControllerEntry::id,
-                    controllerEntry ->
-                        new ReplicatedDirectory.MemberEndpoint(
-                            controllerEntry.region(), controllerEntry.internal())));
-    // Leadership is never confirmed with the other members, because controllers serve no strong
-    // reads: commands go through the log, and a served directory may be old but has its version.
-    GroupContext context = new GroupContext((member, answer) -> {}, fetcher, this::onStopped);
-    return ReplicatedDirectory.open(
-        stateMachine,
-        members,
-        new ReplicatedDirectory.GroupFactory<S>() {
-          @Override
-          public Group<DirectoryProposal<S>> join(DirectoryStateMachine<?, S> state)
-              throws IOException {
-            try {
-              return ratis.join(fetcher.group(), founders, state, context);
-            } catch (LogDamagedException e) {
-              disk.raiseFormatLevel(FormatLevel.THIRD);
-              ratis.repair(fetcher.group(), founders, state);
-              return ratis.join(fetcher.group(), founders, state, context);
-            }
-          }
-        });
+  /** Deletes the log and the checkpoint of a closed member. Its votes stay. */
+  void delete(String name, Generation generation) throws IOException {
+    ratis.delete(
+        groupId(name, generation),
+        () -> DirectoryCheckpointFile.delete(disk.root(), name + generation.suffix()));
   }
 
-  /**
-   * Ratis stops a member that has left its group, but a removed region's nodes still need their
-   * controller.
-   */
-  private void onStopped(GroupId group, Throwable cause) {
-    Region region = config.self().region();
-    if (group.equals(groupId("global"))
-        && new KnownDepartures(config, channels).fetch().isRemoved(region)) {
-      LOG.warn("region {} was removed, so its vote has ended as planned; stop its servers", region);
-    } else {
-      onFailure.accept(cause);
-    }
+  /** This disk as a member of a group. */
+  Member self() {
+    return DirectoryMembers.member(config.self().raft(), diskName());
   }
 
   /** Waits for a member whose state reaches the beginning of this member's log. */
   private ExportedCheckpoint fetch(CheckpointFetcher fetcher, Path file, long logStart)
       throws IOException {
     List<MemberId> others =
-        fetcher.controllers().keySet().stream()
+        fetcher.controllers().get().keySet().stream()
             .filter(controller -> !controller.equals(config.controller()))
             .map(controller -> new MemberId(controller.name()))
             .sorted()
             .toList();
     if (others.isEmpty()) {
       throw new IOException(
-          "%s is missing or damaged, the log before entry %d is purged, and no other controller has this directory. Restore only this file from a backup that reaches the entry before; without one, the directory is lost: move to a new cluster (docs/operating/regions.md)."
+          "%s is missing or damaged, the log before entry %d is purged, and no other controller has this directory. Restore only this file from a backup that reaches the entry before; without one, start the controller with an empty disk (docs/operating/regions.md)."
               .formatted(file, logStart));
     }
     SortedMap<String, String> lastAnswers = new TreeMap<>();
@@ -182,10 +211,11 @@ record DirectoryGroups(
     }
   }
 
-  private void pause() throws IOException {
+  /** Waits a moment, unless the controller is stopping. */
+  void pause() throws IOException {
     try {
       Object unused = stop.get(RETRY_DELAY.toMillis(), TimeUnit.MILLISECONDS);
-      throw new IOException("stopped before another controller sent its directory");
+      throw new IOException("stopped while waiting for a directory");
     } catch (TimeoutException e) {
       return;
     } catch (ExecutionException e) {
@@ -201,28 +231,30 @@ record DirectoryGroups(
    * would be the only member: then {@link NodeCopies} bring the directory back.
    */
   private List<Member> founders(List<ControllerEntry> controllers) {
-    DiskName self = DiskName.of(disk.member(), List.of(config.controller())).orElseThrow();
-    if (self.number() == 1) {
+    if (diskName().number() == 1) {
       return controllers.stream()
-          .map(each -> DirectoryMembers.member(each, DiskName.first(each.id())))
+          .map(each -> DirectoryMembers.member(each.raft(), DiskName.first(each.id())))
           .toList();
     }
-    return controllers.size() > 1
-        ? List.of()
-        : List.of(DirectoryMembers.member(controllers.get(0), self));
+    return controllers.size() > 1 ? List.of() : List.of(self());
+  }
+
+  private DiskName diskName() {
+    return DiskName.of(disk.member(), List.of(config.controller())).orElseThrow();
   }
 
   /** The same on every member. Derived from names, because a new cluster has no id yet. */
-  private GroupId groupId(String name) {
-    String localRegion = name.equals("global") ? "" : "/" + config.self().region();
-    String text = "controllers/" + config.clusterName() + "/" + name + localRegion;
+  private GroupId groupId(String name, Generation generation) {
+    String localRegion = name.equals(GLOBAL) ? "" : "/" + config.self().region();
+    String text =
+        "controllers/" + config.clusterName() + "/" + name + localRegion + generation.suffix();
     return new GroupId(UUID.nameUUIDFromBytes(text.getBytes(StandardCharsets.UTF_8)));
   }
 
-  private static Map<NodeId, Address> addresses(List<ControllerEntry> controllers) {
-    return controllers.stream()
-        .collect(
-            Collectors.toMap(
-                ControllerEntry::id, controllerEntry -> Address.of(controllerEntry.internal())));
+  /** The controllers that may have the directory. */
+  private Map<NodeId, Address> addresses(String name) {
+    return roster.all().values().stream()
+        .filter(at -> name.equals(GLOBAL) || at.region().equals(config.self().region()))
+        .collect(Collectors.toMap(at -> at.internal().node(), at -> Address.of(at.internal())));
   }
 }

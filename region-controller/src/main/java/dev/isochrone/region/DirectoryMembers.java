@@ -5,17 +5,17 @@ import dev.isochrone.consensus.Member;
 import dev.isochrone.consensus.MemberId;
 import dev.isochrone.consensus.MemberStatus;
 import dev.isochrone.consensus.leadership.MemberMover;
+import dev.isochrone.model.Endpoint;
 import dev.isochrone.model.NodeId;
-import dev.isochrone.model.Region;
-import dev.isochrone.region.RegionControllerConfig.ControllerEntry;
 import dev.isochrone.region.directory.DiskName;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -26,51 +26,55 @@ import org.slf4j.LoggerFactory;
 final class DirectoryMembers {
   private static final Logger LOG = LoggerFactory.getLogger(DirectoryMembers.class);
 
-  private final List<ControllerEntry> controllers;
-  private final Collection<NodeId> allControllers;
-  private final MemberMover mover;
+  private final String directory;
   private volatile String lastLogged = "";
+
+  /** A step in a group that this controller has left may never end, so each gets its own mover. */
+  private final Map<Group<?>, MemberMover> movers = new HashMap<>();
 
   /**
    * @param directory its name in log messages
-   * @param controllers those that vote in the directory
-   * @param allControllers all configured ones, which may have similar names
    */
-  DirectoryMembers(
-      String directory, List<ControllerEntry> controllers, Collection<NodeId> allControllers) {
-    this.controllers = List.copyOf(controllers);
-    this.allControllers = List.copyOf(allControllers);
-    this.mover =
-        new MemberMover(
-            // Ratis repeats what a member misses that has not opened the group yet.
-            member -> CompletableFuture.completedFuture(Optional.empty()),
-            event -> {
-              if (!event.equals(lastLogged)) {
-                lastLogged = event;
-                LOG.info("{} directory: {}", directory, event);
-              }
-            });
+  DirectoryMembers(String directory) {
+    this.directory = directory;
   }
 
   /**
    * Starts the next change of members, if one is due.
    *
+   * @param voters the controllers that shall vote, with their Raft endpoints
+   * @param controllers all of the cluster, which may have similar names
    * @param disks the ids of all controllers' disks that the cluster knows
-   * @param isRemoved whether the controllers of a region shall leave the group
    */
-  void advance(Group<?> group, Collection<NodeId> disks, Predicate<Region> isRemoved) {
+  void advance(
+      Group<?> group,
+      Map<NodeId, Endpoint> voters,
+      Collection<NodeId> controllers,
+      Collection<NodeId> disks) {
+    movers.keySet().removeIf(former -> !former.equals(group));
     Optional<Set<MemberId>> members = group.settledMembers();
     if (members.isPresent() && group.status().role() instanceof MemberStatus.Leader leader) {
       List<Member> target =
-          controllers.stream()
-              .filter(controller -> !isRemoved.test(controller.region()))
-              .map(controller -> member(controller, members.get(), leader, disks))
+          voters.values().stream()
+              .map(raft -> member(raft, members.get(), leader, controllers, disks))
               .toList();
       // Also if the members are right: the mover notices a leader that sends nothing to one.
       if (!target.isEmpty()) {
-        boolean unused = mover.advance(group, target);
+        boolean unused = movers.computeIfAbsent(group, any -> newMover()).advance(group, target);
       }
     }
+  }
+
+  private MemberMover newMover() {
+    return new MemberMover(
+        // Ratis repeats what a member misses that has not opened the group yet.
+        member -> CompletableFuture.completedFuture(Optional.empty()),
+        event -> {
+          if (!event.equals(lastLogged)) {
+            lastLogged = event;
+            LOG.info("{} directory: {}", directory, event);
+          }
+        });
   }
 
   /**
@@ -81,30 +85,31 @@ final class DirectoryMembers {
    * LaterDisk}). A leader also counts silence only from its election, so each election would
    * restart a wait.
    */
-  private Member member(
-      ControllerEntry controller,
+  private static Member member(
+      Endpoint raft,
       Set<MemberId> members,
       MemberStatus.Leader leader,
+      Collection<NodeId> controllers,
       Collection<NodeId> disks) {
-    DiskName present =
-        newest(controller, members.stream().map(member -> new NodeId(member.name())).toList());
-    DiskName newest = newest(controller, disks);
+    List<NodeId> voting = members.stream().map(member -> new NodeId(member.name())).toList();
+    DiskName present = newest(raft.node(), controllers, voting);
+    DiskName newest = newest(raft.node(), controllers, disks);
     MemberId id = new MemberId(present.id().name());
     boolean isLost = !members.contains(id) || leader.unresponsive().containsKey(id);
-    return member(controller, isLost && newest.number() > present.number() ? newest : present);
+    return member(raft, isLost && newest.number() > present.number() ? newest : present);
   }
 
-  private DiskName newest(ControllerEntry controller, Collection<NodeId> disks) {
+  private static DiskName newest(
+      NodeId controller, Collection<NodeId> controllers, Collection<NodeId> disks) {
     return disks.stream()
-        .flatMap(disk -> DiskName.of(disk, allControllers).stream())
-        .filter(disk -> disk.server().equals(controller.id()))
+        .flatMap(disk -> DiskName.of(disk, controllers).stream())
+        .filter(disk -> disk.server().equals(controller))
         .max(Comparator.comparingInt(DiskName::number))
-        .orElseGet(() -> DiskName.first(controller.id()));
+        .orElseGet(() -> DiskName.first(controller));
   }
 
-  /** The Raft member on this disk of a controller. */
-  static Member member(ControllerEntry controller, DiskName disk) {
-    return new Member(
-        new MemberId(disk.id().name()), controller.raft().host(), controller.raft().port());
+  /** The Raft member on this disk of the controller with this endpoint. */
+  static Member member(Endpoint raft, DiskName disk) {
+    return new Member(new MemberId(disk.id().name()), raft.host(), raft.port());
   }
 }

@@ -3,14 +3,11 @@ package dev.isochrone.region;
 import dev.isochrone.hlc.Ticker;
 import dev.isochrone.hlc.TimeLimit;
 import dev.isochrone.model.table.HomeVersions;
-import dev.isochrone.region.RegionControllerConfig.ControllerEntry;
 import dev.isochrone.region.control.DirectoryWaits;
-import dev.isochrone.region.control.GlobalDirectory;
-import dev.isochrone.region.control.MirroredGlobalDirectory;
 import dev.isochrone.region.control.VotingGlobalDirectory;
 import dev.isochrone.region.directory.GlobalDirectoryCommand;
 import dev.isochrone.region.directory.GlobalDirectoryState;
-import dev.isochrone.region.grpc.ControllerPeerClient;
+import dev.isochrone.region.store.ReplicatedDirectory.MemberEndpoint;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -19,7 +16,6 @@ import java.util.Set;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
 
 /**
  * Passes changes of the global directory on at once, because moved rows pause until the nodes of
@@ -31,16 +27,16 @@ final class DirectoryPropagation {
   private static final Duration WAIT = Duration.ofSeconds(2);
 
   private final RegionControllerConfig config;
-  private final GlobalDirectory directory;
+  private final VotingGlobalDirectory directory;
   private final DirectoryWaits waits;
-  private final Function<ControllerEntry, ControllerPeerClient> peers;
+  private final ControllerRoster roster;
   private final ScheduledExecutorService thread;
   private final Ticker ticker;
 
   // The thread alone uses the following.
 
   /** The voters at which a request waits. */
-  private final Set<ControllerEntry> asked = new HashSet<>();
+  private final Set<MemberEndpoint> asked = new HashSet<>();
 
   private HomeVersions announced = HomeVersions.NONE;
 
@@ -51,71 +47,66 @@ final class DirectoryPropagation {
    */
   DirectoryPropagation(
       RegionControllerConfig config,
-      GlobalDirectory directory,
+      VotingGlobalDirectory directory,
       DirectoryWaits waits,
-      Function<ControllerEntry, ControllerPeerClient> peers,
+      ControllerRoster roster,
       ScheduledExecutorService thread,
       Ticker ticker) {
     this.config = config;
     this.directory = directory;
     this.waits = waits;
-    this.peers = peers;
+    this.roster = roster;
     this.thread = thread;
     this.ticker = ticker;
   }
 
   void start() {
-    if (directory instanceof VotingGlobalDirectory voted) {
-      voted.group().onChange(() -> execute(() -> onApplied(voted)));
-    } else if (directory instanceof MirroredGlobalDirectory mirror) {
-      var unused =
-          thread.scheduleWithFixedDelay(
-              () -> sources().stream().filter(asked::add).forEach(voter -> ask(voter, mirror)),
-              0,
-              config.reconcileInterval().toNanos(),
-              TimeUnit.NANOSECONDS);
-    }
+    directory.group().onChange(() -> execute(this::onApplied));
+    var unused =
+        thread.scheduleWithFixedDelay(
+            () -> sources().stream().filter(asked::add).forEach(this::ask),
+            0,
+            config.reconcileInterval().toNanos(),
+            TimeUnit.NANOSECONDS);
   }
 
   /** Followers learn of a commit only with the next message of the leader, so it sends one. */
-  private void onApplied(VotingGlobalDirectory voted) {
-    GlobalDirectoryState state = voted.state();
+  private void onApplied() {
+    GlobalDirectoryState state = directory.state();
     HomeVersions versions = state.homes().versions();
-    if (!versions.equals(announced) && voted.group().isLeader()) {
+    if (!versions.equals(announced) && directory.group().isLeader()) {
       // Without effect, because the cluster exists.
       var unused =
-          voted.propose(new GlobalDirectoryCommand.Init(state.cluster().orElseThrow(), List.of()));
+          directory.propose(
+              new GlobalDirectoryCommand.Init(state.cluster().orElseThrow(), List.of()));
     }
     announced = versions;
     waits.check();
   }
 
-  /** The voters of this region. Without any, all of them: the leader knows first. */
-  private List<ControllerEntry> sources() {
-    List<ControllerEntry> voters = config.withoutRemoved(directory.state().departures()).voters();
-    List<ControllerEntry> near =
-        voters.stream().filter(voter -> voter.region().equals(config.self().region())).toList();
-    return near.isEmpty() ? voters : near;
+  /** Without a voter in this region, all of them: the leader knows first. */
+  private List<MemberEndpoint> sources() {
+    return directory.group().isMember() ? List.of() : roster.nearestVoters();
   }
 
-  private void ask(ControllerEntry voter, MirroredGlobalDirectory mirror) {
-    long known = mirror.state().version();
+  private void ask(MemberEndpoint voter) {
+    long known = directory.state().version();
     TimeLimit tooSoon = TimeLimit.in(WAIT.dividedBy(2), ticker);
     var unused =
-        peers
-            .apply(voter)
+        roster
+            .client(List.of(voter))
             .mirror(known, WAIT)
             .thenAccept(
                 answer -> {
                   answer
                       .fold(copy -> copy, refusal -> Optional.<GlobalDirectoryState>empty())
-                      .ifPresent(mirror::updateIfNewer);
-                  boolean isUseful = mirror.state().version() > known || tooSoon.isExpired();
+                      .ifPresent(directory::updateIfNewer);
+                  boolean isUseful = directory.state().version() > known || tooSoon.isExpired();
                   execute(
                       () -> {
                         waits.check();
                         if (isUseful && sources().contains(voter)) {
-                          ask(voter, mirror);
+                          ask(voter);
                         } else {
                           asked.remove(voter);
                         }

@@ -12,6 +12,8 @@ import dev.isochrone.region.directory.GlobalDirectoryCommand.BindController;
 import dev.isochrone.region.directory.GlobalDirectoryState;
 import dev.isochrone.region.grpc.ControllerPeerClient;
 import dev.isochrone.region.store.ControllerDataDirectory;
+import dev.isochrone.region.votes.ControllerReport;
+import dev.isochrone.region.votes.Seat;
 import dev.isochrone.server.RpcServer;
 import dev.isochrone.server.disk.DiskAcceptance;
 import java.io.IOException;
@@ -27,7 +29,10 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -53,6 +58,7 @@ import org.slf4j.LoggerFactory;
 record FirstStart(
     RegionControllerConfig config,
     ControllerDataDirectory disk,
+    ControllerRoster roster,
     Listener listener,
     Function<List<ControllerEntry>, ControllerPeerClient> peers,
     CompletableFuture<?> stop) {
@@ -68,7 +74,8 @@ record FirstStart(
   /** Opens the port for other servers. */
   @FunctionalInterface
   interface Listener {
-    RpcServer listen(ControllerRegistry registry) throws IOException;
+    RpcServer listen(ControllerRegistry registry, Supplier<ControllerReport> report)
+        throws IOException;
   }
 
   /**
@@ -89,9 +96,11 @@ record FirstStart(
             config.ids(),
             disk,
             () -> GlobalDirectoryState.EMPTY);
-    RpcServer server = listener.listen(registry);
+    AtomicReference<NodeId> asked = new AtomicReference<>(config.controller());
+    Supplier<Seat> seat = () -> Seat.waiting(Objects.requireNonNull(asked.get()));
+    RpcServer server = listener.listen(registry, () -> roster.report(disk, seat.get(), seat.get()));
     try {
-      NodeId member = awaitFreeName();
+      NodeId member = awaitFreeName(asked::set);
       if (!member.equals(config.controller())) {
         LOG.warn(
             "this disk is new, so it is the member {} of the directories. It replaces that of {}",
@@ -125,18 +134,18 @@ record FirstStart(
   /**
    * Returns the first name that no other disk has. Waits before it gives up an earlier disk, which
    * may only not be mounted yet.
+   *
+   * @param onName notified of each name that it asks for
    */
-  private NodeId awaitFreeName() throws RefusedException, InterruptedException {
+  private NodeId awaitFreeName(Consumer<NodeId> onName)
+      throws RefusedException, InterruptedException {
     DiskName name = DiskName.of(disk.member(), List.of(config.controller())).orElseThrow();
     boolean hasWaited = false;
     while (true) {
       BindController bind = new BindController(name.id(), disk.instance());
+      onName.accept(name.id());
       try {
-        boolean votesAlone = config.voters().equals(List.of(config.self()));
-        if (awaitControllers(bind) && !votesAlone) {
-          ControllerPeerClient voters = peers.apply(config.voters());
-          await(List.of(Set.of(GLOBAL_DIRECTORY)), directory -> voters.submit(bind));
-        }
+        awaitAcceptance(bind);
         return name.id();
       } catch (RefusedException e) {
         if (e.refusal().code() != RefusalCode.WRONG_CLUSTER || name.number() == DISKS_MAX) {
@@ -156,6 +165,31 @@ record FirstStart(
     }
   }
 
+  /**
+   * Where votes move, the configuration does not say who has them. Only its voters can have voted
+   * before the global directory knew their disks, and a later disk replaces one that it knows.
+   */
+  private void awaitAcceptance(BindController bind) throws RefusedException, InterruptedException {
+    GlobalDirectoryState global = roster.fetchNewest();
+    roster.learn(global);
+    boolean needsDirectory = true;
+    if (!global.hasMovingVotes()) {
+      boolean votesAlone = config.voters().equals(List.of(config.self()));
+      needsDirectory = awaitControllers(bind, config.voters()) && !votesAlone;
+    } else if (global.controllers().containsKey(config.controller())) {
+      Optional<Refusal> taken = ControllerRegistry.findOtherDisk(bind, global);
+      if (taken.isPresent()) {
+        throw taken.get().asException();
+      }
+    } else {
+      boolean unused = awaitControllers(bind, config.self().votes() ? config.voters() : List.of());
+    }
+    if (needsDirectory && !roster.others().isEmpty()) {
+      ControllerPeerClient all = roster.client(roster.others());
+      await(List.of(Set.of(GLOBAL_DIRECTORY)), directory -> all.submit(bind));
+    }
+  }
+
   private void pause(Duration duration) throws RefusedException, InterruptedException {
     try {
       Object unused = stop.get(duration.toMillis(), TimeUnit.MILLISECONDS);
@@ -169,13 +203,13 @@ record FirstStart(
   }
 
   /** Waits for the other controllers. Returns whether one of them belongs to a cluster. */
-  private boolean awaitControllers(BindController bind)
+  private boolean awaitControllers(BindController bind, List<ControllerEntry> voters)
       throws RefusedException, InterruptedException {
     Map<NodeId, ControllerEntry> entries =
         config.controllers().stream().collect(Collectors.toMap(ControllerEntry::id, each -> each));
     AtomicBoolean hasCluster = new AtomicBoolean();
     await(
-        List.of(ids(config.regionMembers()), ids(config.voters())),
+        List.of(ids(config.regionMembers()), ids(voters)),
         member ->
             peers
                 .apply(List.of(Objects.requireNonNull(entries.get(member), member.name())))

@@ -1,155 +1,150 @@
 package dev.isochrone.region;
 
-import dev.isochrone.hlc.Ticker;
-import dev.isochrone.model.ClusterId;
+import dev.isochrone.model.FormatLevel;
 import dev.isochrone.model.Region;
-import dev.isochrone.model.refusal.Outcome;
-import dev.isochrone.region.control.LostCluster;
-import dev.isochrone.region.directory.GlobalDirectoryCommand.Restore;
+import dev.isochrone.region.DirectoryRestore.Known;
+import dev.isochrone.region.control.ControlPlane;
+import dev.isochrone.region.directory.GlobalDirectoryCommand;
 import dev.isochrone.region.directory.GlobalDirectoryState;
+import dev.isochrone.region.directory.NodeCopy;
 import dev.isochrone.region.directory.PublishedRegion;
-import dev.isochrone.region.directory.RegionRecord;
-import dev.isochrone.region.grpc.ControllerPeerClient;
-import java.util.List;
+import dev.isochrone.region.grpc.NodeCopyReader;
+import dev.isochrone.region.votes.ControllerReport;
+import dev.isochrone.region.votes.Electorate;
+import dev.isochrone.region.votes.Seat;
+import dev.isochrone.region.votes.Survey;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 
-/**
- * Restores the global directory after the only controller that votes in it lost its disk:
- * docs/adr/0025. Another controller of the region, or a node that asks for a newer directory, names
- * the nodes that have copies. Used by one thread.
- */
-final class GlobalRestore {
-  private static final Logger LOG = LoggerFactory.getLogger(GlobalRestore.class);
+/** The global directory as the subject of a {@link DirectoryRestore}. */
+record GlobalRestore(
+    RegionControllerConfig config,
+    ControlPlane controlPlane,
+    ControllerRoster roster,
+    NodeCopyReader nodes)
+    implements DirectoryRestore.Subject<GlobalDirectoryCommand, GlobalDirectoryState> {
 
-  private final RegionControllerConfig config;
-  private final LostCluster lostCluster;
-  private final Optional<ControllerPeerClient> others;
-  private final List<ControllerPeerClient> mirrors;
-  private final NodeCopies.Reader reader;
-  private final NodeCopies copies;
-  private final Ticker ticker;
+  /** Tables count first: publications also raise the version of a directory that went back. */
+  private static final Comparator<GlobalDirectoryState> NEWER =
+      Comparator.comparingInt((GlobalDirectoryState state) -> state.numbers().table())
+          .thenComparingLong(GlobalDirectoryState::version);
 
-  private CompletableFuture<Optional<Lost>> search =
-      CompletableFuture.completedFuture(Optional.empty());
-
-  private CompletableFuture<?> mirroring = CompletableFuture.completedFuture(null);
-
-  /** The newest copy that a controller has. Other regions may have acted on a move in it. */
-  private volatile GlobalDirectoryState mirrored = GlobalDirectoryState.EMPTY;
-
-  /** When the search succeeded; empty before. */
-  private Optional<Long> foundNanos = Optional.empty();
-
-  /** The cluster whose directory is lost, and this region in it. */
-  private record Lost(ClusterId cluster, PublishedRegion region) {}
-
-  /**
-   * Creates a restorer.
-   *
-   * @param others the other controllers of the region; empty if there is none
-   * @param mirrors each other controller of the cluster
-   */
-  GlobalRestore(
-      RegionControllerConfig config,
-      LostCluster lostCluster,
-      Optional<ControllerPeerClient> others,
-      List<ControllerPeerClient> mirrors,
-      NodeCopies.Reader reader,
-      NodeCopies copies,
-      Ticker ticker) {
-    this.config = config;
-    this.lostCluster = lostCluster;
-    this.others = others;
-    this.mirrors = List.copyOf(mirrors);
-    this.reader = reader;
-    this.copies = copies;
-    this.ticker = ticker;
+  @Override
+  public String name() {
+    return "the global directory";
   }
 
-  /**
-   * Continues to search and ask. Returns the command once enough nodes have answered, and not
-   * before a minute: the old disk may only not be mounted yet.
-   */
-  Optional<Restore> next() {
-    Optional<Lost> lost = search.getNow(Optional.empty());
-    if (lost.isEmpty()) {
-      if (search.isDone()) {
-        search = search();
+  @Override
+  public Electorate electorate(Survey survey) {
+    return survey.global();
+  }
+
+  /** After a restart, a voter without a leader may have applied nothing. */
+  @Override
+  public Optional<Known<GlobalDirectoryState>> find() {
+    return Stream.<Supplier<GlobalDirectoryState>>of(
+            controlPlane::global, roster::fetchNewest, this::copyOfCallingNode)
+        .map(Supplier::get)
+        .filter(state -> state.cluster().isPresent())
+        .findFirst()
+        .map(this::learn);
+  }
+
+  @Override
+  public Known<GlobalDirectoryState> update(Known<GlobalDirectoryState> known, NodeCopies copies) {
+    return learn(
+        Stream.concat(
+                copies.copies().values().stream().map(NodeCopy::global),
+                Stream.of(roster.fetchNewest()))
+            .filter(copy -> copy.cluster().equals(known.state().cluster()))
+            .reduce(known.state(), this::newer));
+  }
+
+  private Known<GlobalDirectoryState> learn(GlobalDirectoryState state) {
+    roster.learn(state);
+    Duration lease = state.leases().settings().length();
+    return new Known<>(
+        state,
+        state.cluster().orElseThrow().id(),
+        state.formatLevel(),
+        regions(state),
+        lease.plus(lease.dividedBy(10)),
+        config.lostAfter());
+  }
+
+  /** Leaves out the regions that were declared lost. */
+  private static Map<Region, PublishedRegion> regions(GlobalDirectoryState state) {
+    Map<Region, PublishedRegion> regions = new HashMap<>();
+    state
+        .regions()
+        .forEach((name, region) -> region.published().ifPresent(its -> regions.put(name, its)));
+    state.departures().pending().stream()
+        .filter(departure -> departure.wasLost())
+        .forEach(departure -> regions.remove(departure.region()));
+    return regions;
+  }
+
+  /** Ignores a node of another cluster, which has an old address of this controller. */
+  private GlobalDirectoryState copyOfCallingNode() {
+    return controlPlane
+        .lostCluster()
+        .known()
+        .map(known -> nodes.read(known.node(), known.cluster()).join())
+        .<GlobalDirectoryState>flatMap(
+            answer -> answer.fold(copy -> Optional.of(copy.global()), why -> Optional.empty()))
+        .filter(
+            copy -> copy.cluster().filter(it -> it.name().equals(config.clusterName())).isPresent())
+        .filter(copy -> copy.regions().containsKey(config.self().region()))
+        .orElse(GlobalDirectoryState.EMPTY);
+  }
+
+  @Override
+  public GlobalDirectoryState newer(GlobalDirectoryState first, GlobalDirectoryState second) {
+    return NEWER.compare(first, second) < 0 ? second : first;
+  }
+
+  @Override
+  public long version(GlobalDirectoryState state) {
+    return state.version();
+  }
+
+  @Override
+  public GlobalDirectoryCommand restoreInPlace(GlobalDirectoryState copy) {
+    return new GlobalDirectoryCommand.Restore(copy.without(config.controller()));
+  }
+
+  /** The controllers that answer have this release, and the operator has given up the others. */
+  @Override
+  public Optional<String> checkUpgradeCanEnd(Known<GlobalDirectoryState> known, NodeCopies copies) {
+    return known.regions().values().stream()
+        .flatMap(region -> region.nodes().values().stream())
+        .filter(node -> copies.copies().containsKey(node.id()))
+        .filter(node -> !nodes.canRead(node.internal(), FormatLevel.THIRD).join())
+        .findFirst()
+        .map(
+            node ->
+                "a restore ends the upgrade, but "
+                    + node.id()
+                    + " runs an earlier release; upgrade all nodes first");
+  }
+
+  /** If no controller remembered the lost disks, the new ones have their names. */
+  @Override
+  public GlobalDirectoryCommand restore(GlobalDirectoryState copy, Survey survey) {
+    GlobalDirectoryState state = copy.forNextGeneration();
+    for (ControllerReport report : survey.reports().values()) {
+      Seat seat = report.global();
+      if (seat.role() != Seat.Role.WAITING
+          && report.cluster().isEmpty()
+          && !report.instance().equals(state.controllers().get(seat.disk()))) {
+        state = state.without(seat.disk());
       }
-      return Optional.empty();
     }
-    long now = ticker.nanos();
-    if (foundNanos.isEmpty()) {
-      foundNanos = Optional.of(now);
-      LOG.warn(
-          "the global directory of cluster {} is lost. In {} s, it is restored from copies. If this"
-              + " controller had another disk, start it with that",
-          lost.get().cluster(),
-          config.lostAfter().toSeconds());
-    }
-    if (mirroring.isDone()) {
-      mirroring = askMirrors(lost.get().cluster());
-    }
-    return now - foundNanos.get() < config.lostAfter().toNanos()
-        ? Optional.empty()
-        : copies
-            .newest(lost.get().cluster(), lost.get().region())
-            .map(copy -> newer(copy.global(), mirrored))
-            .map(copy -> new Restore(copy.without(config.controller())));
-  }
-
-  private CompletableFuture<?> askMirrors(ClusterId cluster) {
-    return CompletableFuture.allOf(
-        mirrors.stream()
-            .map(mirror -> mirror.mirror(mirrored.version()))
-            .map(call -> call.thenAccept(answer -> keep(answer, cluster)))
-            .toArray(CompletableFuture<?>[]::new));
-  }
-
-  /** Runs on any thread. */
-  private synchronized void keep(
-      Outcome<Optional<GlobalDirectoryState>> answer, ClusterId cluster) {
-    if (answer instanceof Outcome.Done<Optional<GlobalDirectoryState>> done) {
-      done.value()
-          .filter(copy -> copy.cluster().filter(own -> own.id().equals(cluster)).isPresent())
-          .ifPresent(copy -> mirrored = newer(mirrored, copy));
-    }
-  }
-
-  private static GlobalDirectoryState newer(GlobalDirectoryState a, GlobalDirectoryState b) {
-    return a.version() < b.version() ? b : a;
-  }
-
-  private CompletableFuture<Optional<Lost>> search() {
-    Optional<LostCluster.Known> known = lostCluster.known();
-    if (known.isPresent()) {
-      return reader
-          .read(known.get().node(), known.get().cluster())
-          .thenApply(
-              answer -> answer.fold(copy -> find(copy.global()), refusal -> Optional.empty()));
-    }
-    return others
-        .map(controllers -> controllers.mirror(/* knownVersion= */ 0).thenApply(this::findIn))
-        .orElseGet(() -> CompletableFuture.completedFuture(Optional.empty()));
-  }
-
-  private Optional<Lost> findIn(Outcome<Optional<GlobalDirectoryState>> answer) {
-    return answer.fold(state -> state.flatMap(this::find), refusal -> Optional.empty());
-  }
-
-  /** Empty if the directory is of another cluster, whose node has an old address of this one. */
-  private Optional<Lost> find(GlobalDirectoryState global) {
-    Region region = config.self().region();
-    return global
-        .cluster()
-        .filter(cluster -> cluster.name().equals(config.clusterName()))
-        .flatMap(
-            cluster ->
-                Optional.ofNullable(global.regions().get(region))
-                    .flatMap(RegionRecord::published)
-                    .map(published -> new Lost(cluster.id(), published)));
+    return new GlobalDirectoryCommand.Restore(state);
   }
 }

@@ -3,7 +3,6 @@ package dev.isochrone.region;
 import dev.isochrone.region.RegionControllerConfig.ControllerEntry;
 import dev.isochrone.region.control.ControlPlane;
 import dev.isochrone.region.control.GlobalDirectory;
-import dev.isochrone.region.control.VotingGlobalDirectory;
 import dev.isochrone.region.directory.GlobalDirectoryState;
 import dev.isochrone.region.directory.RegionDirectoryCommand;
 import dev.isochrone.region.directory.RegionDirectoryState;
@@ -55,9 +54,7 @@ record Monitoring(ControllerMetrics metrics, ServersService servers) {
       GlobalDirectory globalDirectory,
       ReplicatedDirectory<RegionDirectoryCommand, RegionDirectoryState> regionDirectory) {
     List<ControllerStatus.Vote> votes = new ArrayList<>(List.of(vote("region", regionDirectory)));
-    if (globalDirectory instanceof VotingGlobalDirectory voted) {
-      votes.add(vote("global", voted.group()));
-    }
+    controlPlane.votedDirectory().ifPresent(voted -> votes.add(vote("global", voted)));
     GlobalDirectoryState global = globalDirectory.state();
     RegionDirectoryState region = regionDirectory.state();
     return new ControllerStatus(

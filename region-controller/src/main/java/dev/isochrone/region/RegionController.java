@@ -15,9 +15,7 @@ import dev.isochrone.region.RegionControllerConfig.ControllerEntry;
 import dev.isochrone.region.control.ControlPlane;
 import dev.isochrone.region.control.ControllerRegistry;
 import dev.isochrone.region.control.DirectoryWaits;
-import dev.isochrone.region.control.GlobalDirectory;
 import dev.isochrone.region.control.HomeMover;
-import dev.isochrone.region.control.MirroredGlobalDirectory;
 import dev.isochrone.region.control.NodePresence;
 import dev.isochrone.region.control.RegionFailovers;
 import dev.isochrone.region.control.RegionNodes;
@@ -34,12 +32,12 @@ import dev.isochrone.region.grpc.FencingService;
 import dev.isochrone.region.grpc.GrpcDepartureCalls;
 import dev.isochrone.region.grpc.HomeDirectoryService;
 import dev.isochrone.region.grpc.KeyDirectoryService;
-import dev.isochrone.region.grpc.NodeCopyReader;
 import dev.isochrone.region.grpc.SubjectDirectoryService;
+import dev.isochrone.region.grpc.VotersService;
 import dev.isochrone.region.metrics.ControllerMetrics;
 import dev.isochrone.region.store.ControllerDataDirectory;
-import dev.isochrone.region.store.DirectoryType;
 import dev.isochrone.region.store.ReplicatedDirectory;
+import dev.isochrone.region.store.ReplicatedDirectory.MemberEndpoint;
 import dev.isochrone.server.CallerCertificatePolicy;
 import dev.isochrone.server.CloseOnFailure;
 import dev.isochrone.server.Connections;
@@ -64,7 +62,6 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
 
 /**
  * A region controller with all its components. They are closed in reverse order of their creation.
@@ -85,11 +82,20 @@ public final class RegionController implements AutoCloseable {
       ControllerDataDirectory disk,
       ScheduledExecutorService scheduler,
       ScheduledExecutorService reconcileScheduler,
+      ScheduledExecutorService voterScheduler,
+      CompletableFuture<Boolean> closing,
+      ControllerRoster roster,
       Channels channels,
       RatisNode ratis,
       Connections connections,
       Optional<Credentials> tls,
       Consumer<Throwable> failureListener) {}
+
+  /** Periodic work. The controller stops if it fails. */
+  @FunctionalInterface
+  private interface Step {
+    void run() throws IOException, RefusedException;
+  }
 
   private final Resources resources;
   private final ControlPlane controlPlane;
@@ -147,14 +153,13 @@ public final class RegionController implements AutoCloseable {
     try (CloseOnFailure cleanup = new CloseOnFailure()) {
       Resources resources = openResources(configured, disk, ticker, stop, onFailure, cleanup);
       RegionControllerConfig config = resources.config();
-      DirectoryGroups groups =
-          new DirectoryGroups(
-              config, disk, resources.channels(), resources.ratis(), stop, onFailure);
-      ReplicatedDirectory<RegionDirectoryCommand, RegionDirectoryState> regionDirectory =
-          groups.join(DirectoryType.region(), "region", config.regionMembers());
-      cleanup.add(regionDirectory);
-      GlobalDirectory globalDirectory = openGlobalDirectory(config, groups, cleanup);
-      disk.noteLogs();
+      ControllerRoster roster = resources.roster();
+      DirectoryGroups groups = createGroups(resources, stop);
+      DirectoryGroups.Seats seats = groups.open();
+      var regionDirectory = seats.region().directory();
+      VotingGlobalDirectory globalDirectory =
+          new VotingGlobalDirectory(
+              seats.global().directory(), () -> roster.nearestVoters().stream().findFirst());
       ControlPlane controlPlane =
           new ControlPlane(
               new ControlPlane.ControllerIdentity(
@@ -162,6 +167,7 @@ public final class RegionController implements AutoCloseable {
               globalDirectory,
               regionDirectory,
               new RegionNodes.Watch(new NodePresence(ticker), config.replaceAfter()));
+      VoterReconciler voters = new VoterReconciler(groups, controlPlane, seats, ticker);
       Monitoring monitoring =
           Monitoring.of(self, process, controlPlane, globalDirectory, regionDirectory);
       resources.tls().ifPresent(tls -> CertificateMeter.bind(monitoring.metrics().registry(), tls));
@@ -184,10 +190,13 @@ public final class RegionController implements AutoCloseable {
                       peerService(resources, globalDirectory, regionDirectory),
                       remover,
                       resources.channels(),
-                      () -> resources.tls().map(Credentials::expires)),
+                      () -> resources.tls().map(Credentials::expires),
+                      voters::votes),
+                  new VotersService(voters::report, voters::restore),
                   new HomeDirectoryService(new HomeMover(controlPlane, PhysicalClock.system())),
                   new FencingService(
-                      failovers, config.voters().stream().map(ControllerEntry::internal).toList()),
+                      failovers,
+                      () -> roster.voters().stream().map(MemberEndpoint::internal).toList()),
                   new AccessDirectoryService(controlPlane),
                   new SubjectDirectoryService(controlPlane),
                   new KeyDirectoryService(controlPlane),
@@ -199,7 +208,8 @@ public final class RegionController implements AutoCloseable {
       RegionController controller =
           new RegionController(resources, controlPlane, regionDirectory, monitoring, waits, server);
       controller.startReconciling(
-          controller.createReconciler(globalDirectory, ticker),
+          controller.createReconciler(globalDirectory),
+          voters,
           List.of(remover::advance, failovers::advance, load::advance));
       server.announceServing();
       cleanup.release();
@@ -207,8 +217,18 @@ public final class RegionController implements AutoCloseable {
     }
   }
 
-  private ControllerReconciler createReconciler(GlobalDirectory globalDirectory, Ticker ticker) {
-    NodeCopies copies = new NodeCopies(new NodeCopyReader(resources.channels())::read, ticker);
+  private static DirectoryGroups createGroups(Resources resources, CompletableFuture<?> stop) {
+    return new DirectoryGroups(
+        resources.config(),
+        resources.disk(),
+        resources.roster(),
+        resources.channels(),
+        resources.ratis(),
+        CompletableFuture.anyOf(stop, resources.closing()),
+        resources.failureListener());
+  }
+
+  private ControllerReconciler createReconciler(VotingGlobalDirectory globalDirectory) {
     return new ControllerReconciler(
         resources.config(),
         resources.disk(),
@@ -217,8 +237,7 @@ public final class RegionController implements AutoCloseable {
         controllers -> createPeerClient(resources.channels(), controllers),
         controlPlane.revertGuard(),
         controlPlane.nodes(),
-        copies,
-        createRestore(resources, controlPlane, copies, ticker));
+        resources.roster());
   }
 
   private static RegionRemover createRemover(
@@ -226,8 +245,7 @@ public final class RegionController implements AutoCloseable {
     return new RegionRemover(
         controlPlane,
         failovers,
-        resources.config().voters().stream()
-            .collect(Collectors.toMap(ControllerEntry::id, ControllerEntry::region)),
+        () -> resources.roster().eligible(controlPlane.global()),
         new GrpcDepartureCalls(resources.channels()),
         resources.reconcileScheduler());
   }
@@ -239,26 +257,6 @@ public final class RegionController implements AutoCloseable {
         new GrpcDepartureCalls(resources.channels()),
         FencingService.probe(resources.channels()),
         PhysicalClock.system(),
-        ticker);
-  }
-
-  private static GlobalRestore createRestore(
-      Resources resources, ControlPlane controlPlane, NodeCopies copies, Ticker ticker) {
-    RegionControllerConfig config = resources.config();
-    List<ControllerEntry> others =
-        config.regionMembers().stream().filter(each -> !each.equals(config.self())).toList();
-    return new GlobalRestore(
-        config,
-        controlPlane.lostCluster(),
-        others.isEmpty()
-            ? Optional.empty()
-            : Optional.of(createPeerClient(resources.channels(), others)),
-        config.controllers().stream()
-            .filter(each -> !each.equals(config.self()))
-            .map(each -> createPeerClient(resources.channels(), List.of(each)))
-            .toList(),
-        new NodeCopyReader(resources.channels())::read,
-        copies,
         ticker);
   }
 
@@ -279,7 +277,7 @@ public final class RegionController implements AutoCloseable {
 
   private static DirectoryWaits createWaits(
       Resources resources,
-      GlobalDirectory globalDirectory,
+      VotingGlobalDirectory globalDirectory,
       ReplicatedDirectory<RegionDirectoryCommand, RegionDirectoryState> regionDirectory,
       Ticker ticker) {
     DirectoryWaits waits =
@@ -292,7 +290,7 @@ public final class RegionController implements AutoCloseable {
             resources.config(),
             globalDirectory,
             waits,
-            voter -> createPeerClient(resources.channels(), List.of(voter)),
+            resources.roster(),
             resources.scheduler(),
             ticker)
         .start();
@@ -345,35 +343,46 @@ public final class RegionController implements AutoCloseable {
 
   /** Lets the running step end, because an interrupt would close the file that it writes. */
   private void stopReconciling() {
-    ScheduledExecutorService reconcileScheduler = resources.reconcileScheduler();
-    reconcileScheduler.shutdown();
+    resources.closing().complete(true);
+    List<ScheduledExecutorService> threads =
+        List.of(resources.reconcileScheduler(), resources.voterScheduler());
+    threads.forEach(ScheduledExecutorService::shutdown);
     try {
-      if (reconcileScheduler.awaitTermination(STEP_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
-        return;
+      for (ScheduledExecutorService thread : threads) {
+        boolean unused = thread.awaitTermination(STEP_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
-    reconcileScheduler.shutdownNow();
+    threads.forEach(ScheduledExecutorService::shutdownNow);
   }
 
-  private void startReconciling(ControllerReconciler reconciler, List<Runnable> drivers) {
-    long intervalMillis = resources.config().reconcileInterval().toMillis();
+  private void startReconciling(
+      ControllerReconciler reconciler, VoterReconciler voters, List<Runnable> drivers) {
+    repeat(resources.voterScheduler(), voters::reconcile);
+    repeat(
+        resources.reconcileScheduler(),
+        () -> {
+          reconciler.reconcile();
+          drivers.forEach(Runnable::run);
+        });
+  }
+
+  private void repeat(ScheduledExecutorService thread, Step step) {
     var unused =
-        resources
-            .reconcileScheduler()
-            .scheduleWithFixedDelay(
-                () -> {
-                  try {
-                    reconciler.reconcile();
-                    drivers.forEach(Runnable::run);
-                  } catch (RefusedException | RuntimeException | Error e) {
-                    resources.failureListener().accept(e);
-                  }
-                },
-                0,
-                intervalMillis,
-                TimeUnit.MILLISECONDS);
+        thread.scheduleWithFixedDelay(
+            () -> {
+              try {
+                step.run();
+              } catch (IOException | RefusedException | RuntimeException | Error e) {
+                if (!resources.closing().isDone()) {
+                  resources.failureListener().accept(e);
+                }
+              }
+            },
+            0,
+            resources.config().reconcileInterval().toMillis(),
+            TimeUnit.MILLISECONDS);
   }
 
   private static Resources openResources(
@@ -388,21 +397,25 @@ public final class RegionController implements AutoCloseable {
     cleanup.add(scheduler::shutdownNow);
     ScheduledExecutorService reconcileScheduler = newScheduler("upkeep-" + config.controller());
     cleanup.add(reconcileScheduler::shutdownNow);
+    ScheduledExecutorService voterScheduler = newScheduler("voters-" + config.controller());
+    cleanup.add(voterScheduler::shutdownNow);
     Optional<Credentials> tls = Credentials.openIfAny(config.tls());
     Channels channels = Channels.open(ChannelConfig.DEFAULT, ticker, tls);
     cleanup.add(channels);
+    ControllerRoster roster = new ControllerRoster(config, channels);
     // A new disk would wait in vain for the controllers of removed regions.
     RegionControllerConfig current =
-        disk.isAccepted()
-            ? config
-            : config.withoutRemoved(new KnownDepartures(config, channels).fetch());
+        disk.isAccepted() ? config : config.withoutRemoved(roster.fetchNewest().departures());
     new FirstStart(
             current,
             disk,
-            registry ->
+            roster,
+            (registry, report) ->
                 RpcServer.listen(
                     listenConfig(config, tls),
-                    List.of(ControllerPeerService.beforeJoining(registry))),
+                    List.of(
+                        ControllerPeerService.beforeJoining(registry),
+                        VotersService.beforeJoining(report))),
             controllers -> createPeerClient(channels, controllers),
             stop)
         .await();
@@ -415,7 +428,18 @@ public final class RegionController implements AutoCloseable {
             connections.raft()::admit);
     cleanup.add(ratis);
     return new Resources(
-        current, disk, scheduler, reconcileScheduler, channels, ratis, connections, tls, onFailure);
+        current,
+        disk,
+        scheduler,
+        reconcileScheduler,
+        voterScheduler,
+        new CompletableFuture<>(),
+        roster,
+        channels,
+        ratis,
+        connections,
+        tls,
+        onFailure);
   }
 
   private static ListenConfig listenConfig(
@@ -426,7 +450,7 @@ public final class RegionController implements AutoCloseable {
 
   private static ControllerPeerService peerService(
       Resources resources,
-      GlobalDirectory globalDirectory,
+      VotingGlobalDirectory globalDirectory,
       ReplicatedDirectory<RegionDirectoryCommand, RegionDirectoryState> regionDirectory) {
     ControllerRegistry registry =
         new ControllerRegistry(
@@ -435,11 +459,7 @@ public final class RegionController implements AutoCloseable {
             resources.config().ids(),
             resources.disk(),
             globalDirectory::state);
-    List<ReplicatedDirectory<?, ?>> directories = new ArrayList<>(List.of(regionDirectory));
-    if (globalDirectory instanceof VotingGlobalDirectory voted) {
-      directories.add(voted.group());
-    }
-    return new ControllerPeerService(registry, directories);
+    return new ControllerPeerService(registry, List.of(regionDirectory, globalDirectory.group()));
   }
 
   private static ControllerPeerClient createPeerClient(
@@ -457,23 +477,6 @@ public final class RegionController implements AutoCloseable {
         credentials.keyManager(),
         CallerCertificatePolicy.forRaft(credentials),
         credentials.revocations()::watch);
-  }
-
-  private static GlobalDirectory openGlobalDirectory(
-      RegionControllerConfig config, DirectoryGroups groups, CloseOnFailure cleanup)
-      throws IOException {
-    if (!config.self().votes()) {
-      ControllerEntry voter =
-          config.voters().stream()
-              .filter(controllerEntry -> controllerEntry.region().equals(config.self().region()))
-              .findAny()
-              .orElse(config.voters().get(0));
-      return new MirroredGlobalDirectory(
-          new ReplicatedDirectory.MemberEndpoint(voter.region(), voter.internal()));
-    }
-    var group = groups.join(DirectoryType.global(), "global", config.voters());
-    cleanup.add(group);
-    return new VotingGlobalDirectory(group);
   }
 
   private static Member localMember(RegionControllerConfig config, ControllerDataDirectory disk) {

@@ -55,7 +55,8 @@ public record RegionControllerConfig(
           Duration.ofSeconds(1),
           Duration.ofSeconds(2),
           Duration.ofSeconds(5),
-          2 << 20,
+          /* entryBytesMax= */ 4 << 20, // A restored directory is one entry.
+
           /* keptEntriesMax= */ 65_536);
 
   private static final int ELECTIONS_UNTIL_LOST = 30;
@@ -70,7 +71,7 @@ public record RegionControllerConfig(
    *
    * @param internal endpoint for servers and operators ({@code isochrone.internal.v1})
    * @param raft Raft endpoint of both directories
-   * @param votes whether it votes in the global directory; at most one per region
+   * @param votes whether it votes in the global directory of a new cluster; at most one per region
    */
   public record ControllerEntry(
       NodeId id, Region region, Endpoint internal, Endpoint raft, boolean votes) {
@@ -95,9 +96,6 @@ public record RegionControllerConfig(
     requireDistinct(
         controllers.stream().filter(ControllerEntry::votes).map(ControllerEntry::region).toList(),
         "more than one voter in region");
-    if (controllers.stream().noneMatch(ControllerEntry::votes)) {
-      throw new IllegalArgumentException("no controller votes in the global directory");
-    }
     find(controllers, controller);
     if (reconcileInterval.isNegative() || reconcileInterval.isZero()) {
       throw new IllegalArgumentException(
@@ -186,17 +184,14 @@ public record RegionControllerConfig(
         tls);
   }
 
-  /**
-   * The same configuration without the controllers of other regions that were removed. It stays as
-   * it is if no voter would remain.
-   */
+  /** The same configuration without the controllers of other regions that were removed. */
   RegionControllerConfig withoutRemoved(DepartureRecords departures) {
     Region own = self().region();
     List<ControllerEntry> rest =
         controllers.stream()
             .filter(each -> each.region().equals(own) || !departures.isRemoved(each.region()))
             .toList();
-    return rest.size() == controllers.size() || rest.stream().noneMatch(ControllerEntry::votes)
+    return rest.size() == controllers.size()
         ? this
         : new RegionControllerConfig(
             controller,
@@ -229,6 +224,11 @@ public record RegionControllerConfig(
     return group.electionTimeoutMax().multipliedBy(ELECTIONS_UNTIL_LOST);
   }
 
+  /** The silence after which another controller takes a vote: five minutes by default. */
+  Duration moveVoteAfter() {
+    return lostAfter().multipliedBy(5);
+  }
+
   /** The ids of all controllers. */
   public List<NodeId> ids() {
     return controllers.stream().map(ControllerEntry::id).toList();
@@ -241,7 +241,7 @@ public record RegionControllerConfig(
         .toList();
   }
 
-  /** The members of the global directory. */
+  /** The first members of the global directory. */
   public List<ControllerEntry> voters() {
     return controllers.stream().filter(ControllerEntry::votes).toList();
   }

@@ -2,9 +2,9 @@
  * Region controllers. They hold the global directory, which all regions share, and the directory of
  * their own region. {@link dev.isochrone.region.RegionController} is the entry point.
  *
- * <p>Assumptions: the members of both Raft groups are fixed when the cluster is created. A
- * controller that lost its disk never returns under its old id. Reads and writes of rows never wait
- * for controllers.
+ * <p>Assumptions: the controllers of a region are fixed when the region is created. A controller
+ * that lost its disk never returns under its old id. Reads and writes of rows never wait for
+ * controllers.
  */
 @NullMarked
 package dev.isochrone.region;

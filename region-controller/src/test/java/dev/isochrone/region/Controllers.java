@@ -23,6 +23,7 @@ import dev.isochrone.placement.NodeEntry;
 import dev.isochrone.region.RegionControllerConfig.ControllerEntry;
 import dev.isochrone.region.directory.GlobalDirectoryState;
 import dev.isochrone.region.directory.Places;
+import dev.isochrone.region.directory.RegionRole;
 import dev.isochrone.region.directory.RegionSpec;
 import dev.isochrone.region.directory.RegisteredNode;
 import dev.isochrone.region.format.GlobalStateCodec;
@@ -42,7 +43,9 @@ import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -68,6 +71,9 @@ final class Controllers implements AutoCloseable {
   private final CompletableFuture<Boolean> stop = new CompletableFuture<>();
 
   private GroupConfig group = QUICK;
+
+  /** Regions that only their own controllers have in their files. */
+  private Set<Region> added = Set.of();
 
   /** A controller of the test cluster. */
   record ControllerSpec(String id, Region region, boolean votes) {}
@@ -100,14 +106,34 @@ final class Controllers implements AutoCloseable {
     return this;
   }
 
+  /** The controllers of the other regions don't have these in their files. */
+  Controllers addingLater(Region... regions) {
+    added = Set.of(regions);
+    return this;
+  }
+
+  /** A region with the endpoints of its controllers; with a reserved port if it has none. */
+  RegionSpec spec(Region region, RegionRole role) throws IOException {
+    RegionSpec spec = Places.spec(region, role);
+    List<Endpoint> endpoints = endpoints(region);
+    if (endpoints.isEmpty()) {
+      int port = TestPorts.free(1).iterator().next();
+      endpoints = List.of(new Endpoint(new NodeId(region + "-c0"), "127.0.0.1", port));
+    }
+    return new RegionSpec(region, role, spec.location(), spec.topology(), endpoints);
+  }
+
   /** Starts a controller, and waits for others if its disk is empty. */
   RegionController start(String id) throws IOException {
+    Region own = Objects.requireNonNull(entries.get(new NodeId(id)), id).region();
     RegionControllerConfig config =
         new RegionControllerConfig(
             new NodeId(id),
             directory.resolve(id),
             "test",
-            List.copyOf(entries.values()),
+            entries.values().stream()
+                .filter(each -> each.region().equals(own) || !added.contains(each.region()))
+                .toList(),
             group,
             Duration.ofMillis(50));
     RegionController started =

@@ -12,11 +12,10 @@ import dev.isochrone.consensus.Proposal;
 import dev.isochrone.consensus.ProposeOutcome;
 import dev.isochrone.model.Endpoint;
 import dev.isochrone.model.NodeId;
-import dev.isochrone.model.Region;
-import dev.isochrone.region.RegionControllerConfig.ControllerEntry;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -31,9 +30,7 @@ class DirectoryMembersTest {
   private static final List<NodeId> CONTROLLERS = ids("a", "b", "c");
   private static final List<NodeId> WITH_LATER_DISK = ids("a", "b", "c", "c-disk2");
 
-  private final DirectoryMembers members =
-      new DirectoryMembers(
-          "region", CONTROLLERS.stream().map(DirectoryMembersTest::entry).toList(), CONTROLLERS);
+  private final DirectoryMembers members = new DirectoryMembers("region");
 
   /** Each leader counts silence from its election, and a busy machine causes many elections. */
   @Test
@@ -68,7 +65,7 @@ class DirectoryMembersTest {
   void advance_leaderWithoutConnectionToNewMember_handsOver() {
     LedGroup group = new LedGroup("a", "b", "c-disk2").answering("b");
 
-    members.advance(group, WITH_LATER_DISK, region -> false);
+    members.advance(group, voters(), CONTROLLERS, WITH_LATER_DISK);
 
     assertThat(group.calls).containsExactly("transfer to b");
   }
@@ -76,7 +73,7 @@ class DirectoryMembersTest {
   /** Runs more rounds than a replacement needs. */
   private void advance(LedGroup group, List<NodeId> disks) {
     for (int round = 0; round < 4; round++) {
-      members.advance(group, disks, region -> false);
+      members.advance(group, voters(), CONTROLLERS, disks);
     }
   }
 
@@ -84,9 +81,9 @@ class DirectoryMembersTest {
     return Stream.of(names).map(NodeId::new).toList();
   }
 
-  private static ControllerEntry entry(NodeId id) {
-    Endpoint endpoint = new Endpoint(id, "127.0.0.1", 1);
-    return new ControllerEntry(id, new Region("eu"), endpoint, endpoint, /* votes= */ false);
+  private static Map<NodeId, Endpoint> voters() {
+    return CONTROLLERS.stream()
+        .collect(Collectors.toMap(id -> id, id -> new Endpoint(id, "127.0.0.1", 1)));
   }
 
   /** A group as its leader sees it. Changes succeed at once, and new members answer. */

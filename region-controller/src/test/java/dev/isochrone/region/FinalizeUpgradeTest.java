@@ -20,7 +20,6 @@ import dev.isochrone.api.internal.v1.SubmitRequest;
 import dev.isochrone.api.v1.ColumnType;
 import dev.isochrone.api.v1.UnreadyServer;
 import dev.isochrone.model.FormatLevel;
-import dev.isochrone.model.Region;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.region.Controllers.ControllerSpec;
 import dev.isochrone.region.directory.GlobalDirectoryCommand;
@@ -106,8 +105,10 @@ class FinalizeUpgradeTest {
     }
   }
 
-  private static void createClusterOfFirstRelease(Controllers controllers, RpcServer... nodes) {
-    List<RegionSpec> regions = List.of(spec(controllers, EU), spec(controllers, US));
+  private static void createClusterOfFirstRelease(Controllers controllers, RpcServer... nodes)
+      throws IOException {
+    List<RegionSpec> regions =
+        List.of(controllers.spec(EU, RegionRole.DATA), controllers.spec(US, RegionRole.DATA));
     SubmitRequest init =
         SubmitRequest.newBuilder()
             .setCommand(
@@ -126,12 +127,6 @@ class FinalizeUpgradeTest {
             () -> controllers.global("eu-c0").directory().regions().keySet(), Set.of(EU)::equals);
     var unusedTable =
         controllers.callLeader(at -> at.createTable(table("prices", ColumnType.COLUMN_INT64)), EU);
-  }
-
-  private static RegionSpec spec(Controllers controllers, Region region) {
-    RegionSpec spec = Places.spec(region, RegionRole.DATA);
-    return new RegionSpec(
-        region, spec.role(), spec.location(), spec.topology(), controllers.endpoints(region));
   }
 
   private static void requireNewFormatsAreRefused(Controllers controllers) {

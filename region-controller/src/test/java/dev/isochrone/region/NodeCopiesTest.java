@@ -13,15 +13,15 @@ import dev.isochrone.region.directory.Places;
 import dev.isochrone.region.directory.PublishedRegion;
 import dev.isochrone.region.directory.RegionDirectoryCommand;
 import dev.isochrone.region.directory.RegionDirectoryState;
+import dev.isochrone.region.votes.Survey;
 import dev.isochrone.server.encryption.RegionKeys;
 import dev.isochrone.server.encryption.WrappingKeyUri;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
 class NodeCopiesTest {
@@ -30,26 +30,16 @@ class NodeCopiesTest {
       old.apply(new RegionDirectoryCommand.Register(Places.node(EU, 7))).state();
   private final PublishedRegion published = old.published().orElseThrow();
   private final Map<NodeId, RegionDirectoryState> copies = new HashMap<>();
-  private final AtomicLong nanos = new AtomicLong();
-  private final NodeCopies restore =
-      new NodeCopies(
-          (node, cluster) ->
-              CompletableFuture.completedFuture(
-                  Optional.ofNullable(copies.get(node.node()))
-                      .map(region -> Outcome.done(new NodeCopy(Places.running(), region)))
-                      .orElseGet(
-                          () -> Outcome.refused(Refusal.of(RefusalCode.NOT_READY, "no copy")))),
-          nanos::get);
+  private final RegionRestore restore =
+      new RegionRestore(EU, Places::running, () -> RegionDirectoryState.EMPTY);
 
   @Test
-  void next_allNodesAnswer_isNewestCopy() {
+  void update_allNodesAnswer_isNewestCopy() {
     published.nodes().keySet().forEach(node -> copies.put(node, old));
     copies.put(published.nodes().lastKey(), newest);
 
-    assertThat(next()).as("asks first").isEmpty();
-    RegionDirectoryCommand.Restore command = next().orElseThrow();
-
-    assertThat(command.copy()).isEqualTo(newest);
+    assertThat(newestCopy()).isEqualTo(newest);
+    RegionDirectoryCommand command = restore.restore(newest, Survey.NONE);
     RegionDirectoryState restored = RegionDirectoryState.EMPTY.apply(command).state();
     assertThat(restored.nodes()).isEqualTo(newest.nodes());
     assertThat(restored.version()).isGreaterThan(newest.version() + 100);
@@ -57,7 +47,7 @@ class NodeCopiesTest {
   }
 
   @Test
-  void next_higherVersionLacksTheKeys_isCopyWithKeys() {
+  void update_higherVersionLacksTheKeys_isCopyWithKeys() {
     RegionKeys keys =
         RegionKeys.first(new WrappingKeyUri.File(Path.of("/key")), Bytes.wrap(new byte[1]));
     RegionDirectoryState encrypted = old.apply(new RegionDirectoryCommand.SetKeys(keys)).state();
@@ -66,27 +56,41 @@ class NodeCopiesTest {
     published.nodes().keySet().forEach(node -> copies.put(node, encrypted));
     copies.put(published.nodes().lastKey(), reverted);
 
-    assertThat(next()).as("asks first").isEmpty();
-    assertThat(next().orElseThrow().copy().keys()).contains(keys);
+    assertThat(newestCopy().keys()).contains(keys);
   }
 
-  /** The missing node may have the newest copy, so it is waited for, but not for ever. */
   @Test
-  void next_nodeMissing_waitsForIt() {
+  void read_nodesMissing_areNamedUnlessGivenUp() {
+    NodeId silent = published.nodes().firstKey();
     published.nodes().keySet().forEach(node -> copies.put(node, old));
-    copies.remove(published.nodes().firstKey());
+    copies.remove(silent);
 
-    for (int minute = 0; minute < 5; minute++) {
-      assertThat(next()).isEmpty();
-      nanos.addAndGet(Duration.ofMinutes(1).toNanos());
-    }
-    nanos.addAndGet(1);
-    assertThat(next()).isPresent();
+    assertThat(read().missingExcept(Set.of("other"))).containsExactly(silent);
+    assertThat(read().missingExcept(Set.of(silent.name()))).isEmpty();
+    assertThat(read().missingExcept(Set.of(EU.name()))).isEmpty();
+    assertThat(read().hasMost()).isTrue();
+    assertThat(read().report(1, false).missingRegions()).isEmpty();
+
+    copies.remove(published.nodes().lastKey());
+    assertThat(read().hasMost()).isFalse();
+
+    copies.clear();
+    assertThat(read().report(1, false).missingRegions()).containsExactly(EU);
   }
 
-  private Optional<RegionDirectoryCommand.Restore> next() {
-    return restore
-        .newest(Places.CLUSTER.id(), published)
-        .map(copy -> new RegionDirectoryCommand.Restore(copy.region()));
+  private RegionDirectoryState newestCopy() {
+    return restore.update(restore.find().orElseThrow(), read()).state();
+  }
+
+  private NodeCopies read() {
+    return NodeCopies.read(
+        (node, cluster) ->
+            CompletableFuture.completedFuture(
+                Optional.ofNullable(copies.get(node.node()))
+                    .map(region -> Outcome.done(new NodeCopy(Places.running(), region)))
+                    .orElseGet(
+                        () -> Outcome.refused(Refusal.of(RefusalCode.NOT_READY, "no copy")))),
+        Places.CLUSTER.id(),
+        Map.of(EU, published));
   }
 }

@@ -330,7 +330,7 @@ class RegionControllerTest {
       JoinRequest join =
           JoinRequest.newBuilder()
               .setClusterId(cluster)
-              .setRegion(DirectoriesWire.toProto(Places.spec(ASIA, RegionRole.DATA)))
+              .setRegion(DirectoriesWire.toProto(controllers.spec(ASIA, RegionRole.DATA)))
               .build();
 
       assertThat(controllers.callLeader(at -> at.join(join), EU).getOrigin()).isEqualTo(4);
@@ -346,7 +346,7 @@ class RegionControllerTest {
       JoinRequest join =
           JoinRequest.newBuilder()
               .setClusterId(cluster)
-              .setRegion(DirectoriesWire.toProto(Places.spec(ASIA, RegionRole.DATA)))
+              .setRegion(DirectoriesWire.toProto(controllers.spec(ASIA, RegionRole.DATA)))
               .build();
 
       assertThat(controllers.callLeader(at -> at.join(join), EU).getOrigin()).isEqualTo(4);

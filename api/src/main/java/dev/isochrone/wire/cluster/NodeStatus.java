@@ -98,8 +98,22 @@ public record NodeStatus(
    * @param at its port for servers
    * @param silent time since its last answer; zero if it answered the latest health check
    * @param certificateExpires empty without TLS, or if the controller has not said so
+   * @param votes those of both directories when it last answered; empty if it has not said so
    */
-  public record Controller(Address at, Duration silent, Optional<Instant> certificateExpires) {
+  public record Controller(
+      Address at,
+      Duration silent,
+      Optional<Instant> certificateExpires,
+      List<DirectoryVotes> votes) {
+    public Controller {
+      votes = List.copyOf(votes);
+    }
+
+    /** A controller that has not said who votes. */
+    public Controller(Address at, Duration silent, Optional<Instant> certificateExpires) {
+      this(at, silent, certificateExpires, List.of());
+    }
+
     /** A controller without TLS. */
     public Controller(Address at, Duration silent) {
       this(at, silent, Optional.empty());

@@ -119,6 +119,7 @@ public final class StatusWire {
             .setHost(controller.at().host())
             .setPort(controller.at().port())
             .setSilentMillis(controller.silent().toMillis());
+    controller.votes().forEach(votes -> proto.addVotes(VotesWire.toProto(votes)));
     controller
         .certificateExpires()
         .ifPresent(at -> proto.setCertificateExpires(at.getEpochSecond()));
@@ -133,7 +134,8 @@ public final class StatusWire {
         status.hasCertificateExpires()
             ? Optional.of(
                 instant(path.field("certificate_expires"), status.getCertificateExpires()))
-            : Optional.empty());
+            : Optional.empty(),
+        VotesWire.read(status.getVotesList(), path.field("votes")));
   }
 
   private static Instant instant(FieldPath path, long epochSecond) throws RefusedException {

@@ -7,7 +7,6 @@ import dev.isochrone.cli.OutputOptions;
 import dev.isochrone.cli.certificate.TlsOptions;
 import dev.isochrone.hlc.Ticker;
 import dev.isochrone.hlc.TimeLimit;
-import dev.isochrone.region.RegionControllerConfig.ControllerEntry;
 import dev.isochrone.region.config.FoundingFile;
 import dev.isochrone.region.directory.RegionSpec;
 import dev.isochrone.region.grpc.ClusterInitializer;
@@ -17,6 +16,7 @@ import dev.isochrone.wire.grpc.ChannelConfig;
 import dev.isochrone.wire.grpc.Channels;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -59,9 +59,10 @@ public final class AddRegionCommand implements Callable<Integer> {
       throw new InputException(
           file + ": no region has 'joined-later: true', which marks those to add");
     }
+    // Votes may have moved; any controller with a directory names the leader.
     List<Address> voters =
         described.controllerEntries().stream()
-            .filter(ControllerEntry::votes)
+            .sorted(Comparator.comparing(controller -> !controller.votes()))
             .map(controller -> Address.of(controller.internal()))
             .toList();
     Ticker ticker = Ticker.system();

@@ -72,6 +72,7 @@ public final class Diagnosis {
         diagnosis.problems.addAll(ExpiringCertificates.of(responses, region));
       }
     }
+    diagnosis.problems.addAll(Majorities.of(responses));
     diagnosis.reportRevertedDirectory();
     diagnosis.checkLinks();
     diagnosis.checkUpgrade();

@@ -25,6 +25,7 @@ public record Problem(Kind kind, String where, String says, Optional<Instant> si
     REGION_SILENT,
     NODE_SILENT,
     CONTROLLER_SILENT,
+    MAJORITY_LOST,
     DIRECTORY_REVERTED,
     NO_LEADER,
     WRITES_REFUSED,
@@ -43,6 +44,7 @@ public record Problem(Kind kind, String where, String says, Optional<Instant> si
     LINK_PAUSED,
     LINK_DOWN,
     LAG_HIGH,
+    FEW_VOTES,
     UPGRADE_NOT_FINAL,
     RESIDENCY;
 
@@ -56,7 +58,7 @@ public record Problem(Kind kind, String where, String says, Optional<Instant> si
      * once there is no failure, so a state that only the rest of the upgrade ends is none.
      */
     public boolean isFailure() {
-      return this != RESIDENCY && this != UPGRADE_NOT_FINAL;
+      return this != FEW_VOTES && this != RESIDENCY && this != UPGRADE_NOT_FINAL;
     }
   }
 

@@ -87,6 +87,7 @@ class RegionRemovalTest {
       write(client, "third");
       assertRows(client, Consistency.STRONG, "third");
     }
+    removeLastFounder();
   }
 
   @Test
@@ -278,8 +279,25 @@ class RegionRemovalTest {
     String newFile = cluster.describe(List.of(EU, US), List.of(SA));
     cluster.startControllers(EU);
     done(Command.run("init", "-f", newFile));
+    eventually(() -> assertThat(done(run("status"))).contains("stops if it loses region eu-west"));
+  }
+
+  /** The only vote moves to the region that joined later. */
+  private void removeLastFounder() {
+    eventually(() -> done(run("region remove eu-west --yes --wait 60")));
+    cluster.stop(EU);
     eventually(
-        () -> assertRefused(run("region remove eu-west --yes"), ExitCode.INPUT, "last vote"));
+        () ->
+            done(
+                Command.at(
+                    cluster.endpoint(SA),
+                    "table",
+                    "create",
+                    "last",
+                    "--key",
+                    "id:int64",
+                    "--pinned",
+                    SA)));
   }
 
   private static void write(IsochroneClient client, String value) throws RefusedException {

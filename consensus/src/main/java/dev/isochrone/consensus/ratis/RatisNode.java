@@ -318,6 +318,11 @@ public final class RatisNode implements AutoCloseable {
     files(id).repair(members, state);
   }
 
+  /** Whether {@link #repair} has cut the group's log, so that it may lack committed entries. */
+  public boolean isLogCut(GroupId id) throws IOException {
+    return CutNote.read(files(id).log()).isPresent();
+  }
+
   private static IllegalArgumentException alreadyJoined(GroupId id) {
     return new IllegalArgumentException("this node has already joined group " + id);
   }

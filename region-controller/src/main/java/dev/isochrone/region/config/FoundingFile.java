@@ -46,7 +46,7 @@ public record FoundingFile(String cluster, SortedMap<String, RegionPart> regions
    * @param coordinates for tables whose rows are homed in the nearest region
    * @param controllers by id; at least one
    * @param joinedLater whether {@code isochrone region add} adds it to the running cluster. Its
-   *     controllers have no vote in the global directory; absent: no
+   *     controllers get their vote afterwards; absent: no
    */
   public record RegionPart(
       @Nullable Boolean witness,
@@ -126,8 +126,8 @@ public record FoundingFile(String cluster, SortedMap<String, RegionPart> regions
   /**
    * A controller with its addresses for servers and operators, and for Raft.
    *
-   * @param votes whether it votes in the global directory; if no controller of the region has this
-   *     flag, the first by name votes
+   * @param votes whether it votes in the global directory of a new cluster; if no controller of the
+   *     region has this flag, the first by name votes
    */
   public record ControllerPart(Address internal, Address raft, @Nullable Boolean votes) {
     public ControllerPart {
@@ -152,9 +152,6 @@ public record FoundingFile(String cluster, SortedMap<String, RegionPart> regions
   public FoundingFile {
     required(cluster, "cluster");
     regions = Collections.unmodifiableSortedMap(new TreeMap<>(required(regions, "regions")));
-    if (regions.values().stream().allMatch(RegionPart::isJoinedLater)) {
-      throw new IllegalArgumentException("at least one region must be there from the beginning");
-    }
   }
 
   /**

@@ -269,7 +269,7 @@ public final class ControlPlane {
 
   /** The group of the global directory, if this controller votes in it. */
   public Optional<ReplicatedDirectory<?, ?>> votedDirectory() {
-    return globalDirectory instanceof VotingGlobalDirectory voted
+    return globalDirectory instanceof VotingGlobalDirectory voted && voted.group().isMember()
         ? Optional.of(voted.group())
         : Optional.empty();
   }

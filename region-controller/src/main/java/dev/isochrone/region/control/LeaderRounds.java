@@ -1,17 +1,18 @@
 package dev.isochrone.region.control;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import dev.isochrone.consensus.GroupId;
 import dev.isochrone.hlc.Ticker;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.region.directory.GlobalDirectoryState;
-import dev.isochrone.region.store.ReplicatedDirectory;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -58,16 +59,21 @@ final class LeaderRounds {
     }
   }
 
+  /** A restored directory has another group, whose terms begin again. */
+  private record Term(GroupId group, long number) {}
+
   private final ControlPlane controlPlane;
   private final Ticker ticker;
   private final Function<Round, CompletableFuture<?>> upkeep;
 
-  @GuardedBy("this") private final Deque<Waiting<?>> waiting = new ArrayDeque<>();
+  @GuardedBy("this")
+  private final Deque<Waiting<?>> waiting = new ArrayDeque<>();
 
-  @GuardedBy("this") private boolean isRunning;
+  @GuardedBy("this")
+  private boolean isRunning;
 
   // Accessed by the running round only.
-  private long ledgerTerm;
+  private Optional<Term> ledgerTerm = Optional.empty();
   private @Nullable LeaseLedger ledger;
 
   /**
@@ -117,7 +123,7 @@ final class LeaderRounds {
     if (steps.isEmpty()) {
       return;
     }
-    long term = term();
+    Optional<Term> term = term();
     var unused =
         controlPlane
             .revertGuard()
@@ -146,11 +152,11 @@ final class LeaderRounds {
   }
 
   private CompletableFuture<Void> run(
-      List<Waiting<?>> steps, GlobalDirectoryState state, long term) {
-    if (term() != term) {
+      List<Waiting<?>> steps, GlobalDirectoryState state, Optional<Term> term) {
+    if (!term().equals(term)) {
       return refuse(
           steps, Refusal.later(RefusalCode.NO_LEADER, "the leader has changed", RETRY_AFTER));
-    } else if (ledger == null || ledgerTerm != term) {
+    } else if (ledger == null || !ledgerTerm.equals(term)) {
       ledger = new LeaseLedger(ticker.nanos());
       ledgerTerm = term;
     }
@@ -163,8 +169,8 @@ final class LeaderRounds {
     return CompletableFuture.allOf(running.toArray(CompletableFuture[]::new));
   }
 
-  private long term() {
-    return controlPlane.votedDirectory().map(ReplicatedDirectory::term).orElse(0L);
+  private Optional<Term> term() {
+    return controlPlane.votedDirectory().map(voted -> new Term(voted.id(), voted.term()));
   }
 
   private static CompletableFuture<Void> refuse(List<Waiting<?>> steps, Refusal refusal) {

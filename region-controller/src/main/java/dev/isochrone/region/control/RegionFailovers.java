@@ -127,6 +127,20 @@ public final class RegionFailovers {
   }
 
   /**
+   * Renews the lease of a node that names the version of its global directory. If that is of a
+   * restored directory, the leader of the former majority grants no more leases.
+   */
+  public CompletableFuture<Outcome<Integer>> renew(
+      ClusterId cluster, Region region, NodeId node, int obeyed, long knownVersion) {
+    return inCluster(
+        cluster,
+        () -> {
+          controlPlane.revertGuard().learn(new DirectoryVersion(knownVersion, 0));
+          return renew(cluster, region, node, obeyed);
+        });
+  }
+
+  /**
    * Confirms a node's directory, and with that renews its lease.
    *
    * @param obeyed the version of the lease policy that the node obeys

@@ -25,28 +25,29 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /** Executes operators' requests to remove regions (docs/adr/0030). Thread-safe; never blocks. */
 public final class RegionRemover {
   private final ControlPlane controlPlane;
-  private final Map<NodeId, Region> voters;
+  private final Supplier<Map<NodeId, Region>> voters;
   private final DepartureCalls calls;
   private final DepartureDriver driver;
 
   /**
    * Creates a remover. Call {@link #advance} regularly.
    *
-   * @param voters the controllers that are configured with a vote, and their regions
+   * @param voters the controllers that vote or can get a vote, and their regions
    * @param thread a single one
    */
   public RegionRemover(
       ControlPlane controlPlane,
       RegionFailovers failovers,
-      Map<NodeId, Region> voters,
+      Supplier<Map<NodeId, Region>> voters,
       DepartureCalls calls,
       ScheduledExecutorService thread) {
     this.controlPlane = controlPlane;
-    this.voters = Map.copyOf(voters);
+    this.voters = voters;
     this.calls = calls;
     this.driver = new DepartureDriver(controlPlane, failovers, calls, thread);
   }
@@ -98,7 +99,7 @@ public final class RegionRemover {
     List<Region> regions =
         controlPlane.votedDirectory().stream()
             .flatMap(directory -> directory.answeringMembers().stream())
-            .flatMap(controller -> Optional.ofNullable(voters.get(controller)).stream())
+            .flatMap(controller -> Optional.ofNullable(voters.get().get(controller)).stream())
             .filter(state.departures()::isRemoved)
             .toList();
     return new PendingRemovals(
@@ -170,7 +171,7 @@ public final class RegionRemover {
             ? new Departure(order.region(), origin, Departure.Stage.LOST, sharedUpTo)
             : Departure.leaving(order.region(), origin),
         order.heir(),
-        voters.values().stream().sorted().toList());
+        voters.get().values().stream().distinct().sorted().toList());
   }
 
   private CompletableFuture<Outcome<RemovalPreview>> begin(Plan plan) {
@@ -188,7 +189,8 @@ public final class RegionRemover {
   }
 
   private List<Region> remainingVoters(GlobalDirectoryState state) {
-    return voters.values().stream()
+    return voters.get().values().stream()
+        .distinct()
         .filter(region -> !state.departures().contains(region))
         .sorted()
         .toList();

@@ -168,7 +168,7 @@ record DepartureChanges(GlobalDirectoryState state) {
       return refuse(
           RefusalCode.INVALID_REQUEST,
           region
-              + " has the last vote in the global directory, and regions that joined later can't get one; keep it, or export the tables to a new cluster");
+              + " has the last vote in the global directory, and regions that joined later get none until the upgrade is final; run 'isochrone upgrade finalize'");
     } else if (remaining.stream().allMatch(state.homes()::isFailedOver)) {
       return refuse(
           RefusalCode.REGION_BUSY,

@@ -131,7 +131,7 @@ public sealed interface GlobalDirectoryCommand {
    * removed at once. Controllers of the first release can't read this command.
    *
    * @param heir the new home of its rows, in tables that allow it
-   * @param voters the regions that are configured with a vote; one of them must remain
+   * @param voters the regions that vote or can get a vote; one of them must remain
    */
   record BeginDeparture(Departure departure, Optional<Region> heir, List<Region> voters)
       implements GlobalDirectoryCommand {

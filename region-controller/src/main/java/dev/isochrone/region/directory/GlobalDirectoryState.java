@@ -184,6 +184,34 @@ public record GlobalDirectoryState(
     return toBuilder().controllers(others).build();
   }
 
+  /** Whether the cluster exists, and its controllers decide who votes: docs/adr/0057. */
+  public boolean hasMovingVotes() {
+    return cluster.isPresent() && formatLevel >= FormatLevel.THIRD;
+  }
+
+  /**
+   * The copy that a new Raft group begins with, which earlier releases can't follow. It skips the
+   * numbers that {@link GlobalDirectoryCommand.Restore} does not, and so many versions that a
+   * former majority which returns stays behind. Nodes must confirm the lease policy again, because
+   * they may obey a lost one.
+   */
+  public GlobalDirectoryState forNextGeneration() {
+    return raiseFormatLevel(FormatLevel.THIRD).toBuilder()
+        .version(version + (long) SKIPPED_VERSIONS * SKIPPED_VERSIONS)
+        .numbers(numbers.skippingOrigins(REGIONS_MAX))
+        .leases(
+            new LeasePolicy(
+                leases.version() + SKIPPED_VERSIONS, leases.settings(), /* isInForce= */ false))
+        .access(
+            new AccessPolicy(
+                access.version() + SKIPPED_VERSIONS,
+                access.isEnabled(),
+                access.users(),
+                access.roles(),
+                access.grants()))
+        .build();
+  }
+
   /** A copy with numbers that no server has seen yet, although the last changes may be missing. */
   private GlobalDirectoryState skippingNumbers() {
     return toBuilder()

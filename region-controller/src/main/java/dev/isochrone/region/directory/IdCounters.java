@@ -39,6 +39,10 @@ public record IdCounters(int origin, int table, List<CreatedTable> created) {
     return new IdCounters(Math.addExact(origin, 1), table, created);
   }
 
+  IdCounters skippingOrigins(int count) {
+    return new IdCounters(Math.addExact(origin, count), table, created);
+  }
+
   IdCounters skippingTables(int count) {
     return new IdCounters(origin, Math.addExact(table, count), created);
   }

@@ -18,6 +18,7 @@ import dev.isochrone.wire.grpc.Channels;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 
 /**
  * Fetches a directory from another controller.
@@ -25,15 +26,16 @@ import java.util.Map;
  * @param group the directory's Raft group
  * @param controllers the internal addresses of all members, by controller
  */
-public record CheckpointFetcher(GroupId group, Map<NodeId, Address> controllers, Channels channels)
+public record CheckpointFetcher(
+    GroupId group, Supplier<Map<NodeId, Address>> controllers, Channels channels)
     implements StateTransfer {
   @Override
   public ExportedCheckpoint fetch(MemberId member) throws IOException {
+    Map<NodeId, Address> known = controllers.get();
     Address address =
-        DiskName.of(new NodeId(member.name()), controllers.keySet())
-            .map(disk -> controllers.get(disk.server()))
-            .orElseThrow(
-                () -> new IOException(member + " is not one of the configured controllers"));
+        DiskName.of(new NodeId(member.name()), known.keySet())
+            .map(disk -> known.get(disk.server()))
+            .orElseThrow(() -> new IOException(member + " is not one of the known controllers"));
     Outcome<FetchCheckpointAnswer> outcome =
         new ControllerClient(channels, List.of(address))
             .callAny(

@@ -2,10 +2,12 @@ package dev.isochrone.region.grpc;
 
 import dev.isochrone.api.internal.v1.ChangeAnswer;
 import dev.isochrone.api.internal.v1.ConfirmVersionRequest;
+import dev.isochrone.api.internal.v1.DescribeSeatsRequest;
 import dev.isochrone.api.internal.v1.DirectoriesGrpc;
 import dev.isochrone.api.internal.v1.MirrorAnswer;
 import dev.isochrone.api.internal.v1.MirrorRequest;
 import dev.isochrone.api.internal.v1.RegisterControllerRequest;
+import dev.isochrone.api.internal.v1.VotersGrpc;
 import dev.isochrone.model.ClusterId;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.bytes.FormatException;
@@ -16,7 +18,11 @@ import dev.isochrone.region.directory.DirectoryVersion;
 import dev.isochrone.region.directory.GlobalDirectoryCommand;
 import dev.isochrone.region.directory.GlobalDirectoryState;
 import dev.isochrone.region.format.GlobalStateCodec;
+import dev.isochrone.region.votes.ControllerReport;
+import dev.isochrone.region.votes.RestoreOrder;
+import dev.isochrone.region.votes.RestoreReport;
 import dev.isochrone.server.directory.ControllerClient;
+import dev.isochrone.wire.FieldPath;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -86,6 +92,28 @@ public record ControllerPeerClient(ControllerClient controllers) {
                 .setInstanceId(self.instance().hex())
                 .build())
         .thenApply(outcome -> outcome.map(answer -> !answer.getClusterId().isEmpty()));
+  }
+
+  /** Asks a controller for its seats in both directories. */
+  public CompletableFuture<Outcome<ControllerReport>> describeSeats() {
+    return controllers
+        .callAny(VotersGrpc.getDescribeSeatsMethod(), DescribeSeatsRequest.getDefaultInstance())
+        .thenApply(
+            outcome ->
+                outcome.fold(
+                    answer -> FieldPath.toOutcome(() -> VotersWire.read(answer)),
+                    Outcome::refused));
+  }
+
+  /** Sends an operator's order to the controller that restores the directory. */
+  public CompletableFuture<Outcome<RestoreReport>> restore(RestoreOrder order) {
+    return controllers
+        .callLeader(VotersGrpc.getRestoreDirectoryMethod(), VotersWire.toProto(order))
+        .thenApply(
+            outcome ->
+                outcome.fold(
+                    answer -> FieldPath.toOutcome(() -> VotersWire.read(answer)),
+                    Outcome::refused));
   }
 
   private static Outcome<Optional<GlobalDirectoryState>> toDirectory(

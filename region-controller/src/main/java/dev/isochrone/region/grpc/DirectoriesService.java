@@ -68,6 +68,7 @@ import dev.isochrone.region.directory.GlobalDirectoryState;
 import dev.isochrone.region.format.GlobalStateCodec;
 import dev.isochrone.wire.EndpointWire;
 import dev.isochrone.wire.FieldPath;
+import dev.isochrone.wire.cluster.DirectoryVotes;
 import dev.isochrone.wire.cluster.RemovalWire;
 import dev.isochrone.wire.cluster.TableWire;
 import dev.isochrone.wire.grpc.Channels;
@@ -77,6 +78,7 @@ import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -103,6 +105,7 @@ public final class DirectoriesService extends DirectoriesGrpc.DirectoriesImplBas
    *
    * @param channels connections to other servers
    * @param certificateExpires when this controller's certificate expires; empty without TLS
+   * @param votes those of both directories, for the status of nodes
    */
   public DirectoriesService(
       ControlPlane controlPlane,
@@ -110,12 +113,13 @@ public final class DirectoriesService extends DirectoriesGrpc.DirectoriesImplBas
       ControllerPeerService peers,
       RegionRemover remover,
       Channels channels,
-      Supplier<Optional<Instant>> certificateExpires) {
+      Supplier<Optional<Instant>> certificateExpires,
+      Supplier<List<DirectoryVotes>> votes) {
     this.controlPlane = controlPlane;
     this.waits = waits;
     this.peers = peers;
     this.remover = remover;
-    this.nodes = new NodeRequests(controlPlane, certificateExpires);
+    this.nodes = new NodeRequests(controlPlane, certificateExpires, votes);
     this.upgrades = new UpgradeRequests(controlPlane, channels);
   }
 

@@ -30,22 +30,23 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
 /** The gRPC service {@code isochrone.internal.v1.Fencing}; delegates to {@link RegionFailovers}. */
 public final class FencingService extends FencingGrpc.FencingImplBase {
   private static final Duration PROBE_MAX = Duration.ofSeconds(1);
 
   private final RegionFailovers failovers;
-  private final List<Endpoint> voters;
+  private final Supplier<List<Endpoint>> voters;
 
   /**
    * Creates the service.
    *
-   * @param voters the controllers that are configured with a vote in the global directory
+   * @param voters the controllers that vote in the global directory
    */
-  public FencingService(RegionFailovers failovers, List<Endpoint> voters) {
+  public FencingService(RegionFailovers failovers, Supplier<List<Endpoint>> voters) {
     this.failovers = failovers;
-    this.voters = List.copyOf(voters);
+    this.voters = voters;
   }
 
   /** A probe that asks controllers what they can read, which each one answers by itself. */
@@ -114,14 +115,15 @@ public final class FencingService extends FencingGrpc.FencingImplBase {
                         DirectoriesWire.cluster(request.getClusterId()),
                         region(request.getRegion()),
                         FieldPath.of("node").construct(() -> new NodeId(request.getNode())),
-                        request.getObeyedVersion()))
+                        request.getObeyedVersion(),
+                        request.getKnownGlobal()))
             .thenApply(Outcome::done);
     DirectoriesService.respond(
         observer,
         renewed,
         outcome -> {
           RenewLeaseAnswer.Builder answer = RenewLeaseAnswer.newBuilder();
-          voters.forEach(voter -> answer.addVoter(EndpointWire.toProto(voter)));
+          voters.get().forEach(voter -> answer.addVoter(EndpointWire.toProto(voter)));
           return outcome
               .fold(version -> answer.setGranted(true).setLastFailover(version), why -> answer)
               .build();

@@ -3,6 +3,7 @@ package dev.isochrone.region.grpc;
 import dev.isochrone.api.internal.v1.DirectoriesGrpc;
 import dev.isochrone.api.internal.v1.FetchAnswer;
 import dev.isochrone.api.internal.v1.FetchRequest;
+import dev.isochrone.api.internal.v1.ReadableFormatsRequest;
 import dev.isochrone.model.ClusterId;
 import dev.isochrone.model.Endpoint;
 import dev.isochrone.model.bytes.Bytes;
@@ -31,6 +32,17 @@ public record NodeCopyReader(Channels channels) {
             DirectoriesGrpc.getFetchMethod(),
             FetchRequest.newBuilder().setClusterId(cluster.hex()).build())
         .thenApply(answer -> answer.fold(NodeCopyReader::decode, Outcome::refused));
+  }
+
+  /** Whether a node says that it can read this format level. */
+  public CompletableFuture<Boolean> canRead(Endpoint node, int formatLevel) {
+    return new ControllerClient(channels, List.of(Address.of(node)))
+        .callAny(
+            DirectoriesGrpc.getReadableFormatsMethod(), ReadableFormatsRequest.getDefaultInstance())
+        .thenApply(
+            answer ->
+                answer.fold(
+                    formats -> formats.getNewestFormatLevel() >= formatLevel, why -> false));
   }
 
   private static Outcome<NodeCopy> decode(FetchAnswer answer) {

@@ -30,11 +30,14 @@ import dev.isochrone.region.control.ControlPlane;
 import dev.isochrone.region.directory.GlobalDirectoryState;
 import dev.isochrone.region.directory.RegionDirectoryCommand;
 import dev.isochrone.wire.FieldPath;
+import dev.isochrone.wire.cluster.DirectoryVotes;
 import dev.isochrone.wire.cluster.MoveWire;
 import dev.isochrone.wire.cluster.NodeReportWire;
 import dev.isochrone.wire.cluster.SplitWire;
+import dev.isochrone.wire.cluster.VotesWire;
 import io.grpc.stub.StreamObserver;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongFunction;
@@ -45,7 +48,10 @@ import java.util.function.Supplier;
  *
  * @param certificateExpires when this controller's certificate expires; empty without TLS
  */
-record NodeRequests(ControlPlane controlPlane, Supplier<Optional<Instant>> certificateExpires) {
+record NodeRequests(
+    ControlPlane controlPlane,
+    Supplier<Optional<Instant>> certificateExpires,
+    Supplier<List<DirectoryVotes>> votes) {
   void register(RegisterNodeRequest request, StreamObserver<RegisterNodeAnswer> observer) {
     respond(
         observer,
@@ -81,6 +87,7 @@ record NodeRequests(ControlPlane controlPlane, Supplier<Optional<Instant>> certi
       answer.setFormatLevel(global.formatLevel());
     }
     certificateExpires.get().ifPresent(at -> answer.setCertificateExpires(at.getEpochSecond()));
+    votes.get().forEach(each -> answer.addVotes(VotesWire.toProto(each)));
     return answer.build();
   }
 

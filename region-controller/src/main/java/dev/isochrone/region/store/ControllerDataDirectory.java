@@ -1,9 +1,11 @@
 package dev.isochrone.region.store;
 
 import dev.isochrone.model.ClusterId;
+import dev.isochrone.model.FormatLevel;
 import dev.isochrone.model.NodeId;
 import dev.isochrone.model.Region;
 import dev.isochrone.region.directory.InstanceId;
+import dev.isochrone.region.votes.Generation;
 import dev.isochrone.server.disk.IdentityFile;
 import dev.isochrone.server.disk.MemberDisks;
 import java.io.IOException;
@@ -18,6 +20,7 @@ import java.util.Optional;
 public final class ControllerDataDirectory {
   private static final String RAFT = "raft";
   private static final String CONTROLLER_ID = "controller.id";
+  private static final String GENERATION = "generation.";
 
   private final Path root;
   private final IdentityFile identity;
@@ -105,6 +108,27 @@ public final class ControllerDataDirectory {
   /** Notes durably that this controller has joined its Raft groups. */
   public void noteLogs() throws IOException {
     identity.noteLogs();
+  }
+
+  /**
+   * The generation of the directory whose group this disk has joined; empty if it is a founder of
+   * the first one, or has joined none.
+   */
+  public Optional<Generation> generation(String directory) throws IOException {
+    String noted = identity.property(GENERATION + directory);
+    try {
+      return noted.isEmpty() ? Optional.empty() : Optional.of(Generation.parse(noted));
+    } catch (IllegalArgumentException e) {
+      throw new IOException("the identity of " + root + " names no generation: " + noted, e);
+    }
+  }
+
+  /** Notes durably that this disk has joined the generation's group. */
+  public void noteGeneration(String directory, Generation generation) throws IOException {
+    if (!generation.equals(Generation.FIRST)) {
+      identity.raiseFormatLevel(FormatLevel.THIRD); // An earlier release would open the first one.
+    }
+    identity.note(GENERATION + directory, generation.toString());
   }
 
   /** The disks of the other controllers. */

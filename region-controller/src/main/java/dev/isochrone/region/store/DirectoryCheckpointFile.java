@@ -25,9 +25,21 @@ public final class DirectoryCheckpointFile<S> implements DirectoryCheckpointStor
 
   /** Creates the store; the directory must exist. */
   public DirectoryCheckpointFile(Path directory, String name, DirectoryType<?, S> type) {
-    this.copies = List.of(directory.resolve(name), directory.resolve(name + ".copy"));
+    this.copies = copies(directory, name);
     this.empty = type.empty();
     this.codec = new CheckpointCodec<>(type);
+  }
+
+  /** Deletes the checkpoint durably, if there is one. */
+  public static void delete(Path directory, String name) throws IOException {
+    for (Path copy : copies(directory, name)) {
+      Files.deleteIfExists(copy);
+    }
+    DurableFile.sync(directory);
+  }
+
+  private static List<Path> copies(Path directory, String name) {
+    return List.of(directory.resolve(name), directory.resolve(name + ".copy"));
   }
 
   @Override

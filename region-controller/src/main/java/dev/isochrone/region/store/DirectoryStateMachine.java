@@ -3,6 +3,7 @@ package dev.isochrone.region.store;
 import dev.isochrone.consensus.LogPosition;
 import dev.isochrone.consensus.ReplicatedStateMachine;
 import dev.isochrone.consensus.StateSource;
+import dev.isochrone.consensus.ratis.OfflineLog;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.region.directory.CommandResult;
@@ -10,6 +11,8 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.util.Iterator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -85,6 +88,18 @@ public final class DirectoryStateMachine<C, S>
       throw new IllegalArgumentException("the command can't be decoded after encoding", e);
     }
     return new DirectoryProposal<>(bytes.toArray());
+  }
+
+  /** The state after the rest of this stopped member's log, committed or not. Changes nothing. */
+  S stateAfter(OfflineLog log) throws IOException {
+    DirectoryCheckpoint<S> applied = current;
+    S state = applied.state();
+    try (Stream<OfflineLog.Entry> entries = log.entries(applied.position().index() + 1)) {
+      for (Iterator<OfflineLog.Entry> rest = entries.iterator(); rest.hasNext(); ) {
+        state = type.apply().apply(state, decode(rest.next().bytes())).state();
+      }
+    }
+    return state;
   }
 
   /** Commands are complete when they are proposed; there is nothing to assign here. */

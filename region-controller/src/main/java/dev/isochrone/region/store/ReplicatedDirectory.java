@@ -6,6 +6,7 @@ import dev.isochrone.consensus.Member;
 import dev.isochrone.consensus.MemberId;
 import dev.isochrone.consensus.MemberStatus;
 import dev.isochrone.consensus.ProposeOutcome;
+import dev.isochrone.consensus.ratis.OfflineLog;
 import dev.isochrone.model.Endpoint;
 import dev.isochrone.model.NodeId;
 import dev.isochrone.model.Region;
@@ -14,6 +15,7 @@ import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.region.directory.DiskName;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -25,9 +27,12 @@ import java.util.concurrent.CompletableFuture;
 public final class ReplicatedDirectory<C, S> implements AutoCloseable {
   private static final Duration RETRY_DELAY = Duration.ofMillis(200);
 
-  private final DirectoryStateMachine<C, S> stateMachine;
-  private final Group<DirectoryProposal<S>> group;
   private final Map<NodeId, MemberEndpoint> members;
+  private volatile Replica<C, S> replica;
+  private volatile Runnable onChange = () -> {};
+
+  private record Replica<C, S>(
+      DirectoryStateMachine<C, S> stateMachine, Group<DirectoryProposal<S>> group) {}
 
   /** A member's region and its endpoint for other servers. */
   public record MemberEndpoint(Region region, Endpoint internal) {}
@@ -42,15 +47,15 @@ public final class ReplicatedDirectory<C, S> implements AutoCloseable {
       DirectoryStateMachine<C, S> stateMachine,
       Group<DirectoryProposal<S>> group,
       Map<NodeId, MemberEndpoint> members) {
-    this.stateMachine = stateMachine;
-    this.group = group;
-    this.members = Map.copyOf(members);
+    this.replica = new Replica<>(stateMachine, group);
+    this.members = members;
   }
 
   /**
    * Joins the directory's Raft group.
    *
-   * @param members all controllers in the group, so that a refusal can name the leader's endpoint
+   * @param members all controllers that may be in the group, so that a refusal can name the
+   *     leader's endpoint. Not copied, so it may grow
    */
   public static <C, S> ReplicatedDirectory<C, S> open(
       DirectoryStateMachine<C, S> stateMachine,
@@ -62,37 +67,64 @@ public final class ReplicatedDirectory<C, S> implements AutoCloseable {
 
   /** The state of this member; a follower's state may be behind the leader's. */
   public S state() {
-    return stateMachine.state();
+    return replica.stateMachine().state();
+  }
+
+  /** Continues as the member of another group, or of the same one with an empty log. */
+  public void continueWith(ReplicatedDirectory<C, S> next) {
+    next.onChange(onChange);
+    replica = next.replica;
+  }
+
+  /**
+   * The state after all entries in the log of this closed member, committed or not. Blocks.
+   *
+   * @param raft the directory of the controller's Raft logs
+   */
+  public S stateAfterLog(Path raft) throws IOException {
+    for (OfflineLog log : OfflineLog.list(raft)) {
+      if (log.group().equals(id())) {
+        return replica.stateMachine().stateAfter(log);
+      }
+    }
+    throw new IOException("the log of group " + id() + " is missing in " + raft);
+  }
+
+  /** Whether this member's log names it as a member. */
+  public boolean isMember() {
+    Group<?> group = group();
+    return group.members().stream().anyMatch(member -> member.id().equals(group.self()));
   }
 
   /** Runs the task on the log's thread after each command. It must not block. */
   public void onChange(Runnable task) {
-    stateMachine.onChange(task);
+    onChange = task;
+    replica.stateMachine().onChange(task);
   }
 
   /** The directory's Raft group. */
   public Group<?> group() {
-    return group;
+    return replica.group();
   }
 
   /** The id of the directory's Raft group. */
   public GroupId id() {
-    return group.id();
+    return group().id();
   }
 
   /** The state of this member with its log position, for another member. */
   public ExportedCheckpoint export() {
-    return stateMachine.export();
+    return replica.stateMachine().export();
   }
 
   /** Whether this member believes that it leads and accepts commands. */
   public boolean isLeader() {
-    return group.isLeader();
+    return group().isLeader();
   }
 
   /** Whether this member leads or knows the leader. */
   public boolean isLeaderKnown() {
-    return group.isLeader() || group.leader().isPresent();
+    return group().isLeader() || group().leader().isPresent();
   }
 
   /**
@@ -100,10 +132,10 @@ public final class ReplicatedDirectory<C, S> implements AutoCloseable {
    */
   public List<NodeId> answeringMembers() {
     Set<MemberId> silent =
-        group.status().role() instanceof MemberStatus.Leader leader
+        group().status().role() instanceof MemberStatus.Leader leader
             ? leader.unresponsive().keySet()
             : Set.of();
-    return group.members().stream()
+    return group().members().stream()
         .map(Member::id)
         .filter(id -> !silent.contains(id))
         .flatMap(id -> DiskName.of(new NodeId(id.name()), members.keySet()).stream())
@@ -113,17 +145,17 @@ public final class ReplicatedDirectory<C, S> implements AutoCloseable {
 
   /** The current Raft term of this member. */
   public long term() {
-    return group.term();
+    return group().term();
   }
 
   /** Index of the last log entry applied by this member; -1 if there is none. */
   public long appliedIndex() {
-    return group.status().appliedIndex();
+    return group().status().appliedIndex();
   }
 
   /** Size of this member's log on disk. */
   public long logBytes() {
-    return group.logBytes();
+    return group().logBytes();
   }
 
   /**
@@ -133,12 +165,12 @@ public final class ReplicatedDirectory<C, S> implements AutoCloseable {
   public CompletableFuture<Outcome<S>> propose(C command) {
     DirectoryProposal<S> proposal;
     try {
-      proposal = stateMachine.proposal(command);
+      proposal = replica.stateMachine().proposal(command);
     } catch (IllegalArgumentException e) {
       return CompletableFuture.completedFuture(
           Outcome.refused(Refusal.of(RefusalCode.INVALID_REQUEST, String.valueOf(e.getMessage()))));
     }
-    return group.propose(proposal).thenApply(outcome -> toOutcome(proposal, outcome));
+    return replica.group().propose(proposal).thenApply(outcome -> toOutcome(proposal, outcome));
   }
 
   private Outcome<S> toOutcome(DirectoryProposal<S> proposal, ProposeOutcome outcome) {
@@ -185,6 +217,6 @@ public final class ReplicatedDirectory<C, S> implements AutoCloseable {
   /** Stops this member. It remains a member of the group. */
   @Override
   public void close() {
-    group.close();
+    group().close();
   }
 }

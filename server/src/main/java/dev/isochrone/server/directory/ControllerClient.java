@@ -31,6 +31,7 @@ public final class ControllerClient {
 
   private final Channels channels;
   private final List<Address> controllers;
+  private final Duration timeout;
   private final AtomicInteger preferredIndex = new AtomicInteger();
 
   /**
@@ -39,6 +40,12 @@ public final class ControllerClient {
    * @param controllers their addresses for servers; at least one
    */
   public ControllerClient(Channels channels, List<Address> controllers) {
+    this(channels, controllers, TIMEOUT);
+  }
+
+  /** The same for calls that may take this long at each controller. */
+  public ControllerClient(Channels channels, List<Address> controllers, Duration timeout) {
+    this.timeout = timeout;
     this.channels = channels;
     this.controllers = List.copyOf(controllers);
     if (controllers.isEmpty()) {
@@ -136,7 +143,7 @@ public final class ControllerClient {
         };
     try {
       UnaryCall<?, ?> unused =
-          UnaryCall.send(channels.to(controller), method, request, TIMEOUT, reply);
+          UnaryCall.send(channels.to(controller), method, request, timeout, reply);
     } catch (IllegalStateException e) {
       onOutcome.accept(
           Outcome.refused(

@@ -5,7 +5,10 @@ import dev.isochrone.api.internal.v1.ReportLogsAnswer;
 import dev.isochrone.api.internal.v1.ReportLogsRequest;
 import dev.isochrone.hlc.Ticker;
 import dev.isochrone.model.refusal.Outcome;
+import dev.isochrone.wire.FieldPath;
+import dev.isochrone.wire.cluster.DirectoryVotes;
 import dev.isochrone.wire.cluster.NodeStatus;
+import dev.isochrone.wire.cluster.VotesWire;
 import dev.isochrone.wire.grpc.Address;
 import io.grpc.health.v1.HealthCheckRequest;
 import io.grpc.health.v1.HealthCheckResponse;
@@ -19,8 +22,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Records when each controller last answered a health check, when its certificate expires, and the
- * format level. Thread-safe; never blocks.
+ * Records when each controller last answered a health check, when its certificate expires, who
+ * votes, and the format level. Thread-safe; never blocks.
  */
 public final class ControllerHealthMonitor {
   private final ControllerClient controllers;
@@ -30,6 +33,7 @@ public final class ControllerHealthMonitor {
   /** When the certificates expire. A controller of an earlier release does not say so. */
   private final Map<Address, Instant> certificates = new ConcurrentHashMap<>();
 
+  private final Map<Address, List<DirectoryVotes>> votes = new ConcurrentHashMap<>();
   private final AtomicInteger formatLevel = new AtomicInteger();
 
   /**
@@ -67,6 +71,8 @@ public final class ControllerHealthMonitor {
                       outcome -> {
                         if (outcome instanceof Outcome.Done<ReportLogsAnswer> done) {
                           recordFacts(controller, done.value());
+                        } else {
+                          votes.remove(controller);
                         }
                       });
             });
@@ -74,6 +80,10 @@ public final class ControllerHealthMonitor {
 
   private void recordFacts(Address controller, ReportLogsAnswer answer) {
     formatLevel.accumulateAndGet(answer.getFormatLevel(), Math::max);
+    votes.put(
+        controller,
+        FieldPath.toOutcome(() -> VotesWire.read(answer.getVotesList(), FieldPath.of("votes")))
+            .fold(read -> read, why -> List.of()));
     if (answer.hasCertificateExpires()) {
       certificates.put(controller, Instant.ofEpochSecond(answer.getCertificateExpires()));
     }
@@ -102,7 +112,8 @@ public final class ControllerHealthMonitor {
                   last.answers()
                       ? Duration.ZERO
                       : Duration.ofNanos(Math.max(1_000_000, ticker.nanos() - last.atNanos())),
-                  Optional.ofNullable(certificates.get(controller)));
+                  Optional.ofNullable(certificates.get(controller)),
+                  votes.getOrDefault(controller, List.of()));
             })
         .toList();
   }

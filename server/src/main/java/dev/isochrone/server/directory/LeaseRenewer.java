@@ -9,7 +9,6 @@ import dev.isochrone.model.NodeId;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.RefusalCode;
-import dev.isochrone.placement.Directory;
 import dev.isochrone.wire.EndpointWire;
 import dev.isochrone.wire.FieldPath;
 import dev.isochrone.wire.grpc.Address;
@@ -50,6 +49,7 @@ public final class LeaseRenewer {
   private final Set<Address> unanswered = new HashSet<>();
   private @Nullable Address leader;
   private TimeLimit leaderLimit;
+  private long knownGlobal;
   private boolean isTicking;
   private boolean wasGranted;
   private boolean hadLease = true;
@@ -88,15 +88,15 @@ public final class LeaseRenewer {
    * @param cache the node's; it has a directory
    */
   public void start(DirectoryCache cache) {
-    Runnable onChange =
-        () -> schedule(0, () -> onDirectory(cache.newest().orElseThrow().directory()));
+    Runnable onChange = () -> schedule(0, () -> onDirectory(cache.newest().orElseThrow()));
     cache.onChange(onChange);
     onChange.run();
     schedule(RegionLease.START_WAIT.toMillis(), lease::endStartWait);
   }
 
-  private void onDirectory(Directory newest) {
-    lease.onPolicy(newest.overrides().versions().leases());
+  private void onDirectory(FetchedDirectory newest) {
+    knownGlobal = newest.globalVersion();
+    lease.onPolicy(newest.directory().overrides().versions().leases());
     if (!isTicking) {
       tick();
     }
@@ -127,7 +127,10 @@ public final class LeaseRenewer {
           new ControllerClient(channels, List.of(controller))
               .callAny(
                   FencingGrpc.getRenewLeaseMethod(),
-                  request.toBuilder().setObeyedVersion(lease.obeyedVersion()).build())
+                  request.toBuilder()
+                      .setObeyedVersion(lease.obeyedVersion())
+                      .setKnownGlobal(knownGlobal)
+                      .build())
               .thenAccept(outcome -> schedule(0, () -> onAnswer(controller, asked, outcome)));
     }
   }

@@ -194,7 +194,8 @@ public final class IdentityFile {
     note(HAS_LOGS, "yes");
   }
 
-  private void note(String key, String value) throws IOException {
+  /** Sets a property durably that earlier releases ignore. */
+  public synchronized void note(String key, String value) throws IOException {
     update(changed -> changed.setProperty(key, value));
   }
 

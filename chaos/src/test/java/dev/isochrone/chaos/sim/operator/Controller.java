@@ -6,13 +6,14 @@ import dev.isochrone.consensus.leadership.MemberMover;
 import dev.isochrone.hlc.PhysicalClock;
 import dev.isochrone.model.NodeId;
 import dev.isochrone.model.Region;
+import dev.isochrone.model.refusal.Outcome;
+import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.row.OriginPartition;
 import dev.isochrone.placement.Directory;
 import dev.isochrone.region.control.ControlPlane;
 import dev.isochrone.region.control.DepartureCalls;
 import dev.isochrone.region.control.GlobalDirectory;
 import dev.isochrone.region.control.HomeMover;
-import dev.isochrone.region.control.MirroredGlobalDirectory;
 import dev.isochrone.region.control.NodePresence;
 import dev.isochrone.region.control.RegionFailovers;
 import dev.isochrone.region.control.RegionNodes;
@@ -70,6 +71,27 @@ final class Controller extends Server implements DepartureCalls {
     }
   }
 
+  /** The global directory of a controller that is not in the simulated group. */
+  private static final class Mirror implements GlobalDirectory {
+    private final Refusal redirect;
+    private GlobalDirectoryState newest = GlobalDirectoryState.EMPTY;
+
+    Mirror(Refusal redirect) {
+      this.redirect = redirect;
+    }
+
+    @Override
+    public GlobalDirectoryState state() {
+      return newest;
+    }
+
+    @Override
+    public CompletableFuture<Outcome<GlobalDirectoryState>> propose(
+        GlobalDirectoryCommand command) {
+      return CompletableFuture.completedFuture(Outcome.refused(redirect));
+    }
+  }
+
   /** The product's parts in one run of the process. */
   record Parts(
       ControlPlane plane,
@@ -123,7 +145,7 @@ final class Controller extends Server implements DepartureCalls {
             plane,
             global,
             region,
-            new RegionRemover(plane, failovers, voters, this, new VirtualThread(this)),
+            new RegionRemover(plane, failovers, () -> voters, this, new VirtualThread(this)),
             failovers,
             new HomeMover(plane, clock),
             RaftLog.mover());
@@ -133,8 +155,7 @@ final class Controller extends Server implements DepartureCalls {
   private GlobalDirectory openGlobal() {
     if (!world.firstVoters().contains(this)) {
       Controller voter = world.firstVoters().get(0);
-      return new MirroredGlobalDirectory(
-          new ReplicatedDirectory.MemberEndpoint(voter.site.region(), voter.endpoint()));
+      return new Mirror(Refusal.notLeader(voter.site.region(), Optional.of(voter.endpoint())));
     }
     var replicated = open(DirectoryType.global(), globalDisk, world.globalLog());
     replicated.onChange(() -> world.onApplied(replicated.state()));
@@ -207,10 +228,15 @@ final class Controller extends Server implements DepartureCalls {
   /** A controller without a vote copies the global directory from any voter. */
   private void copyGlobal(GlobalDirectory own) {
     Controller voter = scheduler.oneOf(world.firstVoters());
-    if (reaches(voter) && own instanceof MirroredGlobalDirectory mirror) {
-      boolean unused = mirror.updateIfNewer(voter.parts().global().state());
-    } else if (reaches(voter) && own instanceof VotingGlobalDirectory voted) {
-      voted.updateIfRemoved(World.CLUSTER, site.region(), voter.parts().global().state());
+    if (!reaches(voter)) {
+      return;
+    }
+    GlobalDirectoryState copy = voter.parts().global().state();
+    if (own instanceof Mirror mirror && copy.version() > mirror.newest.version()) {
+      mirror.newest = copy;
+    } else if (own instanceof VotingGlobalDirectory voted
+        && copy.departures().isRemoved(site.region())) {
+      boolean unused = voted.updateIfNewer(copy);
     }
   }
 

@@ -1,0 +1,319 @@
+package dev.isochrone.region;
+
+import dev.isochrone.consensus.Group;
+import dev.isochrone.consensus.Member;
+import dev.isochrone.consensus.MemberStatus;
+import dev.isochrone.hlc.Ticker;
+import dev.isochrone.hlc.TimeLimit;
+import dev.isochrone.model.Endpoint;
+import dev.isochrone.model.NodeId;
+import dev.isochrone.model.Region;
+import dev.isochrone.model.refusal.Outcome;
+import dev.isochrone.model.refusal.Refusal;
+import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.region.RegionControllerConfig.ControllerEntry;
+import dev.isochrone.region.control.ControlPlane;
+import dev.isochrone.region.directory.GlobalDirectoryCommand;
+import dev.isochrone.region.directory.GlobalDirectoryState;
+import dev.isochrone.region.directory.RegionDirectoryCommand;
+import dev.isochrone.region.directory.RegionDirectoryState;
+import dev.isochrone.region.grpc.NodeCopyReader;
+import dev.isochrone.region.votes.ControllerReport;
+import dev.isochrone.region.votes.Electorate;
+import dev.isochrone.region.votes.Generation;
+import dev.isochrone.region.votes.RestoreOrder;
+import dev.isochrone.region.votes.RestoreReport;
+import dev.isochrone.region.votes.Survey;
+import dev.isochrone.region.votes.VoterPlan;
+import dev.isochrone.region.votes.VoterPlan.Candidate;
+import dev.isochrone.region.votes.VoterPlan.Claim;
+import dev.isochrone.wire.cluster.DirectoryVotes;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps the Raft groups of both directories alive: docs/adr/0057. It surveys the other controllers,
+ * follows restored directories, gives out votes while it leads, and restores a directory that has
+ * lost its majority.
+ *
+ * <p>{@link #reconcile} runs on one thread, which it may block for seconds. The other methods are
+ * thread-safe and never block.
+ */
+final class VoterReconciler {
+  private static final Logger LOG = LoggerFactory.getLogger(VoterReconciler.class);
+
+  /** How many surveys may fail to explain why the member of the global directory stopped. */
+  private static final int STOPPED_SURVEYS_MAX = 3;
+
+  /** Servers that start together are without a majority for this many election timeouts. */
+  private static final int ELECTIONS_UNTIL_REPORTED = 5;
+
+  private final RegionControllerConfig config;
+  private final Region region;
+  private final DirectoryGroups groups;
+  private final ControllerRoster roster;
+  private final ControlPlane controlPlane;
+  private final DirectorySeat<GlobalDirectoryCommand, GlobalDirectoryState> globalSeat;
+  private final DirectorySeat<RegionDirectoryCommand, RegionDirectoryState> regionSeat;
+  private final DirectoryRestore<GlobalDirectoryCommand, GlobalDirectoryState> globalRestore;
+  private final DirectoryRestore<RegionDirectoryCommand, RegionDirectoryState> regionRestore;
+  private final DirectoryMembers globalMembers = new DirectoryMembers("global");
+  private final DirectoryMembers regionMembers = new DirectoryMembers("region");
+
+  /** The operator's order that waits for the thread. */
+  private final Queue<Order> orders = new ArrayBlockingQueue<>(1);
+
+  private volatile List<DirectoryVotes> votes = List.of();
+  private Optional<CompletableFuture<Survey>> running = Optional.empty();
+  private Survey last = Survey.NONE;
+  private TimeLimit nextSurvey;
+  private int stoppedSurveys;
+
+  private record Order(RestoreOrder order, CompletableFuture<Outcome<RestoreReport>> result) {}
+
+  VoterReconciler(
+      DirectoryGroups groups,
+      ControlPlane controlPlane,
+      DirectoryGroups.Seats seats,
+      Ticker ticker) {
+    this.config = groups.config();
+    this.region = config.self().region();
+    this.groups = groups;
+    this.nextSurvey = TimeLimit.in(Duration.ZERO, ticker);
+    this.roster = groups.roster();
+    this.controlPlane = controlPlane;
+    this.globalSeat = seats.global();
+    this.regionSeat = seats.region();
+    NodeCopyReader nodes = new NodeCopyReader(groups.channels());
+    this.globalRestore =
+        new DirectoryRestore<>(
+            new GlobalRestore(config, controlPlane, roster, nodes),
+            globalSeat,
+            roster,
+            this::surveyNow,
+            nodes::read,
+            ticker);
+    this.regionRestore =
+        new DirectoryRestore<>(
+            new RegionRestore(region, controlPlane::global, regionSeat.directory()::state),
+            regionSeat,
+            roster,
+            this::surveyNow,
+            nodes::read,
+            ticker);
+  }
+
+  /** This controller's answer to a survey. */
+  ControllerReport report() {
+    return roster.report(
+        groups.disk(),
+        globalSeat.describe(controlPlane.revertGuard().refusal().isPresent()),
+        regionSeat.describe(/* isReverted= */ false));
+  }
+
+  /** The votes of both directories at the last survey, for operators. */
+  List<DirectoryVotes> votes() {
+    return votes;
+  }
+
+  /** Takes an operator's order. */
+  CompletableFuture<Outcome<RestoreReport>> restore(RestoreOrder given) {
+    Order next = new Order(given, new CompletableFuture<>());
+    if (!given.clusterName().equals(config.clusterName())
+        || !given.region().orElse(region).equals(region)) {
+      String message = "this is a controller of %s in cluster %s";
+      next.result()
+          .complete(
+              Outcome.refused(
+                  Refusal.of(
+                      RefusalCode.WRONG_CLUSTER, message.formatted(region, config.clusterName()))));
+    } else if (!orders.offer(next)) {
+      next.result()
+          .complete(
+              Outcome.refused(
+                  Refusal.later(RefusalCode.NOT_READY, "another restore waits", Duration.ZERO)));
+    }
+    return next.result();
+  }
+
+  /** Takes the next steps. */
+  void reconcile() throws IOException {
+    regionSeat.stopped().ifPresent(groups.onFailure());
+    roster.learn(controlPlane.global());
+    if (running.isEmpty() && nextSurvey.isExpired()) {
+      nextSurvey = TimeLimit.in(config.group().electionTimeoutMax(), nextSurvey.ticker());
+      running = Optional.of(roster.survey(report()));
+    } else if (running.isPresent() && running.get().isDone()) {
+      Survey survey = running.get().join();
+      running = Optional.empty();
+      onSurvey(survey);
+    }
+    Order waiting = orders.poll();
+    if (waiting != null) {
+      execute(waiting);
+    }
+    regionMembers.advance(
+        regionSeat.directory().group(),
+        raftEndpoints(config.regionMembers()),
+        roster.all().keySet(),
+        controlPlane.global().controllers().keySet());
+    if (globalSeat.directory().isLeader()) {
+      giveVotes(controlPlane.global());
+    }
+  }
+
+  private Survey surveyNow() {
+    return roster.survey(report()).join();
+  }
+
+  private void execute(Order given) throws IOException {
+    running = Optional.empty(); // It may have this controller's former seats.
+    try {
+      onSurvey(surveyNow());
+      DirectoryRestore<?, ?> restore =
+          given.order().region().isEmpty() ? globalRestore : regionRestore;
+      given.result().complete(Outcome.done(restore.execute(given.order())));
+    } catch (RefusedException e) {
+      given.result().complete(Outcome.refused(e.refusal()));
+    }
+  }
+
+  private void onSurvey(Survey survey) throws IOException {
+    last = survey;
+    roster.learn(survey.global());
+    boolean hasLeft = globalSeat.follow(survey.global().generation());
+    if (regionSeat.follow(survey.of(region).generation()) || hasLeft) {
+      return; // The survey has this controller's former seats.
+    }
+    explainStop();
+    if (!controlPlane.global().departures().isRemoved(region)) {
+      globalRestore.advance(survey);
+      regionRestore.advance(survey);
+    }
+    votes =
+        survey.hasEarlierRelease()
+            ? List.of()
+            : List.of(
+                describe(Optional.empty(), survey.global(), globalRestore),
+                describe(Optional.of(region), survey.of(region), regionRestore));
+  }
+
+  /** Ratis stops a member that has left its group in the same way as one that failed. */
+  private void explainStop() throws IOException {
+    Optional<Throwable> cause = globalSeat.stopped();
+    if (cause.isEmpty()) {
+      stoppedSurveys = 0;
+    } else if (surveyNow().global().hasDismissed(report().global())) {
+      LOG.info("this controller's vote in the global directory has ended");
+      globalSeat.rejoin();
+    } else if (!controlPlane.global().departures().isRemoved(region)
+        && ++stoppedSurveys == STOPPED_SURVEYS_MAX
+        && !roster.fetchNewest().departures().isRemoved(region)) {
+      groups.onFailure().accept(cause.get()); // A removed region's nodes still need a controller.
+    }
+  }
+
+  private void giveVotes(GlobalDirectoryState global) throws IOException {
+    roster.learn(global);
+    Map<NodeId, Region> staying = roster.staying();
+    Map<NodeId, Endpoint> voters;
+    if (!global.hasMovingVotes()) {
+      voters = raftEndpoints(config.voters());
+      voters.keySet().retainAll(staying.keySet());
+    } else {
+      voters = planVoters(global, staying);
+    }
+    if (isLoneFounder() && voters.keySet().stream().anyMatch(id -> !id.equals(roster.self()))) {
+      globalRestore.refound(last);
+    } else {
+      globalMembers.advance(
+          globalSeat.directory().group(),
+          voters,
+          roster.all().keySet(),
+          global.controllers().keySet());
+    }
+  }
+
+  /**
+   * Whether an empty disk of this controller would found the present group again without asking any
+   * other. Such a group must never get another member, which would take that disk for this one.
+   */
+  private boolean isLoneFounder() {
+    return config.voters().equals(List.of(config.self()))
+        && config.regionMembers().size() == 1
+        && globalSeat.generation().equals(Generation.FIRST)
+        && globalSeat.directory().group().members().size() == 1;
+  }
+
+  private Map<NodeId, Endpoint> planVoters(
+      GlobalDirectoryState global, Map<NodeId, Region> staying) {
+    Group<?> group = globalSeat.directory().group();
+    Map<NodeId, Endpoint> raft = new HashMap<>();
+    Map<NodeId, Claim> claims = new HashMap<>();
+    for (Member member : group.members()) {
+      roster
+          .controllerOf(new NodeId(member.id().name()))
+          .map(controller -> controller.internal().node())
+          .ifPresent(
+              id -> {
+                raft.put(id, new Endpoint(id, member.host(), member.port()));
+                claims.put(id, isLost(member, group) ? Claim.IS_LOST : Claim.VOTES);
+              });
+    }
+    last.reports()
+        .forEach(
+            (id, report) -> {
+              raft.put(id, report.raft());
+              if (report.isReadyToVote(global, globalSeat.generation())) {
+                claims.putIfAbsent(id, Claim.IS_READY);
+              }
+            });
+    List<Candidate> candidates = new ArrayList<>();
+    staying.forEach(
+        (id, its) ->
+            Optional.ofNullable(claims.get(id))
+                .ifPresent(claim -> candidates.add(new Candidate(id, its, claim))));
+    raft.keySet().retainAll(VoterPlan.choose(candidates));
+    return raft;
+  }
+
+  private boolean isLost(Member member, Group<?> group) {
+    return group.status().role() instanceof MemberStatus.Leader leader
+        && leader
+                .unresponsive()
+                .getOrDefault(member.id(), Duration.ZERO)
+                .compareTo(config.moveVoteAfter())
+            > 0;
+  }
+
+  private static Map<NodeId, Endpoint> raftEndpoints(List<ControllerEntry> controllers) {
+    Map<NodeId, Endpoint> endpoints = new HashMap<>();
+    controllers.forEach(controller -> endpoints.put(controller.id(), controller.raft()));
+    return endpoints;
+  }
+
+  private DirectoryVotes describe(
+      Optional<Region> of, Electorate electorate, DirectoryRestore<?, ?> restore) {
+    List<DirectoryVotes.Voter> voters = new ArrayList<>();
+    for (NodeId disk : electorate.members()) {
+      roster
+          .controllerOf(disk)
+          .map(at -> new DirectoryVotes.Voter(disk, at.region(), electorate.isAnswering(disk)))
+          .ifPresent(voters::add);
+    }
+    Duration patience = config.group().electionTimeoutMax().multipliedBy(ELECTIONS_UNTIL_REPORTED);
+    return new DirectoryVotes(
+        of, voters, !electorate.isReverted() && restore.lostFor().compareTo(patience) > 0);
+  }
+}

@@ -1,0 +1,35 @@
+package dev.isochrone.region.votes;
+
+import dev.isochrone.model.ClusterId;
+import dev.isochrone.model.Endpoint;
+import dev.isochrone.region.directory.GlobalDirectoryState;
+import dev.isochrone.region.directory.InstanceId;
+import java.util.Optional;
+
+/**
+ * What a controller tells the others about itself.
+ *
+ * @param cluster empty if its disk belongs to no cluster yet
+ * @param raft its name and Raft address
+ */
+public record ControllerReport(
+    String clusterName,
+    Optional<ClusterId> cluster,
+    InstanceId instance,
+    Endpoint raft,
+    Seat global,
+    Seat region) {
+
+  /** Whether it waits in this generation's group, with a disk that the directory knows. */
+  public boolean isReadyToVote(GlobalDirectoryState directory, Generation generation) {
+    return global.role() != Seat.Role.WAITING
+        && global.generation().equals(generation)
+        && instance.equals(directory.controllers().get(global.disk()));
+  }
+
+  /** Whether both can be of one cluster. */
+  public boolean isPeerOf(ControllerReport other) {
+    return clusterName.equals(other.clusterName)
+        && (cluster.isEmpty() || other.cluster.isEmpty() || cluster.equals(other.cluster));
+  }
+}

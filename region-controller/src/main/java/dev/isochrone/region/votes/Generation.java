@@ -1,0 +1,49 @@
+package dev.isochrone.region.votes;
+
+import java.util.Comparator;
+
+/**
+ * Names the Raft group that keeps a directory. Each restore founds a new group, and a controller
+ * leaves its group as soon as it hears of a later one.
+ *
+ * @param version the first version of the restored directory; it exceeds all of earlier groups
+ * @param founder the id of the data directory that restored it
+ */
+public record Generation(long version, String founder) implements Comparable<Generation> {
+  /** The group that the cluster was created with. */
+  public static final Generation FIRST = new Generation(0, "");
+
+  private static final Comparator<Generation> ORDER =
+      Comparator.comparingLong(Generation::version).thenComparing(Generation::founder);
+
+  public Generation {
+    if (version < 0 || !founder.matches(version == 0 ? "" : "[0-9a-f]{32}")) {
+      throw new IllegalArgumentException("invalid generation " + version + " of " + founder);
+    }
+  }
+
+  /**
+   * Reads the result of {@link #toString}.
+   *
+   * @throws IllegalArgumentException it is another text
+   */
+  public static Generation parse(String text) {
+    String[] parts = text.split("-", 2);
+    return new Generation(Long.parseLong(parts[0]), parts.length == 2 ? parts[1] : "");
+  }
+
+  /** What the names of this generation's group and files end with. */
+  public String suffix() {
+    return equals(FIRST) ? "" : "-" + this;
+  }
+
+  @Override
+  public int compareTo(Generation other) {
+    return ORDER.compare(this, other);
+  }
+
+  @Override
+  public String toString() {
+    return equals(FIRST) ? "0" : version + "-" + founder;
+  }
+}

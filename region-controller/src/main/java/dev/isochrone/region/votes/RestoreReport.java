@@ -1,0 +1,27 @@
+package dev.isochrone.region.votes;
+
+import dev.isochrone.model.NodeId;
+import dev.isochrone.model.Region;
+import java.util.List;
+
+/**
+ * What a directory is restored from.
+ *
+ * @param version of the newest copy
+ * @param nodes those whose copies were read
+ * @param missingNodes those with partitions that did not answer
+ * @param missingRegions those of which no node answered
+ * @param isComplete whether a voter's log proves that no committed change is missing
+ */
+public record RestoreReport(
+    long version,
+    List<NodeId> nodes,
+    List<NodeId> missingNodes,
+    List<Region> missingRegions,
+    boolean isComplete) {
+  public RestoreReport {
+    nodes = List.copyOf(nodes);
+    missingNodes = List.copyOf(missingNodes);
+    missingRegions = List.copyOf(missingRegions);
+  }
+}
