@@ -9,6 +9,7 @@ import dev.isochrone.model.row.ChangeBatch;
 import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.Residency;
 import dev.isochrone.zone.partition.ApplyResult;
+import dev.isochrone.zone.partition.DiskRoom;
 import dev.isochrone.zone.partition.LateChangeFinder;
 import dev.isochrone.zone.partition.PartitionReplica;
 import dev.isochrone.zone.retention.PartitionSweeper;
@@ -77,7 +78,7 @@ final class SimulatedReplica {
               clocks,
               cluster.preamble(partition, node.directory()),
               join,
-              node::isFull,
+              diskOf(node),
               opened -> {
                 SimulatedLinks simulatedLinks = new SimulatedLinks(cluster, this, opened);
                 links = simulatedLinks;
@@ -205,5 +206,20 @@ final class SimulatedReplica {
   @Override
   public String toString() {
     return node.id() + "/" + partition.self().partition();
+  }
+
+  /** A simulated disk that is full has no room for deletions either. */
+  private static DiskRoom diskOf(SimulatedNode node) {
+    return new DiskRoom() {
+      @Override
+      public boolean isFull() {
+        return node.isFull();
+      }
+
+      @Override
+      public boolean isExhausted() {
+        return node.isFull();
+      }
+    };
   }
 }
