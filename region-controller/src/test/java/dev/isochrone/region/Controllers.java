@@ -223,6 +223,14 @@ final class Controllers implements AutoCloseable {
     }
   }
 
+  /** Waits until all these controllers of a region are members, and returns its global voter. */
+  String awaitVoter(List<String> ids, Duration deadline) {
+    Awaitility.await()
+        .atMost(deadline)
+        .until(() -> ids.stream().mapToInt(id -> running(id).memberships()).sum() > ids.size());
+    return ids.stream().filter(id -> running(id).memberships() == 2).findAny().orElseThrow();
+  }
+
   /** One line for each Raft member that runs, with the members that it knows and its role. */
   private String describeGroups() {
     StringBuilder text = new StringBuilder();

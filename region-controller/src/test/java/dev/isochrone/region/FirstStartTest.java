@@ -63,7 +63,10 @@ class FirstStartTest {
     }
   }
 
-  /** The new disk votes in both directories after a while, so two others can fail. */
+  /**
+   * The new disk votes in its region's directory, and the region has its global vote again. So two
+   * others can fail.
+   */
   @Test
   void lostDisk_isReplacedByTheNextOne() throws IOException {
     try (Controllers controllers =
@@ -83,8 +86,8 @@ class FirstStartTest {
       controllers.start("eu-c0");
 
       assertThat(identity("eu-c0")).contains("controller.id=eu-c0-disk2");
-      controllers.awaitBothMemberships("eu-c0", DEADLINE);
-      controllers.stop("eu-c1");
+      String voter = controllers.awaitVoter(List.of("eu-c0", "eu-c1", "eu-c2"), DEADLINE);
+      controllers.stop(voter.equals("eu-c1") ? "eu-c2" : "eu-c1");
       controllers.stop("us-c0");
       controllers.registerNodes(EU, 3); // Needs a majority of the region's controllers,
       awaitKnown(controllers, "sa-c0", 6);

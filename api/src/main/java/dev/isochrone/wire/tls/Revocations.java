@@ -132,9 +132,10 @@ public final class Revocations {
 
   /** Throws if a certificate of a handshake is revoked. */
   void check(X509Certificate[] chain) throws CertificateException {
-    Set<Id> revoked = look().revoked();
+    Look look = look();
+    last = look; // The new connection must not be judged by an older list than its handshake.
     for (X509Certificate certificate : chain) {
-      if (revoked.contains(Id.of(certificate))) {
+      if (look.revoked().contains(Id.of(certificate))) {
         throw new CertificateException(
             certificate.getSubjectX500Principal() + " is revoked",
             // The TLS libraries choose their alert by this cause.

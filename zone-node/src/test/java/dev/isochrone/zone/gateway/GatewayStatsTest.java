@@ -132,7 +132,7 @@ class GatewayStatsTest {
     assertThat(stub.get(get(GatewayFixture.LYON).build()).getFound()).isTrue();
     assertThat(stub.openSession(OpenSessionRequest.getDefaultInstance()).hasHeader()).isTrue();
     node.isDiskFull = true;
-    assertThat(catchThrowable(() -> stub.delete(delete(GatewayFixture.LYON).build())))
+    assertThat(catchThrowable(() -> stub.put(put(GatewayFixture.LYON).build())))
         .isInstanceOf(StatusRuntimeException.class);
 
     assertThat(nonZeroCounts(stats.clients()))
@@ -140,7 +140,7 @@ class GatewayStatsTest {
             Map.entry("PUT done", 1L),
             Map.entry("GET_STRONG done", 1L),
             Map.entry("OPEN_SESSION done", 1L),
-            Map.entry("DELETE " + RefusalCode.DISK_FULL, 1L));
+            Map.entry("PUT " + RefusalCode.DISK_FULL, 1L));
   }
 
   @Test

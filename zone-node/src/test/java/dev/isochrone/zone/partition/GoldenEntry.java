@@ -32,6 +32,7 @@ import dev.isochrone.placement.SlotRange;
 import dev.isochrone.zone.store.kv.ColumnFamily;
 import dev.isochrone.zone.store.kv.KvChange;
 import dev.isochrone.zone.store.record.ActiveRule;
+import dev.isochrone.zone.store.record.Lineage;
 import dev.isochrone.zone.store.record.PartitionIdentity;
 import dev.isochrone.zone.store.record.PartitionMetadata;
 import dev.isochrone.zone.store.record.SplitProgress;
@@ -246,6 +247,22 @@ enum GoldenEntry {
           at(42),
           at(42),
           List.of(new Command.ChangesLost(new Origin(2), 77, true), new Command.AcceptLoss(77)));
+    }
+  },
+  RESTORE("restore", "672d9550873f3789f8546e84cc0fa1eed8066d2a692f9c3688021c7b4ec7a7ab") {
+    @Override
+    LogEntry entry() {
+      Origin peer = new Origin(2);
+      Lineage.Skipped skipped = new Lineage.Skipped(at(2), at(3));
+      return new LogEntry(
+          at(42),
+          at(42),
+          List.of(
+              new Command.FreezeHomes(5, /* hasFailovers= */ true, 4, List.of(peer)),
+              new Command.RolledBack(
+                  new Lineage.Loss(peer, 77, at(1), /* isTooOld= */ true, skipped)),
+              new Command.Restore(77, List.of(Change.copy(1, Entries.key(9), single(42)))),
+              new Command.EndRestore(77, 6)));
     }
   },
   RESEND("resend", "e2aaf57c1699d7faad1d01f838bc8a806278cf5995e1f44b3cbd44657b1fa291") {
