@@ -70,8 +70,8 @@ public enum MutatedClass {
   /** A controller that lost its disk never gets the copies of the nodes. */
   COPIES_IGNORED(
       "region-controller/src/main/java/dev/isochrone/region/NodeCopies.java",
-      "copies.put(node.id(), done.value());",
-      "refusals.put(node.id(), done.toString());"),
+      "copies.put(node, done.value());",
+      ""),
   /** A region that needs a copy of all rows gets none of them. */
   ROWS_NOT_COPIED(
       "zone-node/src/main/java/dev/isochrone/zone/partition/RowCopier.java",
