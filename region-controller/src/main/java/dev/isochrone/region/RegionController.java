@@ -161,17 +161,11 @@ public final class RegionController implements AutoCloseable {
           new VotingGlobalDirectory(
               seats.global().directory(), () -> roster.nearestVoters().stream().findFirst());
       ControlPlane controlPlane =
-          new ControlPlane(
-              new ControlPlane.ControllerIdentity(
-                  self.region(), config.clusterName(), RegionController::generateClusterId),
-              globalDirectory,
-              regionDirectory,
-              new RegionNodes.Watch(new NodePresence(ticker), config.replaceAfter()));
+          createControlPlane(config, globalDirectory, regionDirectory, ticker);
       VoterReconciler voters = new VoterReconciler(groups, controlPlane, seats, ticker);
       Monitoring monitoring =
           Monitoring.of(self, process, controlPlane, globalDirectory, regionDirectory);
-      resources.tls().ifPresent(tls -> CertificateMeter.bind(monitoring.metrics().registry(), tls));
-      resources.connections().bindInternalPorts(monitoring.metrics().registry());
+      bindMeters(resources, monitoring);
       cleanup.add(monitoring.servers());
       DirectoryWaits waits = createWaits(resources, globalDirectory, regionDirectory, ticker);
       cleanup.add(waits);
@@ -238,6 +232,24 @@ public final class RegionController implements AutoCloseable {
         controlPlane.revertGuard(),
         controlPlane.nodes(),
         resources.roster());
+  }
+
+  private static ControlPlane createControlPlane(
+      RegionControllerConfig config,
+      VotingGlobalDirectory globalDirectory,
+      ReplicatedDirectory<RegionDirectoryCommand, RegionDirectoryState> regionDirectory,
+      Ticker ticker) {
+    return new ControlPlane(
+        new ControlPlane.ControllerIdentity(
+            config.self().region(), config.clusterName(), RegionController::generateClusterId),
+        globalDirectory,
+        regionDirectory,
+        new RegionNodes.Watch(new NodePresence(ticker), config.replaceAfter()));
+  }
+
+  private static void bindMeters(Resources resources, Monitoring monitoring) {
+    resources.tls().ifPresent(tls -> CertificateMeter.bind(monitoring.metrics().registry(), tls));
+    resources.connections().bindInternalPorts(monitoring.metrics().registry());
   }
 
   private static RegionRemover createRemover(

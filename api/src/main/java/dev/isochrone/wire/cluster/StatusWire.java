@@ -159,17 +159,6 @@ public final class StatusWire {
             .setClosed(replica.closed().packed())
             .setOutboxLast(replica.outbox().last())
             .setOutboxTrimmed(replica.outbox().trimmed())
-            .setLogBytes(replica.storage().logBytes())
-            .setLogDirectoryUsedPermille(replica.storage().diskUsedPermille())
-            .setCheckpointIndex(replica.storage().checkpointIndex())
-            .setMemoryBytes(replica.storage().memoryBytes())
-            .setFlushOverdueMillis(replica.storage().overdue().flush().toMillis())
-            .setCheckpointOverdueMillis(replica.storage().overdue().checkpoint().toMillis())
-            .setPurgeOverdueMillis(replica.storage().overdue().purge().toMillis())
-            .setStoredBytes(replica.storage().content().storedBytes())
-            .setReceivedBytes(replica.storage().content().receivedBytes())
-            .setReceivingMillis(replica.storage().content().receiving().toMillis())
-            .setIsReceiving(replica.storage().content().isReceiving())
             .setRowCacheHits(replica.rowCache().hits())
             .setRowCacheMisses(replica.rowCache().misses())
             .setRowCacheBytes(replica.rowCache().bytes())
@@ -177,6 +166,7 @@ public final class StatusWire {
             .setQueuedBytes(replica.queue().bytes())
             .setEntriesInFlight(replica.queue().entriesInFlight())
             .setDigest(UnsafeByteOperations.unsafeWrap(replica.digest().shared()));
+    setStorage(proto, replica.storage());
     replica.sessionDigest().ifPresent(proto::setSessionDigest);
     replica.leadership().leader().map(EndpointWire::toProto).ifPresent(proto::setLeader);
     proto.setLeaderlessMillis(replica.leadership().leaderless().toMillis());
@@ -217,6 +207,21 @@ public final class StatusWire {
     }
     replica.outbox().links().forEach(link -> proto.addLink(LinkWire.toProto(link)));
     return proto.build();
+  }
+
+  private static void setStorage(PartitionStatus.Builder proto, ReplicaStatus.Storage storage) {
+    proto
+        .setLogBytes(storage.logBytes())
+        .setLogDirectoryUsedPermille(storage.diskUsedPermille())
+        .setCheckpointIndex(storage.checkpointIndex())
+        .setMemoryBytes(storage.memoryBytes())
+        .setFlushOverdueMillis(storage.overdue().flush().toMillis())
+        .setCheckpointOverdueMillis(storage.overdue().checkpoint().toMillis())
+        .setPurgeOverdueMillis(storage.overdue().purge().toMillis())
+        .setStoredBytes(storage.content().storedBytes())
+        .setReceivedBytes(storage.content().receivedBytes())
+        .setReceivingMillis(storage.content().receiving().toMillis())
+        .setIsReceiving(storage.content().isReceiving());
   }
 
   private static ReplicaStatus replica(PartitionStatus status, FieldPath path)
