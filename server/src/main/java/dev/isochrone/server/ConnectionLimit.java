@@ -29,12 +29,10 @@ public final class ConnectionLimit {
   private final RejectedCallerLog warnings = new RejectedCallerLog(Ticker.system());
 
   /** Includes connections that are being closed, because they still have their descriptors. */
-  @GuardedBy("this")
-  private int open;
+  @GuardedBy("this") private int open;
 
   /** What closes each silent connection, oldest first. */
-  @GuardedBy("this")
-  private final Set<Runnable> silent = new LinkedHashSet<>();
+  @GuardedBy("this") private final Set<Runnable> silent = new LinkedHashSet<>();
 
   /**
    * Creates the limit of a port without connections.

@@ -25,17 +25,13 @@ final class DrillProgressView implements RunEvents {
   private final boolean isTerminal = Terminal.isTerminal();
   private final long start;
 
-  @GuardedBy("this")
-  private String phase = "";
+  @GuardedBy("this") private String phase = "";
 
-  @GuardedBy("this")
-  private long phaseEnds;
+  @GuardedBy("this") private long phaseEnds;
 
-  @GuardedBy("this")
-  private long lastPulse;
+  @GuardedBy("this") private long lastPulse;
 
-  @GuardedBy("this")
-  private Recorder.Counts last = new Recorder.Counts(0, 0, 0);
+  @GuardedBy("this") private Recorder.Counts last = new Recorder.Counts(0, 0, 0);
 
   DrillProgressView(PrintWriter err, Ticker ticker) {
     this.err = err;

@@ -37,11 +37,9 @@ public final class ActiveExports {
   private volatile long progressNanos;
 
   /** By partition, the last state that was sent. */
-  @GuardedBy("this")
-  private final IdentityHashMap<Object, Kept> kept = new IdentityHashMap<>();
+  @GuardedBy("this") private final IdentityHashMap<Object, Kept> kept = new IdentityHashMap<>();
 
-  @GuardedBy("this")
-  private final List<Round> rounds = new ArrayList<>();
+  @GuardedBy("this") private final List<Round> rounds = new ArrayList<>();
 
   /** Exports for one other replica; at most one of each partition. */
   private static final class Round {
