@@ -228,6 +228,13 @@ final class Controllers implements AutoCloseable {
     Awaitility.await()
         .atMost(deadline)
         .until(() -> ids.stream().mapToInt(id -> running(id).memberships()).sum() > ids.size());
+    Awaitility.await() // Until then, the former members must also have a majority.
+        .atMost(deadline)
+        .until(
+            () ->
+                ids.stream()
+                    .flatMap(id -> running(id).groups().stream())
+                    .allMatch(group -> group.settledMembers().isPresent()));
     return ids.stream().filter(id -> running(id).memberships() == 2).findAny().orElseThrow();
   }
 

@@ -79,6 +79,7 @@ class FirstStartTest {
             new ControllerSpec("sa-c0", ARBITER, true))) {
       controllers.startAll();
       createCluster(controllers);
+      awaitKnown(controllers, "sa-c0", 5);
       controllers.registerNodes(EU, 2);
       controllers.stop("eu-c0");
       controllers.loseDisk("eu-c0");
