@@ -219,7 +219,7 @@ class LinksOverGrpcTest {
 
     try (LinkSet links = start(outbox, HybridClock.unbounded(PhysicalClock.system(), OFFSET_MAX))) {
       links.onOutboxAdvanced();
-      await().until(() -> rawSent.get() > 2L * CONFIG.batchBytesMax());
+      await().during(Duration.ofMillis(300)).until(() -> first.proposed() == 1);
       go.complete(true);
       awaitConverged(links);
     }
