@@ -47,7 +47,7 @@ final class DirectoryRestore<C, S> {
 
     Electorate electorate(Survey survey);
 
-    /** What this controller knows or is told; empty if it knows of no such directory. */
+    /** Returns the known state of the directory; empty if this controller has none. */
     Optional<Known<S>> find();
 
     /** Takes the newest of these copies, and of those of other controllers. */

@@ -38,7 +38,7 @@ public final class LinkedOutbox implements PeerAckListener {
    *
    * @param mayCopy whether a peer that lacks trimmed changes gets a copy of all rows: not as long
    *     as servers of the first release may have to read the log
-   * @param deletionsKept for how long regions remember deleted rows; zero: for ever. Empty below
+   * @param deletionsKept the time that regions remember deletions; zero is unlimited. Empty below
    *     format level 3, where only lost changes show that disks went back in time
    */
   public LinkedOutbox(

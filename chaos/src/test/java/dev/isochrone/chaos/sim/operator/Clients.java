@@ -62,7 +62,7 @@ final class Clients extends Server {
     isStopped = true;
   }
 
-  /** A client does not wait for answers, so that a paused node stops nobody. */
+  /** A client does not wait for answers, so a paused node does not block it. */
   private void next() {
     if (!isStopped) {
       after(scheduler.between(1, THINK_MILLIS_MAX), this::next);
