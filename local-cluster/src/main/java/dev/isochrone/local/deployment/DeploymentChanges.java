@@ -20,8 +20,9 @@ record DeploymentChanges(LocalDeploymentFile file) {
       throw new IllegalArgumentException("there is a region " + region + " already");
     }
     String[] last =
-        file.controllerAddresses().stream()
-            .map(address -> address.host().split("\\.", 4))
+        file.regions().values().stream()
+            .flatMap(part -> part.controllers().values().stream())
+            .map(controller -> controller.internal().host().split("\\.", 4))
             .max(Comparator.comparingInt(bytes -> Integer.parseInt(bytes[2])))
             .orElseThrow();
     String prefix = last[0] + "." + last[1] + "." + (Integer.parseInt(last[2]) + 1) + ".";

@@ -409,9 +409,10 @@ public record LocalDeploymentFile(
     return hasNames() ? List.of(at.host(), nameOf(server)) : List.of(at.host());
   }
 
-  /** Returns the addresses of the controllers, in the order of regions and controllers. */
+  /** Returns the addresses of the controllers, without those of regions that have left. */
   List<Address> controllerAddresses() {
     return regions.values().stream()
+        .filter(region -> !region.hasLeft())
         .flatMap(region -> region.controllers().values().stream())
         .map(ControllerPart::internal)
         .toList();

@@ -96,5 +96,6 @@ class JoinedNodeTest {
 
     assertThat(after.toFoundingFile()).isEqualTo(before.toFoundingFile());
     assertThat(after.clientAddresses()).isEqualTo(before.clientAddresses());
+    assertThat(after.controllerAddresses()).isEqualTo(before.controllerAddresses());
   }
 }
