@@ -6,6 +6,7 @@ import dev.isochrone.chaos.check.Violation;
 import dev.isochrone.chaos.operator.Commands.Result;
 import dev.isochrone.chaos.operator.plan.Advice;
 import dev.isochrone.chaos.operator.plan.Shape;
+import dev.isochrone.chaos.operator.plan.Step;
 import dev.isochrone.chaos.workload.OperatedRows;
 import dev.isochrone.hlc.TimeLimit;
 import dev.isochrone.model.Endpoint;
@@ -110,7 +111,7 @@ final class Recovery {
   }
 
   /** Returns why the cluster is not healthy; empty if it is. */
-  private Optional<String> look(boolean repairs) throws IOException, Broken {
+  private Optional<String> look(boolean repairs) throws IOException, InterruptedException, Broken {
     Directory directory;
     try {
       directory = servers.directory();
@@ -159,7 +160,8 @@ final class Recovery {
   }
 
   /** Servers start also during the faults, because other stories may wait for them. */
-  private void follow(JsonNode problems, Directory directory, boolean repairs) throws IOException {
+  private void follow(JsonNode problems, Directory directory, boolean repairs)
+      throws IOException, InterruptedException {
     boolean isUpgradeFinal = !problems.findValuesAsText("what").contains("upgrade-not-final");
     for (JsonNode problem : problems) {
       Advice advice =
@@ -175,8 +177,19 @@ final class Recovery {
       }
       if (repairs) {
         advice.commands().forEach(operator::follow);
+        Optional<String> tooOld = Advice.regionToGiveUp(problem.path("says").asText());
+        if (tooOld.isPresent()) {
+          giveUp(tooOld.get());
+        }
       }
     }
+  }
+
+  /** Kills a region for the rest of the round, and forgets it. */
+  private void giveUp(String region) throws IOException, InterruptedException {
+    journal.accept("as status says: stop " + region);
+    servers.begin(this, new Step(Step.Verb.KILL, region));
+    operator.follow("region forget " + region + " --lost --yes");
   }
 
   /** The first problems are the most serious ones. */

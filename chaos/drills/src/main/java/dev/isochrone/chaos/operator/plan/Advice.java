@@ -3,6 +3,7 @@ package dev.isochrone.chaos.operator.plan;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -21,6 +22,9 @@ public record Advice(boolean startsServers, List<String> commands) {
               + "|replication (?:resume|accept-loss))(?: [a-z0-9-]+)+)");
 
   private static final Pattern START = Pattern.compile("isochrone local up|^bring |^start ");
+
+  private static final Pattern GIVE_UP =
+      Pattern.compile("stop the region, and run 'isochrone region forget ([a-z0-9-]+) --lost");
 
   public Advice {
     commands = List.copyOf(commands);
@@ -49,5 +53,10 @@ public record Advice(boolean startsServers, List<String> commands) {
       commands.add("replication accept-loss --from " + where.split("/", -1)[0]);
     }
     return new Advice(START.matcher(sentences[0]).find(), commands);
+  }
+
+  /** Returns the region that must be stopped and forgotten, because all its disks are too old. */
+  public static Optional<String> regionToGiveUp(String problem) {
+    return GIVE_UP.matcher(problem).results().map(found -> found.group(1)).findFirst();
   }
 }

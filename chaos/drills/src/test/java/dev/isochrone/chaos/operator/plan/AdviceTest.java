@@ -48,6 +48,14 @@ class AdviceTest {
   }
 
   @Test
+  void regionToGiveUp_problemThatSaysSo_namesIt() {
+    String problem = "Otherwise stop the region, and run 'isochrone region forget east --lost'";
+
+    assertThat(Advice.regionToGiveUp(problem)).contains("east");
+    assertThat(Advice.regionToGiveUp(FAILED_OVER)).isEmpty();
+  }
+
+  @Test
   void of_commandThatRepairsNothing_doesNothing() {
     assertThat(
             Advice.of(
