@@ -3,6 +3,7 @@ package dev.isochrone.chaos.operator;
 import dev.isochrone.chaos.check.Findings;
 import dev.isochrone.chaos.check.Verdict;
 import dev.isochrone.chaos.check.Violation;
+import dev.isochrone.chaos.history.History;
 import dev.isochrone.chaos.history.Provenance;
 import dev.isochrone.chaos.operator.Recovery.Broken;
 import dev.isochrone.chaos.operator.plan.Round;
@@ -15,6 +16,7 @@ import dev.isochrone.chaos.result.RunRecord;
 import dev.isochrone.chaos.run.ClusterObserver;
 import dev.isochrone.chaos.run.ConvergenceWait;
 import dev.isochrone.chaos.run.DrillRun;
+import dev.isochrone.chaos.run.WaitTimeChecker;
 import dev.isochrone.chaos.run.WorkloadGroup;
 import dev.isochrone.chaos.workload.DrillWorkload;
 import dev.isochrone.chaos.workload.DrillWorkloads;
@@ -30,6 +32,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
 
 /**
  * One round of the random operator. The caller's thread runs it:
@@ -93,6 +96,10 @@ final class RoundRun {
       (hasSettled ? workloads.check() : all.get(0).check()).forEach(this::addResult);
     }
     Provenance provenance = new Provenance("operator", round.seed(), params.build());
+    History history = recorder.history(provenance);
+    long waitNanos =
+        new WaitTimeChecker(history, startNanos)
+            .longestWaitNanosOfAll(all.stream().map(DrillWorkload::name).toList());
     RunRecord record =
         new RunRecord(
             provenance,
@@ -100,9 +107,13 @@ final class RoundRun {
             phases,
             /* lags= */ List.of(),
             results,
-            results.get(0).verdict().figures());
+            results
+                .get(0)
+                .verdict()
+                .figures()
+                .with("unavail_ms", TimeUnit.NANOSECONDS.toMillis(waitNanos)));
     return new OperatorSoak.Played(
-        round, new DrillRun.DrillResult(record, recorder.history(provenance), List.of()), journal);
+        round, new DrillRun.DrillResult(record, history, List.of()), journal);
   }
 
   /** Returns whether the cluster has recovered and converged. */

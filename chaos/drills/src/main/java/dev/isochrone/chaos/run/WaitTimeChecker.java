@@ -21,7 +21,7 @@ import java.util.TreeSet;
  * longest wait before the faults, so that a slow machine does not cause a failure. Ignores reads
  * that any replica may answer. Pure.
  */
-final class WaitTimeChecker {
+public final class WaitTimeChecker {
   private static final Set<Level> ANY_REPLICA =
       EnumSet.of(Level.EVENTUAL, Level.BOUNDED, Level.SESSION);
 
@@ -31,7 +31,7 @@ final class WaitTimeChecker {
   /**
    * @param faultsFromNanos the earliest time of a fault
    */
-  WaitTimeChecker(History history, long faultsFromNanos) {
+  public WaitTimeChecker(History history, long faultsFromNanos) {
     this.history = history;
     this.faultsFromNanos = faultsFromNanos;
   }
@@ -61,7 +61,7 @@ final class WaitTimeChecker {
   }
 
   /** Returns the longest time without an answer, of all workloads and regions. */
-  long longestWaitNanosOfAll(List<String> workloads) {
+  public long longestWaitNanosOfAll(List<String> workloads) {
     return workloads.stream()
         .flatMap(workload -> regions().stream().map(region -> requestsOf(workload, region)))
         .mapToLong(WaitTimeChecker::longestWaitNanos)
