@@ -367,6 +367,7 @@ record NodeServices(
             new NodesService(
                 gateway.directory().cluster().id(),
                 localNode::region,
+                replicas,
                 params.nodeContext().controllerClient()),
             new RegionsService(
                 gateway.directory().cluster().id(), params.nodeContext().controllerClient()),

@@ -38,11 +38,16 @@ public record Preambles(
         directory.overrides().versions(),
         directory.overrides().versions().failovers().getOrDefault(region.region(), 0),
         SplitPlan.of(region.origin(), layout, partition),
-        failed(directory));
+        failed(directory),
+        hasThirdLevel());
+  }
+
+  private boolean hasThirdLevel() {
+    return formatLevel.filter(level -> level.getAsInt() >= FormatLevel.THIRD).isPresent();
   }
 
   private List<Origin> failed(Directory directory) {
-    return formatLevel.filter(level -> level.getAsInt() >= FormatLevel.THIRD).isEmpty()
+    return !hasThirdLevel()
         ? List.of()
         : directory.overrides().versions().failovers().keySet().stream()
             .flatMap(failed -> directory.region(failed).stream())

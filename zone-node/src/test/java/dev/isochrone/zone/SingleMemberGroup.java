@@ -43,6 +43,7 @@ public final class SingleMemberGroup<P extends Proposal> implements Group<P> {
     this.state = state;
     this.self = self;
     this.settings = settings;
+    this.index = state.durableUpTo().index() + 1;
   }
 
   @Override

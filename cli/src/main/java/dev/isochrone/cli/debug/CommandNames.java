@@ -137,6 +137,11 @@ final class CommandNames implements Command.Cases<String> {
   }
 
   @Override
+  public String unverified(Command.Unverified unverified) {
+    return "unverified";
+  }
+
+  @Override
   public String restore(Command.Restore restore) {
     return "restore";
   }

@@ -284,7 +284,7 @@ public final class Diagnosis {
             + ")",
         Optional.empty(),
         switch (refusal.code()) {
-          case CHANGES_LOST ->
+          case CHANGES_LOST, HOME_UNREACHABLE ->
               "start the servers of all regions, and wait. For one that is lost for good: isochrone region forget REGION --lost. Otherwise follow docs/operating/lost-changes.md";
           case NOT_CONFIRMED ->
               "let it reach a majority of the voting controllers; see docs/operating/failover.md";

@@ -218,7 +218,9 @@ public final class ClusterView {
                 member ->
                     new ReplicaStatus.Silent(new NodeId(member.getKey().name()), member.getValue()))
             .toList(),
-        replica.isLeader() ? replica.checkWritable().or(this::checkFence) : Optional.empty());
+        replica.isLeader()
+            ? replica.checkWritable().or(this::checkFence).or(replica::checkGive)
+            : Optional.empty());
   }
 
   private Optional<Refusal> checkFence() {

@@ -19,11 +19,14 @@ import dev.isochrone.api.v1.ReplaceRequest;
 import dev.isochrone.api.v1.SplitAnswer;
 import dev.isochrone.api.v1.SplitRequest;
 import dev.isochrone.model.ClusterId;
+import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.placement.PartitionEntry;
 import dev.isochrone.placement.RegionEntry;
 import dev.isochrone.server.directory.ControllerClient;
 import dev.isochrone.wire.cluster.MoveWire;
 import dev.isochrone.wire.cluster.ReplicaMove;
+import dev.isochrone.zone.gateway.Gateway;
+import dev.isochrone.zone.partition.PartitionReplica;
 import io.grpc.stub.StreamObserver;
 import java.util.List;
 import java.util.Optional;
@@ -34,6 +37,7 @@ import java.util.function.Supplier;
 public final class NodesService extends NodesGrpc.NodesImplBase {
   private final ClusterId cluster;
   private final Supplier<RegionEntry> region;
+  private final Gateway.Replicas replicas;
   private final ControllerForwarder forwarder;
 
   /**
@@ -42,9 +46,13 @@ public final class NodesService extends NodesGrpc.NodesImplBase {
    * @param controllers empty if the cluster's directory is fixed
    */
   public NodesService(
-      ClusterId cluster, Supplier<RegionEntry> region, Optional<ControllerClient> controllers) {
+      ClusterId cluster,
+      Supplier<RegionEntry> region,
+      Gateway.Replicas replicas,
+      Optional<ControllerClient> controllers) {
     this.cluster = cluster;
     this.region = region;
+    this.replicas = replicas;
     this.forwarder =
         new ControllerForwarder(controllers, "this cluster has no controllers, so nothing moves");
   }
@@ -85,6 +93,9 @@ public final class NodesService extends NodesGrpc.NodesImplBase {
 
   @Override
   public void split(SplitRequest request, StreamObserver<SplitAnswer> observer) {
+    if (refuseUnverified(request.getPartition(), observer)) {
+      return;
+    }
     forwarder.forward(
         DirectoriesGrpc.getSplitPartitionMethod(),
         SplitPartitionRequest.newBuilder().setClusterId(cluster.hex()).setSplit(request).build(),
@@ -94,11 +105,21 @@ public final class NodesService extends NodesGrpc.NodesImplBase {
 
   @Override
   public void merge(MergeRequest request, StreamObserver<MergeAnswer> observer) {
+    if (refuseUnverified(request.getPartition(), observer)) {
+      return;
+    }
     forwarder.forward(
         DirectoriesGrpc.getMergePartitionMethod(),
         MergePartitionRequest.newBuilder().setClusterId(cluster.hex()).setMerge(request).build(),
         observer,
         answer -> answer);
+  }
+
+  /** Spares the rows a wait. Without a replica here, only the partition's leader checks. */
+  private boolean refuseUnverified(int partition, StreamObserver<?> observer) {
+    Optional<Refusal> refusal = replicas.find(partition).flatMap(PartitionReplica::checkSplittable);
+    refusal.ifPresent(why -> UnaryResponses.refuse(observer, why, /* requestId= */ ""));
+    return refusal.isPresent();
   }
 
   @Override

@@ -24,6 +24,7 @@ import dev.isochrone.zone.partition.PartitionReplica;
 import dev.isochrone.zone.traffic.RecentRequests;
 import io.grpc.stub.StreamObserver;
 import java.time.Duration;
+import java.util.List;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ArrayBlockingQueue;
@@ -90,10 +91,19 @@ public final class TrafficServices {
       answerCluster(
           request.getClusterId(),
           observer,
-          () ->
-              LoadWire.toProto(
-                  new NodeLoad(
-                      gateway.traffic().recent(gateway.directory(), region).load(), ledLogs())));
+          () -> LoadWire.toProto(new NodeLoad(loads(), ledLogs())));
+    }
+
+    /** Without the partitions whose split would have to wait, so that no controller begins it. */
+    private List<NodeLoad.PartitionLoad> loads() {
+      return gateway.traffic().recent(gateway.directory(), region).load().stream()
+          .filter(
+              load ->
+                  replicas
+                      .find(load.partition())
+                      .flatMap(PartitionReplica::checkSplittable)
+                      .isEmpty())
+          .toList();
     }
 
     @Override

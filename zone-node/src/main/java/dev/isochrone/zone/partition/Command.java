@@ -75,6 +75,8 @@ public sealed interface Command {
 
     R rolledBack(RolledBack rolledBack);
 
+    R unverified(Unverified unverified);
+
     R restore(Restore restore);
 
     R endRestore(EndRestore end);
@@ -444,6 +446,18 @@ public sealed interface Command {
     @Override
     public <R> R fold(Cases<R> cases) {
       return cases.rolledBack(this);
+    }
+  }
+
+  /** Replaces the gaps that some peer has not been compared with; none once all were. */
+  record Unverified(List<Lineage.Gap> gaps) implements Command {
+    public Unverified {
+      gaps = List.copyOf(gaps);
+    }
+
+    @Override
+    public <R> R fold(Cases<R> cases) {
+      return cases.unverified(this);
     }
   }
 

@@ -201,7 +201,7 @@ public final class LinkedOutbox implements PeerAckListener {
         return true; // A departing region closes no more time, and will be no home.
       }
       TimeGaps known = replica.timeGaps();
-      Optional<TimeGaps.Gap> gap =
+      Optional<Lineage.Gap> gap =
           known.find(applied.frontier()).or(() -> known.find(applied.greatestFrontier()));
       if (gap.isPresent()) {
         long ageMillis = known.closed().millis() - gap.get().skipped().after().millis();
@@ -216,8 +216,12 @@ public final class LinkedOutbox implements PeerAckListener {
                 new Lineage.Loss(
                     peer, position, gap.get().complete(), isTooOld, gap.get().skipped())));
       }
-      return gap.isEmpty()
-          && !applied.greatestFrontier().max(applied.frontier()).isAfter(known.closed());
+      if (gap.isPresent()
+          || applied.greatestFrontier().max(applied.frontier()).isAfter(known.closed())) {
+        return false;
+      }
+      replica.onVerified(peer);
+      return true;
     }
 
     @Override

@@ -56,6 +56,7 @@ public record LogEntry(HlcTimestamp at, HlcTimestamp closed, List<Command> comma
                 command instanceof Command.Init
                     || command instanceof Command.Rule
                     || command instanceof Command.PeerAcked
+                    || command instanceof Command.Unverified
                     || command instanceof Command.KeepUndecided
                     || command instanceof Command.FreezeHomes
                     || (command instanceof Command.Remote remote

@@ -22,6 +22,8 @@ import java.util.TreeSet;
  * @param homeVersions the log must freeze the current one
  * @param failedOverAt the version of the open failover of the partition's region; 0 if it has none
  * @param failed the regions that are failed over; empty while servers of 0.2.0 may read the log
+ * @param checksStart whether peers verify a start of the log; false while servers of 0.2.0 may read
+ *     it
  */
 public record LogPreamble(
     PartitionIdentity identity,
@@ -32,7 +34,8 @@ public record LogPreamble(
     HomeVersions homeVersions,
     int failedOverAt,
     SplitPlan split,
-    List<Origin> failed) {
+    List<Origin> failed,
+    boolean checksStart) {
   public LogPreamble {
     failed = List.copyOf(failed);
     peers = List.copyOf(peers);
@@ -89,7 +92,8 @@ public record LogPreamble(
         homeVersions,
         failedOverAt,
         split,
-        List.of());
+        List.of(),
+        /* checksStart= */ false);
   }
 
   /** A preamble that does not say which tables were dropped and which regions departed. */

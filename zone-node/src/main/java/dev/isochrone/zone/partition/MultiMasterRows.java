@@ -7,6 +7,7 @@ import dev.isochrone.conflict.NewVersion;
 import dev.isochrone.conflict.RemoteMergeResult;
 import dev.isochrone.conflict.SiblingLimits;
 import dev.isochrone.conflict.VersionMerger;
+import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.Origin;
 import dev.isochrone.model.Stamp;
 import dev.isochrone.model.bytes.FormatException;
@@ -23,6 +24,7 @@ import dev.isochrone.model.row.SiblingSet;
 import dev.isochrone.model.table.ConflictPolicy;
 import dev.isochrone.zone.store.record.ActiveRule;
 import dev.isochrone.zone.store.record.Departures;
+import dev.isochrone.zone.store.record.Lineage;
 import dev.isochrone.zone.store.record.StoredRow;
 import java.util.Collection;
 import java.util.List;
@@ -124,6 +126,39 @@ public record MultiMasterRows(
         yield Optional.empty();
       }
     };
+  }
+
+  /**
+   * The records of this region's versions that return after its disks went back, and meet a version
+   * whose writer can't have seen them. In a {@code vector} table they are recorded even if they
+   * become siblings: the context of any write after the start covers them.
+   *
+   * @throws FormatException if the copy is damaged
+   */
+  List<ConflictRecord> findLosers(
+      RowChangeSet changes, ActiveRule rule, Change copy, Lineage.Skipped lost)
+      throws FormatException {
+    StoredKey key = copy.key();
+    Collection<RowVersion> returned = SiblingCodec.decode(key, copy.record()).versions().values();
+    return decodeVersions(key, changes.newest(key)).stream()
+        .flatMap(
+            stored ->
+                returned.stream()
+                    .filter(version -> isLoser(version.version().stamp(), stored, rule, lost))
+                    .map(version -> conflict(rule, key, version, new MergedRow(stored, List.of()))))
+        .toList();
+  }
+
+  private boolean isLoser(Stamp stamp, SiblingSet stored, ActiveRule rule, Lineage.Skipped lost) {
+    if (!stamp.origin().equals(self) || !lost.contains(stamp.at())) {
+      return false;
+    }
+    HlcTimestamp seen = stored.context().upTo().getOrDefault(self, HlcTimestamp.MIN);
+    // Only the lost log has issued a time of this region that lies in the gap.
+    return lost.precedes(seen)
+        || (policy(rule) == ConflictPolicy.LWW
+            && stamp.at().isAfter(seen)
+            && stored.newest().version().stamp().compareTo(stamp) > 0);
   }
 
   /** Merges a row that another region sent with all its versions. */

@@ -40,6 +40,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 
 /**
@@ -95,6 +96,9 @@ public final class PartitionReplica implements AutoCloseable {
   private final Context context;
   private volatile LogPreamble.Progress preambleProgress;
   private final DiskRoom disk;
+
+  /** The peers whose frontiers were verified since this replica was opened. */
+  private final Set<Origin> verified = ConcurrentHashMap.newKeySet();
 
   private PartitionReplica(
       PartitionStore store,
@@ -364,6 +368,11 @@ public final class PartitionReplica implements AutoCloseable {
     return stateMachine.timeGaps();
   }
 
+  /** Notes that a peer has no time that the log has skipped. */
+  void onVerified(Origin peer) {
+    verified.add(peer);
+  }
+
   /** Merges lost rows. Completes when that is applied; refused like the changes of a peer. */
   CompletableFuture<Outcome<ApplyResult.Acknowledged>> restore(Command.Restore rows) {
     Optional<Refusal> full = checkSpace(/* freesSpace= */ false);
@@ -393,7 +402,7 @@ public final class PartitionReplica implements AutoCloseable {
     return confirmed.thenApply(
         confirmation ->
             confirmation == Confirmation.CONFIRMED
-                ? checkLoss().or(this::checkFrozen)
+                ? checkLoss().or(this::checkFrozen).or(this::checkStart)
                 : Optional.of(NOT_CONFIRMED));
   }
 
@@ -454,8 +463,13 @@ public final class PartitionReplica implements AutoCloseable {
     if (!group.isLeader() || checkClock().isPresent()) {
       return; // A clock that is ahead of wall time must not advance the clocks of the region.
     }
-    preambleProgress.preamble().missingCommands(metadata()).forEach(commit::submitAndForget);
-    if (stateMachine.isFarBehindLog()) {
+    Optional<StartCheck> start = startCheck();
+    start.flatMap(StartCheck::next).ifPresent(commit::submitAndForget);
+    boolean mayGive = start.flatMap(StartCheck::checkGive).isEmpty();
+    preambleProgress.preamble().missingCommands(metadata()).stream()
+        .filter(command -> mayGive || !(command instanceof Command.Split))
+        .forEach(commit::submitAndForget);
+    if (stateMachine.isFarBehindLog() || checkStart().isPresent()) {
       commit.proposeClose();
     }
   }
@@ -501,9 +515,46 @@ public final class PartitionReplica implements AutoCloseable {
     }
     // Last, because the log's preamble needs space and the clock, too.
     return preambleProgress.isComplete(metadata())
-        ? Optional.empty()
+        ? checkStart()
         : Optional.of(
             Refusal.later(RefusalCode.NOT_READY, "the partition is not ready yet", RETRY_AFTER));
+  }
+
+  /** Why a split or merge waits for other regions; its rows are unavailable meanwhile. */
+  public Optional<Refusal> checkGive() {
+    return startCheck()
+        .filter(any -> splitPlan().isGiveDue(metadata()))
+        .flatMap(StartCheck::checkGive);
+  }
+
+  /** Refuses to begin a split or merge that would have to wait. Followers know that, too. */
+  public Optional<Refusal> checkSplittable() {
+    return metadata().lineage().unverified().isEmpty()
+        ? Optional.empty()
+        : Optional.of(StartCheck.UNVERIFIED);
+  }
+
+  private Optional<Refusal> checkStart() {
+    return startCheck().flatMap(StartCheck::checkServing);
+  }
+
+  /** A departing region's links verify nothing, and a loss needs no more proof. */
+  private Optional<StartCheck> startCheck() {
+    TimeGaps gaps = timeGaps();
+    LogPreamble preamble = preambleProgress.preamble();
+    PartitionMetadata metadata = metadata();
+    if (!StartCheck.isDue(gaps)
+        || !preamble.checksStart()
+        || metadata.identity().isEmpty()
+        || gaps.lineage().loss().isPresent()) {
+      return Optional.empty();
+    }
+    List<Origin> unheard =
+        preamble.peers().stream()
+            .filter(peer -> !verified.contains(peer) && !metadata.isFrozen())
+            .filter(peer -> !metadata.tables().departures().isSealed(peer))
+            .toList();
+    return Optional.of(new StartCheck(gaps, unheard));
   }
 
   private Optional<Refusal> checkLoss() {

@@ -355,6 +355,12 @@ public final class PartitionState {
     }
 
     @Override
+    public ApplyResult unverified(Command.Unverified command) {
+      lineage = lineage.withUnverified(command.gaps());
+      return ApplyResult.Acknowledged.NOTED;
+    }
+
+    @Override
     public ApplyResult restore(Command.Restore command) {
       return lineage.lossPosition() == command.position()
           ? rows.restore(

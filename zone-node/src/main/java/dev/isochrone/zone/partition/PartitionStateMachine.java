@@ -7,6 +7,7 @@ import dev.isochrone.consensus.ReplicatedStateMachine;
 import dev.isochrone.consensus.StateSource;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.hlc.HybridClock;
+import dev.isochrone.hlc.TickResult;
 import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.replication.OutboxWatermark;
 import dev.isochrone.server.encryption.Keyring;
@@ -16,6 +17,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,9 +45,11 @@ final class PartitionStateMachine implements ReplicatedStateMachine<ProposalBatc
   private volatile HlcTimestamp lastChange;
   private volatile TimeGaps timeGaps;
 
-  @GuardedBy("this") private PartitionReplica.@Nullable Listener listener;
+  @GuardedBy("this")
+  private PartitionReplica.@Nullable Listener listener;
 
-  @GuardedBy("this") private boolean isLeader;
+  @GuardedBy("this")
+  private boolean isLeader;
 
   PartitionStateMachine(PartitionStore store, PartitionReplica.Context context) {
     this.store = store;
@@ -53,7 +57,9 @@ final class PartitionStateMachine implements ReplicatedStateMachine<ProposalBatc
     this.context = context;
     this.clock = context.clock();
     this.timestampAssigner = new TimestampAssigner(clock, () -> state.metadata().time().last());
-    this.timeGaps = TimeGaps.of(state.metadata());
+    HlcTimestamp start =
+        clock.tick() instanceof TickResult.Issued issued ? issued.reading().at() : HlcTimestamp.MIN;
+    this.timeGaps = TimeGaps.of(state.metadata(), Optional.of(start));
     this.lastChange = state.metadata().time().announced().closed();
     clock.ratchet(state.metadata().time().last());
   }
@@ -202,7 +208,7 @@ final class PartitionStateMachine implements ReplicatedStateMachine<ProposalBatc
     try (InputStream in = source.open()) {
       state.restart(store.install(in));
     }
-    timeGaps = TimeGaps.of(state.metadata());
+    timeGaps = TimeGaps.of(state.metadata(), timeGaps.start());
     lastChange = state.metadata().time().announced().closed();
     clock.ratchet(state.metadata().time().last());
   }

@@ -241,9 +241,9 @@ final class RowApplier {
     try {
       for (Change copy : copies) {
         if (rules.identity().contains(copy.key())) {
-          findRival(changes, copy, lost, rules, at)
+          findLosers(changes, copy, lost, rules, at).stream()
               .filter(conflict -> changes.conflict(conflict.id()).isEmpty())
-              .ifPresent(changes::shareConflict);
+              .forEach(changes::shareConflict);
           Optional<Refusal> refusal = addRemoteChange(changes, self, copy, rules, at);
           if (refusal.isPresent()) {
             return new ApplyResult.Refused(refusal.get());
@@ -259,9 +259,21 @@ final class RowApplier {
   }
 
   /**
-   * A partition with older disks takes writes until it notices its loss. Such a write and the lost
-   * version of its row did not know of each other, so this returns the record of the loser.
+   * A partition with older disks that reaches no peer takes writes. Such a write and the lost
+   * version of its row did not know of each other, so this returns the records of the losers.
    */
+  private List<ConflictRecord> findLosers(
+      RowChangeSet changes, Change copy, Lineage.Skipped lost, RoutingRules rules, HlcTimestamp at)
+      throws FormatException {
+    Optional<ActiveRule> rule = rules.forRow(copy.key());
+    if (rule.isEmpty() || copy.kind() != Change.Kind.COPY) {
+      return List.of();
+    }
+    return rule.get().policy().isPresent()
+        ? rules.multiMaster(forgotten).findLosers(changes, rule.get(), copy, lost)
+        : findRival(changes, copy, lost, rules, at).stream().toList();
+  }
+
   private static Optional<ConflictRecord> findRival(
       RowChangeSet changes, Change copy, Lineage.Skipped lost, RoutingRules rules, HlcTimestamp at)
       throws FormatException {
@@ -272,8 +284,7 @@ final class RowApplier {
             .newest(key)
             .filter(row -> row.version().stamp().origin().equals(self))
             .filter(row -> lost.precedes(row.version().stamp().at()));
-    boolean hasHome = rules.forRow(key).filter(rule -> rule.policy().isEmpty()).isPresent();
-    if (written.isEmpty() || !hasHome || copy.kind() != Change.Kind.COPY) {
+    if (written.isEmpty()) {
       return Optional.empty();
     }
     RowVersion own = RepeatedVersions.decode(key, written.get());

@@ -76,10 +76,11 @@ record SplitApplier(
     return new Result(before.identity(), before.time(), before.tables().with(next));
   }
 
-  /** After a loss a partition waits for an operator, because the other one would hide it. */
+  /** A partition that has or may have a loss waits, because the other one would hide it. */
   private Optional<Result> give(SplitStep.Give give) {
     boolean isDue = before.identity().filter(give::isDueFor).isPresent();
-    if (!isDue || split().gift().isPresent() || before.lineage().loss().isPresent()) {
+    boolean isIntact = before.lineage().loss().isEmpty() && before.lineage().unverified().isEmpty();
+    if (!isDue || split().gift().isPresent() || !isIntact) {
       return Optional.empty();
     }
     SplitProgress.Gift gift = new SplitProgress.Gift(give.taker(), before);

@@ -2,6 +2,7 @@ package dev.isochrone.zone.partition;
 
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.zone.store.record.Lineage;
+import dev.isochrone.zone.store.record.Lineage.Gap;
 import dev.isochrone.zone.store.record.PartitionMetadata;
 import java.util.Comparator;
 import java.util.List;
@@ -12,42 +13,57 @@ import java.util.stream.Stream;
 /**
  * The times that a partition's log has skipped at its last elections. A peer's frontier is a time
  * that the log has closed. If it lies in a gap, the disks went back to the begin of that gap, also
- * if the partition has lost no change of its own: docs/adr/0058. Immutable; not stored.
+ * if the partition has lost no change of its own: docs/adr/0058. Immutable. Only the gaps at starts
+ * of the log are stored, in the lineage.
  *
  * @param closed the last closed timestamp
  * @param term that of the entry that closed it
  * @param lineage of the same state
+ * @param start when this replica was opened; empty once the log has closed a later time, unless the
+ *     start lies in a gap that the lineage lacks
  */
-record TimeGaps(HlcTimestamp closed, long term, Lineage lineage, List<Gap> gaps) {
-  /** Links open within seconds of a start, so older gaps have been checked. */
-  private static final int GAPS_MAX = 16;
-
-  /**
-   * Times that no entry has closed.
-   *
-   * @param complete at its begin, the partition had the versions of all regions up to this time
-   */
-  record Gap(Lineage.Skipped skipped, HlcTimestamp complete) {}
+record TimeGaps(
+    HlcTimestamp closed, long term, Lineage lineage, List<Gap> gaps, Optional<HlcTimestamp> start) {
+  static final int GAPS_MAX = 16;
 
   /** Begins with a state that was opened or installed. */
-  static TimeGaps of(PartitionMetadata state) {
-    return new TimeGaps(state.time().closed(), state.applied().term(), state.lineage(), List.of());
+  static TimeGaps of(PartitionMetadata state, Optional<HlcTimestamp> start) {
+    return new TimeGaps(
+        state.time().closed(), state.applied().term(), state.lineage(), List.of(), start);
   }
 
   /** The gaps after one more entry. The end of a loss explains all earlier ones. */
   TimeGaps after(PartitionMetadata before, PartitionMetadata state) {
     HlcTimestamp next = state.time().closed();
     if (before.identity().isEmpty() || state.lineage().offset() != lineage.offset()) {
-      return of(state);
-    } else if (!next.isAfter(closed) || state.applied().term() == term) {
-      return new TimeGaps(next, term, state.lineage(), gaps);
+      return of(state, start.filter(time -> !next.isAfter(time)));
     }
-    Gap gap = new Gap(new Lineage.Skipped(closed, next), complete(before));
-    List<Gap> newest = Stream.concat(Stream.of(gap), gaps.stream()).limit(GAPS_MAX).toList();
-    return new TimeGaps(next, state.applied().term(), state.lineage(), newest);
+    long nextTerm = next.isAfter(closed) ? state.applied().term() : term;
+    List<Gap> newest =
+        nextTerm == term
+            ? gaps
+            : Stream.concat(
+                    Stream.of(new Gap(new Lineage.Skipped(closed, next), complete(before))),
+                    gaps.stream())
+                .limit(GAPS_MAX)
+                .toList();
+    Optional<HlcTimestamp> open =
+        start
+            .filter(time -> !next.isAfter(time) || find(newest, time).isPresent())
+            .filter(time -> find(state.lineage().unverified(), time).isEmpty());
+    return new TimeGaps(next, nextTerm, state.lineage(), newest, open);
   }
 
   Optional<Gap> find(HlcTimestamp time) {
+    return find(gaps, time).or(() -> find(lineage.unverified(), time));
+  }
+
+  /** The gap in which this replica was opened, until the lineage has it. */
+  Optional<Gap> ofStart() {
+    return start.flatMap(time -> find(gaps, time));
+  }
+
+  private static Optional<Gap> find(List<Gap> gaps, HlcTimestamp time) {
     return gaps.stream().filter(gap -> gap.skipped().contains(time)).findAny();
   }
 

@@ -47,7 +47,7 @@ final class AnyCommands {
   }
 
   Command command() {
-    return switch (random.nextInt(18)) {
+    return switch (random.nextInt(19)) {
       case 0 -> write();
       case 1 -> remote();
       case 2 -> new Command.PeerAcked(origin(), sequence());
@@ -84,6 +84,9 @@ final class AnyCommands {
                       Entries.key(1),
                       Entries.change(1, 1, Entries.version(5, origin()), 1).record())));
       case 16 -> new Command.EndRestore(random.nextInt(1, 9), 1);
+      case 17 ->
+          new Command.Unverified(
+              List.of(new Lineage.Gap(new Lineage.Skipped(time(), time()), time())));
       default -> init();
     };
   }

@@ -26,6 +26,7 @@ import dev.isochrone.replication.SenderEvent;
 import dev.isochrone.replication.driver.RegionInbox;
 import dev.isochrone.server.encryption.Keyring;
 import dev.isochrone.zone.SingleMemberGroup;
+import dev.isochrone.zone.store.PartitionStore;
 import dev.isochrone.zone.store.record.Cursor;
 import dev.isochrone.zone.store.record.PartitionIdentity;
 import java.io.IOException;
@@ -143,15 +144,21 @@ final class LinkedRegions {
   }
 
   final PartitionReplica open(Origin self, Origin... others) throws IOException {
+    return open(
+        Stores.inMemory(),
+        new LogPreamble(
+            new PartitionIdentity(new OriginPartition(self, 0), 1, List.of(SlotRange.ALL)),
+            List.of(others),
+            List.of(Entries.RULE.rule())));
+  }
+
+  final PartitionReplica open(PartitionStore store, LogPreamble preamble) throws IOException {
     HybridClock clock = HybridClock.unbounded(() -> wallMillis, HybridClock.OFFSET_MAX);
     PartitionReplica replica =
         PartitionReplica.open(
-            Stores.inMemory(),
+            store,
             new PartitionReplica.Context(clock, () -> 0, new ResponseBatch(), Keyring.of()),
-            new LogPreamble(
-                new PartitionIdentity(new OriginPartition(self, 0), 1, List.of(SlotRange.ALL)),
-                List.of(others),
-                List.of(Entries.RULE.rule())),
+            preamble,
             new PartitionReplica.GroupFactory() {
               @Override
               public <P extends Proposal> Group<P> join(ReplicatedStateMachine<P> state) {

@@ -11,8 +11,13 @@ public final class Stores {
 
   /** Creates a store in memory that fails the test if a flush fails. */
   public static PartitionStore inMemory() {
+    return on(new MemoryEngine());
+  }
+
+  /** The same with the content of an engine. */
+  static PartitionStore on(MemoryEngine engine) {
     return PartitionStore.open(
-        new MemoryEngine(),
+        engine,
         StoreConfig.DEFAULT,
         Ticker.system(),
         "partition-test",

@@ -182,10 +182,9 @@ final class Clients extends Server {
     RowPlace place = row.place(directory);
     Home home = place.home();
     int partition = directory.region(home.region()).orElseThrow().layout().owner(place.slot()).id();
+    Site site = world.site(home.region());
     Optional<Node> leader =
-        Optional.of(world.site(home.region()))
-            .filter(Site::admitsClients)
-            .flatMap(site -> site.findLeader(partition));
+        site.findLeader(partition).filter(node -> site.admitsClients(node, partition));
     if (leader.isEmpty()) {
       onOutcome.accept(
           Outcome.refused(

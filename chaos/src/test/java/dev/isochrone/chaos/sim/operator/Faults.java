@@ -157,7 +157,6 @@ final class Faults {
     scheduler.trace(site + " gets its older disks");
     scheduler.count("regions with older disks");
     copy.disks().forEach(Runnable::run);
-    site.onRestored();
     SortedMap<Region, List<Write>> elsewhere = new TreeMap<>();
     for (Row row : world.history().rows()) {
       for (Copy other : Copy.all(world, row)) {

@@ -254,7 +254,7 @@ final class Operator extends Server {
   void split(Site site) {
     site.directory()
         .layout()
-        .filter(layout -> layout.partitions().size() < 3 && site.admitsClients())
+        .filter(layout -> layout.partitions().size() < 3)
         .ifPresent(
             layout -> {
               var command =

@@ -9,8 +9,8 @@ import dev.isochrone.region.directory.RegionRole;
 import dev.isochrone.region.directory.RegionSpec;
 import dev.isochrone.region.directory.RegionTopology;
 import dev.isochrone.server.encryption.DataKey;
-import dev.isochrone.wire.cluster.ReplicaStatus;
 import dev.isochrone.zone.partition.PartitionReplica;
+import dev.isochrone.zone.store.record.PartitionMetadata;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -21,13 +21,15 @@ import java.util.stream.Stream;
 
 /** The servers and logs of a region. */
 final class Site {
+  /** The product's wait for links after a start, less the time that a request can be on its way. */
+  private static final long START_WAIT_MILLIS = 4_000;
+
   private final World world;
   private final Region region;
   private final RegionTopology topology;
   private final List<Node> nodes = new ArrayList<>();
   private final SortedMap<Integer, RaftLog> logs = new TreeMap<>();
   private final Controller controller;
-  private boolean isRestored;
   private final SortedMap<Integer, DataKey> keys = new TreeMap<>();
 
   Site(World world, Region region, RegionTopology topology) {
@@ -79,30 +81,16 @@ final class Site {
     return keys.computeIfAbsent(id, DataKey::generate);
   }
 
-  void onRestored() {
-    isRestored = true;
-  }
-
   /**
-   * Whether clients may reach the region. With older disks, it would serve old rows until its links
-   * have opened.
+   * Whether clients may reach a leader. With older disks, it serves old rows once it has waited in
+   * vain for another region; the product assumes that this does not happen.
    */
-  boolean admitsClients() {
-    isRestored =
-        isRestored
-            && !directory().layout().orElseThrow().partitions().stream()
-                .allMatch(partition -> isLinked(partition.id()));
-    return !isRestored;
-  }
-
-  private boolean isLinked(int partition) {
-    return findLeader(partition)
-        .map(leader -> leader.replicas().links(partition))
-        .filter(links -> links.size() >= world.members().size() - 1)
-        .filter(
-            links ->
-                links.stream().allMatch(link -> link.state() == ReplicaStatus.LinkState.STREAMING))
-        .isPresent();
+  boolean admitsClients(Node leader, int partition) {
+    PartitionMetadata metadata = leader.replicas().find(partition).orElseThrow().metadata();
+    long waitedSince = metadata.time().closed().millis() - START_WAIT_MILLIS;
+    return world.history().rollback().filter(done -> done.region().equals(region)).isEmpty()
+        || metadata.lineage().unverified().stream()
+            .allMatch(gap -> gap.skipped().before().millis() > waitedSince);
   }
 
   Collection<RaftLog> logs() {

@@ -2,6 +2,11 @@ package dev.isochrone.zone.store.record;
 
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.Origin;
+import dev.isochrone.model.bytes.ByteReader;
+import dev.isochrone.model.bytes.ByteWriter;
+import dev.isochrone.model.bytes.FormatException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -18,8 +23,10 @@ import java.util.Optional;
  * @param oldest peers at this position or above it, up to {@code offset + renumbered}, lack no
  *     change up to {@code renumbered} that can still be sent, and continue after it
  * @param loss the loss that has not ended yet
+ * @param unverified the gaps at starts of the log that some peer has not been compared with
  */
-public record Lineage(long offset, long renumbered, long oldest, Optional<Loss> loss) {
+public record Lineage(
+    long offset, long renumbered, long oldest, Optional<Loss> loss, List<Gap> unverified) {
   /** The lineage of a partition that never lost changes. */
   public static final Lineage INTACT = new Lineage(0, 0, 0, Optional.empty());
 
@@ -40,6 +47,28 @@ public record Lineage(long offset, long renumbered, long oldest, Optional<Loss> 
     /** Whether this time is known to be after the start with the older disks. */
     public boolean precedes(HlcTimestamp time) {
       return !equals(UNKNOWN) && !before.isAfter(time);
+    }
+  }
+
+  /**
+   * Times that no entry has closed.
+   *
+   * @param complete at its begin, the partition had the versions of all regions up to this time
+   */
+  public record Gap(Skipped skipped, HlcTimestamp complete) {
+    /** Writes gaps as in docs/formats.md, section 11. */
+    public static ByteWriter write(ByteWriter out, List<Gap> gaps) {
+      out.varint(gaps.size());
+      gaps.forEach(gap -> out.hlc(gap.skipped.after).hlc(gap.skipped.before).hlc(gap.complete));
+      return out;
+    }
+
+    public static List<Gap> read(ByteReader in) throws FormatException {
+      List<Gap> gaps = new ArrayList<>();
+      for (int left = in.count(3 * Long.BYTES); left > 0; left--) {
+        gaps.add(new Gap(new Skipped(in.hlc(), in.hlc()), in.hlc()));
+      }
+      return gaps;
     }
   }
 
@@ -72,10 +101,21 @@ public record Lineage(long offset, long renumbered, long oldest, Optional<Loss> 
   }
 
   public Lineage {
+    unverified = List.copyOf(unverified);
     if (offset < 0 || renumbered < 0 || oldest < 0 || oldest > offset + renumbered) {
       throw new IllegalArgumentException(
           "offset %d, renumbered after %d, oldest %d".formatted(offset, renumbered, oldest));
     }
+  }
+
+  /** A lineage without unverified gaps. */
+  public Lineage(long offset, long renumbered, long oldest, Optional<Loss> loss) {
+    this(offset, renumbered, oldest, loss, List.of());
+  }
+
+  /** Returns a copy with these gaps, unless a loss has explained them. */
+  public Lineage withUnverified(List<Gap> gaps) {
+    return loss.isPresent() ? this : new Lineage(offset, renumbered, oldest, loss, gaps);
   }
 
   /** Whether a peer at this position has not applied any of the renumbered changes. */

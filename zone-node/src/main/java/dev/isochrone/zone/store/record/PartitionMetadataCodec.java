@@ -36,6 +36,7 @@ public final class PartitionMetadataCodec {
   private static final Bytes FORGOTTEN = Bytes.wrap(new byte[] {5});
   private static final Bytes FREEZE = Bytes.wrap(new byte[] {6});
   private static final Bytes SPLIT = Bytes.wrap(new byte[] {9});
+  private static final Bytes UNVERIFIED = Bytes.wrap(new byte[] {10});
 
   private PartitionMetadataCodec() {}
 
@@ -47,8 +48,16 @@ public final class PartitionMetadataCodec {
     MapStore.RULES.changes(from.tables().rules(), to.tables().rules(), changes);
     MapStore.COUNTS.changes(from.tables().rowCounts(), to.tables().rowCounts(), changes);
     changes.add(metaPut(CHECKPOINT, checkpoint(to)));
-    if (!to.lineage().equals(from.lineage())) { // Absent as long as the partition is intact.
+    // Absent as long as the partition is intact.
+    if (!lineage(to.lineage()).equals(lineage(from.lineage()))) {
       changes.add(metaPut(LINEAGE, lineage(to.lineage())));
+    }
+    List<Lineage.Gap> gaps = to.lineage().unverified();
+    if (!gaps.equals(from.lineage().unverified())) {
+      changes.add(
+          gaps.isEmpty()
+              ? new KvChange.Delete(ColumnFamily.META, UNVERIFIED)
+              : metaPut(UNVERIFIED, Lineage.Gap.write(new ByteWriter(), gaps).toBytes()));
     }
     Departures departures = to.tables().departures();
     if (!departures.equals(from.tables().departures())) { // The first release knows neither key.
@@ -110,7 +119,8 @@ public final class PartitionMetadataCodec {
       Optional<Bytes> lineage = snapshot.get(ColumnFamily.META, LINEAGE);
       return checkpoint(
           new KvEntry(CHECKPOINT, checkpoint.get()),
-          lineage.isEmpty() ? Lineage.INTACT : lineage(new KvEntry(LINEAGE, lineage.get())),
+          (lineage.isEmpty() ? Lineage.INTACT : lineage(new KvEntry(LINEAGE, lineage.get())))
+              .withUnverified(unverified(snapshot)),
           tables);
     } catch (FormatException e) {
       throw StoreException.damaged(ColumnFamily.META, e);
@@ -148,7 +158,15 @@ public final class PartitionMetadataCodec {
     Iterator<KvEntry> entries = snapshot.from(ColumnFamily.META, Bytes.EMPTY);
     while (entries.hasNext()) {
       Bytes key = entries.next().key();
-      if (!List.of(CHECKPOINT, LINEAGE, DEPARTURES, KEEPS_UNDECIDED, FORGOTTEN, FREEZE, SPLIT)
+      if (!List.of(
+              CHECKPOINT,
+              LINEAGE,
+              DEPARTURES,
+              KEEPS_UNDECIDED,
+              FORGOTTEN,
+              FREEZE,
+              SPLIT,
+              UNVERIFIED)
           .contains(key)) {
         throw new StoreException(
             StoreException.Problem.NEWER_FORMAT, "store meta has an unknown key");
@@ -213,6 +231,17 @@ public final class PartitionMetadataCodec {
         ? SplitProgress.NONE
         : SplitProgressCodec.read(
             Envelope.open(ColumnFamily.META, new KvEntry(SPLIT, stored.get())));
+  }
+
+  private static List<Lineage.Gap> unverified(KvSnapshot snapshot) throws FormatException {
+    Optional<Bytes> stored = snapshot.get(ColumnFamily.META, UNVERIFIED);
+    if (stored.isEmpty()) {
+      return List.of();
+    }
+    ByteReader in = Envelope.open(ColumnFamily.META, new KvEntry(UNVERIFIED, stored.get()));
+    List<Lineage.Gap> gaps = Lineage.Gap.read(in);
+    in.checkEnd("unverified gaps");
+    return gaps;
   }
 
   private static Bytes lineage(Lineage lineage) {

@@ -1,0 +1,198 @@
+package dev.isochrone.zone.partition;
+
+import static dev.isochrone.zone.partition.Entries.LOCAL;
+import static dev.isochrone.zone.partition.Entries.REMOTE;
+import static dev.isochrone.zone.partition.Entries.REMOTE_2;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.Origin;
+import dev.isochrone.model.key.Slot;
+import dev.isochrone.model.refusal.Refusal;
+import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.model.request.Consistency;
+import dev.isochrone.model.row.OriginPartition;
+import dev.isochrone.model.table.HomeVersions;
+import dev.isochrone.placement.SlotRange;
+import dev.isochrone.replication.Inbox;
+import dev.isochrone.zone.store.kv.MemoryEngine;
+import dev.isochrone.zone.store.record.Lineage;
+import dev.isochrone.zone.store.record.PartitionIdentity;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** A partition with two peers starts again from its disk. */
+class StartCheckTest {
+  private static final Duration DELETIONS_KEPT = Duration.ofDays(7);
+  private static final SplitStep.Give GIVE =
+      new SplitStep.Give(
+          identity(0, new SlotRange(0, 99)), identity(1, new SlotRange(100, Slot.COUNT - 1)));
+
+  private LinkedRegions regions;
+  private MemoryEngine disk = new MemoryEngine();
+  private PartitionReplica home;
+  private boolean isLevelThree = true;
+
+  /** The last time that the first disk has closed. */
+  private HlcTimestamp onDisk;
+
+  @BeforeEach
+  void open() throws IOException {
+    regions = new LinkedRegions();
+    home = regions.open(Stores.on(disk), preamble(SplitPlan.NONE));
+    pass(Duration.ofSeconds(1));
+    onDisk = home.metadata().time().closed();
+  }
+
+  @AfterEach
+  void close() {
+    regions.close();
+  }
+
+  @Test
+  void start_allPeersVerify_servesAtOnce() throws IOException {
+    restartAfter(Duration.ofHours(1));
+    assertThat(refusals()).containsExactly(RefusalCode.NOT_READY, RefusalCode.NOT_READY);
+    pass(Duration.ofMillis(200));
+
+    link(REMOTE, onDisk);
+    assertThat(refusals()).containsExactly(RefusalCode.NOT_READY, RefusalCode.NOT_READY);
+    link(REMOTE_2, onDisk);
+    assertThat(refusals()).isEmpty();
+
+    home.tick();
+    assertThat(home.metadata().lineage()).isEqualTo(Lineage.INTACT);
+  }
+
+  @Test
+  void start_noPeerAnswers_servesAfterTheWait() throws IOException {
+    restartAfter(Duration.ofHours(1));
+
+    pass(StartCheck.WAIT_MAX.minusMillis(100));
+    assertThat(refusals()).hasSize(2);
+    pass(Duration.ofMillis(200));
+    assertThat(refusals()).isEmpty();
+  }
+
+  @Test
+  void start_belowLevelThree_neitherWaitsNorLogs() throws IOException {
+    isLevelThree = false;
+    restartAfter(Duration.ofHours(1));
+    pass(Duration.ofMillis(200));
+
+    assertThat(refusals()).isEmpty();
+    assertThat(home.metadata().lineage()).isEqualTo(Lineage.INTACT);
+  }
+
+  @Test
+  void election_replicaKeptRunning_servesAndSplitsWithoutPeers() {
+    regions.logs.term++;
+    pass(Duration.ofSeconds(2));
+    assertThat(refusals()).isEmpty();
+
+    split();
+    assertThat(home.metadata().tables().split().gift()).isPresent();
+  }
+
+  @Test
+  void split_onePeerNotHeardSinceStart_waitsForItAndSaysSo() throws IOException {
+    restartAfter(Duration.ofHours(1));
+    split();
+    link(REMOTE, onDisk);
+    pass(Duration.ofMinutes(1));
+    assertThat(home.metadata().tables().split().gift()).isEmpty();
+    assertThat(home.checkGive().orElseThrow().message()).contains("link to " + REMOTE_2);
+    assertThat(home.checkSplittable()).isPresent();
+
+    link(REMOTE_2, onDisk);
+    home.tick();
+    assertThat(home.metadata().tables().split().gift()).isPresent();
+    assertThat(home.checkSplittable()).isEmpty();
+  }
+
+  /** A new leader can propose before it has applied its whole log. */
+  @Test
+  void give_logHasUnverifiedStart_isIgnored() throws IOException {
+    restartAfter(Duration.ofHours(1));
+    pass(Duration.ofMillis(200));
+
+    home.record(new Command.Split(GIVE)).join();
+
+    assertThat(home.metadata().tables().split().gift()).isEmpty();
+  }
+
+  @Test
+  void link_afterSecondStart_findsAgeOfDisks() throws IOException {
+    restartAfter(DELETIONS_KEPT.plusDays(1));
+    pass(Duration.ofMillis(200));
+    restartAfter(Duration.ofMinutes(1));
+    pass(Duration.ofMillis(200));
+
+    link(REMOTE, Entries.at(onDisk.millis() + 60_000));
+
+    Lineage.Loss loss = home.metadata().lineage().loss().orElseThrow();
+    assertThat(loss.isTooOld()).isTrue();
+    assertThat(loss.skipped().after()).isEqualTo(onDisk);
+  }
+
+  private void restartAfter(Duration down) throws IOException {
+    home.close();
+    disk = disk.reopened();
+    regions.wallMillis += down.toMillis();
+    regions.logs.isLeader = false;
+    home = regions.open(Stores.on(disk), preamble(SplitPlan.NONE));
+    regions.wallMillis += 300;
+    regions.logs.term++;
+    regions.logs.isLeader = true;
+    home.tick();
+  }
+
+  private void pass(Duration time) {
+    regions.wallMillis += time.toMillis();
+    home.closeTimestamp();
+    home.tick();
+  }
+
+  private void split() {
+    home.follow(preamble(new SplitPlan(/* isChild= */ false, Optional.of(GIVE))));
+    home.tick();
+  }
+
+  private void link(Origin peer, HlcTimestamp frontier) {
+    new LinkedOutbox(home, () -> true, () -> Optional.of(DELETIONS_KEPT))
+        .forPeer(peer)
+        .verifyFrontier(new Inbox.Applied(0, frontier));
+  }
+
+  /** Those of a write and of a strong read. */
+  private List<RefusalCode> refusals() {
+    return Stream.of(home.checkWritable(), home.confirmLeadership(Consistency.STRONG).join())
+        .flatMap(Optional::stream)
+        .map(Refusal::code)
+        .toList();
+  }
+
+  private LogPreamble preamble(SplitPlan split) {
+    return new LogPreamble(
+        Entries.IDENTITY,
+        List.of(REMOTE, REMOTE_2),
+        List.of(Entries.RULE.rule()),
+        0,
+        List.of(),
+        HomeVersions.NONE,
+        0,
+        split,
+        List.of(),
+        isLevelThree);
+  }
+
+  private static PartitionIdentity identity(int partition, SlotRange slots) {
+    return new PartitionIdentity(new OriginPartition(LOCAL, partition), 2, List.of(slots));
+  }
+}
