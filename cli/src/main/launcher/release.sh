@@ -13,7 +13,7 @@ system=$target/release/system
 # The first line has the modules that jdeps reports, except java.desktop, which is optional for the libraries that refer to it.
 # Others are only loaded by name: elliptic curves for TLS, and random generators, which later JDKs have in java.base. jcmd and
 # the flight recorder are for operators.
-modules=java.base,java.logging,java.management,java.naming,java.net.http,java.sql,java.xml,jdk.httpserver,jdk.management,jdk.unsupported
+modules=java.base,java.logging,java.management,java.naming,java.net.http,java.sql,java.xml,jdk.management,jdk.unsupported
 modules+=,jdk.crypto.ec,jdk.jcmd,jdk.jfr
 case $("$java_home/bin/java" --list-modules) in
   *jdk.random@*) modules+=,jdk.random ;;

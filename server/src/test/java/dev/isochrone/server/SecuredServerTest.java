@@ -362,10 +362,7 @@ class SecuredServerTest {
         Socket silent = startHandshake(pages);
         Socket another = startHandshake(pages)) {
       HttpClient alice = shows(certificates.client("alice"));
-      Awaitility.await() // Other connections may be closed together with the silent ones.
-          .atMost(Duration.ofSeconds(60))
-          .ignoreExceptions()
-          .until(() -> page("https", pages, "/page", alice).equals("a page\n"));
+      assertThat(page("https", pages, "/page", alice)).isEqualTo("a page\n");
       assertThat(List.of(silent, another)).noneMatch(Socket::isClosed);
     }
   }

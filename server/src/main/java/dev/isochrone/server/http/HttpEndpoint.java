@@ -1,58 +1,124 @@
 package dev.isochrone.server.http;
 
-import com.sun.net.httpserver.HttpExchange;
-import com.sun.net.httpserver.HttpServer;
-import com.sun.net.httpserver.HttpsConfigurator;
-import com.sun.net.httpserver.HttpsExchange;
-import com.sun.net.httpserver.HttpsParameters;
-import com.sun.net.httpserver.HttpsServer;
 import dev.isochrone.model.access.Action;
 import dev.isochrone.server.CallerCertificatePolicy;
 import dev.isochrone.server.CannotListenException;
+import dev.isochrone.server.ConnectionLimit;
 import dev.isochrone.server.Connections;
 import dev.isochrone.server.ListenConfig;
 import dev.isochrone.server.access.AccessControl;
 import dev.isochrone.server.access.Demand;
+import io.grpc.netty.shaded.io.netty.bootstrap.ServerBootstrap;
+import io.grpc.netty.shaded.io.netty.buffer.Unpooled;
+import io.grpc.netty.shaded.io.netty.channel.Channel;
+import io.grpc.netty.shaded.io.netty.channel.ChannelFuture;
+import io.grpc.netty.shaded.io.netty.channel.ChannelFutureListener;
+import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
+import io.grpc.netty.shaded.io.netty.channel.ChannelInitializer;
+import io.grpc.netty.shaded.io.netty.channel.EventLoopGroup;
+import io.grpc.netty.shaded.io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.grpc.netty.shaded.io.netty.channel.SimpleChannelInboundHandler;
+import io.grpc.netty.shaded.io.netty.channel.nio.NioIoHandler;
+import io.grpc.netty.shaded.io.netty.channel.socket.SocketChannel;
+import io.grpc.netty.shaded.io.netty.channel.socket.nio.NioServerSocketChannel;
+import io.grpc.netty.shaded.io.netty.handler.codec.http.DefaultFullHttpResponse;
+import io.grpc.netty.shaded.io.netty.handler.codec.http.FullHttpRequest;
+import io.grpc.netty.shaded.io.netty.handler.codec.http.FullHttpResponse;
+import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpHeaderNames;
+import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpHeaderValues;
+import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpMethod;
+import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpObjectAggregator;
+import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpRequest;
+import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpResponseStatus;
+import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpServerCodec;
+import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpVersion;
+import io.grpc.netty.shaded.io.netty.handler.ssl.SslHandler;
+import io.grpc.netty.shaded.io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import javax.net.ssl.SSLParameters;
+import java.util.concurrent.Future;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLPeerUnverifiedException;
+import javax.net.ssl.SSLSession;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * Serves pages over HTTP on its own two threads. Thread-safe.
+ * Serves pages over HTTP, one for each connection. Thread-safe.
  *
  * <p>With TLS, callers must present a certificate, except for the open pages of {@link #listen}.
  * These are for a kubelet or a load balancer, which have no certificate.
+ *
+ * <p>Other callers can't lock them out: no thread waits for a caller, a new connection replaces the
+ * oldest one at the limit, and open pages don't queue behind other pages.
  */
 public final class HttpEndpoint implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(HttpEndpoint.class);
+
   private static final int THREADS = 2;
-  private static final int WAITING_MAX = 16;
-  private static final int FORBIDDEN = 403;
-  private static final int NOT_FOUND = 404;
-  private static final int NOT_ALLOWED = 405;
+  private static final int WAITING_MAX = 64;
+  private static final int BODY_BYTES_MAX = 1 << 10;
+  private static final int CONNECTION_SECONDS_MAX = 30;
 
-  // By default the JDK's server waits indefinitely for a request or handshake, on the threads that
-  // serve the pages, so two silent callers would block it. It would also accept any number of
-  // connections, and look for silent ones only every ten seconds. The properties are read when the
-  // first server is created.
-  static {
-    System.setProperty("jdk.httpserver.maxConnections", String.valueOf(Connections.httpMax()));
-    System.setProperty("sun.net.httpserver.clockTick", "1000");
-    System.setProperty("sun.net.httpserver.maxReqTime", "5");
-  }
+  private final ListenConfig config;
+  private final Map<String, HttpPage> pages;
+  private final Set<String> open;
+  private final Optional<AccessControl> access;
+  private final Optional<SSLContext> tls;
+  private final ConnectionLimit limit = new ConnectionLimit("HTTP", Connections.httpMax());
+  private final EventLoopGroup loop =
+      new MultiThreadIoEventLoopGroup(
+          1, new DefaultThreadFactory("http", /* daemon= */ true), NioIoHandler.newFactory());
 
-  private final HttpServer server;
-  private final ExecutorService threads;
+  /** Checks the callers of pages that are not open, and renders these pages. */
+  private final ExecutorService threads =
+      new ThreadPoolExecutor(
+          THREADS,
+          THREADS,
+          0,
+          TimeUnit.SECONDS,
+          new ArrayBlockingQueue<>(WAITING_MAX),
+          new DefaultThreadFactory("http-page", /* daemon= */ true));
 
-  private HttpEndpoint(HttpServer server, ExecutorService threads) {
-    this.server = server;
-    this.threads = threads;
+  private final ChannelFuture bound;
+
+  private HttpEndpoint(
+      InetSocketAddress address,
+      ListenConfig config,
+      Map<String, HttpPage> pages,
+      Set<String> open,
+      Optional<AccessControl> access) {
+    this.config = config;
+    this.pages = pages;
+    this.open = open;
+    this.access = access;
+    this.tls = config.tls().map(CallerCertificatePolicy::createContext);
+    this.bound =
+        new ServerBootstrap()
+            .group(loop)
+            .channel(NioServerSocketChannel.class)
+            .childHandler(
+                new ChannelInitializer<SocketChannel>() {
+                  @Override
+                  protected void initChannel(SocketChannel connection) {
+                    onConnected(connection);
+                  }
+                })
+            .bind(address)
+            .awaitUninterruptibly();
   }
 
   /** Starts to listen. With TLS, all pages require a certificate. */
@@ -82,116 +148,154 @@ public final class HttpEndpoint implements AutoCloseable {
       Set<String> open,
       Optional<AccessControl> access)
       throws CannotListenException {
-    InetSocketAddress address = config.socketAddress();
-    HttpServer server;
-    try {
-      server =
-          config.tls().isPresent()
-              ? createHttpsServer(address, config.tls().get())
-              : HttpServer.create(address, WAITING_MAX);
-    } catch (IOException e) {
-      throw CannotListenException.cannotBind(config, e);
+    HttpEndpoint endpoint = new HttpEndpoint(config.socketAddress(), config, pages, open, access);
+    if (!endpoint.bound.isSuccess()) {
+      endpoint.close();
+      Throwable cause = endpoint.bound.cause();
+      throw CannotListenException.cannotBind(
+          config, cause instanceof IOException failure ? failure : new IOException(cause));
     }
-    ExecutorService threads =
-        Executors.newFixedThreadPool(
-            THREADS,
-            task -> {
-              Thread thread = new Thread(task, "http-" + server.getAddress().getPort());
-              thread.setDaemon(true);
-              return thread;
-            });
-    server.setExecutor(threads);
-    server.createContext(
-        "/",
-        exchange -> {
-          boolean isAllowed =
-              open.contains(exchange.getRequestURI().getPath())
-                  || (!isRevoked(exchange, config)
-                      && access
-                          .map(control -> isPermitted(exchange, control))
-                          .orElseGet(() -> isTrusted(exchange)));
-          answer(exchange, isAllowed, pages);
-        });
-    server.start();
-    return new HttpEndpoint(server, threads);
-  }
-
-  private static HttpServer createHttpsServer(InetSocketAddress address, ListenConfig.Tls tls)
-      throws IOException {
-    HttpsServer server = HttpsServer.create(address, WAITING_MAX);
-    server.setHttpsConfigurator(
-        new HttpsConfigurator(CallerCertificatePolicy.createContext(tls)) {
-          @Override
-          public void configure(HttpsParameters parameters) {
-            SSLParameters sslParameters = getSSLContext().getDefaultSSLParameters();
-            sslParameters.setWantClientAuth(true); // An untrusted certificate fails the handshake.
-            parameters.setSSLParameters(sslParameters);
-          }
-        });
-    return server;
+    return endpoint;
   }
 
   /** The port of the server. */
   public int port() {
-    return server.getAddress().getPort();
+    return ((InetSocketAddress) bound.channel().localAddress()).getPort();
   }
 
   /** Stops immediately, without waiting for running requests. */
   @Override
   public void close() {
-    server.stop(/* delay= */ 0);
     threads.shutdownNow();
+    var unused = loop.shutdownGracefully(0, 0, TimeUnit.SECONDS).awaitUninterruptibly();
   }
 
-  private static boolean isRevoked(HttpExchange exchange, ListenConfig config) {
-    return exchange instanceof HttpsExchange secured
-        && config
-            .tls()
-            .orElseThrow()
-            .credentials()
-            .revocations()
-            .watch(secured.getSSLSession())
-            .getAsBoolean();
+  private void onConnected(SocketChannel connection) {
+    // Bypasses TLS, which would wait until the caller takes its last message.
+    Runnable abort = () -> connection.unsafe().close(connection.voidPromise());
+    CompletableFuture<Void> closed = new CompletableFuture<>();
+    // Each connection counts as silent, because a caller can also be slow to take its answer.
+    if (!limit.admit(/* spoken= */ closed, closed, abort)) {
+      abort.run();
+      return;
+    }
+    Future<?> deadline = loop.schedule(abort, CONNECTION_SECONDS_MAX, TimeUnit.SECONDS);
+    var unused =
+        connection
+            .closeFuture()
+            .addListener(
+                ended -> {
+                  deadline.cancel(false);
+                  closed.complete(null);
+                });
+    if (tls.isPresent()) {
+      SSLEngine engine = tls.get().createSSLEngine();
+      engine.setUseClientMode(false);
+      engine.setWantClientAuth(true); // An untrusted certificate fails the handshake.
+      connection.pipeline().addLast(new SslHandler(engine));
+    }
+    connection
+        .pipeline()
+        .addLast(new HttpServerCodec(), new HttpObjectAggregator(BODY_BYTES_MAX), new Exchange());
   }
 
-  private static boolean isPermitted(HttpExchange exchange, AccessControl access) {
+  /** Answers the first request of a connection, and closes it. */
+  private final class Exchange extends SimpleChannelInboundHandler<FullHttpRequest> {
+    private boolean hasRequest;
+
+    @Override
+    protected void channelRead0(ChannelHandlerContext context, FullHttpRequest request) {
+      if (hasRequest) {
+        return;
+      }
+      hasRequest = true;
+      Channel connection = context.channel();
+      String path = Objects.requireNonNullElse(URI.create(request.uri()).getPath(), "");
+      if (request.decoderResult().isFailure()) {
+        send(connection, () -> empty(HttpResponseStatus.BAD_REQUEST));
+      } else if (open.contains(path)) {
+        send(connection, () -> render(path, request));
+      } else {
+        threads.execute(
+            () ->
+                send(
+                    connection,
+                    () ->
+                        isPermitted(connection, request)
+                            ? render(path, request)
+                            : empty(HttpResponseStatus.FORBIDDEN)));
+      }
+    }
+
+    /** The caller has left, its handshake or path is invalid, or too many requests wait. */
+    @Override
+    public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+      var unused = context.close();
+    }
+  }
+
+  private boolean isPermitted(Channel connection, HttpRequest request) {
+    SslHandler secured = connection.pipeline().get(SslHandler.class);
+    SSLSession session = secured == null ? null : secured.engine().getSession();
+    if (config.tls().isPresent() && (session == null || isRevoked(session))) {
+      return false; // A closed connection has no session.
+    } else if (access.isEmpty()) {
+      return session == null || hasCertificate(session); // Plaintext is served on loopback only.
+    }
     return access
+        .get()
         .callerOf(
-            exchange.getRemoteAddress(),
-            exchange instanceof HttpsExchange secured ? secured.getSSLSession() : null,
-            exchange.getRequestHeaders().getFirst("Authorization"))
+            connection.remoteAddress(),
+            session,
+            request.headers().get(HttpHeaderNames.AUTHORIZATION))
         .admit("HTTP/GET", Demand.toInspect(Action.MONITOR))
         .isEmpty();
   }
 
-  private static boolean isTrusted(HttpExchange exchange) {
-    if (!(exchange instanceof HttpsExchange secured)) {
-      return true; // Plaintext is served on loopback only.
-    }
+  private boolean isRevoked(SSLSession session) {
+    return config.tls().orElseThrow().credentials().revocations().watch(session).getAsBoolean();
+  }
+
+  private static boolean hasCertificate(SSLSession session) {
     try {
-      return secured.getSSLSession().getPeerCertificates().length > 0;
+      return session.getPeerCertificates().length > 0;
     } catch (SSLPeerUnverifiedException e) {
       return false;
     }
   }
 
-  private static void answer(HttpExchange exchange, boolean isAllowed, Map<String, HttpPage> pages)
-      throws IOException {
-    try (exchange) {
-      HttpPage page = pages.get(exchange.getRequestURI().getPath());
-      if (!isAllowed) {
-        exchange.sendResponseHeaders(FORBIDDEN, -1);
-      } else if (page == null) {
-        exchange.sendResponseHeaders(NOT_FOUND, -1);
-      } else if (!exchange.getRequestMethod().equals("GET")) {
-        exchange.sendResponseHeaders(NOT_ALLOWED, -1);
-      } else {
-        HttpPage.Content content = page.render();
-        byte[] body = content.text().getBytes(StandardCharsets.UTF_8);
-        exchange.getResponseHeaders().set("Content-Type", content.type());
-        exchange.sendResponseHeaders(content.status(), body.length);
-        exchange.getResponseBody().write(body);
-      }
+  private FullHttpResponse render(String path, HttpRequest request) {
+    HttpPage page = pages.get(path);
+    if (page == null) {
+      return empty(HttpResponseStatus.NOT_FOUND);
+    } else if (!request.method().equals(HttpMethod.GET)) {
+      return empty(HttpResponseStatus.METHOD_NOT_ALLOWED);
+    }
+    HttpPage.Content content = page.render();
+    FullHttpResponse response =
+        new DefaultFullHttpResponse(
+            HttpVersion.HTTP_1_1,
+            HttpResponseStatus.valueOf(content.status()),
+            Unpooled.wrappedBuffer(content.text().getBytes(StandardCharsets.UTF_8)));
+    response.headers().set(HttpHeaderNames.CONTENT_TYPE, content.type());
+    return response;
+  }
+
+  private static FullHttpResponse empty(HttpResponseStatus status) {
+    return new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, status);
+  }
+
+  private static void send(Channel connection, Supplier<FullHttpResponse> answer) {
+    try {
+      FullHttpResponse response = answer.get();
+      response
+          .headers()
+          .setInt(HttpHeaderNames.CONTENT_LENGTH, response.content().readableBytes())
+          .set(HttpHeaderNames.CONNECTION, HttpHeaderValues.CLOSE);
+      var unused = connection.writeAndFlush(response).addListener(ChannelFutureListener.CLOSE);
+    } catch (RuntimeException e) { // It must not end the thread, and with it the process.
+      LOG.warn("a page could not be rendered", e);
+      var unused = connection.close();
     }
   }
 }
