@@ -11,7 +11,9 @@ import dev.isochrone.consensus.ReplicatedStateMachine;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.List;
+import java.util.Properties;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
@@ -32,6 +34,12 @@ record GroupFiles(Path directory, GroupId id) {
 
   /** Exists while a deletion is incomplete. */
   private static final String DELETING = "deleting";
+
+  /** In the directory of the log: where the member's logs ended that it has deleted. */
+  private static final String DELETED = "deleted";
+
+  /** In the directory of the log: the member has applied entries that the group has given up. */
+  private static final String DIVERGED = "diverged";
 
   private Path root() {
     return directory.resolve(id.toString());
@@ -103,6 +111,9 @@ record GroupFiles(Path directory, GroupId id) {
    * @throws LogDamagedException if the log needs a {@link #repair}
    */
   LogShelf prepare(List<Member> founders, ReplicatedStateMachine<?> state) throws IOException {
+    if (Files.exists(log().resolve(DIVERGED))) {
+      throw diverged();
+    }
     checkLogExists(state.highestDurable());
     LogShelf shelf = new LogShelf(log());
     shelf.restore();
@@ -126,6 +137,23 @@ record GroupFiles(Path directory, GroupId id) {
     while (repair.cut(state)) {
       new LogShelf(log()).restore(); // Segments before a purged part may be the whole log now.
     }
+  }
+
+  /** Lets {@link #prepare} refuse the log from now on, and returns the reason. */
+  IOException noteDiverged() {
+    IOException reason = diverged();
+    try {
+      create(log().resolve(DIVERGED));
+    } catch (IOException e) {
+      reason.addSuppressed(e); // After a restart, the leader's entries show it again.
+    }
+    return reason;
+  }
+
+  private IOException diverged() {
+    return new IOException(
+        "%s has writes that the other replicas have given up, as after 'isochrone node accept-damage --without'. Start this server with an empty disk; see 'A lost disk' in docs/operating/regions.md"
+            .formatted(log()));
   }
 
   private void checkLogExists(LogPosition durable) throws IOException {
@@ -175,6 +203,31 @@ record GroupFiles(Path directory, GroupId id) {
     return Files.exists(root().resolve(LEFT));
   }
 
+  /**
+   * The last entry that this member may have acknowledged, and deleted when it left the group.
+   * {@link LogPosition#START} if it never left.
+   */
+  LogPosition deletedUpTo() throws IOException {
+    if (!hasLeft()) {
+      return LogPosition.START;
+    } else if (!Files.exists(log().resolve(DELETED))) {
+      return endOfTerm(); // Release 0.2.0 has deleted the log, or there was none.
+    }
+    Properties note = LogFiles.properties(log().resolve(DELETED));
+    try {
+      return new LogPosition(
+          Long.parseLong(note.getProperty("term", "")),
+          Long.parseLong(note.getProperty("index", "")));
+    } catch (IllegalArgumentException e) {
+      return endOfTerm();
+    }
+  }
+
+  /** No entry that this member ever had is after this position. */
+  private LogPosition endOfTerm() throws IOException {
+    return new LogPosition(hasVotes() ? LogFiles.term(log()) : 0, Long.MAX_VALUE);
+  }
+
   /** Whether a deletion has begun and not ended. */
   boolean isDeleting() {
     return Files.exists(root().resolve(DELETING));
@@ -183,9 +236,25 @@ record GroupFiles(Path directory, GroupId id) {
   /** Notes durably that this member left the group, and that its log and state are incomplete. */
   void beginDeletion() throws IOException {
     Files.createDirectories(root());
+    if (hasVotes() && !isDeleting()) {
+      noteDeletedEntries();
+    }
     create(root().resolve(LEFT));
     create(root().resolve(DELETING));
     sync(root());
+  }
+
+  private void noteDeletedEntries() throws IOException {
+    LogPosition end = OfflineLog.end(log());
+    // A cut, or an installed state, takes acknowledged entries out of the log.
+    boolean isEndHidden =
+        end.equals(LogPosition.START)
+            || CutNote.read(log()).filter(note -> !note.isOvercomeBy(end)).isPresent();
+    LogPosition last =
+        Collections.max(
+            List.of(deletedUpTo(), isEndHidden ? endOfTerm() : end), CutNote.UP_TO_DATE);
+    LogFiles.replace(
+        log().resolve(DELETED), "term=" + last.term() + "\nindex=" + last.index() + "\n");
   }
 
   /** Deletes the log. The votes stay, because the member may join again. */
@@ -200,7 +269,7 @@ record GroupFiles(Path directory, GroupId id) {
   private void deleteLog() throws IOException {
     List<Path> files;
     try (Stream<Path> all = Files.list(log())) {
-      files = all.filter(file -> !file.endsWith(VOTES)).toList();
+      files = all.filter(file -> !file.endsWith(VOTES) && !file.endsWith(DELETED)).toList();
     }
     for (Path file : files) {
       Files.delete(file);

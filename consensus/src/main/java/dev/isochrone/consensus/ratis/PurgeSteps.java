@@ -9,7 +9,7 @@ import java.util.Queue;
  * checkpoints would stop all writes for 100 ms.
  *
  * <p>It knows only the entries that were applied since the start; the first step covers all earlier
- * ones. Only the apply thread may use it.
+ * ones. Thread-safe.
  */
 final class PurgeSteps {
   static final long STEP_BYTES = 8L << 20;
@@ -19,7 +19,7 @@ final class PurgeSteps {
 
   private long bytesAfterLastEnd;
 
-  void onApplied(long index, int bytes) {
+  synchronized void onApplied(long index, int bytes) {
     bytesAfterLastEnd += bytes;
     if (bytesAfterLastEnd >= STEP_BYTES) {
       ends.add(index);
@@ -30,7 +30,7 @@ final class PurgeSteps {
   /**
    * Takes the next step towards an index. Returns its end, which is that index for the last step.
    */
-  long next(long target) {
+  synchronized long next(long target) {
     return !ends.isEmpty() && ends.element() <= target ? ends.remove() : target;
   }
 }

@@ -121,6 +121,7 @@ public final class RatisNode implements AutoCloseable {
               .collect(Collectors.toSet()));
       probe.onInterval();
       groups.values().forEach(RatisGroup::stepDownWithoutMajority);
+      groups.values().forEach(group -> group.ratisStateMachine().purgeIfIdle());
       shelves.deleteOutdated();
       cutLogs.deleteOutdated();
     } catch (RuntimeException e) { // An exception would end the schedule.
@@ -175,6 +176,7 @@ public final class RatisNode implements AutoCloseable {
                         new CommitIndexGuard(),
                         matchIndexGuard,
                         installGuard,
+                        new DivergenceGuard(machines, groupsDirectory),
                         gate,
                         new JoiningGuard(config.listen().id()),
                         new AddresseeGuard(config.listen().id())),
@@ -291,7 +293,7 @@ public final class RatisNode implements AutoCloseable {
       cutLogs.add(id, files(id).log(), state);
       add(raftId, files(id).hasLeft() ? List.of() : members);
       ApplySignal.replace(group.division(), new LastingSignal(id));
-      votes.add(raftId, group.division(), files(id).hasLeft());
+      votes.add(raftId, group.division(), files(id).deletedUpTo());
     } catch (IOException | RuntimeException | LinkageError e) {
       machines.remove(raftId);
       cutLogs.remove(raftId);

@@ -7,8 +7,10 @@ import dev.isochrone.consensus.ReplicatedStateMachine;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.apache.ratis.proto.RaftProtos.CommitInfoProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
@@ -55,9 +57,9 @@ final class RatisStateMachine<P extends Proposal> extends BaseStateMachine {
   private final PendingProposals<P> pendingProposals;
   private volatile long keptEntriesMax;
 
-  // Only for the updater thread.
   private final PurgeSteps purgeSteps = new PurgeSteps();
-  private boolean isPurging;
+  private volatile boolean isPurging;
+  private long appliedAtLastInterval = NOTHING;
 
   /**
    * What Ratis considers this member's snapshot: the position from which it replays the log after a
@@ -170,6 +172,31 @@ final class RatisStateMachine<P extends Proposal> extends BaseStateMachine {
     purgeIfDue(index);
   }
 
+  /**
+   * The last applied entry, which a leader of this term must have. Empty if that leader was
+   * deposed, or an entry of its term was applied.
+   */
+  Optional<LogPosition> appliedBefore(long leaderTerm) {
+    TermIndex last = getLastAppliedTermIndex();
+    if (last.getTerm() >= leaderTerm) {
+      return Optional.empty();
+    }
+    LogPosition applied =
+        Collections.max(
+            List.of(state.highestDurable(), new LogPosition(last.getTerm(), last.getIndex())));
+    try {
+      long term = getServer().join().getDivision(getGroupId()).getInfo().getCurrentTerm();
+      return Optional.of(applied).filter(entry -> entry.term() < leaderTerm && term <= leaderTerm);
+    } catch (IOException isLeaving) {
+      return Optional.empty();
+    }
+  }
+
+  /** Stops the member because of a failure that Ratis does not notice. */
+  void fail(IOException cause) {
+    serializedState.fail(cause);
+  }
+
   // Purging the log
 
   /** Changes how many entries the log keeps for a member that is down. Thread-safe. */
@@ -180,18 +207,35 @@ final class RatisStateMachine<P extends Proposal> extends BaseStateMachine {
   /** A purge takes one step after each entry, so that writes are never queued behind all of it. */
   private void purgeIfDue(long applied) {
     if (isPurging || applied % PURGE_EVERY == PURGE_EVERY - 1) {
-      try {
-        RaftServer.Division self = getServer().join().getDivision(getGroupId());
-        long notNeeded = Math.max(committedByAll(self) - 1, applied - keptEntriesMax);
-        long upTo = Math.min(state.checkpointedUpTo().index() - 1, notNeeded);
-        long step = purgeSteps.next(upTo);
-        isPurging = step < upTo;
-        if (step >= 0) {
-          var unused = self.getRaftLog().purge(step);
-        }
-      } catch (IOException e) {
-        LOG.debug("{}: log not purged because the member is leaving", getId(), e);
+      purgeStep(applied);
+    }
+  }
+
+  /**
+   * Purges if nothing was applied since the last call. A checkpoint can end, and another member can
+   * catch up, after the last entry. Called at intervals, by one thread.
+   */
+  void purgeIfIdle() {
+    long applied = getLastAppliedTermIndex().getIndex();
+    if (applied == appliedAtLastInterval) {
+      purgeStep(applied);
+    }
+    appliedAtLastInterval = applied;
+  }
+
+  private void purgeStep(long applied) {
+    try {
+      RaftServer.Division self = getServer().join().getDivision(getGroupId());
+      long notNeeded = Math.max(committedByAll(self) - 1, applied - keptEntriesMax);
+      // The checkpoint of an installed state is ahead until Ratis continues with it.
+      long upTo = Math.min(Math.min(state.checkpointedUpTo().index(), applied) - 1, notNeeded);
+      long step = purgeSteps.next(upTo);
+      isPurging = step < upTo;
+      if (step >= Math.max(0, self.getRaftLog().getStartIndex())) {
+        var unused = self.getRaftLog().purge(step);
       }
+    } catch (IOException e) {
+      LOG.debug("{}: log not purged because the member is leaving", getId(), e);
     }
   }
 

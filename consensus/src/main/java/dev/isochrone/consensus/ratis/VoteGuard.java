@@ -1,10 +1,13 @@
 package dev.isochrone.consensus.ratis;
 
+import dev.isochrone.consensus.LogPosition;
+import java.io.IOException;
 import java.lang.reflect.Method;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.proto.RaftProtos.RaftRpcReplyProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
@@ -32,6 +35,8 @@ import org.jspecify.annotations.Nullable;
  *       does not say that the log is empty; lost disks are refused before they join a group.
  *   <li>A member does not vote if its own log lacks the entry that admitted it or the candidate.
  *       This guard then votes for it by Raft's rules, which don't consult the voter's members.
+ *   <li>A member that restarts while it is being admitted does not stand for election, although it
+ *       may have the only log that the others can elect. This guard lets it.
  * </ul>
  *
  * <p>Must run inside {@link GroupGate} and {@link CutLogGuard}. Thread-safe.
@@ -45,6 +50,8 @@ final class VoteGuard implements ServerInterceptor {
           long.class,
           boolean.class,
           Object.class);
+  private static final Method START =
+      RatisInternals.method("RaftServerImpl", "startAsPeer", RaftPeerRole.class);
   private static final Method LAST_ENTRY = RatisInternals.method("ServerState", "getLastEntry");
   private static final Method VOTED_FOR = RatisInternals.method("ServerState", "getVotedFor");
   private static final Method GRANT =
@@ -54,18 +61,31 @@ final class VoteGuard implements ServerInterceptor {
   private final Map<RaftGroupId, Voter> voters = new ConcurrentHashMap<>();
 
   /**
-   * @param hasLeft whether it once deleted its log. Until the group has accepted it again, it could
-   *     elect a former member that lacks entries which it had acknowledged
+   * @param deleted where the log ended that it deleted when it once left the group. Until the group
+   *     has accepted it again, a former member with less could ask for its vote
    */
-  private record Voter(RaftServer.Division self, boolean hasLeft) {
+  private record Voter(RaftServer.Division self, TermIndex deleted) {
     /** Whether Ratis would refuse the candidate only because of the members that it knows. */
-    boolean lacksMembersFor(RaftPeerId candidate) {
+    boolean lacksMembersFor(RaftPeerId candidate, TermIndex offered) {
       LifeCycle.State state = self.getInfo().getLifeCycleState();
       return state == LifeCycle.State.STARTING
-          ? !hasLeft
+          ? offered.compareTo(deleted) >= 0
           : state == LifeCycle.State.RUNNING
               && self.getRaftConf().getPeer(candidate) == null
               && self.getInfo().getLeaderId() == null;
+    }
+
+    /** Makes it a full member if its log admits it, and that is not a former admission. */
+    void resumeAdmission() throws ReflectiveOperationException {
+      synchronized (self) {
+        if (self.getInfo().getLifeCycleState() == LifeCycle.State.STARTING
+            && self.getRaftConf().getCurrentPeers().stream()
+                .anyMatch(peer -> peer.getId().equals(self.getId()))
+            && LAST_ENTRY.invoke(STATE.invoke(self)) instanceof TermIndex last
+            && last.compareTo(deleted) > 0) {
+          START.invoke(self, RaftPeerRole.FOLLOWER);
+        }
+      }
     }
 
     /** Votes durably if Raft allows it and Ratis does not; returns whether it did. */
@@ -78,7 +98,7 @@ final class VoteGuard implements ServerInterceptor {
       synchronized (self) { // Ratis' lock of the member.
         TermIndex own = (TermIndex) LAST_ENTRY.invoke(state);
         boolean isUpToDate = offered.getTerm() > 0 && (own == null || offered.compareTo(own) >= 0);
-        if (!isUpToDate || !lacksMembersFor(candidate)) {
+        if (!isUpToDate || !lacksMembersFor(candidate, offered)) {
           return false;
         } else if (request.getPreVote()) {
           return true;
@@ -99,8 +119,14 @@ final class VoteGuard implements ServerInterceptor {
   }
 
   /** Guards a group that has started, and so knows its term and vote. */
-  void add(RaftGroupId group, RaftServer.Division self, boolean hasLeft) {
-    voters.put(group, new Voter(self, hasLeft));
+  void add(RaftGroupId group, RaftServer.Division self, LogPosition deleted) throws IOException {
+    Voter voter = new Voter(self, TermIndex.valueOf(deleted.term(), deleted.index()));
+    try {
+      voter.resumeAdmission();
+    } catch (ReflectiveOperationException e) {
+      throw new IOException("group " + group + " could not be started", e);
+    }
+    voters.put(group, voter);
   }
 
   /** The group is about to stop. */

@@ -176,6 +176,45 @@ class LogRepairTest {
 
   @Test
   @Tag("full")
+  void acceptDamage_withoutMember_goesOnAndRefusesItsOldDisk() throws IOException {
+    found(3);
+    harness.stop(b);
+    List<String> kept = new ArrayList<>(acknowledged);
+    write(LARGE);
+    harness.stateMachine(leader).persist();
+    harness.stopAll();
+    flipBit(lastSegment(a));
+    repair(a);
+    harness.start(b);
+
+    assertThat(offline(a).acceptDamage(Set.of())).isTrue();
+    assertNoElection(a, b);
+    assertThat(offline(a).acceptDamage(Set.of(leader))).isTrue();
+    write("later");
+    kept.add("later");
+    harness.until("b has applied it", () -> harness.stateMachine(b).texts().equals(kept));
+
+    harness.start(leader);
+    harness.until("the old disk is refused", () -> harness.failure(leader).isPresent());
+    assertThat(harness.failure(leader).orElseThrow()).hasMessageContaining("empty disk");
+    harness.stop(leader);
+    assertThatThrownBy(() -> harness.start(leader)).hasMessageContaining("empty disk");
+    write("without it");
+  }
+
+  @Test
+  @Tag("full")
+  void purge_checkpointEndsAfterTheLastEntry_needsNoFurtherEntry() throws IOException {
+    found(3);
+    fillSegments();
+
+    harness.stateMachine(a).checkpoint();
+
+    harness.until("the log is purged", () -> ratis(a).division().getRaftLog().getStartIndex() > 0);
+  }
+
+  @Test
+  @Tag("full")
   void repair_soleMember_goesOnAfterTearButNotAfterDamage() throws IOException {
     found(1);
     List<String> before = List.copyOf(acknowledged);

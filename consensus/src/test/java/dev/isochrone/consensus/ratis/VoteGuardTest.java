@@ -6,7 +6,9 @@ import static org.awaitility.Awaitility.await;
 import dev.isochrone.consensus.Group;
 import dev.isochrone.consensus.GroupContext;
 import dev.isochrone.consensus.GroupId;
+import dev.isochrone.consensus.LogPosition;
 import dev.isochrone.consensus.Member;
+import dev.isochrone.consensus.ProposeOutcome;
 import dev.isochrone.consensus.RecordingStateMachine;
 import dev.isochrone.consensus.TestProposal;
 import java.io.IOException;
@@ -16,7 +18,10 @@ import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.proto.RaftProtos.RaftGroupIdProto;
+import org.apache.ratis.proto.RaftProtos.RaftPeerProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.proto.RaftProtos.TermIndexProto;
@@ -26,6 +31,7 @@ import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
 import org.apache.ratis.thirdparty.io.grpc.StatusRuntimeException;
 import org.apache.ratis.thirdparty.io.grpc.netty.NettyChannelBuilder;
+import org.apache.ratis.util.LifeCycle;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -103,12 +109,45 @@ class VoteGuardTest {
   }
 
   @Test
-  void vote_afterTheMemberLeftAndDeletedItsLog_isRefused() throws IOException {
+  void vote_afterTheMemberLeftAndDeletedItsLog_isOnlyForALogWithTheDeletedEntries()
+      throws IOException {
     GroupId id = new GroupId(UUID.randomUUID());
+    Group<TestProposal> former = join(id, 2, "2", new RecordingStateMachine());
+    until(() -> former.propose(new TestProposal("a")).join() instanceof ProposeOutcome.Applied);
+    LogPosition end = new LogPosition(former.term(), former.commitIndex());
+    former.close();
     nodes.of(member(2).id()).delete(id, () -> {});
     Group<TestProposal> group = join(id, 2, "012", new RecordingStateMachine());
 
-    assertThat(isGranted(id, 0, 5, 4)).isFalse();
+    assertThat(isGranted(id, 0, 5, new LogPosition(end.term(), end.index() - 1))).isFalse();
+    assertThat(isGranted(id, 0, 5, end)).isTrue();
+    nodes.runInBackground(group::close);
+  }
+
+  /** Its log may be better than those of all other members that run. */
+  @Test
+  @Tag("full")
+  void join_stoppedDuringItsAdmission_standsForElection() throws IOException {
+    GroupId id = new GroupId(UUID.randomUUID());
+    RaftConfigurationProto.Builder admission = RaftConfigurationProto.newBuilder();
+    for (int number = 0; number < 4; number++) {
+      RaftPeerProto peer = RatisNode.peer(member(number)).getRaftPeerProto();
+      admission.addPeers(peer);
+      if (number != 2) {
+        admission.addOldPeers(peer);
+      }
+    }
+    Group<TestProposal> admitted = join(id, 2, "", new RecordingStateMachine());
+    ((RatisGroup<?>) admitted)
+        .division()
+        .getRaftLog()
+        .appendEntry(LogEntryProto.newBuilder().setTerm(1).setConfigurationEntry(admission).build())
+        .join();
+    admitted.close();
+
+    RatisGroup<?> group = (RatisGroup<?>) join(id, 2, "", new RecordingStateMachine());
+
+    assertThat(group.division().getInfo().getLifeCycleState()).isEqualTo(LifeCycle.State.RUNNING);
     nodes.runInBackground(group::close);
   }
 
@@ -125,6 +164,10 @@ class VoteGuardTest {
   }
 
   private boolean isGranted(GroupId id, int candidate, long term, long lastTerm) {
+    return isGranted(id, candidate, term, new LogPosition(lastTerm, 0));
+  }
+
+  private boolean isGranted(GroupId id, int candidate, long term, LogPosition last) {
     RequestVoteRequestProto request =
         RequestVoteRequestProto.newBuilder()
             .setServerRequest(
@@ -135,7 +178,8 @@ class VoteGuardTest {
                         RaftGroupIdProto.newBuilder()
                             .setId(RaftGroupId.valueOf(id.value()).toByteString())))
             .setCandidateTerm(term)
-            .setCandidateLastEntry(TermIndexProto.newBuilder().setTerm(lastTerm))
+            .setCandidateLastEntry(
+                TermIndexProto.newBuilder().setTerm(last.term()).setIndex(last.index()))
             .build();
     try {
       return RaftServerProtocolServiceGrpc.newBlockingStub(toAbsent)

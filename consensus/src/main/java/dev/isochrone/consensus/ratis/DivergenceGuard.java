@@ -1,0 +1,68 @@
+package dev.isochrone.consensus.ratis;
+
+import dev.isochrone.consensus.GroupId;
+import dev.isochrone.consensus.LogPosition;
+import java.nio.file.Path;
+import java.util.Map;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.statemachine.StateMachine;
+import org.apache.ratis.thirdparty.io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
+import org.apache.ratis.thirdparty.io.grpc.Metadata;
+import org.apache.ratis.thirdparty.io.grpc.ServerCall;
+import org.apache.ratis.thirdparty.io.grpc.ServerCallHandler;
+import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
+
+/**
+ * Stops a member for good that has applied entries which its leader lacks. This happens to a member
+ * that returns after an operator left it out of an election ({@link CutNote#without}). Ratis would
+ * let it keep its state, and reject the leader's entries forever.
+ *
+ * <p>The member's votes do no harm until a leader reaches it: the entries that replaced its own
+ * have a later term, so Raft's rules prefer them. Thread-safe.
+ */
+final class DivergenceGuard implements ServerInterceptor {
+  private final Map<RaftGroupId, StateMachine> machines;
+  private final Path groupsDirectory;
+
+  DivergenceGuard(Map<RaftGroupId, StateMachine> machines, Path groupsDirectory) {
+    this.machines = machines;
+    this.groupsDirectory = groupsDirectory;
+  }
+
+  /** Whether no log can have both entries. Within a log, terms never fall. */
+  private static boolean areInConflict(LogPosition a, LogPosition b) {
+    return (a.term() < b.term() && a.index() >= b.index())
+        || (a.term() > b.term() && a.index() <= b.index());
+  }
+
+  @Override
+  public <Q, A> ServerCall.Listener<Q> interceptCall(
+      ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
+    return new SimpleForwardingServerCallListener<>(next.startCall(call, headers)) {
+      @Override
+      public void onMessage(Q message) {
+        if (message instanceof AppendEntriesRequestProto append) {
+          check(append);
+        }
+        super.onMessage(message);
+      }
+    };
+  }
+
+  private void check(AppendEntriesRequestProto append) {
+    RaftGroupId group = RaftGroupId.valueOf(append.getServerRequest().getRaftGroupId().getId());
+    if (!append.hasPreviousLog()
+        || !(machines.get(group) instanceof RatisStateMachine<?> machine)) {
+      return;
+    }
+    LogPosition previous =
+        new LogPosition(append.getPreviousLog().getTerm(), append.getPreviousLog().getIndex());
+    if (machine
+        .appliedBefore(append.getLeaderTerm())
+        .filter(applied -> areInConflict(applied, previous))
+        .isPresent()) {
+      machine.fail(new GroupFiles(groupsDirectory, new GroupId(group.getUuid())).noteDiverged());
+    }
+  }
+}
