@@ -302,8 +302,24 @@ final class PartitionLogs {
       return context.ratis().join(group, members, state, groupContext);
     } catch (LogDamagedException | LogLostException e) {
       context.node().data().raiseFormatLevel(FormatLevel.THIRD);
-      context.ratis().repair(group, members, state);
+      repair(group, members, state);
       return context.ratis().join(group, members, state, groupContext);
+    }
+  }
+
+  private void repair(GroupId group, List<Member> members, ReplicatedStateMachine<?> state)
+      throws IOException {
+    try {
+      context.ratis().repair(group, members, state);
+    } catch (LogLostException e) {
+      throw new IOException(
+          e.getMessage()
+              + (context.region().layout().partitions().get(0).replicas().size() > 1
+                  ? ". Start this node with an empty disk; see 'A lost disk'"
+                  : ". It was the only replica: stop the region's servers, and run 'isochrone region forget %s --lost'; see 'The only replica is lost'"
+                      .formatted(context.region().region()))
+              + " in docs/operating/regions.md",
+          e);
     }
   }
 

@@ -144,6 +144,15 @@ public final class Diagnosis {
 
   /** The step that ends the absence of a node. */
   private String bringBack(RegionEntry region, NodeId node) {
+    if (region.layout().partitions().stream()
+        .anyMatch(partition -> partition.replicas().equals(List.of(node)))) {
+      return START_NODE
+          + ". It has the only replica of a partition; if its disk is lost for good, "
+          + (directory.regions().size() == 1
+              ? "create a new cluster, and import an export"
+              : "stop the region's servers, then: isochrone region forget %s --lost"
+                  .formatted(region.region()));
+    }
     String giveUp = "isochrone node " + (stores(region, node) ? "replace " : "remove ") + node;
     return responses.successor(region, node).isPresent()
         ? giveUp

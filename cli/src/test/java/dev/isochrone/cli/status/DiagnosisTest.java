@@ -54,6 +54,15 @@ class DiagnosisTest {
     assertThat(new HealthyCluster().newDisk(/* hasTakenOver= */ true).problems()).isEmpty();
   }
 
+  /** A replacement would wait forever for the rows of the lost node. */
+  @Test
+  void onlyReplicaSilent_namesForgettingTheRegion() {
+    assertThat(new HealthyCluster().onlyReplicaOnA().silent("eu-west-a").problems())
+        .extracting(Problem::next)
+        .anyMatch(next -> next.endsWith("isochrone region forget eu-west --lost"))
+        .noneMatch(next -> next.contains("node replace"));
+  }
+
   @Test
   void memberUnreachableForLeader_isReported() {
     Problem degraded = singleProblem(new HealthyCluster().missed("eu-west-a", "eu-west-c", MINUTE));

@@ -71,6 +71,7 @@ final class HealthyCluster {
   private LinkState link = LinkState.STREAMING;
   private Optional<Duration> lag = Optional.of(Duration.ofMillis(500));
   private int wrongCopies;
+  private int replicasMax = 3;
   private Optional<Boolean> hasTakenOver = Optional.empty();
   private boolean singleRegionDomain;
 
@@ -83,6 +84,11 @@ final class HealthyCluster {
   HealthyCluster newDisk(boolean hasTakenOver) {
     this.hasTakenOver = Optional.of(hasTakenOver);
     return silent("eu-west-b");
+  }
+
+  HealthyCluster onlyReplicaOnA() {
+    replicasMax = 1;
+    return this;
   }
 
   /** The leader can't reach a member. */
@@ -296,7 +302,11 @@ final class HealthyCluster {
     return new RegionEntry(
         region,
         new Origin(origin),
-        new Layout(1, List.of(new PartitionEntry(0, List.of(SlotRange.ALL), ids))),
+        new Layout(
+            1,
+            List.of(
+                new PartitionEntry(
+                    0, List.of(SlotRange.ALL), ids.stream().limit(replicasMax).toList()))),
         nodes);
   }
 }
