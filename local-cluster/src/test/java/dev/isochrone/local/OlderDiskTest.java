@@ -200,7 +200,9 @@ class OlderDiskTest {
                   .reports()
                   .accept(
                       new LogReporter.Report(
-                          new TreeMap<>(Map.of(0, node.lastApplied())), Set.of()));
+                          new TreeMap<>(Map.of(0, node.lastApplied())),
+                          Set.of(),
+                          /* logsMax= */ 0));
               return new NodeRegistrar(controllers()).register(older).get()
                       instanceof Outcome.Refused<?> refused
                   && refused.refusal().code() == RefusalCode.WRONG_CLUSTER;

@@ -408,7 +408,7 @@ final class ReplicaManager implements Gateway.Replicas {
             leader.followers().keySet().forEach(member -> answering.add(new NodeId(member.name())));
           }
         });
-    return new LogReporter.Report(applied, answering);
+    return new LogReporter.Report(applied, answering, context.config().memory().logsMax());
   }
 
   /**

@@ -241,7 +241,10 @@ class ClusterMembershipTest {
       assertThat(directory).as("a controller answers, and may soon find a leader").isNotDone();
       skippedNanos = ClusterMembership.START_WITHOUT_LEADER_AFTER.toNanos();
       assertThat(directory).succeedsWithin(DEADLINE);
-      membership.controllers().reports().accept(new LogReporter.Report(before, Set.of()));
+      membership
+          .controllers()
+          .reports()
+          .accept(new LogReporter.Report(before, Set.of(), /* logsMax= */ 54));
       assertThat(disk().startNote().read()).contains(before);
 
       controller.refusal = Optional.of(OTHER_DISK);
@@ -256,7 +259,10 @@ class ClusterMembershipTest {
     try (ClusterMembership membership = open()) {
       membership.awaitDirectory();
       assertThat(disk().startNote().read()).isEmpty();
-      membership.controllers().reports().accept(new LogReporter.Report(before, Set.of()));
+      membership
+          .controllers()
+          .reports()
+          .accept(new LogReporter.Report(before, Set.of(), /* logsMax= */ 54));
       await().atMost(DEADLINE).until(() -> controller.logReports.get() > 0);
     }
   }

@@ -106,11 +106,11 @@ public final class BalanceDriver {
           policy.decide(region.layout(), isFresh ? reports.get().join() : Map.of(), now);
       reports = Optional.empty();
       controlPlane.nodes().noteLoad(decision.notes());
-      decision.step().ifPresent(step -> take(region, step));
+      decision.step().ifPresent(step -> take(cluster, region, step));
     }
   }
 
-  private void take(RegionEntry region, BalancePolicy.Step step) {
+  private void take(ClusterId cluster, RegionEntry region, BalancePolicy.Step step) {
     if (step instanceof BalancePolicy.Transfer transfer) {
       var unused =
           transfer(region, transfer.log(), transfer.from(), transfer.to())
@@ -125,8 +125,12 @@ public final class BalanceDriver {
                           : CompletableFuture.completedFuture(isDone));
     } else if (step instanceof BalancePolicy.Split split) {
       var unused =
-          directory
-              .propose(new RegionDirectoryCommand.SplitPartition(split.partition(), split.number()))
+          controlPlane
+              .nodes()
+              .split(
+                  cluster,
+                  new RegionDirectoryCommand.SplitPartition(split.partition(), split.number()),
+                  /* isDryRun= */ false)
               .thenAccept(
                   outcome ->
                       LOG.info(

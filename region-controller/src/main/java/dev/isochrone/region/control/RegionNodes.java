@@ -30,12 +30,14 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
@@ -56,6 +58,7 @@ public final class RegionNodes {
   private final Supplier<Optional<Refusal>> checkReverted;
   private final IntSupplier formatLevel;
   private final LogReports logReports = new LogReports();
+  private final Map<NodeId, Long> logsMax = new ConcurrentHashMap<>();
   private volatile List<String> loadNotes = List.of();
 
   /**
@@ -93,12 +96,14 @@ public final class RegionNodes {
    *
    * @param logs by partition, the last entry that is committed and on the node's disk
    * @param answering the nodes that answer it as members of the groups that it leads
+   * @param logsMax how many logs its heap has room for; 0 if it does not say
    */
   public record Report(
       NodeId node,
       InstanceId instance,
       SortedMap<Integer, LogPosition> logs,
-      Collection<NodeId> answering) {}
+      Collection<NodeId> answering,
+      long logsMax) {}
 
   RegionNodes(
       Region region,
@@ -222,6 +227,7 @@ public final class RegionNodes {
     }
     watch.presence().hear(List.of(report.node()));
     watch.presence().hear(report.answering());
+    logsMax.put(report.node(), report.logsMax());
     if (!mayUseNewFormats()) {
       logReports.keep(report.node(), report.logs());
       return CompletableFuture.completedFuture(Outcome.done(state));
@@ -342,6 +348,13 @@ public final class RegionNodes {
    */
   public CompletableFuture<Outcome<PartitionSplit>> split(
       ClusterId cluster, RegionDirectoryCommand.SplitPartition command, boolean isDryRun) {
+    Optional<Refusal> refusal =
+        checkCluster
+            .apply(cluster)
+            .or(() -> PartitionSplits.checkRoom(directory.state(), command, logsMax));
+    if (refusal.isPresent()) {
+      return refused(refusal.get());
+    }
     return change(cluster, command, isDryRun)
         .thenApply(
             outcome -> outcome.map(state -> PartitionSplits.find(state, command).orElseThrow()));
@@ -404,6 +417,7 @@ public final class RegionNodes {
   /** Forgets which nodes answered; called while this controller does not lead the region. */
   public void forgetPresence() {
     watch.presence().restart();
+    logsMax.clear();
   }
 
   private Upkeep.Presence presence(RegionDirectoryState state) {

@@ -1,10 +1,12 @@
 package dev.isochrone.region.directory;
 
+import dev.isochrone.model.NodeId;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.placement.Layout;
 import dev.isochrone.placement.Move;
 import dev.isochrone.placement.PartitionEntry;
+import dev.isochrone.placement.RegionEntry;
 import dev.isochrone.placement.SlotRange;
 import dev.isochrone.region.directory.Overlaps.Operation;
 import dev.isochrone.region.directory.RegionDirectoryCommand.SplitPartition;
@@ -41,6 +43,36 @@ public final class PartitionSplits {
     SortedMap<Integer, Move> moves =
         inPlace(state.version() + 1, parent, layout.entries().size() - 1);
     return CommandResult.done(LogMoves.changed(state, Optional.of(layout), state.logs(), moves));
+  }
+
+  /**
+   * Refuses a split whose log does not fit into the heap of a node. The leader checks this before
+   * it proposes, because only it knows the heaps.
+   *
+   * @param logsMax by node, how many logs it has room for; 0 or absent if that is not known
+   */
+  public static Optional<Refusal> checkRoom(
+      RegionDirectoryState state, SplitPartition command, Map<NodeId, Long> logsMax) {
+    if (findProblem(state, command).isPresent()) {
+      return Optional.empty(); // It was made before, or is refused anyway.
+    }
+    RegionEntry region = state.entry().orElseThrow();
+    for (NodeId node : region.layout().partition(command.partition()).replicas()) {
+      long room = logsMax.getOrDefault(node, 0L);
+      long logs =
+          region.layout().partitions().stream()
+              .filter(
+                  entry -> entry.log() == entry.id() && region.hosts(entry.log()).contains(node))
+              .count();
+      if (room > 0 && logs >= room) {
+        return Optional.of(
+            Refusal.of(
+                RefusalCode.INVALID_REQUEST,
+                "a split adds a log, but the heap of %s has room for %d, and it has %d. Enlarge its heap, add nodes or merge partitions"
+                    .formatted(node, room, logs)));
+      }
+    }
+    return Optional.empty();
   }
 
   /** Moves that keep the logs of a partition and its child on the nodes that they are on. */

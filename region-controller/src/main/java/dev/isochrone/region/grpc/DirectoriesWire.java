@@ -188,7 +188,8 @@ public final class DirectoriesWire {
         instance(request.getInstanceId()),
         logs(request.getLogs()),
         FieldPath.of("answering")
-            .construct(() -> request.getAnsweringList().stream().map(NodeId::new).toList()));
+            .construct(() -> request.getAnsweringList().stream().map(NodeId::new).toList()),
+        request.getLogsMax());
   }
 
   /** The positions by partition. */

@@ -10,6 +10,7 @@ import dev.isochrone.region.directory.RegionDirectoryCommand.SplitPartition;
 import dev.isochrone.region.format.RegionStateCodec;
 import dev.isochrone.wire.cluster.PartitionSplit;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class PartitionSplitsTest {
@@ -63,6 +64,19 @@ class PartitionSplitsTest {
     assertThat(split.checkPublished(published)).isEmpty();
     assertThat(older.checkPublished(published).orElseThrow().message())
         .contains("region forget eu-west --lost");
+  }
+
+  @Test
+  void checkRoom_oneNodeHasAllLogsThatItsHeapHolds_refusesOnlyAFurtherSplit() {
+    var node = partitions(placed).get(1).replicas().get(2);
+    RegionDirectoryState state = ended(placed.apply(FIRST).state());
+    SplitPartition second = new SplitPartition(1, 2);
+
+    assertThat(PartitionSplits.checkRoom(state, second, Map.of(node, 2L)).orElseThrow().message())
+        .contains(node + " has room for 2, and it has 2");
+    assertThat(PartitionSplits.checkRoom(state, second, Map.of(node, 3L))).isEmpty();
+    assertThat(PartitionSplits.checkRoom(state, second, Map.of(node, 0L))).isEmpty();
+    assertThat(PartitionSplits.checkRoom(state, FIRST, Map.of(node, 2L))).isEmpty();
   }
 
   @Test

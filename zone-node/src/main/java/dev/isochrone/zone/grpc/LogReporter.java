@@ -28,8 +28,9 @@ public record LogReporter(ControllerClient controllers, String instanceId) {
    *
    * @param logs by partition, the last entry that is committed and on the node's disk
    * @param answering the nodes that answer it as members of the groups that it leads
+   * @param logsMax how many logs its heap has room for
    */
-  public record Report(SortedMap<Integer, LogPosition> logs, Set<NodeId> answering) {}
+  public record Report(SortedMap<Integer, LogPosition> logs, Set<NodeId> answering, long logsMax) {}
 
   public void send(ClusterId cluster, NodeId node, Report report) {
     ReportLogsRequest request =
@@ -39,6 +40,7 @@ public record LogReporter(ControllerClient controllers, String instanceId) {
             .setInstanceId(instanceId)
             .setLogs(toProto(report.logs()))
             .addAllAnswering(report.answering().stream().map(NodeId::name).toList())
+            .setLogsMax(report.logsMax())
             .build();
     var unused =
         controllers

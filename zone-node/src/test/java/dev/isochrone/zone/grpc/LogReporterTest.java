@@ -48,9 +48,11 @@ class LogReporterTest {
           .send(
               TwoRegions.CLUSTER,
               TwoRegions.SELF,
-              new LogReporter.Report(new TreeMap<>(Map.of(0, new LogPosition(3, 77))), Set.of()));
+              new LogReporter.Report(
+                  new TreeMap<>(Map.of(0, new LogPosition(3, 77))), Set.of(), /* logsMax= */ 54));
 
       await().until(() -> controller.request.hasLogs());
+      assertThat(controller.request.getLogsMax()).isEqualTo(54);
       assertThat(controller.request.getLogs().getLogList())
           .singleElement()
           .satisfies(log -> assertThat(log.getIndex()).isEqualTo(77));

@@ -295,7 +295,7 @@ final class Node extends Server implements RequestForwarder, ClockBound.Store {
   private void report() {
     Controller controller = site.controller();
     RegionNodes.Report report =
-        new RegionNodes.Report(id(), instance, replicas().applied(), List.of());
+        new RegionNodes.Report(id(), instance, replicas().applied(), List.of(), /* logsMax= */ 0);
     call(
         controller,
         () -> controller.parts().plane().nodes().report(World.CLUSTER, report),
