@@ -204,11 +204,11 @@ public final class Diagnosis {
                     + region.region()
                     + " at "
                     + at
-                    + " does not answer any node of its region; reads and writes continue, but tables"
+                    + " does not serve any node of its region; reads and writes continue, but tables"
                     + " can't be changed without a majority of controllers",
                 Optional.of(since),
                 "isochrone controller --config FILE, on its machine (a local cluster: isochrone"
-                    + " local up --dir DIR)"));
+                    + " local up --dir DIR). If it runs, its log says what it waits for"));
   }
 
   /**

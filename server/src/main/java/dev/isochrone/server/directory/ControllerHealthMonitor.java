@@ -12,6 +12,7 @@ import dev.isochrone.wire.cluster.VotesWire;
 import dev.isochrone.wire.grpc.Address;
 import io.grpc.health.v1.HealthCheckRequest;
 import io.grpc.health.v1.HealthCheckResponse;
+import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
 import io.grpc.health.v1.HealthGrpc;
 import java.time.Duration;
 import java.time.Instant;
@@ -52,7 +53,10 @@ public final class ControllerHealthMonitor {
     }
   }
 
-  /** Starts a health check of each controller. Any answer counts as healthy. */
+  /**
+   * Starts a health check of each controller. A controller that has not joined its directories yet,
+   * for example with a new disk, counts as silent.
+   */
   public void checkAll() {
     controllers
         .<HealthCheckRequest, HealthCheckResponse>callAll(
@@ -95,7 +99,8 @@ public final class ControllerHealthMonitor {
   }
 
   private void record(Address controller, Outcome<HealthCheckResponse> answer) {
-    boolean answers = answer instanceof Outcome.Done<?>;
+    boolean answers =
+        answer.fold(health -> health.getStatus() == ServingStatus.SERVING, refusal -> false);
     status.computeIfPresent(
         controller,
         (at, before) -> new CheckResult(answers, answers ? ticker.nanos() : before.atNanos()));

@@ -41,6 +41,7 @@ class ControllerHealthMonitorTest {
     try (RpcServer server = RpcServer.listen(ListenConfig.loopback(0), List.of(new Controller()));
         Channels channels =
             Channels.open(ChannelConfig.DEFAULT, Ticker.system(), Optional.empty())) {
+      server.announceServing();
       Address at = new Address("127.0.0.1", server.port());
       ControllerHealthMonitor monitor =
           new ControllerHealthMonitor(new ControllerClient(channels, List.of(at)), nanos::get);
@@ -77,7 +78,7 @@ class ControllerHealthMonitorTest {
                       .containsExactly(new NodeStatus.Controller(at, Duration.ofSeconds(9))));
 
       try (RpcServer again = RpcServer.listen(ListenConfig.loopback(at.port()), List.of())) {
-        assertThat(again.port()).isEqualTo(at.port());
+        again.announceServing();
         await()
             .untilAsserted(
                 () -> {
@@ -86,6 +87,27 @@ class ControllerHealthMonitorTest {
                       .containsExactly(new NodeStatus.Controller(at, Duration.ZERO));
                 });
       }
+    }
+  }
+
+  @Test
+  void status_controllerThatWaitsToJoin_isReported() throws Exception {
+    try (RpcServer waiting = RpcServer.listen(ListenConfig.loopback(0), List.of(new Controller()));
+        Channels channels =
+            Channels.open(ChannelConfig.DEFAULT, Ticker.system(), Optional.empty())) {
+      Address at = new Address("127.0.0.1", waiting.port());
+      ControllerHealthMonitor monitor =
+          new ControllerHealthMonitor(new ControllerClient(channels, List.of(at)), nanos::get);
+      nanos.set(Duration.ofSeconds(9).toNanos());
+
+      await()
+          .untilAsserted(
+              () -> {
+                monitor.checkAll();
+                assertThat(monitor.status())
+                    .containsExactly(
+                        new NodeStatus.Controller(at, Duration.ofSeconds(9), Optional.of(EXPIRES)));
+              });
     }
   }
 }
