@@ -348,7 +348,9 @@ final class SerializedStateMachine<P extends Proposal> {
   /** Ratis stopped this member: because it was closed, after a failure, or on its own. */
   void onStopped() {
     if (!closeRequested && failure == null) {
-      recordFailure(new IllegalStateException("Ratis stopped the member unexpectedly"));
+      // Ratis logs its own errors. Only the listener can find out whether the member was dismissed.
+      LOG.info("{}: Ratis stopped this member, which has left the group or failed", group);
+      stop(new IllegalStateException("Ratis stopped the member unexpectedly"));
     }
     if (failure != null) {
       reportFailure();
@@ -363,8 +365,14 @@ final class SerializedStateMachine<P extends Proposal> {
 
   private void recordFailure(Throwable cause) {
     if (failure == null) {
-      failure = cause;
       LOG.error("{}: Raft member stopped after an unrecoverable error", group, cause);
+    }
+    stop(cause);
+  }
+
+  private void stop(Throwable cause) {
+    if (failure == null) {
+      failure = cause;
     }
     leadershipConfirmer.onLeadershipLost(Long.MAX_VALUE);
     pendingProposals.close("the Raft member stopped after an error");

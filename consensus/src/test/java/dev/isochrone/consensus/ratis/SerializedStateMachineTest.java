@@ -2,6 +2,10 @@ package dev.isochrone.consensus.ratis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import dev.isochrone.consensus.ApplyAbandonedException;
 import dev.isochrone.consensus.GroupContext;
 import dev.isochrone.consensus.GroupId;
@@ -22,16 +26,21 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.slf4j.LoggerFactory;
 
 class SerializedStateMachineTest {
   private static final MemberId SELF = new MemberId("m0");
   private static final MemberId LEADER = new MemberId("m1");
+  private static final GroupId GROUP = new GroupId(new UUID(7, 7));
   private static final Timeouts NEVER = (wait, action) -> () -> {};
 
   private final AtomicInteger fetches = new AtomicInteger();
+  private final CompletableFuture<Throwable> stopped = new CompletableFuture<>();
 
   /** The next start needs the first state, to complete the install. Another fetch may delete it. */
   @Test
@@ -73,12 +82,35 @@ class SerializedStateMachineTest {
     member.endClose();
   }
 
+  /** Ratis stops a member whose vote has moved in this way. */
+  @Test
+  void onStopped_withoutAKnownCause_tellsTheListenerAndLogsNoError() {
+    SerializedStateMachine<TestProposal> member = member(new RecordingStateMachine());
+    Logger logger = (Logger) LoggerFactory.getLogger(SerializedStateMachine.class);
+    ListAppender<ILoggingEvent> log = new ListAppender<>();
+    log.list = new CopyOnWriteArrayList<>();
+    log.start();
+    logger.addAppender(log);
+
+    member.onStopped();
+
+    logger.detachAppender(log);
+    assertThat(stopped).succeedsWithin(Duration.ofMinutes(1));
+    assertThat(member.isStopped()).isTrue();
+    assertThat(log.list)
+        .noneMatch(
+            line ->
+                line.getLevel().equals(Level.ERROR)
+                    && line.getFormattedMessage().startsWith(GROUP.toString()));
+    member.endClose();
+  }
+
   private SerializedStateMachine<TestProposal> member(RecordingStateMachine state) {
     PeerTermClient silent = (member, answer) -> {};
     return new SerializedStateMachine<>(
-        new GroupId(new UUID(1, 1)),
+        GROUP,
         state,
-        new GroupContext(silent, from -> fetch(), (group, cause) -> {}),
+        new GroupContext(silent, from -> fetch(), (group, cause) -> stopped.complete(cause)),
         () -> 1,
         new LeadershipConfirmer(
             SELF,
