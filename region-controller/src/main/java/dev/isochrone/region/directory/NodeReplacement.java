@@ -117,7 +117,7 @@ public final class NodeReplacement {
         + partition.id()
         + ": it needs a node outside the zones "
         + taken.stream().map(Zone::name).sorted().toList()
-        + ", which have its other replicas. Start one there, and try again";
+        + ", which have its other replicas. Start one there first";
   }
 
   private Zone zone(NodeId node) {

@@ -142,7 +142,9 @@ class LogMovesTest {
     Outcome<List<StartMove>> plan = NodeReplacement.plan(placed, B, Optional.empty(), Set.of());
 
     assertThat(plan.<String>fold(moves -> "", Refusal::message))
-        .contains("partition 0", "[a, c]", "Start one there");
+        .contains("partition 0", "[a, c]", "Start one there")
+        .as("exit code 2 means that a repetition does not help")
+        .doesNotContain("try again");
   }
 
   @Test

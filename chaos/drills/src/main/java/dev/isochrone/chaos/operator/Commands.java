@@ -28,7 +28,7 @@ public interface Commands {
 
     /** A drain is refused as invalid until the node that can take over has joined. */
     boolean isWorthRepeating() {
-      return exitCode == LATER || exitCode == UNKNOWN || reason().endsWith("try again");
+      return exitCode == LATER || exitCode == UNKNOWN || reason().endsWith("Start one there first");
     }
 
     /** Returns whether the command has a bug, or does not know its arguments. */
