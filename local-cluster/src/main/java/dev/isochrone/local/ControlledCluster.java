@@ -65,7 +65,10 @@ public final class ControlledCluster implements AutoCloseable {
   /** No distance separates the controllers. */
   private static final GroupConfig QUICK_ELECTIONS =
       new GroupConfig(
-          Duration.ofMillis(500), Duration.ofSeconds(1), Duration.ofSeconds(5), 2 << 20);
+          Duration.ofMillis(500),
+          Duration.ofSeconds(1),
+          Duration.ofSeconds(5),
+          RegionControllerConfig.GROUP.entryBytesMax());
 
   private static final Duration RETRY_INTERVAL = Duration.ofMillis(100);
   private static final Duration START_MAX = Duration.ofMinutes(2);

@@ -10,16 +10,20 @@ import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.region.directory.PublishedRegion;
+import dev.isochrone.region.directory.RestoreLosses;
+import dev.isochrone.region.grpc.NodeCopyReader;
 import dev.isochrone.region.votes.Electorate;
 import dev.isochrone.region.votes.RestoreOrder;
 import dev.isochrone.region.votes.RestoreReport;
 import dev.isochrone.region.votes.Survey;
+import dev.isochrone.server.access.InternalCaller;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -39,6 +43,9 @@ final class DirectoryRestore<C, S> {
   private static final Duration ELECTED_WITHIN = Duration.ofMinutes(1);
 
   private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
+
+  /** Without an operator, most nodes of every region have answered. */
+  private static final RestoreLosses NO_LOSSES = new RestoreLosses(List.of(), Set.of(), Set.of());
 
   /** What differs between the two directories. */
   interface Subject<C, S> {
@@ -60,6 +67,9 @@ final class DirectoryRestore<C, S> {
 
     /** The command that gives the copy to the empty first group, as earlier releases read it. */
     C restoreInPlace(S copy);
+
+    /** The copy without what the operator gives up. */
+    S giveUp(S copy, RestoreLosses losses) throws RefusedException;
 
     /** The first command of the next generation. */
     C restore(S copy, Survey survey);
@@ -90,7 +100,7 @@ final class DirectoryRestore<C, S> {
   private final DirectorySeat<C, S> seat;
   private final ControllerRoster roster;
   private final Supplier<Survey> surveys;
-  private final NodeCopies.Reader nodes;
+  private final NodeCopyReader nodes;
   private final Ticker ticker;
 
   /** Since when the directory is known to exist, and to have no working majority. */
@@ -111,7 +121,7 @@ final class DirectoryRestore<C, S> {
       DirectorySeat<C, S> seat,
       ControllerRoster roster,
       Supplier<Survey> surveys,
-      NodeCopies.Reader nodes,
+      NodeCopyReader nodes,
       Ticker ticker) {
     this.subject = subject;
     this.seat = seat;
@@ -146,13 +156,15 @@ final class DirectoryRestore<C, S> {
     } else if (haveLeasesEnded(gathered)) {
       Survey now = surveys.get();
       if (isRestorable(now)) {
-        RestoreReport unused = restore(gathered, now);
+        RestoreReport unused =
+            restore(gathered, now, gathered.known().state(), NO_LOSSES, InternalCaller.NONE);
       }
     }
   }
 
   /** Checks an operator's order and, unless it is a dry run, restores the directory. */
-  RestoreReport execute(RestoreOrder order) throws RefusedException, IOException {
+  RestoreReport execute(RestoreOrder order, InternalCaller caller)
+      throws RefusedException, IOException {
     Gathered<S> gathered = gather(checkLost(surveys.get()));
     Survey now = surveys.get(); // Also of the controllers that only the copies have named.
     Known<S> unused = checkLost(now);
@@ -170,12 +182,16 @@ final class DirectoryRestore<C, S> {
             : Optional.empty();
     if (unfit.isPresent()) {
       throw refused(unfit.get());
-    } else if (order.isDryRun()) {
+    }
+    RestoreLosses losses =
+        new RestoreLosses(gathered.copies().silentRegions(), order.without(), order.drop());
+    S remaining = subject.giveUp(gathered.known().state(), losses);
+    if (order.isDryRun()) {
       return gathered.copies().report(subject.version(gathered.known().state()), isComplete(now));
     } else if (!haveLeasesEnded(gathered)) {
       throw later("the region leases that the lost majority granted have not run out yet");
     }
-    return restore(gathered, now);
+    return restore(gathered, now, remaining, losses, caller);
   }
 
   /** Takes over a group of which this disk is the only member into a new generation. */
@@ -240,7 +256,7 @@ final class DirectoryRestore<C, S> {
 
   /** Each copy can name nodes that the one before lacked. */
   private Gathered<S> gather(Known<S> known) {
-    NodeCopies copies = NodeCopies.read(nodes, known.cluster(), known.regions());
+    NodeCopies copies = NodeCopies.read(nodes::read, known.cluster(), known.regions());
     Known<S> newest = subject.update(known, copies);
     return newest.regions().equals(known.regions())
         ? new Gathered<>(newest, copies)
@@ -253,23 +269,62 @@ final class DirectoryRestore<C, S> {
     if (isAloneAndEmpty()
         && seat.directory().propose(subject.restoreInPlace(newest)).join()
             instanceof Outcome.Done<S>) {
-      log(gathered.copies().report(subject.version(newest), /* isComplete= */ false));
+      announce(
+          gathered,
+          gathered.copies().report(subject.version(newest), /* isComplete= */ false),
+          InternalCaller.NONE);
     }
   }
 
-  private RestoreReport restore(Gathered<S> gathered, Survey survey) throws IOException {
+  /**
+   * Founds the next generation.
+   *
+   * @param remaining the newest copy without the losses
+   */
+  private RestoreReport restore(
+      Gathered<S> gathered, Survey survey, S remaining, RestoreLosses losses, InternalCaller caller)
+      throws IOException {
+    audit(
+        gathered,
+        caller,
+        "is restored by %s, without %s, dropping %s"
+            .formatted(roster.self(), losses.named(), losses.tables()),
+        /* isDone= */ false);
     S newest = gathered.known().state();
+    S restored = remaining;
     boolean isComplete = false;
     if (isComplete(survey)) {
       S logged = seat.leaveWithWholeLog();
-      newest = subject.newer(logged, newest);
-      isComplete = newest.equals(logged); // An older copy of the disk proves nothing.
+      if (subject.newer(logged, newest).equals(logged)) { // An older disk proves nothing.
+        try {
+          restored = subject.giveUp(logged, losses);
+          newest = logged;
+          isComplete = true;
+        } catch (RefusedException e) {
+          log("takes the nodes' copy, because in the newer log " + e.refusal().message());
+        }
+      }
     }
-    found(newest, survey);
+    found(restored, survey);
     lostNanos = Optional.empty();
     RestoreReport report = gathered.copies().report(subject.version(newest), isComplete);
-    log(report);
+    announce(gathered, report, caller);
     return report;
+  }
+
+  /** The last resort must also work with full disks, so it goes on without a record. */
+  private void audit(Gathered<S> gathered, InternalCaller caller, String event, boolean isDone) {
+    Known<S> known = gathered.known();
+    String detail = subject.name() + " " + event;
+    List<CompletableFuture<Boolean>> records =
+        known.regions().values().stream()
+            .flatMap(region -> region.nodes().values().stream())
+            .filter(node -> gathered.copies().copies().containsKey(node.id()))
+            .map(node -> nodes.audit(node.internal(), known.cluster(), caller, detail, isDone))
+            .toList();
+    if (!records.stream().map(CompletableFuture::join).toList().contains(true)) {
+      LOG.warn("no node could write this to its audit log: {} ({})", detail, caller);
+    }
   }
 
   private void found(S state, Survey survey) throws IOException {
@@ -281,14 +336,16 @@ final class DirectoryRestore<C, S> {
     return electorate.hasCompleteLog() && !electorate.isReverted() && !seat.isLogCut();
   }
 
-  private void log(RestoreReport report) {
-    log(
+  private void announce(Gathered<S> gathered, RestoreReport report, InternalCaller caller) {
+    String event =
         "was restored from version %d, with the copies of %s%s. %s"
             .formatted(
                 report.version(),
                 report.nodes(),
                 report.missingNodes().isEmpty() ? "" : " and without " + report.missingNodes(),
-                report.isComplete() ? "No change is missing" : "Later changes are lost"));
+                report.isComplete() ? "No change is missing" : "Later changes are lost");
+    log(event);
+    audit(gathered, caller, event, /* isDone= */ true);
   }
 
   private void log(String event) {

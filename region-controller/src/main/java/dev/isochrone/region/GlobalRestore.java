@@ -2,12 +2,14 @@ package dev.isochrone.region;
 
 import dev.isochrone.model.FormatLevel;
 import dev.isochrone.model.Region;
+import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.region.DirectoryRestore.Known;
 import dev.isochrone.region.control.ControlPlane;
 import dev.isochrone.region.directory.GlobalDirectoryCommand;
 import dev.isochrone.region.directory.GlobalDirectoryState;
 import dev.isochrone.region.directory.NodeCopy;
 import dev.isochrone.region.directory.PublishedRegion;
+import dev.isochrone.region.directory.RestoreLosses;
 import dev.isochrone.region.grpc.NodeCopyReader;
 import dev.isochrone.region.votes.ControllerReport;
 import dev.isochrone.region.votes.Electorate;
@@ -131,6 +133,12 @@ record GlobalRestore(
                 "a restore ends the upgrade, but "
                     + node.id()
                     + " runs an earlier release; upgrade all nodes first");
+  }
+
+  @Override
+  public GlobalDirectoryState giveUp(GlobalDirectoryState copy, RestoreLosses losses)
+      throws RefusedException {
+    return losses.applyTo(copy);
   }
 
   /** If no controller remembered the lost disks, the new ones have their names. */

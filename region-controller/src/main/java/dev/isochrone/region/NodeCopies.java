@@ -79,11 +79,16 @@ record NodeCopies(SortedMap<NodeId, Region> asked, Map<NodeId, NodeCopy> copies)
         version,
         copies.keySet().stream().sorted().toList(),
         missingExcept(Set.of()),
-        asked.values().stream()
-            .distinct()
-            .filter(region -> count(copies.keySet(), region) == 0)
-            .toList(),
+        silentRegions(),
         isComplete);
+  }
+
+  /** The regions of which no node answered. */
+  List<Region> silentRegions() {
+    return asked.values().stream()
+        .distinct()
+        .filter(region -> count(copies.keySet(), region) == 0)
+        .toList();
   }
 
   private long count(Set<NodeId> nodes, Region region) {

@@ -43,6 +43,7 @@ import dev.isochrone.server.CloseOnFailure;
 import dev.isochrone.server.Connections;
 import dev.isochrone.server.ListenConfig;
 import dev.isochrone.server.RpcServer;
+import dev.isochrone.server.access.InternalCaller;
 import dev.isochrone.server.diagnostics.ProcessDiagnostics;
 import dev.isochrone.server.directory.ControllerClient;
 import dev.isochrone.server.metrics.CertificateMeter;
@@ -186,7 +187,7 @@ public final class RegionController implements AutoCloseable {
                       resources.channels(),
                       () -> resources.tls().map(Credentials::expires),
                       voters::votes),
-                  new VotersService(voters::report, voters::restore),
+                  InternalCaller.identifyIn(new VotersService(voters::report, voters::restore)),
                   new HomeDirectoryService(new HomeMover(controlPlane, PhysicalClock.system())),
                   new FencingService(
                       failovers,

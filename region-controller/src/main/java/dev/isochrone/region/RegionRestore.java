@@ -7,6 +7,7 @@ import dev.isochrone.region.directory.NodeCopy;
 import dev.isochrone.region.directory.RegionDirectoryCommand;
 import dev.isochrone.region.directory.RegionDirectoryState;
 import dev.isochrone.region.directory.RegionRecord;
+import dev.isochrone.region.directory.RestoreLosses;
 import dev.isochrone.region.votes.Electorate;
 import dev.isochrone.region.votes.Survey;
 import dev.isochrone.server.encryption.RegionKeys;
@@ -89,6 +90,12 @@ record RegionRestore(
   public Optional<String> checkUpgradeCanEnd(Known<RegionDirectoryState> known, NodeCopies copies) {
     return Optional.of(
         "earlier releases can't follow a restore; run 'isochrone upgrade finalize' first, with --without for the lost controllers");
+  }
+
+  /** Regions and tables are in the global directory. */
+  @Override
+  public RegionDirectoryState giveUp(RegionDirectoryState copy, RestoreLosses losses) {
+    return copy;
   }
 
   @Override

@@ -28,6 +28,7 @@ import dev.isochrone.region.votes.Survey;
 import dev.isochrone.region.votes.VoterPlan;
 import dev.isochrone.region.votes.VoterPlan.Candidate;
 import dev.isochrone.region.votes.VoterPlan.Claim;
+import dev.isochrone.server.access.InternalCaller;
 import dev.isochrone.wire.cluster.DirectoryVotes;
 import java.io.IOException;
 import java.time.Duration;
@@ -80,7 +81,10 @@ final class VoterReconciler {
   private TimeLimit nextSurvey;
   private int stoppedSurveys;
 
-  private record Order(RestoreOrder order, CompletableFuture<Outcome<RestoreReport>> result) {}
+  private record Order(
+      RestoreOrder order,
+      InternalCaller caller,
+      CompletableFuture<Outcome<RestoreReport>> result) {}
 
   VoterReconciler(
       DirectoryGroups groups,
@@ -102,7 +106,7 @@ final class VoterReconciler {
             globalSeat,
             roster,
             this::surveyNow,
-            nodes::read,
+            nodes,
             ticker);
     this.regionRestore =
         new DirectoryRestore<>(
@@ -110,7 +114,7 @@ final class VoterReconciler {
             regionSeat,
             roster,
             this::surveyNow,
-            nodes::read,
+            nodes,
             ticker);
   }
 
@@ -128,8 +132,8 @@ final class VoterReconciler {
   }
 
   /** Takes an operator's order. */
-  CompletableFuture<Outcome<RestoreReport>> restore(RestoreOrder given) {
-    Order next = new Order(given, new CompletableFuture<>());
+  CompletableFuture<Outcome<RestoreReport>> restore(RestoreOrder given, InternalCaller caller) {
+    Order next = new Order(given, caller, new CompletableFuture<>());
     if (!given.clusterName().equals(config.clusterName())
         || !given.region().orElse(region).equals(region)) {
       String message = "this is a controller of %s in cluster %s";
@@ -183,7 +187,7 @@ final class VoterReconciler {
       onSurvey(surveyNow());
       DirectoryRestore<?, ?> restore =
           given.order().region().isEmpty() ? globalRestore : regionRestore;
-      given.result().complete(Outcome.done(restore.execute(given.order())));
+      given.result().complete(Outcome.done(restore.execute(given.order(), given.caller())));
     } catch (RefusedException e) {
       given.result().complete(Outcome.refused(e.refusal()));
     }

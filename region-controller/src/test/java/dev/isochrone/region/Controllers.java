@@ -59,7 +59,10 @@ import org.awaitility.core.ConditionTimeoutException;
 final class Controllers implements AutoCloseable {
   private static final GroupConfig QUICK =
       new GroupConfig(
-          Duration.ofMillis(400), Duration.ofMillis(800), Duration.ofSeconds(2), 1 << 20);
+          Duration.ofMillis(400),
+          Duration.ofMillis(800),
+          Duration.ofSeconds(2),
+          RegionControllerConfig.GROUP.entryBytesMax());
 
   final List<Throwable> failures = new CopyOnWriteArrayList<>();
   final Channels channels = Channels.open(ChannelConfig.DEFAULT, Ticker.system());

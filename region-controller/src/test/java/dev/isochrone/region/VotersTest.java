@@ -161,6 +161,39 @@ class VotersTest {
     }
   }
 
+  /** One message, one log entry and one checkpoint each hold the whole directory. */
+  @Tag("full")
+  @Test
+  void restore_directoryAtItsSizeLimit_reachesAllVoters() throws Exception {
+    try (Controllers controllers = new Controllers(dir, EU0, US0, SA0).startAll();
+        CopyNodes nodes = new CopyNodes()) {
+      int unused = createCluster(controllers, nodes, US, ARBITER);
+      for (String name : List.of("a", "b", "c")) {
+        var request =
+            tableRequest(name).toBuilder().setTable(TableWire.toProto(Places.large(name, 261)));
+        var unusedTable = controllers.callLeader(at -> at.createTable(request.build()), EU);
+      }
+      FetchAnswer copy =
+          nodes.copyFrom(controllers, "eu-c0", it -> it.getDirectory().getTableCount() == 4);
+      assertThat(copy.getGlobalState().size()).isBetween((3 << 20) - 20_000, 3 << 20);
+      var tables = controllers.global("eu-c0").tables();
+      Stream.of("us-c0", "sa-c0").parallel().forEach(controllers::stop);
+
+      assertThat(restore(controllers, global()).orThrow().nodes()).hasSize(3);
+
+      controllers.startAll("us-c0", "sa-c0");
+      awaitVoters(controllers, "us-c0", "eu-c0", "sa-c0", "us-c0");
+      controllers.stop("eu-c0");
+      controllers.start("eu-c0");
+      unused = createTable(controllers, "later");
+      for (String id : List.of("eu-c0", "us-c0", "sa-c0")) {
+        await().atMost(DEADLINE).until(() -> controllers.global(id).tables().size() == 5);
+        assertThat(controllers.global(id).tables().values().containsAll(tables.values())).isTrue();
+      }
+      assertThat(controllers.failures).isEmpty();
+    }
+  }
+
   /** The survivor restarts, so the last table is only in its log, where it looks uncommitted. */
   @Tag("full")
   @Test
@@ -250,7 +283,7 @@ class VotersTest {
       controllers.startAll("eu-c1", "eu-c2");
 
       RestoreOrder order =
-          new RestoreOrder("test", Optional.of(EU), Set.of(), /* isDryRun= */ false);
+          new RestoreOrder("test", Optional.of(EU), Set.of(), Set.of(), /* isDryRun= */ false);
       assertThat(restore(controllers, order).orThrow().nodes()).hasSize(3);
 
       await()
@@ -400,7 +433,8 @@ class VotersTest {
   }
 
   private static RestoreOrder global(String... without) {
-    return new RestoreOrder("test", Optional.empty(), Set.of(without), /* isDryRun= */ false);
+    return new RestoreOrder(
+        "test", Optional.empty(), Set.of(without), Set.of(), /* isDryRun= */ false);
   }
 
   private static String refusal(Controllers controllers, RestoreOrder order) {

@@ -198,7 +198,16 @@ record NodeServices(
     cleanup.add(diagnostics);
     RpcServer internal =
         internalServer(
-            params, clocks, resources, replicas, gateway, streams, lasting, comparisons, view);
+            params,
+            clocks,
+            resources,
+            replicas,
+            gateway,
+            streams,
+            lasting,
+            comparisons,
+            view,
+            security);
     cleanup.add(internal);
     RpcServer client =
         clientServer(
@@ -281,7 +290,8 @@ record NodeServices(
       OperationStreams streams,
       LastingStreams lasting,
       ComparisonServices comparisons,
-      ClusterView view)
+      ClusterView view,
+      NodeSecurity security)
       throws IOException {
     ClusterId cluster = params.nodeContext().directory().get().cluster().id();
     NodeId self = params.nodeContext().self().id();
@@ -313,7 +323,8 @@ record NodeServices(
             .nodeContext()
             .controllers()
             .<BindableService>map(
-                controllers -> new DirectoryCopyService(cluster, controllers.newestCopy()))
+                controllers ->
+                    new DirectoryCopyService(cluster, controllers.newestCopy(), security.audit()))
             .orElseGet(
                 () ->
                     new MemberRegistryService(

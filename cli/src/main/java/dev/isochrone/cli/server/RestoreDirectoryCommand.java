@@ -9,7 +9,7 @@ import dev.isochrone.cli.certificate.TlsOptions;
 import dev.isochrone.hlc.Ticker;
 import dev.isochrone.hlc.TimeLimit;
 import dev.isochrone.model.Region;
-import dev.isochrone.region.RegionControllerConfig.ControllerEntry;
+import dev.isochrone.model.table.TableName;
 import dev.isochrone.region.config.FoundingFile;
 import dev.isochrone.region.grpc.ControllerPeerClient;
 import dev.isochrone.region.votes.RestoreOrder;
@@ -18,6 +18,7 @@ import dev.isochrone.server.directory.ControllerClient;
 import dev.isochrone.wire.grpc.Address;
 import dev.isochrone.wire.grpc.ChannelConfig;
 import dev.isochrone.wire.grpc.Channels;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -26,6 +27,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -47,8 +49,20 @@ public final class RestoreDirectoryCommand implements Callable<Integer> {
   /** A controller asks all servers several times, and then waits for its election. */
   private static final Duration CALL_MAX = Duration.ofMinutes(1);
 
-  @Parameters(paramLabel = "FILE", description = "The description of the cluster.")
-  private Path file = Path.of("");
+  @Parameters(paramLabel = "FILE", arity = "0..1", description = "The description of the cluster.")
+  private Optional<Path> file = Optional.empty();
+
+  @Option(
+      names = "--cluster",
+      paramLabel = "NAME",
+      description = "Instead of FILE: the cluster's name.")
+  private String cluster = "";
+
+  @Option(
+      names = "--controller",
+      paramLabel = "HOST:PORT",
+      description = "Instead of FILE: the internal address of a controller that runs.")
+  private String controller = "";
 
   @Option(
       names = "--region",
@@ -60,8 +74,17 @@ public final class RestoreDirectoryCommand implements Callable<Integer> {
       names = "--without",
       paramLabel = "NAME",
       split = ",",
-      description = "Nodes or regions that are lost for good, so that their copies are given up.")
+      description =
+          "Nodes or regions that are lost for good. A region without any other node is forgotten, with the writes that only it has.")
   private List<String> without = new ArrayList<>();
+
+  @Option(
+      names = "--drop",
+      paramLabel = "TABLE",
+      converter = TableNames.class,
+      split = ",",
+      description = "Tables to drop, because their residency domains have only lost regions.")
+  private List<TableName> drop = new ArrayList<>();
 
   @Option(names = "--dry-run", description = "Only check, and show what would happen.")
   private boolean isDryRun;
@@ -80,6 +103,16 @@ public final class RestoreDirectoryCommand implements Callable<Integer> {
   @Mixin private TlsOptions tls = new TlsOptions();
   @Mixin private OutputOptions output = new OutputOptions();
 
+  /** Picocli reports an invalid name as a wrong argument. */
+  static final class TableNames implements ITypeConverter<TableName> {
+    @Override
+    public TableName convert(String text) {
+      return TableName.parse(text);
+    }
+  }
+
+  private record Target(String cluster, List<Address> controllers) {}
+
   @Override
   public Integer call() throws Exception {
     if (!isDryRun && !yes) {
@@ -87,29 +120,48 @@ public final class RestoreDirectoryCommand implements Callable<Integer> {
           "this replaces the directory for good; see --dry-run, and state with --yes that the lost"
               + " voters stay down");
     }
-    FoundingFile described = FoundingFile.read(file);
-    List<ControllerEntry> controllers =
-        described.controllerEntries().stream()
-            .filter(each -> region.isEmpty() || each.region().name().equals(region))
-            .toList();
-    if (controllers.isEmpty()) {
-      throw new InputException(file + " has no region " + region);
+    if (!drop.isEmpty() && !region.isEmpty()) {
+      throw new InputException("a region's directory has no tables; leave out --drop or --region");
     }
+    Target target = target();
     RestoreOrder order =
         new RestoreOrder(
-            described.cluster(),
+            target.cluster(),
             region.isEmpty() ? Optional.empty() : Optional.of(new Region(region)),
             Set.copyOf(without),
+            Set.copyOf(drop),
             isDryRun);
-    List<Address> addresses = controllers.stream().map(it -> Address.of(it.internal())).toList();
     Ticker ticker = Ticker.system();
     TimeLimit deadline = TimeLimit.in(Duration.ofSeconds(timeoutSeconds), ticker);
     try (Channels channels = Channels.open(ChannelConfig.DEFAULT, ticker, tls.credentials())) {
       ControllerPeerClient client =
-          new ControllerPeerClient(new ControllerClient(channels, addresses, CALL_MAX));
+          new ControllerPeerClient(new ControllerClient(channels, target.controllers(), CALL_MAX));
       output.print(describe(InitCommand.repeat(() -> client.restore(order), deadline)));
     }
     return ExitCode.DONE.number();
+  }
+
+  private Target target() throws InputException, IOException {
+    if (file.isEmpty() == cluster.isEmpty() || cluster.isEmpty() != controller.isEmpty()) {
+      throw new InputException(
+          "name either the cluster's FILE, or both --cluster and --controller");
+    } else if (file.isEmpty()) {
+      try {
+        return new Target(cluster, List.of(Address.parse(controller)));
+      } catch (IllegalArgumentException e) {
+        throw new InputException("--controller: " + e.getMessage());
+      }
+    }
+    FoundingFile described = FoundingFile.read(file.get());
+    List<Address> controllers =
+        described.controllerEntries().stream()
+            .filter(each -> region.isEmpty() || each.region().name().equals(region))
+            .map(each -> Address.of(each.internal()))
+            .toList();
+    if (controllers.isEmpty()) {
+      throw new InputException(file.get() + " has no region " + region);
+    }
+    return new Target(described.cluster(), controllers);
   }
 
   private CommandOutput describe(RestoreReport report) {
@@ -122,14 +174,20 @@ public final class RestoreDirectoryCommand implements Callable<Integer> {
             .json("complete", report.isComplete())
             .json("restored", !isDryRun)
             .text("may be lost", describeLoss(report));
+    if (!report.missingRegions().isEmpty()) {
+      result.text(
+          "forgotten",
+          OutputValue.text(report.missingRegions())
+              + ", for good, with the writes that no other region has received");
+    }
     if (isDryRun) {
       return result.text("dry run", "nothing has changed");
     }
     List<String> next = new ArrayList<>();
-    report
-        .missingRegions()
-        .forEach(lost -> next.add("isochrone region forget " + lost + " --lost"));
-    next.add("start the lost controllers with empty disks");
+    if (!report.missingRegions().isEmpty()) {
+      next.add("wait until 'isochrone region list' shows the end of the removal");
+    }
+    next.add("start the lost controllers of the remaining regions with empty disks");
     return result.text("next", String.join("; ", next));
   }
 

@@ -2,13 +2,16 @@ package dev.isochrone.cli.status;
 
 import dev.isochrone.cli.status.Problem.Kind;
 import dev.isochrone.model.Region;
+import dev.isochrone.placement.RegionEntry;
 import dev.isochrone.wire.cluster.DirectoryVotes;
 import dev.isochrone.wire.cluster.DirectoryVotes.Voter;
+import dev.isochrone.wire.grpc.Address;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
@@ -23,23 +26,58 @@ final class Majorities {
             .flatMap(node -> node.around().controllers().stream())
             .flatMap(controller -> controller.votes().stream())
             .toList(),
-        responses.directory().regions().keySet());
+        responses.directory().regions().keySet(),
+        directory -> restoreCommand(responses, directory));
+  }
+
+  /** Names a controller that answers, and the servers that a restore would have to give up. */
+  private static String restoreCommand(StatusResponses responses, Optional<Region> directory) {
+    List<String> without = new ArrayList<>();
+    List<Address> controllers = new ArrayList<>();
+    for (RegionEntry entry : responses.directory().regions().values()) {
+      Region region = entry.region();
+      if (!directory.orElse(region).equals(region)) {
+        continue;
+      } else if (responses.isSilent(region)) {
+        without.add(region.name());
+      } else {
+        responses.notResponding(entry).keySet().forEach(node -> without.add(node.name()));
+      }
+      responses.responding(region).stream()
+          .flatMap(node -> node.around().controllers().stream())
+          .filter(controller -> controller.silent().isZero())
+          .forEach(controller -> controllers.add(controller.at()));
+    }
+    return "isochrone directory restore "
+        + (controllers.isEmpty()
+            ? "FILE"
+            : "--cluster %s --controller %s"
+                .formatted(responses.directory().cluster().name(), controllers.get(0)))
+        + directory.map(region -> " --region " + region).orElse("")
+        + (without.isEmpty() ? "" : " --without " + String.join(",", without))
+        + " --dry-run";
   }
 
   /**
    * Returns the problems that follow from what the controllers report.
    *
    * @param regions those with data
+   * @param restore returns the command for a region's directory, or for the global one
    */
-  static List<Problem> of(List<DirectoryVotes> reports, Set<Region> regions) {
+  static List<Problem> of(
+      List<DirectoryVotes> reports,
+      Set<Region> regions,
+      Function<Optional<Region>, String> restore) {
     List<Problem> problems = new ArrayList<>();
     best(reports, Optional.empty())
-        .flatMap(votes -> votes.isMajorityLost() ? Optional.of(lost(votes)) : few(votes, regions))
+        .flatMap(
+            votes ->
+                votes.isMajorityLost() ? Optional.of(lost(votes, restore)) : few(votes, regions))
         .ifPresent(problems::add);
     regions.stream()
         .flatMap(region -> best(reports, Optional.of(region)).stream())
         .filter(DirectoryVotes::isMajorityLost)
-        .forEach(votes -> problems.add(lost(votes)));
+        .forEach(votes -> problems.add(lost(votes, restore)));
     return problems;
   }
 
@@ -53,7 +91,7 @@ final class Majorities {
                 .thenComparing(votes -> count(votes, Voter::answers)));
   }
 
-  private static Problem lost(DirectoryVotes votes) {
+  private static Problem lost(DirectoryVotes votes, Function<Optional<Region>, String> restore) {
     String silent = names(votes, voter -> !voter.answers());
     String why = votes.voters().isEmpty() ? "no voter answers" : "its voters elect no leader";
     return new Problem(
@@ -66,9 +104,8 @@ final class Majorities {
                 ? "): its nodes and partitions can't change"
                 : "): tables, homes and regions can't change, and region leases run out"),
         Optional.empty(),
-        "start its controllers, with empty disks if need be. If most are lost for good: isochrone"
-            + " directory restore FILE"
-            + votes.region().map(region -> " --region " + region).orElse(""));
+        "start its controllers, with empty disks if need be. If most are lost for good: "
+            + restore.apply(votes.region()));
   }
 
   /** A silent controller of a region with nodes is reported by these, so it counts here. */

@@ -41,7 +41,10 @@ final class SmallRegions implements AutoCloseable {
 
   private static final GroupConfig QUICK =
       new GroupConfig(
-          Duration.ofMillis(400), Duration.ofMillis(800), Duration.ofSeconds(2), 1 << 20);
+          Duration.ofMillis(400),
+          Duration.ofMillis(800),
+          Duration.ofSeconds(2),
+          RegionControllerConfig.GROUP.entryBytesMax());
 
   final Queue<Throwable> failures = new ConcurrentLinkedQueue<>();
 

@@ -20,13 +20,13 @@ class MajoritiesTest {
 
   @Test
   void of_oneFailureLeavesAMajority_isEmpty() {
-    assertThat(Majorities.of(List.of(global("eu-0", "us-0", "wi-0")), TWO)).isEmpty();
-    assertThat(Majorities.of(List.of(global("eu-0", "eu-1", "eu-2")), Set.of(EU))).isEmpty();
+    assertThat(problems(List.of(global("eu-0", "us-0", "wi-0")), TWO)).isEmpty();
+    assertThat(problems(List.of(global("eu-0", "eu-1", "eu-2")), Set.of(EU))).isEmpty();
   }
 
   @Test
   void of_clusterOfOneController_isEmpty() {
-    assertThat(Majorities.of(List.of(global("eu-0")), Set.of(EU))).isEmpty();
+    assertThat(problems(List.of(global("eu-0")), Set.of(EU))).isEmpty();
   }
 
   @Test
@@ -58,7 +58,7 @@ class MajoritiesTest {
 
     assertThat(problem.kind()).isEqualTo(Kind.MAJORITY_LOST);
     assertThat(problem.says()).contains("without eu-1, eu-2");
-    assertThat(problem.next()).endsWith("isochrone directory restore FILE --region eu");
+    assertThat(problem.next()).endsWith("restore eu");
   }
 
   @Test
@@ -69,12 +69,17 @@ class MajoritiesTest {
             global("eu-0", "us-0!", "wi-0!").voters(),
             /* isMajorityLost= */ true);
 
-    assertThat(only(cutOff).next()).endsWith("isochrone directory restore FILE");
-    assertThat(Majorities.of(List.of(cutOff, global("eu-0!", "us-0", "wi-0")), TWO)).isEmpty();
+    assertThat(only(cutOff).next()).endsWith("restore global");
+    assertThat(problems(List.of(cutOff, global("eu-0!", "us-0", "wi-0")), TWO)).isEmpty();
+  }
+
+  private static List<Problem> problems(List<DirectoryVotes> reports, Set<Region> regions) {
+    return Majorities.of(
+        reports, regions, of -> "restore " + of.map(Region::name).orElse("global"));
   }
 
   private static Problem only(DirectoryVotes votes) {
-    List<Problem> problems = Majorities.of(List.of(votes), TWO);
+    List<Problem> problems = problems(List.of(votes), TWO);
     assertThat(problems).hasSize(1);
     return problems.get(0);
   }

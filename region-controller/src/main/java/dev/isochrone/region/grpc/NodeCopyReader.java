@@ -1,5 +1,6 @@
 package dev.isochrone.region.grpc;
 
+import dev.isochrone.api.internal.v1.AuditRestoreRequest;
 import dev.isochrone.api.internal.v1.DirectoriesGrpc;
 import dev.isochrone.api.internal.v1.FetchAnswer;
 import dev.isochrone.api.internal.v1.FetchRequest;
@@ -14,13 +15,17 @@ import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.region.directory.NodeCopy;
 import dev.isochrone.region.format.GlobalStateCodec;
 import dev.isochrone.region.format.RegionStateCodec;
+import dev.isochrone.server.access.InternalCaller;
 import dev.isochrone.server.directory.ControllerClient;
 import dev.isochrone.wire.grpc.Address;
 import dev.isochrone.wire.grpc.Channels;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** Reads the copies of the directories that nodes have. Thread-safe; never blocks. */
+/**
+ * Makes the calls of a restore to nodes, above all for their copies of the directories.
+ * Thread-safe; never blocks.
+ */
 public record NodeCopyReader(Channels channels) {
   private static final GlobalStateCodec GLOBAL_STATES = new GlobalStateCodec();
   private static final RegionStateCodec REGION_STATES = new RegionStateCodec();
@@ -43,6 +48,22 @@ public record NodeCopyReader(Channels channels) {
             answer ->
                 answer.fold(
                     formats -> formats.getNewestFormatLevel() >= formatLevel, why -> false));
+  }
+
+  /** Appends a step of a restore to a node's audit log, and returns whether it is on the disk. */
+  public CompletableFuture<Boolean> audit(
+      Endpoint node, ClusterId cluster, InternalCaller caller, String detail, boolean isDone) {
+    return new ControllerClient(channels, List.of(Address.of(node)))
+        .callAny(
+            DirectoriesGrpc.getAuditRestoreMethod(),
+            AuditRestoreRequest.newBuilder()
+                .setClusterId(cluster.hex())
+                .setPrincipal(caller.principal())
+                .setAddress(caller.address())
+                .setDetail(detail)
+                .setDone(isDone)
+                .build())
+        .thenApply(answer -> answer instanceof Outcome.Done<?>);
   }
 
   private static Outcome<NodeCopy> decode(FetchAnswer answer) {

@@ -11,21 +11,23 @@ import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.region.votes.ControllerReport;
 import dev.isochrone.region.votes.RestoreOrder;
 import dev.isochrone.region.votes.RestoreReport;
+import dev.isochrone.server.access.InternalCaller;
 import io.grpc.stub.StreamObserver;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
+import java.util.function.BiFunction;
 import java.util.function.Supplier;
 
 /** The gRPC service {@code isochrone.internal.v1.Voters}. */
 public final class VotersService extends VotersGrpc.VotersImplBase {
   private final Supplier<ControllerReport> self;
-  private final Function<RestoreOrder, CompletableFuture<Outcome<RestoreReport>>> restore;
+  private final BiFunction<RestoreOrder, InternalCaller, CompletableFuture<Outcome<RestoreReport>>>
+      restore;
 
   /** Creates the service; neither function may block. */
   public VotersService(
       Supplier<ControllerReport> self,
-      Function<RestoreOrder, CompletableFuture<Outcome<RestoreReport>>> restore) {
+      BiFunction<RestoreOrder, InternalCaller, CompletableFuture<Outcome<RestoreReport>>> restore) {
     this.self = self;
     this.restore = restore;
   }
@@ -37,7 +39,7 @@ public final class VotersService extends VotersGrpc.VotersImplBase {
             RefusalCode.NOT_READY,
             "this controller waits until the others confirm that it is new",
             Duration.ZERO);
-    return new VotersService(self, order -> DirectoriesService.refusedFuture(refusal));
+    return new VotersService(self, (order, caller) -> DirectoriesService.refusedFuture(refusal));
   }
 
   @Override
@@ -52,7 +54,8 @@ public final class VotersService extends VotersGrpc.VotersImplBase {
       RestoreDirectoryRequest request, StreamObserver<RestoreDirectoryAnswer> observer) {
     DirectoriesService.respond(
         observer,
-        DirectoriesService.execute(() -> restore.apply(VotersWire.read(request))),
+        DirectoriesService.execute(
+            () -> restore.apply(VotersWire.read(request), InternalCaller.current())),
         VotersWire::toProto);
   }
 }

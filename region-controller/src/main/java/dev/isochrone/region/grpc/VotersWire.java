@@ -7,6 +7,7 @@ import dev.isochrone.model.ClusterId;
 import dev.isochrone.model.NodeId;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.model.table.TableName;
 import dev.isochrone.region.directory.InstanceId;
 import dev.isochrone.region.votes.ControllerReport;
 import dev.isochrone.region.votes.Generation;
@@ -69,6 +70,7 @@ final class VotersWire {
         .setClusterName(order.clusterName())
         .setRegion(order.region().map(Region::name).orElse(""))
         .addAllWithout(order.without())
+        .addAllDrop(order.drop().stream().map(TableName::toString).toList())
         .setDryRun(order.isDryRun())
         .build();
   }
@@ -83,6 +85,9 @@ final class VotersWire {
                         .filter(name -> !name.isEmpty())
                         .map(Region::new)),
         Set.copyOf(request.getWithoutList()),
+        FieldPath.of("drop")
+            .construct(
+                () -> Set.copyOf(request.getDropList().stream().map(TableName::parse).toList())),
         request.getDryRun());
   }
 

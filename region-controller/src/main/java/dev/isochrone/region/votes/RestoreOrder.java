@@ -1,6 +1,7 @@
 package dev.isochrone.region.votes;
 
 import dev.isochrone.model.Region;
+import dev.isochrone.model.table.TableName;
 import java.util.Optional;
 import java.util.Set;
 
@@ -8,11 +9,17 @@ import java.util.Set;
  * An operator's statement that the majority of a directory is lost for good.
  *
  * @param region empty for the global directory
- * @param without names of the nodes and regions whose copies are given up
+ * @param without names of the nodes and regions that are lost for good
+ * @param drop tables that are lost with these regions
  */
 public record RestoreOrder(
-    String clusterName, Optional<Region> region, Set<String> without, boolean isDryRun) {
+    String clusterName,
+    Optional<Region> region,
+    Set<String> without,
+    Set<TableName> drop,
+    boolean isDryRun) {
   public RestoreOrder {
     without = Set.copyOf(without);
+    drop = Set.copyOf(drop);
   }
 }

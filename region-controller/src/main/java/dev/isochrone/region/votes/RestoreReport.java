@@ -10,7 +10,7 @@ import java.util.List;
  * @param version of the newest copy
  * @param nodes those whose copies were read
  * @param missingNodes those with partitions that did not answer
- * @param missingRegions those of which no node answered
+ * @param missingRegions those of which no node answered; the restore begins their departure
  * @param isComplete whether a voter's log proves that no committed change is missing
  */
 public record RestoreReport(

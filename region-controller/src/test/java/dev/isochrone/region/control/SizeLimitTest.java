@@ -2,25 +2,15 @@ package dev.isochrone.region.control;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.isochrone.model.Region;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.RefusalCode;
-import dev.isochrone.model.table.HomeRule;
-import dev.isochrone.model.table.KeyColumn;
-import dev.isochrone.model.table.KeyType;
-import dev.isochrone.model.table.Partitioning;
-import dev.isochrone.model.table.TableLocality;
 import dev.isochrone.model.table.TableName;
-import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.region.directory.GlobalDirectoryCommand;
 import dev.isochrone.region.directory.GlobalDirectoryCommand.CreateTable;
 import dev.isochrone.region.directory.GlobalDirectoryCommand.DropTable;
 import dev.isochrone.region.directory.GlobalDirectoryState;
 import dev.isochrone.region.directory.Places;
-import java.util.List;
 import java.util.Optional;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
@@ -59,22 +49,6 @@ class SizeLimitTest {
   }
 
   private static CreateTable megabyte(int number) {
-    SortedMap<String, Region> homes = new TreeMap<>();
-    for (int value = 0; value < 250; value++) {
-      homes.put("x".repeat(3_990) + value, Places.EU);
-    }
-    return new CreateTable(
-        "create-" + number,
-        new TableSpec(
-            1,
-            TableName.parse("t" + number),
-            List.of(new KeyColumn("id", KeyType.STRING)),
-            1,
-            List.of(),
-            new TableSpec.Placement(
-                TableLocality.REGIONAL_BY_ROW,
-                new HomeRule.ByValue("id", homes),
-                Partitioning.HASH),
-            TableSpec.Versions.FIRST));
+    return new CreateTable("create-" + number, Places.large("t" + number, 250));
   }
 }

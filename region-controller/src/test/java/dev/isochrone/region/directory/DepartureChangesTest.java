@@ -5,6 +5,7 @@ import static dev.isochrone.region.directory.Places.ASIA;
 import static dev.isochrone.region.directory.Places.EU;
 import static dev.isochrone.region.directory.Places.US;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.Region;
@@ -41,6 +42,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class DepartureChangesTest {
@@ -124,6 +127,49 @@ class DepartureChangesTest {
     assertRefused(lose(EU), "no region left");
     apply(lose(US));
     assertRefused(lose(EU), "last region with data");
+  }
+
+  @Test
+  void restoreLosses_silentRegionsBeforeTheEndOfAnUpgrade_areSealed() throws RefusedException {
+    state = Places.allPlaced();
+    apply(table("rows", byValue(ASIA)));
+
+    state = losses(List.of(ASIA, US)).applyTo(state);
+
+    assertThat(state.departures().pending())
+        .containsExactly(lose(ASIA).departure(), lose(US).departure());
+    end();
+    assertThat(find("rows").placement()).isEqualTo(byValue(EU));
+  }
+
+  @Test
+  void restoreLosses_departureIsNotAllowed_needsTheOperatorsWord() throws RefusedException {
+    apply(domain(ASIA));
+    apply(table("bound", byValue(ASIA).withResidency(DOMAIN)));
+    apply(new AddRegion(Places.spec(LATER, RegionRole.DATA)));
+    List<Region> silent = List.of(ASIA);
+
+    assertThat(refusal(losses(silent))).contains("is joining");
+    assertThat(refusal(losses(silent, LATER))).contains("no region left");
+    assertThat(refusal(losses(List.of(), US))).contains("a node of us-east answers");
+    state =
+        new RestoreLosses(silent, Set.of(LATER.name()), Set.of(TableName.parse("bound")))
+            .applyTo(state);
+
+    assertThat(state.tables()).isEmpty();
+    assertThat(state.departures().isRemoved(LATER)).isTrue();
+    assertThat(state.departures().pending()).containsExactly(lose(ASIA).departure());
+  }
+
+  private String refusal(RestoreLosses losses) {
+    return catchThrowableOfType(RefusedException.class, () -> losses.applyTo(state))
+        .refusal()
+        .message();
+  }
+
+  private static RestoreLosses losses(List<Region> silent, Region... named) {
+    return new RestoreLosses(
+        silent, Stream.of(named).map(Region::name).collect(Collectors.toSet()), Set.of());
   }
 
   @Test

@@ -17,6 +17,8 @@ import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.NodeEntry;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.stream.IntStream;
 
 /** Regions, nodes and tables for tests. */
@@ -131,5 +133,22 @@ public final class Places {
       global = global.apply(publish).state();
     }
     return global;
+  }
+
+  /** A table whose rule has this many values of 4 kB. */
+  public static TableSpec large(String name, int values) {
+    SortedMap<String, Region> homes = new TreeMap<>();
+    for (int value = 0; value < values; value++) {
+      homes.put("x".repeat(3_990) + value, EU);
+    }
+    return new TableSpec(
+        1,
+        TableName.parse(name),
+        List.of(new KeyColumn("id", KeyType.STRING)),
+        1,
+        List.of(),
+        new TableSpec.Placement(
+            TableLocality.REGIONAL_BY_ROW, new HomeRule.ByValue("id", homes), Partitioning.HASH),
+        TableSpec.Versions.FIRST);
   }
 }

@@ -89,15 +89,11 @@ public final class AccessControl implements AutoCloseable {
    */
   public Caller callerOf(
       @Nullable SocketAddress peer, @Nullable SSLSession session, @Nullable String authorization) {
-    String address =
-        peer instanceof InetSocketAddress inet
-            ? inet.getAddress().getHostAddress()
-            : String.valueOf(peer);
     Optional<Identity> certificate =
         session == null ? Optional.empty() : certificates.get(session, AccessControl::identity);
     return new Caller(
         this,
-        new Caller.Connection(address, session != null, certificate),
+        new Caller.Connection(address(peer), session != null, certificate),
         BearerToken.of(authorization));
   }
 
@@ -140,7 +136,13 @@ public final class AccessControl implements AutoCloseable {
     return cached.rights();
   }
 
-  private static Optional<Identity> identity(SSLSession session) {
+  static String address(@Nullable SocketAddress peer) {
+    return peer instanceof InetSocketAddress inet
+        ? inet.getAddress().getHostAddress()
+        : String.valueOf(peer);
+  }
+
+  static Optional<Identity> identity(SSLSession session) {
     try {
       return Optional.of(
           CertificateIdentity.of((X509Certificate) session.getPeerCertificates()[0]));
