@@ -33,10 +33,12 @@ class StartCheckTest {
   private static final SplitStep.Give GIVE =
       new SplitStep.Give(
           identity(0, new SlotRange(0, 99)), identity(1, new SlotRange(100, Slot.COUNT - 1)));
+  private static final SplitPlan SPLIT = new SplitPlan(/* isChild= */ false, Optional.of(GIVE));
 
   private LinkedRegions regions;
   private MemoryEngine disk = new MemoryEngine();
   private PartitionReplica home;
+  private SplitPlan plan = SplitPlan.NONE;
   private boolean isLevelThree = true;
 
   /** The last time that the first disk has closed. */
@@ -96,14 +98,15 @@ class StartCheckTest {
     pass(Duration.ofSeconds(2));
     assertThat(refusals()).isEmpty();
 
-    split();
+    home.follow(preamble(SPLIT));
+    home.tick();
     assertThat(home.metadata().tables().split().gift()).isPresent();
   }
 
   @Test
   void split_onePeerNotHeardSinceStart_waitsForItAndSaysSo() throws IOException {
+    plan = SPLIT;
     restartAfter(Duration.ofHours(1));
-    split();
     link(REMOTE, onDisk);
     pass(Duration.ofMinutes(1));
     assertThat(home.metadata().tables().split().gift()).isEmpty();
@@ -146,7 +149,7 @@ class StartCheckTest {
     disk = disk.reopened();
     regions.wallMillis += down.toMillis();
     regions.logs.isLeader = false;
-    home = regions.open(Stores.on(disk), preamble(SplitPlan.NONE));
+    home = regions.open(Stores.on(disk), preamble(plan));
     regions.wallMillis += 300;
     regions.logs.term++;
     regions.logs.isLeader = true;
@@ -156,11 +159,6 @@ class StartCheckTest {
   private void pass(Duration time) {
     regions.wallMillis += time.toMillis();
     home.closeTimestamp();
-    home.tick();
-  }
-
-  private void split() {
-    home.follow(preamble(new SplitPlan(/* isChild= */ false, Optional.of(GIVE))));
     home.tick();
   }
 
