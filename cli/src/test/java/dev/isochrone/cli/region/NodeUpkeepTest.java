@@ -1,0 +1,251 @@
+package dev.isochrone.cli.region;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.isochrone.cli.Command;
+import dev.isochrone.consensus.GroupConfig;
+import dev.isochrone.local.ControlledCluster;
+import dev.isochrone.local.FreePorts;
+import dev.isochrone.local.InProcessCluster;
+import dev.isochrone.local.InProcessClusterConfig;
+import dev.isochrone.model.NodeId;
+import dev.isochrone.model.Region;
+import dev.isochrone.model.Zone;
+import dev.isochrone.placement.Directory;
+import dev.isochrone.placement.Layout;
+import dev.isochrone.placement.Move;
+import dev.isochrone.placement.PartitionEntry;
+import dev.isochrone.placement.RegionEntry;
+import dev.isochrone.zone.ZoneNodeConfig;
+import dev.isochrone.zone.disk.DiskWatermarks;
+import dev.isochrone.zone.partition.PartitionReplica;
+import dev.isochrone.zone.store.StoreConfig;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Nodes give up data that they no longer need, under hard conditions. */
+@Tag("full")
+class NodeUpkeepTest {
+  private static final Region EU = new Region("eu-west");
+  private static final NodeId A = new NodeId("eu-west-a");
+  private static final NodeId B = new NodeId("eu-west-b");
+  private static final NodeId C = new NodeId("eu-west-c");
+  private static final NodeId D = new NodeId("eu-west-d");
+  private static final List<NodeId> FIRST = List.of(A, B, C);
+  private static final List<NodeId> LATER = List.of(A, B, D);
+  private static final Duration PATIENCE = Duration.ofMinutes(2);
+  private static final int ROWS = 16;
+
+  @TempDir private Path dir;
+
+  private final Queue<Throwable> failures = new ConcurrentLinkedQueue<>();
+  private volatile UnaryOperator<RegionEntry> plan = UnaryOperator.identity();
+  private volatile DiskWatermarks disk = DiskWatermarks.DEFAULT;
+  private @Nullable ControlledCluster started;
+  private String endpoint = "";
+
+  @AfterEach
+  void stop() {
+    cluster().close();
+    assertThat(failures).isEmpty();
+  }
+
+  @Test
+  void tableDrop_diskFull_removesTheRows() throws Exception {
+    start(/* partitions= */ 1, "a");
+    disk = new DiskWatermarks(1e-12, 2e-12, 1e-12);
+    restart(A);
+    await()
+        .atMost(PATIENCE)
+        .until(
+            () ->
+                Command.at(endpoint, "put", "rows", "0", "{}", "--timeout", "2")
+                    .err()
+                    .contains("DISK_FULL"));
+    assertThat(replica(A, 0).metadata().tables().rowCounts()).isNotEmpty();
+
+    run("table drop rows --yes");
+
+    await().atMost(PATIENCE).until(() -> replica(A, 0).metadata().tables().rowCounts().isEmpty());
+  }
+
+  /** The nodes see planned directories, so that the test decides when each step happens. */
+  @Test
+  void start_missedADivisionWhoseLogHasMovedAway_keepsOnlyItsPartitions() throws Exception {
+    plan = region -> withUpperHalf(region, 0, FIRST);
+    start(/* partitions= */ 4, "a", "b", "c", "d");
+    cluster().kill(C);
+    plan = region -> withUpperHalf(region, 2, FIRST);
+    restart(A, B);
+    await().atMost(PATIENCE).until(() -> hasOwnLog(A) && hasOwnLog(B));
+    plan =
+        region ->
+            withUpperHalf(region, 2, FIRST)
+                .moving(new TreeMap<>(Map.of(2, new Move(1, LATER, List.of(A, B, C, D)))));
+    restart(A, B, D);
+    await().atMost(PATIENCE).until(() -> hasMembers(replica(A, 2), LATER));
+    plan = region -> withUpperHalf(region, 2, LATER);
+    await().atMost(PATIENCE).until(this::isMissedPartPurged);
+
+    Path moved = dir.resolve(C.name()).resolve("partition-2");
+    assertThat(moved).exists();
+
+    cluster().start(EU, C);
+
+    await().atMost(PATIENCE).until(() -> !Files.exists(moved));
+    await()
+        .atMost(PATIENCE)
+        .ignoreExceptions()
+        .until(() -> replica(C, 1).metadata().digest().equals(replica(A, 1).metadata().digest()));
+  }
+
+  /** Partitions 2 and 3 have this log on these nodes; the others have log 0 on the first nodes. */
+  private static RegionEntry withUpperHalf(RegionEntry region, int log, List<NodeId> nodes) {
+    List<PartitionEntry> partitions =
+        region.layout().partitions().stream()
+            .map(
+                each ->
+                    each.id() < 2
+                        ? new PartitionEntry(each.id(), each.slots(), FIRST, 0)
+                        : new PartitionEntry(each.id(), each.slots(), nodes, log))
+            .toList();
+    return new RegionEntry(
+        EU, region.origin(), new Layout(region.layout().version(), partitions), region.nodes());
+  }
+
+  private boolean hasOwnLog(NodeId node) {
+    return !replica(node, 2).groupId().equals(replica(node, 0).groupId());
+  }
+
+  private static boolean hasMembers(PartitionReplica replica, List<NodeId> nodes) {
+    return replica
+        .group()
+        .settledMembers()
+        .equals(
+            Optional.of(nodes.stream().map(PartitionReplica::member).collect(Collectors.toSet())));
+  }
+
+  /** Writes, and returns whether no running node has the first entries of log 0 any more. */
+  private boolean isMissedPartPurged() throws IOException {
+    writeRows();
+    for (NodeId node : List.of(A, B)) {
+      Path log = dir.resolve(node + "/raft/groups/" + replica(node, 0).groupId() + "/current");
+      try (Stream<Path> files = Files.list(log)) {
+        if (files.anyMatch(file -> file.getFileName().toString().matches("log_[0-9]+-.*"))) {
+          return false;
+        }
+      }
+    }
+    return true;
+  }
+
+  private void start(int partitions, String... zones) throws Exception {
+    SortedMap<Region, List<Zone>> regions =
+        new TreeMap<>(Map.of(EU, Stream.of(zones).map(Zone::new).toList()));
+    InProcessClusterConfig config =
+        new InProcessClusterConfig(
+                "test",
+                dir,
+                FreePorts.baseFor(ControlledCluster.serverCount(regions)),
+                regions,
+                List.of(),
+                InProcessClusterConfig.Clocks.SYSTEM)
+            .with(InProcessClusterConfig.RegionSettings.PLAIN.partitions(EU, partitions));
+    var nodes = ControlledCluster.plan(config).region(EU).orElseThrow().nodes();
+    endpoint = Objects.requireNonNull(nodes.get(A)).client().address();
+    started = new ControlledCluster(config, new Overrides(), (node, cause) -> failures.add(cause));
+    cluster().start(regions.keySet());
+    await().atMost(PATIENCE).until(cluster()::hasLeaders);
+    run("table create rows --key id:int64 --pinned eu-west");
+    writeRows();
+  }
+
+  private void writeRows() {
+    for (int row = 0; row < ROWS; row++) {
+      run("put rows " + row + " {}");
+    }
+  }
+
+  private void restart(NodeId... nodes) throws Exception {
+    Stream.of(nodes).forEach(cluster()::kill);
+    for (NodeId node : nodes) {
+      cluster().start(EU, node);
+    }
+  }
+
+  private ControlledCluster cluster() {
+    return Objects.requireNonNull(started);
+  }
+
+  private PartitionReplica replica(NodeId node, int partition) {
+    return cluster().node(node).flatMap(running -> running.replica(partition)).orElseThrow();
+  }
+
+  private void run(String line) {
+    Command result = Command.at(endpoint, (line + " --timeout 60").split(" ", -1));
+    assertThat(result.code()).as(result.err()).isZero();
+  }
+
+  /** Keeps logs as short as possible. */
+  private final class Overrides implements InProcessCluster.NodeOverrides {
+    @Override
+    public Directory directory(NodeId node, Directory directory) {
+      SortedMap<Region, RegionEntry> regions = new TreeMap<>(directory.regions());
+      regions.replaceAll((name, region) -> plan.apply(region));
+      return new Directory(
+          directory.version(),
+          directory.cluster(),
+          regions,
+          directory.tables(),
+          directory.domains(),
+          directory.overrides(),
+          directory.lastTableId(),
+          directory.departures(),
+          directory.joinedLater(),
+          directory.copyPlan());
+    }
+
+    @Override
+    public ZoneNodeConfig settings(ZoneNodeConfig config) {
+      GroupConfig group = config.group();
+      return new ZoneNodeConfig(
+          config.node(),
+          config.region(),
+          config.dataDir(),
+          config.offsetMax(),
+          config.intervals(),
+          new GroupConfig(
+              group.electionTimeoutMin(),
+              group.electionTimeoutMax(),
+              group.confirmTimeout(),
+              group.entryBytesMax(),
+              /* keptEntriesMax= */ 1),
+          new StoreConfig(32L << 20, 96L << 20, Duration.ofSeconds(1), 1L << 20, 1),
+          config.engine(),
+          disk,
+          config.retention(),
+          config.tls(),
+          config.observability(),
+          config.security());
+    }
+  }
+}
