@@ -90,7 +90,8 @@ public final class ClusterMembership implements AutoCloseable {
   private final Region region;
   private final boolean isNew;
 
-  @GuardedBy("this") private @Nullable RegionLease lease;
+  @GuardedBy("this")
+  private @Nullable RegionLease lease;
 
   /**
    * What servers may write; 0 until a controller has said it. From level 3 on, the disk remembers
@@ -471,7 +472,7 @@ public final class ClusterMembership implements AutoCloseable {
 
   /** Explains why a node with a new disk does not start. */
   private void logWaiting() {
-    if (!acceptance.isDone()) {
+    if (!acceptance.isDone() && !data.isAccepted()) {
       LOG.warn(
           "node {} has a new disk and joins no partition until a controller accepts it. Start the"
               + " controllers, or start this node with its old disk. Last answer: {}",
