@@ -131,6 +131,24 @@ public enum MutatedClass {
       ".filter(Departure::isSealed)",
       ".filter(any -> false)"),
 
+  /** Only the heir can record late writes, so they vanish with it. */
+  LATE_WRITES_LEFT_TO_HEIR(
+      "zone-node/src/main/java/dev/isochrone/zone/partition/HeirContext.java",
+      "rules.freeze().failed().isEmpty()",
+      "true"),
+
+  /** A region with older disks goes on without the rows that it has lost. */
+  LOST_ROWS_GIVEN_UP(
+      "zone-node/src/main/java/dev/isochrone/zone/partition/LossRestorer.java",
+      "region.origin().equals(due.own().self().origin())",
+      "true"),
+
+  /** The preview of a failover ignores rows that are moving away from the region. */
+  MOVES_NOT_PREVIEWED(
+      "client/src/main/java/dev/isochrone/client/FailoverSurvey.java",
+      "!hasFreeze(home.getKey(), former, home.getValue())",
+      "false"),
+
   /** A new partition begins without the rows of its slots. */
   ROWS_NOT_ADOPTED(
       "zone-node/src/main/java/dev/isochrone/zone/partition/SplitApplier.java",

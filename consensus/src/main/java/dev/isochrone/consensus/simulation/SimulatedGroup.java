@@ -85,7 +85,8 @@ public final class SimulatedGroup<P extends Proposal> {
 
   /**
    * Changes the members on all disks at once, instead of through the log. That is safe if every
-   * next majority has the leader's term and commits, and no disk has a later term.
+   * next majority has the leader's term and commits, and no next member has a later term. A member
+   * that leaves can't have won an election alone.
    */
   private Optional<String> changeMembers(Group<?> leader, List<MemberId> next) {
     Optional<LogPosition> committed = log(leader.self()).positionAt(leader.commitIndex());
@@ -96,7 +97,7 @@ public final class SimulatedGroup<P extends Proposal> {
             .filter(log -> log.positionAt(leader.commitIndex()).equals(committed))
             .count();
     if (!leader.isLeader()
-        || shared.ids().stream().anyMatch(member -> log(member).term() > leader.term())) {
+        || next.stream().anyMatch(member -> log(member).term() > leader.term())) {
       return Optional.of("this member does not lead");
     } else if (2 * complete < next.size()) {
       return Optional.of("too few members have the whole log");

@@ -437,6 +437,7 @@ final class SimulatedRaft {
   void onMembersChanged() {
     if (isLeader() && members.contains(self)) {
       followerProgress().setMembers(members, log.last().index() + 1, network.scheduler().millis());
+      commit(); // The remaining members can be a majority for more entries.
     } else if (!stopped) {
       stepDown();
     }

@@ -106,8 +106,8 @@ final class HistoryChecker {
   }
 
   /**
-   * An heir misses the writes that have not reached it. They can return if it loses the row or its
-   * disks in turn.
+   * An heir misses the writes that have not reached it, and so does a home that the row was moving
+   * to. They can return if it loses the row or its disks in turn.
    */
   private boolean wasLostMeanwhile(Write write, History.Answer read) {
     boolean hasHeirFailed =
@@ -126,9 +126,11 @@ final class HistoryChecker {
         && history.ousters().stream()
             .anyMatch(
                 first ->
-                    first.version() <= read.epoch()
+                    first.millis() <= read.endedMillis()
+                        && write.home().epoch() < read.epoch()
                         && first.region().equals(write.home().region())
-                        && write.home().epoch() < first.version());
+                        && write.home().epoch() < first.version()
+                        && first.version() < Integer.MAX_VALUE);
   }
 
   /** Whether a write was acknowledged or read before this time. */

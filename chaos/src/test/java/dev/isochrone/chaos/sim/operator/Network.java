@@ -7,7 +7,7 @@ import dev.isochrone.consensus.simulation.SimulatedNetwork;
 import dev.isochrone.consensus.simulation.SimulatedScheduler;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BiPredicate;
@@ -99,6 +99,7 @@ final class Network implements SimulatedScheduler {
 
   @Override
   public void after(MemberId member, long millis, Runnable action) {
-    Objects.requireNonNull(servers.get(member)).after(millis, action);
+    // A node that has yet to hear its name from the controller takes no messages.
+    Optional.ofNullable(servers.get(member)).ifPresent(server -> server.after(millis, action));
   }
 }

@@ -1,9 +1,11 @@
 package dev.isochrone.chaos.sim.operator;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertAll;
 
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -18,11 +20,7 @@ class RandomOperatorTest {
     long seeds = Long.getLong("operator.seeds", 10);
     SortedMap<String, Integer> counts = new TreeMap<>();
 
-    for (long seed = from; seed < from + seeds; seed++) {
-      OperatorRun.run(seed)
-          .counts()
-          .forEach((event, times) -> counts.merge(event, times, Integer::sum));
-    }
+    assertAll(LongStream.range(from, from + seeds).mapToObj(seed -> () -> run(seed, counts)));
 
     LOG.info("{} seeds: {}", seeds, counts);
     assertThat(counts.get("acknowledged writes")).isGreaterThan(20 * (int) seeds);
@@ -52,5 +50,11 @@ class RandomOperatorTest {
   @Test
   void run_sameSeed_hasSameTrace() {
     assertThat(OperatorRun.run(1).traceHash()).isEqualTo(OperatorRun.run(1).traceHash());
+  }
+
+  private static void run(long seed, SortedMap<String, Integer> counts) {
+    OperatorRun.run(seed)
+        .counts()
+        .forEach((event, times) -> counts.merge(event, times, Integer::sum));
   }
 }
