@@ -29,10 +29,11 @@ public final class PeerCopier {
 
     /**
      * Whether a region sends a peer a moved row although another region wrote this version. It must
-     * if it may have written an earlier one.
+     * if it may have written an earlier one, or has inherited this one from a removed region: the
+     * present home may be a new region that still lacks the row.
      */
     default boolean sendsMoved(Origin sender, Peer peer, StoredKey key, Version version) {
-      return true;
+      return version.homeEpoch() >= HomeVersions.FIRST;
     }
   }
 
@@ -95,7 +96,7 @@ public final class PeerCopier {
     Version version = row.row().version();
     return owner.equals(self)
         || departures.contains(owner)
-        || (version.homeEpoch() >= HomeVersions.FIRST
+        || ((version.homeEpoch() >= HomeVersions.FIRST || departures.contains(writer))
             && owners.sendsMoved(self, peer, row.key(), version));
   }
 }

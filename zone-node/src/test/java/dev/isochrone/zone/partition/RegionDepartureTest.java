@@ -11,6 +11,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.isochrone.model.Origin;
 import dev.isochrone.model.Region;
+import dev.isochrone.model.Version;
+import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.row.RowKey;
@@ -116,6 +118,31 @@ class RegionDepartureTest {
     record(new Command.BeginCopy(REMOTE, Command.BeginCopy.NONE));
     PeerCopier.Owners owners =
         (key, writer) -> Optional.of(key.equals(Entries.key(1)) ? LOCAL : new Origin(9));
+
+    new PeerCopier(regions.home, SURVIVOR, Residency.ANYWHERE, owners).next().orElseThrow().join();
+    regions.replicate();
+
+    assertThat(regions.peerHas(1)).isTrue();
+    assertThat(regions.peerHas(2)).isFalse();
+  }
+
+  /** Their present home may be the new region that gets this copy. */
+  @Test
+  void copy_inheritedRowsHaveMovedOn_areSentByTheirFormerHomeToo() {
+    record(new Command.Depart(LOST.ended()));
+    record(new Command.BeginCopy(REMOTE, Command.BeginCopy.NONE));
+    PeerCopier.Owners owners =
+        new PeerCopier.Owners() {
+          @Override
+          public Optional<Origin> of(StoredKey key, Origin writer) {
+            return Optional.of(REMOTE);
+          }
+
+          @Override
+          public boolean sendsMoved(Origin sender, Peer peer, StoredKey key, Version version) {
+            return key.equals(Entries.key(1));
+          }
+        };
 
     new PeerCopier(regions.home, SURVIVOR, Residency.ANYWHERE, owners).next().orElseThrow().join();
     regions.replicate();
