@@ -15,7 +15,6 @@ import dev.isochrone.model.key.StoredKeyRange;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
-import dev.isochrone.model.request.Consistency;
 import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.NodeEntry;
 import dev.isochrone.zone.comparison.ComparisonThreads;
@@ -96,22 +95,12 @@ public final class CopiesService extends CopiesGrpc.CopiesImplBase {
     UnaryResponses.send(page, observer, /* requestId= */ "", CopiesWire::toProto);
   }
 
-  /**
-   * A confirmed leader answers also if it serves no strong reads, because it may wait for the asker
-   * in turn.
-   */
   private CompletableFuture<Outcome<RestorePage>> restore(
       PartitionReplica leader, Directory directory, RestorePage.Query query, CopySubject subject) {
     if (RowScope.countRemoved(directory.departures()) != subject.getRemovedRegions()) {
       return refused(RowScope.CHANGING);
     }
-    return leader
-        .confirmLeadership(Consistency.STRONG)
-        .thenCompose(
-            refusal ->
-                refusal.filter(why -> why.code() == RefusalCode.NOT_CONFIRMED).isPresent()
-                    ? refused(refusal.get())
-                    : threads.read(() -> RestorePage.read(leader.store(), directory, query)));
+    return RestorePage.read(leader, directory, query, threads::read);
   }
 
   private <T> CompletableFuture<Outcome<T>> read(

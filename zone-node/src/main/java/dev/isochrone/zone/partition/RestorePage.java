@@ -28,6 +28,9 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * Rows for a region whose disks went back in time, as another region has them: docs/adr/0058.
@@ -64,8 +67,28 @@ public record RestorePage(List<Change> changes, Bytes next, int homeVersion) {
     changes = List.copyOf(changes);
   }
 
-  /** Reads a page from a leader's store. Blocks on the disk. */
-  public static Outcome<RestorePage> read(PartitionStore store, Directory directory, Query query) {
+  /**
+   * Reads a page from a leader's store, after a command without effect has passed its log. That
+   * confirms the leader, and applies the batches that the asker sent before its disks went back. A
+   * leader answers also if it serves no strong reads, because it may wait for the asker in turn.
+   *
+   * @param disk runs a task that blocks on the disk
+   */
+  public static CompletableFuture<Outcome<RestorePage>> read(
+      PartitionReplica leader,
+      Directory directory,
+      Query query,
+      Function<Supplier<Outcome<RestorePage>>, CompletableFuture<Outcome<RestorePage>>> disk) {
+    return leader
+        .record(new Command.Remove(List.of(), List.of()))
+        .thenCompose(
+            outcome ->
+                outcome.fold(
+                    applied -> disk.apply(() -> read(leader.store(), directory, query)),
+                    refusal -> CompletableFuture.completedFuture(Outcome.refused(refusal))));
+  }
+
+  private static Outcome<RestorePage> read(PartitionStore store, Directory directory, Query query) {
     try (StoreSnapshot snapshot = store.snapshot()) {
       PartitionMetadata metadata = snapshot.metadata();
       if (metadata.identity().filter(own -> own.covers(query.slots())).isEmpty()) {

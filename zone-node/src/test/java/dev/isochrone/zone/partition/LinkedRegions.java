@@ -70,6 +70,9 @@ final class LinkedRegions {
   /** Of the logs of all partitions. */
   final SingleMemberGroup.Settings logs = new SingleMemberGroup.Settings();
 
+  /** Of all partitions. Commands that are submitted during a batch are proposed at its end. */
+  final ResponseBatch responses = new ResponseBatch();
+
   /** Opens the home with these peers, and the two partitions of the first one. */
   LinkedRegions(Origin... peers) throws IOException {
     home = open(HOME, peers);
@@ -157,7 +160,7 @@ final class LinkedRegions {
     PartitionReplica replica =
         PartitionReplica.open(
             store,
-            new PartitionReplica.Context(clock, () -> 0, new ResponseBatch(), Keyring.of()),
+            new PartitionReplica.Context(clock, () -> 0, responses, Keyring.of()),
             preamble,
             new PartitionReplica.GroupFactory() {
               @Override

@@ -105,6 +105,25 @@ class LossRestorerTest {
   }
 
   @Test
+  void advance_lostWriteStillWaitsForThePeersLog_takesItBack() throws IOException {
+    regions.write(3);
+    regions.replicate();
+    regions.write(4);
+    ChangeBatch last = batch(regions.home);
+    rollBack(Duration.ofHours(1));
+    regions.replicate();
+
+    regions.responses.run(
+        () -> {
+          var unused = third.receive(last); // It is proposed after this block.
+          restorer.orElseThrow().advance();
+        });
+    restore();
+
+    assertThat(liveRows(regions.home)).containsExactly(1L, 2L, 3L, 4L);
+  }
+
+  @Test
   void advance_regionDoesNotAnswer_refusesWritesUntilItDoes() throws IOException {
     loseRow3(Duration.ofHours(1));
     isThirdAnswering = false;
@@ -198,12 +217,17 @@ class LossRestorerTest {
                 (region, partition, asker, query) -> {
                   boolean isThird = region.origin().equals(REMOTE_2);
                   pages++;
-                  return CompletableFuture.completedFuture(
-                      isThird && !isThirdAnswering
-                          ? Outcome.refused(Refusal.of(RefusalCode.HOME_UNREACHABLE, "no answer"))
-                          : RestorePage.read(
-                              (isThird ? third : regions.peer).store(), DIRECTORY, query));
+                  return isThird && !isThirdAnswering
+                      ? CompletableFuture.completedFuture(
+                          Outcome.refused(Refusal.of(RefusalCode.HOME_UNREACHABLE, "no answer")))
+                      : read(isThird ? third : regions.peer, query);
                 }));
+  }
+
+  private static CompletableFuture<Outcome<RestorePage>> read(
+      PartitionReplica leader, RestorePage.Query query) {
+    return RestorePage.read(
+        leader, DIRECTORY, query, task -> CompletableFuture.completedFuture(task.get()));
   }
 
   /** The first call merges the rows, and the second one ends the loss. */
@@ -213,16 +237,18 @@ class LossRestorerTest {
   }
 
   private static void send(PartitionReplica from, PartitionReplica to) {
+    assertThat(to.receive(batch(from)).join()).isInstanceOf(Outcome.Done.class);
+  }
+
+  private static ChangeBatch batch(PartitionReplica from) {
     OutboxSlice slice = from.store().outbox().slice(0, 1 << 20, /* withCopies= */ false);
-    ChangeBatch batch =
-        new ChangeBatch(
-            new ChangeBatch.Source(from.metadata().identity().orElseThrow().self(), 1, 1),
-            ChangeBatch.Interval.complete(slice.from(), slice.to()),
-            false,
-            from.metadata().time().closed(),
-            0,
-            slice.changes());
-    assertThat(to.receive(batch).join()).isInstanceOf(Outcome.Done.class);
+    return new ChangeBatch(
+        new ChangeBatch.Source(from.metadata().identity().orElseThrow().self(), 1, 1),
+        ChangeBatch.Interval.complete(slice.from(), slice.to()),
+        false,
+        from.metadata().time().closed(),
+        0,
+        slice.changes());
   }
 
   private static List<Long> liveRows(PartitionReplica replica) {

@@ -141,11 +141,14 @@ final class Links implements PartitionReplica.Listener, LinkTransport {
                                     .find(partition)
                                     .map(
                                         replica ->
-                                            CompletableFuture.completedFuture(
-                                                RestorePage.read(
-                                                    replica.store(), leader.directory(), query)))
+                                            RestorePage.read(
+                                                replica, leader.directory(), query, Links::atOnce))
                                     .orElse(noLeader))))
         .orElse(noLeader);
+  }
+
+  private static <T> CompletableFuture<T> atOnce(Supplier<T> task) {
+    return CompletableFuture.completedFuture(task.get());
   }
 
   private void pollSoon() {
