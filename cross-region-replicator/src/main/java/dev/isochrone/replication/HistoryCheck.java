@@ -77,6 +77,10 @@ public enum HistoryCheck {
       return new SenderEvent.Diverged(welcome.session(), greatest, SENDER_LOST_CHANGES);
     }
     HistoryCheck result = compare(outbox, applied.cursor(), applied.frontier(), batchBytesMax);
+    if (result == SHARED && outbox.isInDoubt()) {
+      return new SenderEvent.Broken(
+          welcome.session(), "the partition has just started, and waits for its other links");
+    }
     // Read after the comparison: if a copy began meanwhile, its later answer counts.
     return result == SHARED
         ? new SenderEvent.Welcomed(

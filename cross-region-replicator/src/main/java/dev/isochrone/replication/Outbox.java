@@ -25,6 +25,14 @@ public interface Outbox {
     return true;
   }
 
+  /**
+   * Whether the partition may lack changes that another peer has. No link begins then, because a
+   * frontier would pass these changes.
+   */
+  default boolean isInDoubt() {
+    return false;
+  }
+
   /** Whether the peer has all rows up to what it acknowledged, and gets no copy of them. */
   default boolean hasPeerAllRows() {
     return true;

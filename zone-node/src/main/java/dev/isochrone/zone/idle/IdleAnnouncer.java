@@ -83,6 +83,7 @@ public final class IdleAnnouncer {
       if (replica.isLeader()
           && replica.groupId().equals(log)
           && hasAllWrites(metadata)
+          && !replica.isInDoubt()
           && !replica.splitPlan().isGiveDue(metadata)) {
         since.put(metadata.identity().orElseThrow().self().partition(), replica.lastChange());
       }
@@ -94,8 +95,6 @@ public final class IdleAnnouncer {
 
   /** The rows of a frozen partition may have a new home that writes them. */
   private static boolean hasAllWrites(PartitionMetadata metadata) {
-    return metadata.identity().isPresent()
-        && !metadata.isFrozen()
-        && metadata.lineage().loss().isEmpty();
+    return metadata.identity().isPresent() && !metadata.isFrozen();
   }
 }

@@ -225,6 +225,11 @@ public final class LinkedOutbox implements PeerAckListener {
     }
 
     @Override
+    public boolean isInDoubt() {
+      return replica.isInDoubt();
+    }
+
+    @Override
     public boolean hasPeerAllRows() {
       PeerProgress progress = replica.metadata().tables().peers().get(peer);
       return progress != null

@@ -368,6 +368,11 @@ public final class PartitionReplica implements AutoCloseable {
     return stateMachine.timeGaps();
   }
 
+  /** Whether the log has lost changes, or has just started and asks its peers if it has. */
+  public boolean isInDoubt() {
+    return checkStart().or(this::checkLoss).isPresent();
+  }
+
   /** Notes that a peer has no time that the log has skipped. */
   void onVerified(Origin peer) {
     verified.add(peer);

@@ -6,6 +6,7 @@ import static dev.isochrone.zone.partition.Entries.REMOTE_2;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.hlc.HybridClock;
 import dev.isochrone.model.Origin;
 import dev.isochrone.model.key.Slot;
 import dev.isochrone.model.refusal.Refusal;
@@ -14,12 +15,18 @@ import dev.isochrone.model.request.Consistency;
 import dev.isochrone.model.row.OriginPartition;
 import dev.isochrone.model.table.HomeVersions;
 import dev.isochrone.placement.SlotRange;
+import dev.isochrone.replication.HistoryCheck;
 import dev.isochrone.replication.Inbox;
+import dev.isochrone.replication.Outbox;
+import dev.isochrone.replication.SenderEvent;
+import dev.isochrone.zone.idle.IdleAnnouncer;
+import dev.isochrone.zone.idle.IdleNotice;
 import dev.isochrone.zone.store.kv.MemoryEngine;
 import dev.isochrone.zone.store.record.Lineage;
 import dev.isochrone.zone.store.record.PartitionIdentity;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -80,6 +87,28 @@ class StartCheckTest {
     assertThat(refusals()).hasSize(2);
     pass(Duration.ofMillis(200));
     assertThat(refusals()).isEmpty();
+  }
+
+  @Test
+  void start_onePeerNotHeard_promisesTheOtherNoTimeDuringTheWait() throws IOException {
+    restartAfter(Duration.ofHours(1));
+    pass(Duration.ofMillis(200));
+    assertThat(newLink(REMOTE)).isInstanceOf(SenderEvent.Broken.class);
+    assertThat(idleNotices()).isEmpty();
+
+    pass(StartCheck.WAIT_MAX);
+    assertThat(newLink(REMOTE)).isInstanceOf(SenderEvent.Welcomed.class);
+    assertThat(idleNotices()).hasSize(1);
+  }
+
+  @Test
+  void start_onePeerShowsALoss_promisesTheOtherNoTime() throws IOException {
+    restartAfter(Duration.ofHours(1));
+    pass(Duration.ofMillis(200));
+
+    link(REMOTE_2, Entries.at(onDisk.millis() + 60_000));
+
+    assertThat(newLink(REMOTE)).isInstanceOf(SenderEvent.Broken.class);
   }
 
   @Test
@@ -163,9 +192,24 @@ class StartCheckTest {
   }
 
   private void link(Origin peer, HlcTimestamp frontier) {
-    new LinkedOutbox(home, () -> true, () -> Optional.of(DELETIONS_KEPT))
-        .forPeer(peer)
-        .verifyFrontier(new Inbox.Applied(0, frontier));
+    outbox(peer).verifyFrontier(new Inbox.Applied(0, frontier));
+  }
+
+  /** What becomes of a new link to a peer that has nothing newer than the disk. */
+  private SenderEvent newLink(Origin peer) {
+    return HistoryCheck.check(
+        new SenderEvent.Welcomed(1, new Inbox.Applied(0, onDisk), 1), outbox(peer), 1);
+  }
+
+  private Outbox outbox(Origin peer) {
+    return new LinkedOutbox(home, () -> true, () -> Optional.of(DELETIONS_KEPT)).forPeer(peer);
+  }
+
+  private List<IdleNotice> idleNotices() {
+    List<IdleNotice> notices = new ArrayList<>();
+    HybridClock clock = HybridClock.unbounded(() -> regions.wallMillis, HybridClock.OFFSET_MAX);
+    new IdleAnnouncer(LOCAL, clock, Duration.ZERO, notices::add).announce(List.of(home));
+    return notices;
   }
 
   /** Those of a write and of a strong read. */
