@@ -1,14 +1,17 @@
 package dev.isochrone.chaos.sim.operator;
 
+import com.google.common.collect.Maps;
 import dev.isochrone.chaos.sim.SimulationScheduler;
 import dev.isochrone.client.FailoverPreview;
 import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.Region;
 import dev.isochrone.model.request.WriteConcern;
 import dev.isochrone.model.row.ConflictRecord;
 import dev.isochrone.model.table.HomeVersions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -68,12 +71,14 @@ final class HistoryChecker {
     History.Answer answer = write.answer().orElseThrow();
     boolean isRecorded =
         conflicts.stream().anyMatch(conflict -> row.lineage(conflict.loser()).contains(write));
-    HlcTimestamp lostAfter = history.lostAfter().get(answer.region());
+    SortedMap<Region, HlcTimestamp> forgotten =
+        Maps.filterKeys(history.lostAfter(), this::wasForgotten);
+    HlcTimestamp lostAfter = forgotten.get(answer.region());
     boolean isGivenUp = lostAfter != null && time(write).isAfter(lostAfter);
     if (!isRecorded
         && history
             .rollback()
-            .filter(rollback -> rollback.mayHaveDestroyed(write, history.lostAfter().keySet()))
+            .filter(rollback -> rollback.mayHaveDestroyed(write, forgotten.keySet()))
             .isPresent()) {
       scheduler.count("writes destroyed with their disks");
       return;
@@ -83,6 +88,11 @@ final class HistoryChecker {
         !write.concern().equals(WriteConcern.ALL), "a write with concern all was lost", row, write);
     scheduler.count(
         isRecorded ? "writes that are conflict records" : "writes lost with their region");
+  }
+
+  private boolean wasForgotten(Region region) {
+    return world.global().departures().all().stream()
+        .anyMatch(departure -> departure.region().equals(region) && departure.wasLost());
   }
 
   /** A region must not serve rows that it has lost, unless nothing could tell it. */

@@ -6,6 +6,7 @@ import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.hlc.TimeLimit;
 import dev.isochrone.model.FormatLevel;
 import dev.isochrone.model.NodeId;
+import dev.isochrone.model.Region;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.home.HomeScope;
 import dev.isochrone.model.home.MoveReason;
@@ -14,6 +15,7 @@ import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.table.LeasePolicy;
 import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.placement.Departure;
 import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.PartitionEntry;
 import dev.isochrone.region.directory.GlobalDirectoryCommand;
@@ -24,6 +26,7 @@ import dev.isochrone.wire.cluster.LinkOrder;
 import dev.isochrone.wire.cluster.LossAcceptance;
 import dev.isochrone.wire.cluster.NodeStatus;
 import dev.isochrone.wire.cluster.RemovalOrder;
+import dev.isochrone.wire.cluster.RemovalPreview;
 import dev.isochrone.wire.failover.FailoverOrder;
 import dev.isochrone.wire.failover.FailoverPlan;
 import dev.isochrone.wire.failover.FailoverRequest;
@@ -33,14 +36,17 @@ import dev.isochrone.wire.home.ScopePaths;
 import dev.isochrone.zone.failover.UnreceivedCounter;
 import dev.isochrone.zone.gateway.LinkPauseHandler;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BinaryOperator;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * Sends the orders of the command {@code isochrone} to the product's controllers and nodes. Any
@@ -218,21 +224,35 @@ final class Operator extends Server {
         parts -> parts.remover().remove(World.CLUSTER, order, /* isDryRun= */ true),
         preview -> {
           if (world.members().contains(site)) {
-            world
-                .history()
-                .lostAfter()
-                .put(
-                    site.region(),
-                    preview.tables().stream()
-                        .flatMap(table -> table.lostAfter().stream())
-                        .findAny()
-                        .orElse(HlcTimestamp.MAX));
+            world.history().lostAfter().remove(site.region());
+            giveUp(site, preview);
             order(
                 "forget",
                 site + " after " + world.history().lostAfter().get(site.region()),
-                parts -> parts.remover().remove(World.CLUSTER, order, /* isDryRun= */ false));
+                parts -> parts.remover().remove(World.CLUSTER, order, /* isDryRun= */ false),
+                begun -> giveUp(site, begun));
           }
         });
+  }
+
+  /** The preview also speaks of earlier lost regions, whose writes only this one may have had. */
+  private void giveUp(Site site, RemovalPreview preview) {
+    HlcTimestamp after =
+        preview.tables().stream()
+            .flatMap(table -> table.lostAfter().stream())
+            .findAny()
+            .orElse(HlcTimestamp.MAX);
+    Stream<Region> earlier =
+        world.global().departures().pending().stream()
+            .filter(Departure::isSealed)
+            .map(Departure::region);
+    Stream.concat(Stream.of(site.region()), earlier)
+        .forEach(
+            region ->
+                world
+                    .history()
+                    .lostAfter()
+                    .merge(region, after, BinaryOperator.minBy(Comparator.naturalOrder())));
   }
 
   void finalizeUpgrade() {
