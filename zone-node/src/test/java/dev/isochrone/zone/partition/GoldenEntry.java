@@ -265,6 +265,13 @@ enum GoldenEntry {
               new Command.EndRestore(77, 6)));
     }
   },
+  UNVERIFIED("unverified", "5a1aa69feb72e96da0495b7e3af2017465ce3644e0529513c79fd2ca24e02547") {
+    @Override
+    LogEntry entry() {
+      Lineage.Gap gap = new Lineage.Gap(new Lineage.Skipped(at(2), at(3)), at(1));
+      return new LogEntry(at(42), at(42), List.of(new Command.Unverified(List.of(gap))));
+    }
+  },
   RESEND("resend", "e2aaf57c1699d7faad1d01f838bc8a806278cf5995e1f44b3cbd44657b1fa291") {
     @Override
     LogEntry entry() {
