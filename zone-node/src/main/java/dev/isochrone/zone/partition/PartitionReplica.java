@@ -290,6 +290,7 @@ public final class PartitionReplica implements AutoCloseable {
     List<Change> changes = remote.batch().changes();
     Optional<Refusal> refusal =
         checkClock()
+            .or(() -> remote.late().candidates().isEmpty() ? Optional.empty() : checkLateChanges())
             .or(
                 () ->
                     changes.isEmpty()
@@ -537,6 +538,11 @@ public final class PartitionReplica implements AutoCloseable {
     return metadata().lineage().unverified().isEmpty()
         ? Optional.empty()
         : Optional.of(StartCheck.UNVERIFIED);
+  }
+
+  /** Late changes rewrite rows, and older disks would replace their lost versions by that. */
+  private Optional<Refusal> checkLateChanges() {
+    return checkLoss().or(() -> startCheck().flatMap(StartCheck::checkVerified));
   }
 
   private Optional<Refusal> checkStart() {

@@ -15,7 +15,7 @@ import java.util.stream.Stream;
  * docs/adr/0060. A log has started if a replica was opened while no leader closed time. Pure.
  *
  * <pre>
- *   until all peers have verified the start    no split or merge; the lineage keeps the gap
+ *   until all peers have verified the start    no split, merge or late changes; the lineage keeps the gap
  *   until then, but at most for WAIT_MAX       no writes and strong reads; no batches and idle notices
  * </pre>
  *
@@ -49,6 +49,11 @@ record StartCheck(TimeGaps gaps, List<Origin> unheard) {
         !hasClosedSinceStart()
             || unverified().anyMatch(gap -> gap.skipped().before().millis() > recent);
     return isWaiting && !unheard.isEmpty() ? Optional.of(STARTING) : Optional.empty();
+  }
+
+  /** Refuses until all peers have verified the start, however long that takes. */
+  Optional<Refusal> checkVerified() {
+    return unheard.isEmpty() ? Optional.empty() : Optional.of(UNVERIFIED);
   }
 
   /** Refuses to give slots away: no peer could tell the other partition what they lack. */

@@ -9,9 +9,11 @@ import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.hlc.HybridClock;
 import dev.isochrone.model.Origin;
 import dev.isochrone.model.key.Slot;
+import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.request.Consistency;
+import dev.isochrone.model.row.Change;
 import dev.isochrone.model.row.OriginPartition;
 import dev.isochrone.model.table.HomeVersions;
 import dev.isochrone.placement.SlotRange;
@@ -29,6 +31,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -109,6 +112,27 @@ class StartCheckTest {
     link(REMOTE_2, Entries.at(onDisk.millis() + 60_000));
 
     assertThat(newLink(REMOTE)).isInstanceOf(SenderEvent.Broken.class);
+  }
+
+  @Test
+  void receive_lateChange_waitsForAllPeersWithoutALimit() throws IOException {
+    restartAfter(Duration.ofHours(1));
+    link(REMOTE, onDisk);
+    pass(Duration.ofMinutes(1));
+    assertThat(receiveLateChange()).isEqualTo(Outcome.refused(StartCheck.UNVERIFIED));
+
+    link(REMOTE_2, onDisk);
+    assertThat(receiveLateChange()).isInstanceOf(Outcome.Done.class);
+  }
+
+  @Test
+  void receive_lateChangeWhileRowsAreLost_rewritesNoRow() throws IOException {
+    restartAfter(Duration.ofHours(1));
+    pass(Duration.ofMillis(200));
+    link(REMOTE_2, Entries.at(onDisk.millis() + 60_000));
+
+    assertThat(receiveLateChange()).isInstanceOf(Outcome.Refused.class);
+    assertThat(home.store().newest(Entries.key(1))).isEmpty();
   }
 
   @Test
@@ -199,6 +223,18 @@ class StartCheckTest {
   private SenderEvent newLink(Origin peer) {
     return HistoryCheck.check(
         new SenderEvent.Welcomed(1, new Inbox.Applied(0, onDisk), 1), outbox(peer), 1);
+  }
+
+  private Outcome<ApplyResult.Received> receiveLateChange() {
+    int failover = HomeVersions.FIRST;
+    home.note(new Command.FreezeHomes(failover));
+    Change write = Entries.change(1, 1, Entries.version(10, REMOTE), 1);
+    var late = new LateChanges.Candidate(1, failover, failover, new TreeMap<>());
+    return home.receive(
+            new Command.Remote(
+                Entries.from(REMOTE, 0, 20, write).batch(),
+                new LateChanges(failover, List.of(late))))
+        .join();
   }
 
   private Outbox outbox(Origin peer) {
