@@ -11,20 +11,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
-import org.apache.ratis.proto.RaftProtos.RaftRpcReplyProto;
-import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.proto.RaftProtos.TermIndexProto;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
-import org.apache.ratis.thirdparty.io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
 import org.apache.ratis.thirdparty.io.grpc.Metadata;
 import org.apache.ratis.thirdparty.io.grpc.ServerCall;
 import org.apache.ratis.thirdparty.io.grpc.ServerCallHandler;
 import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
-import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -128,33 +124,7 @@ final class CutLogGuard implements ServerInterceptor {
   @Override
   public <Q, A> ServerCall.Listener<Q> interceptCall(
       ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
-    return new SimpleForwardingServerCallListener<>(next.startCall(call, headers)) {
-      private @Nullable RequestVoteRequestProto vote;
-
-      @Override
-      public void onMessage(Q message) {
-        vote = message instanceof RequestVoteRequestProto request ? request : null;
-        super.onMessage(message);
-      }
-
-      /** Ratis processes a vote request here. */
-      @Override
-      public void onHalfClose() {
-        try {
-          Optional<RequestVoteReplyProto> refusal = vote == null ? Optional.empty() : refuse(vote);
-          if (refusal.isEmpty()) {
-            super.onHalfClose();
-            return;
-          }
-          call.sendHeaders(new Metadata());
-          call.sendMessage(
-              call.getMethodDescriptor().parseResponse(refusal.get().toByteString().newInput()));
-          call.close(Status.OK, new Metadata());
-        } catch (IOException e) {
-          call.close(Status.UNAVAILABLE.withDescription(e.getMessage()), new Metadata());
-        }
-      }
-    };
+    return VoteCalls.intercept(call, next.startCall(call, headers), this::refuse);
   }
 
   /** The answer in place of Ratis' own; empty if Ratis may decide. */
@@ -165,18 +135,9 @@ final class CutLogGuard implements ServerInterceptor {
       return Optional.empty();
     }
     RaftServer.Division self = division(request);
-    RaftRpcRequestProto from = request.getServerRequest();
     LogPosition last = log.last(self);
     return Optional.of(
-        RequestVoteReplyProto.newBuilder()
-            .setServerReply(
-                RaftRpcReplyProto.newBuilder()
-                    .setRequestorId(from.getRequestorId())
-                    .setReplyId(from.getReplyId())
-                    .setRaftGroupId(from.getRaftGroupId())
-                    .setCallId(from.getCallId())
-                    .setSuccess(false))
-            .setTerm(self.getInfo().getCurrentTerm())
+        VoteCalls.reply(request, self.getInfo().getCurrentTerm(), /* isGranted= */ false)
             .setLastEntry(TermIndexProto.newBuilder().setTerm(last.term()).setIndex(last.index()))
             .build());
   }

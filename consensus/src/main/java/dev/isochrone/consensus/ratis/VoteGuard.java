@@ -8,7 +8,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
-import org.apache.ratis.proto.RaftProtos.RaftRpcReplyProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
@@ -17,14 +16,11 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.thirdparty.io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
-import org.apache.ratis.thirdparty.io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
 import org.apache.ratis.thirdparty.io.grpc.Metadata;
 import org.apache.ratis.thirdparty.io.grpc.ServerCall;
 import org.apache.ratis.thirdparty.io.grpc.ServerCallHandler;
 import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
-import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.apache.ratis.util.LifeCycle;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Makes the vote of a member count that was away while its group began or changed: docs/adr/0053.
@@ -143,37 +139,11 @@ final class VoteGuard implements ServerInterceptor {
           public void sendMessage(A answer) {
             super.sendMessage(
                 answer instanceof RequestVoteReplyProto reply && reply.getLastEntry().getTerm() <= 0
-                    ? asAnswer(call, reply.toBuilder().clearLastEntry().build())
+                    ? VoteCalls.asMessage(call, reply.toBuilder().clearLastEntry().build())
                     : answer);
           }
         };
-    return new SimpleForwardingServerCallListener<>(next.startCall(answering, headers)) {
-      private @Nullable RequestVoteRequestProto vote;
-
-      @Override
-      public void onMessage(Q message) {
-        vote = message instanceof RequestVoteRequestProto request ? request : null;
-        super.onMessage(message);
-      }
-
-      /** Ratis processes a vote request here. */
-      @Override
-      public void onHalfClose() {
-        try {
-          Optional<RequestVoteReplyProto> granted = vote == null ? Optional.empty() : grant(vote);
-          if (granted.isEmpty()) {
-            super.onHalfClose();
-            return;
-          }
-          call.sendHeaders(new Metadata());
-          call.sendMessage(asAnswer(call, granted.get()));
-          call.close(Status.OK, new Metadata());
-        } catch (ReflectiveOperationException e) {
-          call.close(
-              Status.UNAVAILABLE.withDescription("no vote: " + e.getCause()), new Metadata());
-        }
-      }
-    };
+    return VoteCalls.intercept(call, next.startCall(answering, headers), this::grant);
   }
 
   /** The answer in place of Ratis' own; empty if Ratis may decide. */
@@ -185,23 +155,11 @@ final class VoteGuard implements ServerInterceptor {
       return Optional.empty();
     }
     RequestVoteReplyProto.Builder reply =
-        RequestVoteReplyProto.newBuilder()
-            .setServerReply(
-                RaftRpcReplyProto.newBuilder()
-                    .setRequestorId(from.getRequestorId())
-                    .setReplyId(from.getReplyId())
-                    .setRaftGroupId(from.getRaftGroupId())
-                    .setCallId(from.getCallId())
-                    .setSuccess(true))
-            .setTerm(voter.self().getInfo().getCurrentTerm());
+        VoteCalls.reply(request, voter.self().getInfo().getCurrentTerm(), /* isGranted= */ true);
     // A candidate whose log was cut relies on it.
     if (LAST_ENTRY.invoke(STATE.invoke(voter.self())) instanceof TermIndex last) {
       reply.setLastEntry(last.toProto());
     }
     return Optional.of(reply.build());
-  }
-
-  private static <A> A asAnswer(ServerCall<?, A> call, RequestVoteReplyProto reply) {
-    return call.getMethodDescriptor().parseResponse(reply.toByteString().newInput());
   }
 }
