@@ -287,15 +287,7 @@ public final class PartitionReplica implements AutoCloseable {
    * which allow the outbox to be trimmed, pauses, and {@link #closeTimestamp}.
    */
   public CompletableFuture<Outcome<ApplyResult.Received>> receive(Command.Remote remote) {
-    List<Change> changes = remote.batch().changes();
-    Optional<Refusal> refusal =
-        checkClock()
-            .or(() -> remote.late().candidates().isEmpty() ? Optional.empty() : checkLateChanges())
-            .or(
-                () ->
-                    changes.isEmpty()
-                        ? Optional.empty()
-                        : checkSpace(changes.stream().allMatch(Change::isDeletion)));
+    Optional<Refusal> refusal = checkClock().or(() -> checkChanges(remote));
     if (refusal.isPresent()) {
       return CompletableFuture.completedFuture(Outcome.refused(refusal.get()));
     }
@@ -540,9 +532,21 @@ public final class PartitionReplica implements AutoCloseable {
         : Optional.of(StartCheck.UNVERIFIED);
   }
 
-  /** Late changes rewrite rows, and older disks would replace their lost versions by that. */
-  private Optional<Refusal> checkLateChanges() {
-    return checkLoss().or(() -> startCheck().flatMap(StartCheck::checkVerified));
+  /**
+   * A log that starts promises its peers no time, so none could show later that it has lost the
+   * changes that it took meanwhile. Late changes wait longer: they rewrite rows, and older disks
+   * would replace their lost versions by that.
+   */
+  private Optional<Refusal> checkChanges(Command.Remote remote) {
+    List<Change> changes = remote.batch().changes();
+    if (changes.isEmpty()) {
+      return Optional.empty();
+    }
+    Optional<Refusal> doubt =
+        remote.late().candidates().isEmpty()
+            ? checkStart()
+            : checkLoss().or(() -> startCheck().flatMap(StartCheck::checkVerified));
+    return doubt.or(() -> checkSpace(changes.stream().allMatch(Change::isDeletion)));
   }
 
   private Optional<Refusal> checkStart() {

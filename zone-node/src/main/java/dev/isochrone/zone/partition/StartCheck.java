@@ -16,7 +16,7 @@ import java.util.stream.Stream;
  *
  * <pre>
  *   until all peers have verified the start    no split, merge or late changes; the lineage keeps the gap
- *   until then, but at most for WAIT_MAX       no writes and strong reads; no batches and idle notices
+ *   until then, but at most for WAIT_MAX       no writes, strong reads, replication, idle notices
  * </pre>
  *
  * @param unheard the peers whose frontiers this replica has not verified since it was opened

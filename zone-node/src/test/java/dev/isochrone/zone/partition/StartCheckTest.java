@@ -115,6 +115,18 @@ class StartCheckTest {
   }
 
   @Test
+  void receive_whilePeersGetNoTime_takesNoChanges() throws IOException {
+    Command.Remote remote =
+        Entries.from(REMOTE, 0, 20, Entries.change(1, 1, Entries.version(10, REMOTE), 1));
+    restartAfter(Duration.ofHours(1));
+    pass(Duration.ofMillis(200));
+    assertThat(home.receive(remote).join()).isInstanceOf(Outcome.Refused.class);
+
+    pass(StartCheck.WAIT_MAX);
+    assertThat(home.receive(remote).join()).isInstanceOf(Outcome.Done.class);
+  }
+
+  @Test
   void receive_lateChange_waitsForAllPeersWithoutALimit() throws IOException {
     restartAfter(Duration.ofHours(1));
     link(REMOTE, onDisk);
