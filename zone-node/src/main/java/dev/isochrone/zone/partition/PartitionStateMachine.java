@@ -57,8 +57,9 @@ final class PartitionStateMachine implements ReplicatedStateMachine<ProposalBatc
     this.context = context;
     this.clock = context.clock();
     this.timestampAssigner = new TimestampAssigner(clock, () -> state.metadata().time().last());
+    // The clock is often stalled at a start, because it has to pass its stored bound.
     HlcTimestamp start =
-        clock.tick() instanceof TickResult.Issued issued ? issued.reading().at() : HlcTimestamp.MIN;
+        clock.tick() instanceof TickResult.Issued issued ? issued.reading().at() : clock.now();
     this.timeGaps = TimeGaps.of(state.metadata(), Optional.of(start));
     this.lastChange = state.metadata().time().announced().closed();
     clock.ratchet(state.metadata().time().last());

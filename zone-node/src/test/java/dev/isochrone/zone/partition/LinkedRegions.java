@@ -6,6 +6,7 @@ import dev.isochrone.consensus.Group;
 import dev.isochrone.consensus.MemberId;
 import dev.isochrone.consensus.Proposal;
 import dev.isochrone.consensus.ReplicatedStateMachine;
+import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.hlc.HybridClock;
 import dev.isochrone.hlc.TimeLimit;
 import dev.isochrone.model.NodeId;
@@ -57,6 +58,7 @@ final class LinkedRegions {
 
   final List<PartitionReplica> opened = new ArrayList<>();
   long wallMillis = 1_000_000;
+  HlcTimestamp clockFloor = HlcTimestamp.MIN;
   PartitionReplica home;
   PartitionReplica peer;
   PartitionReplica secondPeer;
@@ -157,6 +159,7 @@ final class LinkedRegions {
 
   final PartitionReplica open(PartitionStore store, LogPreamble preamble) throws IOException {
     HybridClock clock = HybridClock.unbounded(() -> wallMillis, HybridClock.OFFSET_MAX);
+    clock.ratchet(clockFloor);
     PartitionReplica replica =
         PartitionReplica.open(
             store,

@@ -83,6 +83,16 @@ class StartCheckTest {
   }
 
   @Test
+  void start_clockStillWaitsForItsBound_asksThePeersToo() throws IOException {
+    regions.clockFloor = Entries.at(regions.wallMillis + 3_000);
+    restartAfter(Duration.ofSeconds(1));
+
+    pass(Duration.ofSeconds(2));
+
+    assertThat(refusals()).containsExactly(RefusalCode.NOT_READY, RefusalCode.NOT_READY);
+  }
+
+  @Test
   void start_noPeerAnswers_servesAfterTheWait() throws IOException {
     restartAfter(Duration.ofHours(1));
 
