@@ -6,6 +6,7 @@ import dev.isochrone.model.NodeId;
 import dev.isochrone.model.Region;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -158,10 +159,12 @@ final class Faults {
     scheduler.count("regions with older disks");
     copy.disks().forEach(Runnable::run);
     SortedMap<Region, List<Write>> elsewhere = new TreeMap<>();
+    world.members().stream()
+        .filter(other -> other != site)
+        .forEach(other -> elsewhere.put(other.region(), new ArrayList<>()));
     for (Row row : world.history().rows()) {
       for (Copy other : Copy.all(world, row)) {
-        List<Write> writes =
-            elsewhere.computeIfAbsent(other.node().site().region(), any -> new ArrayList<>());
+        List<Write> writes = Objects.requireNonNull(elsewhere.get(other.node().site().region()));
         other.versions().map(row::lineage).forEach(writes::addAll);
       }
     }

@@ -1,5 +1,6 @@
 package dev.isochrone.chaos.sim.operator;
 
+import com.google.common.collect.Maps;
 import dev.isochrone.chaos.sim.SimulationScheduler;
 import dev.isochrone.client.FailoverPreview;
 import dev.isochrone.hlc.HlcTimestamp;
@@ -11,6 +12,7 @@ import dev.isochrone.placement.Departure;
 import dev.isochrone.region.directory.GlobalDirectoryState;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -65,20 +67,23 @@ final class History {
   /**
    * A region went back to older disks.
    *
-   * @param elsewhere by region, the writes that its running nodes had then
+   * @param elsewhere for each other region of the cluster, the writes that its running nodes had
    */
   record Rollback(
       Region region, long copiedMillis, long millis, SortedMap<Region, List<Write>> elsewhere) {
-    /** Whether a write may have been only on the discarded disks, and in forgotten regions. */
+    /** Whether a write may have been only on the discarded disks, and in regions that are gone. */
     boolean mayHaveDestroyed(Write write, Set<Region> forgotten) {
       Answer answer = write.answer().orElseThrow();
-      return answer.region().equals(region)
-          && copiedMillis < answer.endedMillis()
+      Map<Region, List<Write>> others =
+          Maps.filterKeys(elsewhere, other -> !forgotten.contains(other));
+      boolean mayLackOnCopies =
+          answer.region().equals(region)
+              ? copiedMillis < answer.endedMillis()
+              : !elsewhere.containsKey(answer.region());
+      return mayLackOnCopies
           && answer.beganMillis() < millis
-          && !write.concern().equals(WriteConcern.ALL)
-          && elsewhere.entrySet().stream()
-              .noneMatch(
-                  other -> !forgotten.contains(other.getKey()) && other.getValue().contains(write));
+          && (others.isEmpty() || !write.concern().equals(WriteConcern.ALL))
+          && others.values().stream().noneMatch(writes -> writes.contains(write));
     }
   }
 
