@@ -67,12 +67,17 @@ public final class LocalPartitionDelivery implements PartitionDelivery {
     if (replica.isEmpty()) {
       return refused(Refusal.notLeader(region, leaders.apply(partition)));
     }
+    if (replica.get().metadata().tables().departures().isSealed(origin.origin())) {
+      return refused(DepartureRefusals.SEALED);
+    }
+    Optional<Cursor> heldUp =
+        batch.isEmpty() ? findBeforeGive(replica.get(), partition, origin) : Optional.empty();
+    if (heldUp.isPresent()) {
+      return CompletableFuture.completedFuture(progress(heldUp.get()));
+    }
     if (!replica.get().isReadyForWrites()) {
       return refused(
           Refusal.of(RefusalCode.NOT_READY, "the new leader is not ready to accept changes yet"));
-    }
-    if (replica.get().metadata().tables().departures().isSealed(origin.origin())) {
-      return refused(DepartureRefusals.SEALED);
     }
     // Before a split, a part of the new layout would move the cursor past rows of the child. After
     // it, an answer to one of the old layout would let the sender forget what the child lacks.
@@ -83,7 +88,7 @@ public final class LocalPartitionDelivery implements PartitionDelivery {
     CompletableFuture<Outcome<Inbox.Applied>> answer =
         batch.isPresent()
             ? receive(replica.get(), batch.get())
-            : CompletableFuture.completedFuture(progress(replica.get(), origin));
+            : CompletableFuture.completedFuture(progress(cursor(replica.get(), origin)));
     return answer.thenApply(
         outcome ->
             OwnSlots.checkSame(replica.get(), expected).isPresent()
@@ -105,8 +110,33 @@ public final class LocalPartitionDelivery implements PartitionDelivery {
     return replicas.find(partition).filter(PartitionReplica::isLeader);
   }
 
-  private static Outcome<Inbox.Applied> progress(PartitionReplica replica, OriginPartition origin) {
-    Cursor cursor = replica.metadata().tables().cursors().getOrDefault(origin, Cursor.NONE);
+  /**
+   * The cursor of a partition whose split or merge waits for other regions. It has to answer their
+   * links, because their own splits can wait for this region in turn. Its rows are still those of
+   * the giver, which has a replica on the same nodes.
+   */
+  private Optional<Cursor> findBeforeGive(
+      PartitionReplica replica, int partition, OriginPartition origin) {
+    for (PartitionEntry entry : layout.entries()) {
+      Optional<PartitionReplica> giver =
+          replicas
+              .find(entry.id())
+              .filter(each -> entry.id() == partition || each.splitPlan().givesTo(partition))
+              .filter(PartitionReplica::isGiveHeldUp);
+      if (giver.isPresent()) {
+        Cursor given = cursor(giver.get(), origin);
+        boolean isNew = replica.metadata().identity().isEmpty();
+        return Optional.of(isNew ? given : given.lower(cursor(replica, origin)));
+      }
+    }
+    return Optional.empty();
+  }
+
+  private static Cursor cursor(PartitionReplica replica, OriginPartition origin) {
+    return replica.metadata().tables().cursors().getOrDefault(origin, Cursor.NONE);
+  }
+
+  private static Outcome<Inbox.Applied> progress(Cursor cursor) {
     return cursor.isMerged()
         ? Outcome.refused(OwnSlots.SENDER_MERGED)
         : Outcome.done(applied(cursor));

@@ -525,6 +525,13 @@ public final class PartitionReplica implements AutoCloseable {
         .flatMap(StartCheck::checkGive);
   }
 
+  /** Whether the log can't give slots away until other regions answer. Followers know that, too. */
+  public boolean isGiveHeldUp() {
+    PartitionMetadata metadata = metadata();
+    return splitPlan().isGiveDue(metadata)
+        && (metadata.lineage().loss().isPresent() || !metadata.lineage().unverified().isEmpty());
+  }
+
   /** Refuses to begin a split or merge that would have to wait. Followers know that, too. */
   public Optional<Refusal> checkSplittable() {
     return metadata().lineage().unverified().isEmpty()

@@ -60,6 +60,10 @@ public record SplitPlan(boolean isChild, Optional<SplitStep.Give> give) {
     return isChild && metadata.identity().isEmpty();
   }
 
+  public boolean givesTo(int partition) {
+    return give.filter(step -> step.taker().self().partition() == partition).isPresent();
+  }
+
   /** Whether the log has yet to give slots away. */
   public boolean isGiveDue(PartitionMetadata metadata) {
     return give.isPresent() && metadata.identity().map(give.get()::isDueFor).orElse(true);

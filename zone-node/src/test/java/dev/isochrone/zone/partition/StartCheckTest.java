@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.hlc.HybridClock;
+import dev.isochrone.model.NodeId;
 import dev.isochrone.model.Origin;
 import dev.isochrone.model.key.Slot;
 import dev.isochrone.model.refusal.Outcome;
@@ -16,11 +17,16 @@ import dev.isochrone.model.request.Consistency;
 import dev.isochrone.model.row.Change;
 import dev.isochrone.model.row.OriginPartition;
 import dev.isochrone.model.table.HomeVersions;
+import dev.isochrone.placement.Layout;
+import dev.isochrone.placement.PartitionEntry;
 import dev.isochrone.placement.SlotRange;
 import dev.isochrone.replication.HistoryCheck;
 import dev.isochrone.replication.Inbox;
 import dev.isochrone.replication.Outbox;
 import dev.isochrone.replication.SenderEvent;
+import dev.isochrone.replication.driver.RegionInbox;
+import dev.isochrone.zone.LocalPartitionDelivery;
+import dev.isochrone.zone.TwoRegions;
 import dev.isochrone.zone.idle.IdleAnnouncer;
 import dev.isochrone.zone.idle.IdleNotice;
 import dev.isochrone.zone.store.kv.MemoryEngine;
@@ -192,6 +198,36 @@ class StartCheckTest {
     home.tick();
     assertThat(home.metadata().tables().split().gift()).isPresent();
     assertThat(home.checkSplittable()).isEmpty();
+  }
+
+  /** Otherwise two regions that start during their splits would wait for each other for ever. */
+  @Test
+  void split_waitsForPeers_bothHalvesStillAnswerTheirLinks() throws IOException {
+    Change change = Entries.change(1, 1, Entries.version(10, REMOTE), 1);
+    home.receive(Entries.from(REMOTE, 0, 20, change)).join();
+    plan = SPLIT;
+    restartAfter(Duration.ofHours(1));
+    pass(Duration.ofMillis(200));
+    PartitionReplica child =
+        regions.open(
+            Stores.inMemory(), preamble(new SplitPlan(/* isChild= */ true, Optional.empty())));
+    List<NodeId> node = List.of(new NodeId("a"));
+    Layout halves =
+        new Layout(
+            2,
+            List.of(
+                new PartitionEntry(0, GIVE.kept().slots(), node),
+                new PartitionEntry(1, GIVE.taker().slots(), node, 1, 0)));
+    var delivery =
+        new LocalPartitionDelivery(
+            TwoRegions.EU,
+            halves,
+            TwoRegions::directory,
+            partition -> Optional.of(partition == 0 ? home : child),
+            partition -> Optional.empty());
+
+    assertThat(new RegionInbox(new OriginPartition(REMOTE, 0), halves, delivery).progress().join())
+        .isEqualTo(Outcome.done(new Inbox.Applied(1, Entries.at(20))));
   }
 
   /** A new leader can propose before it has applied its whole log. */
