@@ -203,6 +203,11 @@ final class SmallRegions implements AutoCloseable {
     return Objects.requireNonNull(memberships.get(region)).directory();
   }
 
+  /** The format level that the region's node has learned from its controllers. */
+  int formatLevel(String region) {
+    return Objects.requireNonNull(memberships.get(region)).controllers().formatLevel().getAsInt();
+  }
+
   String endpoint(String region) {
     return address(region, 0);
   }

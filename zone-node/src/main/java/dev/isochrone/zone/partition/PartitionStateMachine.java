@@ -57,7 +57,7 @@ final class PartitionStateMachine implements ReplicatedStateMachine<ProposalBatc
     this.context = context;
     this.clock = context.clock();
     this.timestampAssigner = new TimestampAssigner(clock, () -> state.metadata().time().last());
-    // The clock is often stalled at a start, because it has to pass its stored bound.
+    // A node's clock issues nothing until it was compared with others, which happens later.
     HlcTimestamp start =
         clock.tick() instanceof TickResult.Issued issued ? issued.reading().at() : clock.now();
     this.timeGaps = TimeGaps.of(state.metadata(), Optional.of(start));
