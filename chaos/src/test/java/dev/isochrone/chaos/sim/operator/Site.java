@@ -107,9 +107,16 @@ final class Site {
     return nodes.stream().filter(Node::isOpen).toList();
   }
 
-  /** The node that has this name in the directory, also if its disk is gone. */
+  /**
+   * The node that has this name in the directory, also if its disk is gone. A node with a new disk
+   * may not have heard its name yet.
+   */
   Node node(NodeId id) {
-    return nodes.stream().filter(node -> node.id().equals(id)).findFirst().orElseThrow();
+    return nodes.stream()
+        .filter(node -> node.id().equals(id))
+        .findFirst()
+        .or(() -> nodes().stream().filter(node -> id.name().startsWith(node + "-disk")).findFirst())
+        .orElseThrow();
   }
 
   /** A node that believes to lead the partition. */
