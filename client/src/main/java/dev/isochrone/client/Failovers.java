@@ -97,7 +97,9 @@ public final class Failovers {
     List<NodeEntry> nodes = answering(survey.nodes(), order.region());
     FailoverRequest request =
         new FailoverRequest(
-            order, /* isDryRun= */ false, OptionalInt.of(survey.plan().homeVersion()));
+            survey.plan().withHeir(order),
+            /* isDryRun= */ false,
+            OptionalInt.of(survey.plan().homeVersion()));
     FailoverPlan plan = send(request, nodes);
     while (plan.stage() != FailoverPlan.Stage.DONE) {
       pause();

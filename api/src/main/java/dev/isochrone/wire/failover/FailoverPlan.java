@@ -25,6 +25,16 @@ public record FailoverPlan(
     tables = List.copyOf(tables);
   }
 
+  /**
+   * The order that names the heir of this plan, if all tables have the same one. Otherwise a nearer
+   * region whose own failover ends meanwhile would get the rows, and no preview has counted for it.
+   */
+  public FailoverOrder withHeir(FailoverOrder order) {
+    List<Region> heirs =
+        tables.stream().flatMap(table -> table.heir().stream()).distinct().toList();
+    return order.heir().isEmpty() && heirs.size() == 1 ? order.to(heirs.get(0)) : order;
+  }
+
   /** How far a failover has come. */
   public enum Stage {
     /** Nothing has changed. */

@@ -124,7 +124,9 @@ final class Operator extends Server {
                       }
                       failOver(
                           new FailoverRequest(
-                              order, /* isDryRun= */ false, OptionalInt.of(plan.homeVersion())));
+                              plan.withHeir(order),
+                              /* isDryRun= */ false,
+                              OptionalInt.of(plan.homeVersion())));
                     }));
   }
 
