@@ -1,6 +1,7 @@
 package dev.isochrone.chaos.sim.operator;
 
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import dev.isochrone.chaos.drill.MutatedClass;
 import dev.isochrone.chaos.sim.SimulationScheduler;
@@ -12,26 +13,32 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The random operator finds planted bugs, if it has the actions that they need. */
 @Tag("full")
 class OperatorMutantsTest {
-  private static final int SEEDS = 200;
+  private static final int SEEDS = 50;
+  private static final Logger LOG = LoggerFactory.getLogger(OperatorMutantsTest.class);
 
   /** Runs seeds until one fails. It is loaded together with the mutated class. */
   public record Search(String actions) implements Runnable {
     @Override
     public void run() {
+      LongStream.rangeClosed(1, SEEDS).forEach(this::run);
+    }
+
+    void run(long seed) {
       Set<Action> allowed =
           Stream.of(actions.split(" ")).map(Action::valueOf).collect(Collectors.toSet());
-      for (long seed = 1; seed <= SEEDS; seed++) {
-        SimulationScheduler unused = OperatorRun.run(seed, allowed);
-      }
+      SimulationScheduler unused = OperatorRun.run(seed, allowed);
     }
   }
 
@@ -41,7 +48,7 @@ class OperatorMutantsTest {
     "FORGOTTEN_UNFENCED, LEASES ISOLATE FORGET, a fenced region served",
     "LATE_WRITES_LEFT_TO_HEIR, FAIL_OVER CUT_LINK FORGET, an acknowledged write vanished",
     "LOST_ROWS_GIVEN_UP, OLDER_DISKS FAIL_OVER FAIL_BACK, has different copies|vanished",
-    "MOVES_NOT_PREVIEWED, MOVE PAUSE_LINK FAIL_OVER, lost more than its preview said",
+    "MOVES_NOT_PREVIEWED, MOVE CUT_LINK PAUSE_LINK RESUME_LINK FAIL_OVER, lost more than its preview said",
     "ROWS_NOT_TAKEN_BACK, SPLIT MERGE, has different copies|vanished"
   })
   void run_withMutant_fails(
@@ -61,7 +68,12 @@ class OperatorMutantsTest {
                   .getConstructor(String.class)
                   .newInstance(actions);
 
-      assertThatThrownBy(search::run).message().containsPattern("^seed .*(" + violation + ")");
+      Throwable failure = catchThrowable(search::run);
+
+      assertThat(failure).message().containsPattern("^seed .*(" + violation + ")");
+      long seed = Long.parseLong(String.valueOf(failure.getMessage()).split("[ :]", -1)[1]);
+      LOG.info("seed {} finds {}", seed, mutant);
+      new Search(actions).run(seed); // The product itself passes.
     }
   }
 }
