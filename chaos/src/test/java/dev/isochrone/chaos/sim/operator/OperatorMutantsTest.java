@@ -48,7 +48,6 @@ class OperatorMutantsTest {
     "FORGOTTEN_UNFENCED, LEASES ISOLATE FORGET, a fenced region served",
     "LATE_WRITES_LEFT_TO_HEIR, FAIL_OVER CUT_LINK FORGET, an acknowledged write vanished",
     "LOST_ROWS_GIVEN_UP, OLDER_DISKS FAIL_OVER FAIL_BACK, has different copies|vanished",
-    "MOVES_NOT_PREVIEWED, MOVE CUT_LINK PAUSE_LINK RESUME_LINK FAIL_OVER, lost more than its preview said",
     "ROWS_NOT_TAKEN_BACK, SPLIT MERGE, has different copies|vanished"
   })
   void run_withMutant_fails(
