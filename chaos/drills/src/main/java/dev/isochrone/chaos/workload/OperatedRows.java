@@ -10,9 +10,12 @@ import dev.isochrone.chaos.history.History;
 import dev.isochrone.chaos.history.Level;
 import dev.isochrone.chaos.result.CheckResult;
 import dev.isochrone.chaos.workload.RecordingExecutor.Request;
+import dev.isochrone.client.ClientConfig;
+import dev.isochrone.client.IsochroneClient;
 import dev.isochrone.client.Table;
 import dev.isochrone.model.Endpoint;
 import dev.isochrone.model.Region;
+import dev.isochrone.model.document.Document;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.request.Consistency;
 import dev.isochrone.model.request.ReadAnswer;
@@ -39,10 +42,15 @@ public final class OperatedRows implements WorkloadDefinition {
   private static final int HOT_ROWS = 16;
 
   private static final int GATEWAY_ATTEMPTS_MAX = 5;
+
+  /** Beyond the lag from which the status reports a link, so that a slow link is no failure. */
+  private static final Duration ALL_REGIONS_MAX = Duration.ofSeconds(15);
+
   private static final Duration INTERVAL = Duration.ofMillis(400);
   private static final Action.Read STRONG = new Action.Read(Level.STRONG);
 
   private final WorkloadContext context;
+  private final ClientConfig patient;
   private final List<Endpoint> nodes;
   private List<Takeover> takeovers = List.of();
   private Optional<WorkloadParams> settled = Optional.empty();
@@ -55,6 +63,7 @@ public final class OperatedRows implements WorkloadDefinition {
    */
   public OperatedRows(WorkloadParams params, List<Endpoint> nodes) {
     this.context = new WorkloadContext(NAME, FIRST_PROCESS, params);
+    this.patient = params.client().withRegion(params.regions().get(0)).withTimeout(ALL_REGIONS_MAX);
     this.nodes = List.copyOf(nodes);
   }
 
@@ -157,10 +166,12 @@ public final class OperatedRows implements WorkloadDefinition {
       for (int row = 0; row < HOT_ROWS && refusals.isEmpty(); row++) {
         String key = hotRow(home, row);
         String value = worker.newValue();
-        WriteConcern concern = row == 0 ? WriteConcern.ALL : WriteConcern.HOME;
+        Document document = AnswerConverter.document(value);
         Request<ReadAnswer> get = () -> context.table(near).get(key, Consistency.STRONG);
         Request<WriteAnswer> put =
-            () -> context.table(near).with(concern).put(key, AnswerConverter.document(value));
+            row == 0
+                ? () -> putEverywhere(key, document)
+                : () -> context.table(near).put(key, document);
         worker.read(key, STRONG, noting(refusals, "a strong read of " + key, get));
         worker.write(key, new Action.Write(value), noting(refusals, "a write of " + key, put));
       }
@@ -173,6 +184,12 @@ public final class OperatedRows implements WorkloadDefinition {
       }
     }
     return refusals.stream().findFirst();
+  }
+
+  private WriteAnswer putEverywhere(String key, Document document) throws RefusedException {
+    try (IsochroneClient client = IsochroneClient.connect(patient)) {
+      return client.table(context.table().toString()).with(WriteConcern.ALL).put(key, document);
+    }
   }
 
   /** A call to a single node has little time, and the first one must also connect. */
