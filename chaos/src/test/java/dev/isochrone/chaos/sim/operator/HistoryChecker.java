@@ -39,7 +39,8 @@ final class HistoryChecker {
 
   private void check(Row row) {
     Copy copy = Copy.all(world, row).get(0);
-    List<Write> kept = row.lineage(copy.version().flatMap(Row::content));
+    // No tombstone is removed, so a row without a version was not deleted either.
+    List<Write> kept = copy.version().map(row::lineage).orElse(List.of());
     for (Write write : row.writes()) {
       require(
           !write.isRefused() || !kept.contains(write), "a refused write took effect", row, write);
