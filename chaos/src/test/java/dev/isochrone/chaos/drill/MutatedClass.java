@@ -143,6 +143,12 @@ public enum MutatedClass {
       "region.origin().equals(due.own().self().origin())",
       "true"),
 
+  /** The preview of a failover ignores rows that are moving away from the region. */
+  MOVES_NOT_PREVIEWED(
+      "client/src/main/java/dev/isochrone/client/FailoverSurvey.java",
+      "!hasFreeze(home.getKey(), former, home.getValue())",
+      "false"),
+
   /** A new partition begins without the rows of its slots. */
   ROWS_NOT_ADOPTED(
       "zone-node/src/main/java/dev/isochrone/zone/partition/SplitApplier.java",

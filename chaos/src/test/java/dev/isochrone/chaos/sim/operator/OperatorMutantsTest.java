@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
 /** The random operator finds planted bugs, if it has the actions that they need. */
 @Tag("full")
 class OperatorMutantsTest {
-  private static final int SEEDS = 50;
+  private static final int SEEDS = 100;
   private static final Logger LOG = LoggerFactory.getLogger(OperatorMutantsTest.class);
 
   /** Runs seeds until one fails. It is loaded together with the mutated class. */
@@ -48,6 +48,8 @@ class OperatorMutantsTest {
     "FORGOTTEN_UNFENCED, LEASES ISOLATE FORGET, a fenced region served",
     "LATE_WRITES_LEFT_TO_HEIR, FAIL_OVER CUT_LINK FORGET, an acknowledged write vanished",
     "LOST_ROWS_GIVEN_UP, OLDER_DISKS FAIL_OVER FAIL_BACK, has different copies|vanished",
+    // Harmless actions make failovers rarer; only one that stays alone has to match its preview.
+    "MOVES_NOT_PREVIEWED, MOVE CUT_LINK PAUSE_LINK RESUME_LINK FAIL_OVER FAIL_BACK ROTATE_KEY ACCEPT_LOSS, lost more than its preview said",
     "ROWS_NOT_TAKEN_BACK, SPLIT MERGE, has different copies|vanished"
   })
   void run_withMutant_fails(
