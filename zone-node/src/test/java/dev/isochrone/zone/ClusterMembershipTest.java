@@ -134,6 +134,7 @@ class ClusterMembershipTest {
   @BeforeEach
   void listen() throws IOException {
     server = RpcServer.listen(ListenConfig.loopback(0), List.of(controller, new Original()));
+    server.announceServing();
     controller.directory = directoryWithNodeAt(server.port());
   }
 

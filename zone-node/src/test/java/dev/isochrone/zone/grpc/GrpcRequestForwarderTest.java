@@ -1,6 +1,7 @@
 package dev.isochrone.zone.grpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import dev.isochrone.api.internal.v1.ForwardedOperations;
 import dev.isochrone.api.internal.v1.ForwardingGrpc;
@@ -48,6 +49,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -78,6 +80,15 @@ class GrpcRequestForwarderTest {
           /* writeBytesMax= */ 8 << 20);
 
   GrpcRequestForwarderTest() throws IOException {}
+
+  /** A request gives up after two seconds without a stream, which a busy machine can need. */
+  @BeforeEach
+  void openStream() {
+    leaderAnswer = to -> refused(to, RefusalKind.LATER_VALUE);
+    await()
+        .atMost(Duration.ofMinutes(1))
+        .until(() -> refusal(write(Duration.ofSeconds(20))).code() == RefusalCode.NOT_READY);
+  }
 
   @AfterEach
   void close() {
