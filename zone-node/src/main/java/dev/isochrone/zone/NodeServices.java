@@ -181,11 +181,7 @@ record NodeServices(
     cleanup.add(scans);
     LongAdder clockRejections = new LongAdder();
     LastingStreams lasting =
-        new LastingStreams(
-            ReplicationServices.create(
-                params, clocks, resources, replicas, gateway, clockRejections),
-            IdleServices.create(params, clock, gateway.replicaStaleness(), resources.channels()),
-            new TermsService(groupMembers(params, replicas)));
+        lastingStreams(params, clocks, resources, replicas, gateway, clockRejections);
     NodeMetrics metrics =
         new NodeMetrics(
             view::status,
@@ -234,6 +230,20 @@ record NodeServices(
         diagnostics,
         security,
         List.of(client, internal));
+  }
+
+  private static LastingStreams lastingStreams(
+      Params params,
+      Gateway.Clocks clocks,
+      NodeResources resources,
+      ReplicaManager replicas,
+      Gateway gateway,
+      LongAdder clockRejections) {
+    return new LastingStreams(
+        ReplicationServices.create(params, clocks, resources, replicas, gateway, clockRejections),
+        IdleServices.create(
+            params, clocks.clock(), gateway.replicaStaleness(), resources.channels()),
+        new TermsService(groupMembers(params, replicas)));
   }
 
   private static LocalNode localNode(Params params, SubjectKeys subjects) {

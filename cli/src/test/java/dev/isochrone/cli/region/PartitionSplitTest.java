@@ -211,7 +211,7 @@ class PartitionSplitTest {
 
     assertThat(cluster.partitionFiles(US, child)).exists();
     PartitionMerge unused = america.partitions().merge(new Region(US), child, false);
-    eventually(() -> assertThat(layout(US).partition(child).slots()).isEmpty());
+    eventually(() -> assertThat(hasGiven(US, child)).isTrue());
     cluster.stopNode(US);
     cluster.startNodes(US);
     eventually(() -> done(run("partition merge us-east " + child)));
@@ -263,6 +263,15 @@ class PartitionSplitTest {
         .tables()
         .split()
         .partitions();
+  }
+
+  /** After a restart, a partition gives its slots only when its links are open. */
+  private boolean hasGiven(String region, int partition) {
+    return cluster
+        .node(region)
+        .replica(partition)
+        .map(replica -> replica.metadata().tables().split().gift().isPresent())
+        .orElse(true);
   }
 
   private long storedRows(String table) throws RefusedException {

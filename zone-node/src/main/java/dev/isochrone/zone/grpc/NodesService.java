@@ -93,7 +93,8 @@ public final class NodesService extends NodesGrpc.NodesImplBase {
 
   @Override
   public void split(SplitRequest request, StreamObserver<SplitAnswer> observer) {
-    if (refuseUnverified(request.getPartition(), observer)) {
+    boolean isNew = request.getNumber() >= region.get().layout().nextSplit();
+    if (isNew && refuseUnverified(request.getPartition(), observer)) {
       return;
     }
     forwarder.forward(
@@ -105,7 +106,10 @@ public final class NodesService extends NodesGrpc.NodesImplBase {
 
   @Override
   public void merge(MergeRequest request, StreamObserver<MergeAnswer> observer) {
-    if (refuseUnverified(request.getPartition(), observer)) {
+    boolean isNew =
+        region.get().layout().partitions().stream()
+            .anyMatch(each -> each.id() == request.getPartition() && !each.isMerging());
+    if (isNew && refuseUnverified(request.getPartition(), observer)) {
       return;
     }
     forwarder.forward(
@@ -115,7 +119,10 @@ public final class NodesService extends NodesGrpc.NodesImplBase {
         answer -> answer);
   }
 
-  /** Spares the rows a wait. Without a replica here, only the partition's leader checks. */
+  /**
+   * Spares the rows a wait. Without a replica here, only the partition's leader checks. A repeated
+   * call only asks for the progress, and is not checked.
+   */
   private boolean refuseUnverified(int partition, StreamObserver<?> observer) {
     Optional<Refusal> refusal = replicas.find(partition).flatMap(PartitionReplica::checkSplittable);
     refusal.ifPresent(why -> UnaryResponses.refuse(observer, why, /* requestId= */ ""));
