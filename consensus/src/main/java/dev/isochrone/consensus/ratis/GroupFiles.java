@@ -205,7 +205,7 @@ record GroupFiles(Path directory, GroupId id) {
 
   /**
    * The last entry that this member may have acknowledged, and deleted when it left the group.
-   * {@link LogPosition#START} if it never left.
+   * {@link LogPosition#START} if it never left, or has got these entries again.
    */
   LogPosition deletedUpTo() throws IOException {
     if (!hasLeft()) {
@@ -221,6 +221,17 @@ record GroupFiles(Path directory, GroupId id) {
     } catch (IllegalArgumentException e) {
       return endOfTerm();
     }
+  }
+
+  /** Whether this member waits for entries that it has deleted. */
+  boolean isRejoining() throws IOException {
+    return Files.exists(log().resolve(DELETED)) && !deletedUpTo().equals(LogPosition.START);
+  }
+
+  /** Replaces {@link #deletedUpTo} durably. */
+  void noteDeletedUpTo(LogPosition last) throws IOException {
+    LogFiles.replace(
+        log().resolve(DELETED), "term=" + last.term() + "\nindex=" + last.index() + "\n");
   }
 
   /** No entry that this member ever had is after this position. */
@@ -250,11 +261,9 @@ record GroupFiles(Path directory, GroupId id) {
     boolean isEndHidden =
         end.equals(LogPosition.START)
             || CutNote.read(log()).filter(note -> !note.isOvercomeBy(end)).isPresent();
-    LogPosition last =
+    noteDeletedUpTo(
         Collections.max(
-            List.of(deletedUpTo(), isEndHidden ? endOfTerm() : end), CutNote.UP_TO_DATE);
-    LogFiles.replace(
-        log().resolve(DELETED), "term=" + last.term() + "\nindex=" + last.index() + "\n");
+            List.of(deletedUpTo(), isEndHidden ? endOfTerm() : end), CutNote.UP_TO_DATE));
   }
 
   /** Deletes the log. The votes stay, because the member may join again. */

@@ -291,12 +291,13 @@ public final class RatisNode implements AutoCloseable {
     }
     try {
       cutLogs.add(id, files(id).log(), state);
-      add(raftId, files(id).hasLeft() ? List.of() : members);
+      group.ratisStateMachine().setRejoining(files(id).isRejoining());
+      add(raftId, files(id), members);
       ApplySignal.replace(group.division(), new LastingSignal(id));
-      votes.add(raftId, group.division(), files(id).deletedUpTo());
     } catch (IOException | RuntimeException | LinkageError e) {
       machines.remove(raftId);
       cutLogs.remove(raftId);
+      votes.remove(raftId);
       group.beginClose();
       group.endClose();
       throw e;
@@ -379,7 +380,9 @@ public final class RatisNode implements AutoCloseable {
   }
 
   /** Synchronized, because the new group reads its segment size from the server's properties. */
-  private synchronized void add(RaftGroupId id, List<Member> members) throws IOException {
+  private synchronized void add(RaftGroupId id, GroupFiles files, List<Member> founders)
+      throws IOException {
+    List<Member> members = files.hasLeft() ? List.of() : founders;
     RaftGroup group = RaftGroup.valueOf(id, members.stream().map(RatisNode::peer).toList());
     RatisSettings.segmentSize(server.getProperties(), segmentSizes.assign(id));
     gate.close(id);
@@ -389,6 +392,7 @@ public final class RatisNode implements AutoCloseable {
       perform(
           GroupManagementRequest.newAdd(
               administrator, server.getId(), calls.incrementAndGet(), group, /* format= */ false));
+      votes.add(id, server.getDivision(id), files);
     } finally {
       gate.open(id);
     }

@@ -59,6 +59,7 @@ final class RatisStateMachine<P extends Proposal> extends BaseStateMachine {
 
   private final PurgeSteps purgeSteps = new PurgeSteps();
   private volatile boolean isPurging;
+  private volatile boolean isRejoining;
   private long appliedAtLastInterval = NOTHING;
 
   /**
@@ -87,10 +88,18 @@ final class RatisStateMachine<P extends Proposal> extends BaseStateMachine {
     this.pendingProposals = pendingProposals;
   }
 
+  /** Lets the member start without the members that its log names. Call it before the start. */
+  void setRejoining(boolean newValue) {
+    isRejoining = newValue;
+  }
+
   @Override
   public void initialize(RaftServer server, RaftGroupId group, RaftStorage storage)
       throws IOException {
     super.initialize(server, group, storage);
+    if (isRejoining) {
+      VoteGuard.hideMembers(server.getDivision(group));
+    }
     startFrom(state.durableUpTo());
     getLifeCycle().startAndTransition(() -> {});
   }

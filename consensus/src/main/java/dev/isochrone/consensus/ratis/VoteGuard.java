@@ -7,6 +7,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.CommitInfoProto;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
@@ -16,6 +20,7 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.thirdparty.io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
+import org.apache.ratis.thirdparty.io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
 import org.apache.ratis.thirdparty.io.grpc.Metadata;
 import org.apache.ratis.thirdparty.io.grpc.ServerCall;
 import org.apache.ratis.thirdparty.io.grpc.ServerCallHandler;
@@ -35,6 +40,9 @@ import org.apache.ratis.util.LifeCycle;
  *       may have the only log that the others can elect. This guard lets it.
  * </ul>
  *
+ * <p>A member that has left the group and deleted its log votes only for a log with the deleted
+ * entries, and does not stand for election without them: docs/adr/0067.
+ *
  * <p>Must run inside {@link GroupGate} and {@link CutLogGuard}. Thread-safe.
  */
 final class VoteGuard implements ServerInterceptor {
@@ -53,14 +61,54 @@ final class VoteGuard implements ServerInterceptor {
   private static final Method GRANT =
       RatisInternals.method("ServerState", "grantVote", RaftPeerId.class);
   private static final Method PERSIST = RatisInternals.method("ServerState", "persistMetadata");
+  private static final Method SET_MEMBERS =
+      RatisInternals.method("ServerState", "setRaftConf", LogEntryProto.class);
+  private static final Method FORGET_MEMBERS_FROM =
+      RatisInternals.method("ServerState", "truncate", long.class);
+
+  /** No log reaches this index. */
+  private static final long ENDLESS = Long.MAX_VALUE;
 
   private final Map<RaftGroupId, Voter> voters = new ConcurrentHashMap<>();
 
   /**
    * @param deleted where the log ended that it deleted when it once left the group. Until the group
-   *     has accepted it again, a former member with less could ask for its vote
+   *     has accepted it again, a former member with less could ask for its vote. The index is
+   *     {@link #ENDLESS} if only the term is known
    */
-  private record Voter(RaftServer.Division self, TermIndex deleted) {
+  private record Voter(RaftServer.Division self, GroupFiles files, TermIndex deleted) {
+    static Voter of(RaftServer.Division self, GroupFiles files) throws IOException {
+      LogPosition deleted = files.deletedUpTo();
+      return new Voter(self, files, TermIndex.valueOf(deleted.term(), deleted.index()));
+    }
+
+    /** Notes durably that the deleted entries are back, or where they end at the latest. */
+    Voter learnFrom(AppendEntriesRequestProto append)
+        throws IOException, ReflectiveOperationException {
+      if (deleted.getIndex() == LogPosition.START.index()) {
+        return this;
+      } else if (hasDeletedEntries()) {
+        files.noteDeletedUpTo(LogPosition.START);
+        return of(self, files);
+      } else if (deleted.getIndex() == ENDLESS
+          && append.getInitializing()
+          && append.getLeaderTerm() >= deleted.getTerm()) {
+        // This leader is about to admit the member, so it has committed the member's removal.
+        for (CommitInfoProto commit : append.getCommitInfosList()) {
+          if (commit.getServer().getId().equals(append.getServerRequest().getRequestorId())) {
+            files.noteDeletedUpTo(new LogPosition(append.getLeaderTerm(), commit.getCommitIndex()));
+            return of(self, files);
+          }
+        }
+      }
+      return this;
+    }
+
+    private boolean hasDeletedEntries() throws ReflectiveOperationException {
+      return LAST_ENTRY.invoke(STATE.invoke(self)) instanceof TermIndex last
+          && last.compareTo(deleted) > 0;
+    }
+
     /** Whether Ratis would refuse the candidate only because of the members that it knows. */
     boolean lacksMembersFor(RaftPeerId candidate, TermIndex offered) {
       LifeCycle.State state = self.getInfo().getLifeCycleState();
@@ -74,11 +122,11 @@ final class VoteGuard implements ServerInterceptor {
     /** Makes it a full member if its log admits it, and that is not a former admission. */
     void resumeAdmission() throws ReflectiveOperationException {
       synchronized (self) {
+        FORGET_MEMBERS_FROM.invoke(STATE.invoke(self), ENDLESS);
         if (self.getInfo().getLifeCycleState() == LifeCycle.State.STARTING
             && self.getRaftConf().getCurrentPeers().stream()
                 .anyMatch(peer -> peer.getId().equals(self.getId()))
-            && LAST_ENTRY.invoke(STATE.invoke(self)) instanceof TermIndex last
-            && last.compareTo(deleted) > 0) {
+            && hasDeletedEntries()) {
           START.invoke(self, RaftPeerRole.FOLLOWER);
         }
       }
@@ -114,9 +162,26 @@ final class VoteGuard implements ServerInterceptor {
     }
   }
 
-  /** Guards a group that has started, and so knows its term and vote. */
-  void add(RaftGroupId group, RaftServer.Division self, LogPosition deleted) throws IOException {
-    Voter voter = new Voter(self, TermIndex.valueOf(deleted.term(), deleted.index()));
+  /**
+   * Lets a group that is starting have no members until {@link #add}. Ratis would start a full
+   * member if the log names it, even if the log is only replayed up to a former membership.
+   */
+  static void hideMembers(RaftServer.Division self) throws IOException {
+    LogEntryProto none =
+        LogEntryProto.newBuilder()
+            .setIndex(ENDLESS)
+            .setConfigurationEntry(RaftConfigurationProto.getDefaultInstance())
+            .build();
+    try {
+      SET_MEMBERS.invoke(STATE.invoke(self), none);
+    } catch (ReflectiveOperationException e) {
+      throw new IOException(self.getMemberId() + " could not be started", e);
+    }
+  }
+
+  /** Guards a group that has started, and so knows its term and vote. No leader has reached it. */
+  void add(RaftGroupId group, RaftServer.Division self, GroupFiles files) throws IOException {
+    Voter voter = Voter.of(self, files);
     try {
       voter.resumeAdmission();
     } catch (ReflectiveOperationException e) {
@@ -143,7 +208,29 @@ final class VoteGuard implements ServerInterceptor {
                     : answer);
           }
         };
-    return VoteCalls.intercept(call, next.startCall(answering, headers), this::grant);
+    return new SimpleForwardingServerCallListener<>(
+        VoteCalls.intercept(call, next.startCall(answering, headers), this::grant)) {
+      @Override
+      public void onMessage(Q message) {
+        if (message instanceof AppendEntriesRequestProto append) {
+          onAppend(append);
+        }
+        super.onMessage(message);
+      }
+    };
+  }
+
+  /** Atomic with {@link #remove}, after which the files may be deleted. */
+  private void onAppend(AppendEntriesRequestProto append) {
+    voters.computeIfPresent(
+        RaftGroupId.valueOf(append.getServerRequest().getRaftGroupId().getId()),
+        (group, voter) -> {
+          try {
+            return voter.learnFrom(append);
+          } catch (IOException | ReflectiveOperationException e) { // The leader tries again.
+            throw new IllegalStateException("the deleted log of " + group + " was not noted", e);
+          }
+        });
   }
 
   /** The answer in place of Ratis' own; empty if Ratis may decide. */

@@ -17,7 +17,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.CommitInfoProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.proto.RaftProtos.RaftGroupIdProto;
@@ -31,6 +35,7 @@ import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
 import org.apache.ratis.thirdparty.io.grpc.StatusRuntimeException;
 import org.apache.ratis.thirdparty.io.grpc.netty.NettyChannelBuilder;
+import org.apache.ratis.thirdparty.io.grpc.stub.StreamObserver;
 import org.apache.ratis.util.LifeCycle;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -51,12 +56,14 @@ class VoteGuardTest {
 
   private RatisNodes nodes;
   private ManagedChannel toAbsent;
+  private Path disk;
 
   @BeforeAll
   void start(@TempDir Path directory) throws IOException {
     nodes =
         new RatisNodes(
             4, directory, RatisGroupContractTest.QUICK, RatisGroupContractTest::smallSegments);
+    disk = directory.resolve(member(2).id().name());
     toAbsent =
         NettyChannelBuilder.forAddress(member(2).host(), member(2).port()).usePlaintext().build();
   }
@@ -113,14 +120,71 @@ class VoteGuardTest {
       throws IOException {
     GroupId id = new GroupId(UUID.randomUUID());
     Group<TestProposal> former = join(id, 2, "2", new RecordingStateMachine());
-    until(() -> former.propose(new TestProposal("a")).join() instanceof ProposeOutcome.Applied);
-    LogPosition end = new LogPosition(former.term(), former.commitIndex());
-    former.close();
-    nodes.of(member(2).id()).delete(id, () -> {});
-    Group<TestProposal> group = join(id, 2, "012", new RecordingStateMachine());
+    LogPosition end = write(former);
+    Group<TestProposal> group = rejoin(former);
 
     assertThat(isGranted(id, 0, 5, new LogPosition(end.term(), end.index() - 1))).isFalse();
     assertThat(isGranted(id, 0, 5, end)).isTrue();
+    nodes.runInBackground(group::close);
+  }
+
+  /**
+   * The former members would elect a leader without the deleted entries, or it would do so alone.
+   */
+  @ParameterizedTest
+  @ValueSource(strings = {"012", "2"})
+  void join_stoppedWhileItReplaysItsFormerMembership_waitsForTheDeletedEntries(String former)
+      throws IOException {
+    GroupId id = new GroupId(UUID.randomUUID());
+    Group<TestProposal> group = join(id, 2, "2", new RecordingStateMachine());
+    LogPosition end = write(group);
+    group = rejoin(group);
+    storeMembers(group, former, "");
+    group.close();
+
+    group = join(id, 2, "", new RecordingStateMachine());
+
+    assertThat(isGranted(id, 0, 5, new LogPosition(end.term(), end.index() - 1))).isFalse();
+    assertThat(lifeCycle(group)).isEqualTo(LifeCycle.State.STARTING);
+    assertThat(isGranted(id, 0, 6, end)).isTrue();
+    nodes.runInBackground(group::close);
+  }
+
+  /** The leader fails after the others have stored the admission, and before the member has. */
+  @Test
+  void vote_endOfDeletedLogIsUnknown_isForALogWithTheCommitsOfTheAdmittingLeader()
+      throws IOException {
+    GroupId id = new GroupId(UUID.randomUUID());
+    Group<TestProposal> group = rejoinWithUnknownEnd(id, 4);
+    beginAdmission(id, new LogPosition(3, 2)); // A deposed leader knows too little.
+    assertThat(isGranted(id, 1, 4, new LogPosition(3, 9))).isFalse();
+    beginAdmission(id, new LogPosition(4, 7));
+    group.close();
+
+    group = join(id, 2, "", new RecordingStateMachine());
+
+    assertThat(isGranted(id, 1, 5, new LogPosition(4, 6))).isFalse();
+    assertThat(isGranted(id, 1, 5, new LogPosition(4, 8))).isTrue();
+    nodes.runInBackground(group::close);
+  }
+
+  @Test
+  void join_admittedAgainInTheTermOfItsDeletedLog_standsForElection() throws IOException {
+    GroupId id = new GroupId(UUID.randomUUID());
+    Group<TestProposal> leader = join(id, 0, "0", new RecordingStateMachine());
+    long term = write(leader).term();
+    Group<TestProposal> admitted = rejoinWithUnknownEnd(id, term);
+    assertThat(leader.changeMembers(List.of(member(0), member(2))).join()).isEmpty();
+    assertThat(write(leader).term()).isEqualTo(term);
+    leader.close();
+    admitted.close();
+
+    Group<TestProposal> group = join(id, 2, "", new RecordingStateMachine());
+
+    assertThat(lifeCycle(group)).isEqualTo(LifeCycle.State.RUNNING);
+    assertThat(new GroupFiles(RatisNode.groupsIn(disk), id).deletedUpTo())
+        .as("a later cut is judged like that of any member")
+        .isEqualTo(LogPosition.START);
     nodes.runInBackground(group::close);
   }
 
@@ -129,25 +193,13 @@ class VoteGuardTest {
   @Tag("full")
   void join_stoppedDuringItsAdmission_standsForElection() throws IOException {
     GroupId id = new GroupId(UUID.randomUUID());
-    RaftConfigurationProto.Builder admission = RaftConfigurationProto.newBuilder();
-    for (int number = 0; number < 4; number++) {
-      RaftPeerProto peer = RatisNode.peer(member(number)).getRaftPeerProto();
-      admission.addPeers(peer);
-      if (number != 2) {
-        admission.addOldPeers(peer);
-      }
-    }
     Group<TestProposal> admitted = join(id, 2, "", new RecordingStateMachine());
-    ((RatisGroup<?>) admitted)
-        .division()
-        .getRaftLog()
-        .appendEntry(LogEntryProto.newBuilder().setTerm(1).setConfigurationEntry(admission).build())
-        .join();
+    storeMembers(admitted, "0123", "013");
     admitted.close();
 
-    RatisGroup<?> group = (RatisGroup<?>) join(id, 2, "", new RecordingStateMachine());
+    Group<TestProposal> group = join(id, 2, "", new RecordingStateMachine());
 
-    assertThat(group.division().getInfo().getLifeCycleState()).isEqualTo(LifeCycle.State.RUNNING);
+    assertThat(lifeCycle(group)).isEqualTo(LifeCycle.State.RUNNING);
     nodes.runInBackground(group::close);
   }
 
@@ -163,6 +215,90 @@ class VoteGuardTest {
     nodes.runInBackground(group::close);
   }
 
+  /** Returns the end of the log. */
+  private static LogPosition write(Group<TestProposal> leader) {
+    until(() -> leader.propose(new TestProposal("a")).join() instanceof ProposeOutcome.Applied);
+    return new LogPosition(leader.term(), leader.commitIndex());
+  }
+
+  private Group<TestProposal> rejoin(Group<TestProposal> former) throws IOException {
+    former.close();
+    nodes.of(member(2).id()).delete(former.id(), () -> {});
+    return join(former.id(), 2, "012", new RecordingStateMachine());
+  }
+
+  /** The member deletes a log that is empty, as after it has fetched a state. */
+  private Group<TestProposal> rejoinWithUnknownEnd(GroupId id, long term) throws IOException {
+    Group<TestProposal> former = join(id, 2, "", new RecordingStateMachine());
+    assertThat(isGranted(id, 0, term, 1)).isTrue();
+    return rejoin(former);
+  }
+
+  /** Stores a change of the members as the first entry. */
+  private void storeMembers(Group<?> group, String next, String previous) {
+    RaftConfigurationProto.Builder members =
+        RaftConfigurationProto.newBuilder()
+            .addAllPeers(peers(next))
+            .addAllOldPeers(peers(previous));
+    ((RatisGroup<?>) group)
+        .division()
+        .getRaftLog()
+        .appendEntry(LogEntryProto.newBuilder().setTerm(1).setConfigurationEntry(members).build())
+        .join();
+  }
+
+  private List<RaftPeerProto> peers(String digits) {
+    return members(digits).stream().map(m -> RatisNode.peer(m).getRaftPeerProto()).toList();
+  }
+
+  private static LifeCycle.State lifeCycle(Group<?> group) {
+    return ((RatisGroup<?>) group).division().getInfo().getLifeCycleState();
+  }
+
+  /** Sends the first heartbeat of member 0, which leads and has committed this entry. */
+  private void beginAdmission(GroupId id, LogPosition committed) {
+    StreamRecorder answers = new StreamRecorder();
+    StreamObserver<AppendEntriesRequestProto> requests =
+        RaftServerProtocolServiceGrpc.newStub(toAbsent).appendEntries(answers);
+    requests.onNext(
+        AppendEntriesRequestProto.newBuilder()
+            .setServerRequest(request(id, 0))
+            .setLeaderTerm(committed.term())
+            .setInitializing(true)
+            .addCommitInfos(
+                CommitInfoProto.newBuilder()
+                    .setServer(peers("0").get(0))
+                    .setCommitIndex(committed.index()))
+            .build());
+    assertThat(answers.first).succeedsWithin(PATIENCE);
+    requests.onCompleted();
+  }
+
+  private static final class StreamRecorder implements StreamObserver<AppendEntriesReplyProto> {
+    final CompletableFuture<AppendEntriesReplyProto> first = new CompletableFuture<>();
+
+    @Override
+    public void onNext(AppendEntriesReplyProto answer) {
+      first.complete(answer);
+    }
+
+    @Override
+    public void onError(Throwable error) {
+      first.completeExceptionally(error);
+    }
+
+    @Override
+    public void onCompleted() {}
+  }
+
+  private RaftRpcRequestProto.Builder request(GroupId id, int from) {
+    return RaftRpcRequestProto.newBuilder()
+        .setRequestorId(ByteString.copyFromUtf8(member(from).id().name()))
+        .setReplyId(ByteString.copyFromUtf8(member(2).id().name()))
+        .setRaftGroupId(
+            RaftGroupIdProto.newBuilder().setId(RaftGroupId.valueOf(id.value()).toByteString()));
+  }
+
   private boolean isGranted(GroupId id, int candidate, long term, long lastTerm) {
     return isGranted(id, candidate, term, new LogPosition(lastTerm, 0));
   }
@@ -170,13 +306,7 @@ class VoteGuardTest {
   private boolean isGranted(GroupId id, int candidate, long term, LogPosition last) {
     RequestVoteRequestProto request =
         RequestVoteRequestProto.newBuilder()
-            .setServerRequest(
-                RaftRpcRequestProto.newBuilder()
-                    .setRequestorId(ByteString.copyFromUtf8(member(candidate).id().name()))
-                    .setReplyId(ByteString.copyFromUtf8(member(2).id().name()))
-                    .setRaftGroupId(
-                        RaftGroupIdProto.newBuilder()
-                            .setId(RaftGroupId.valueOf(id.value()).toByteString())))
+            .setServerRequest(request(id, candidate))
             .setCandidateTerm(term)
             .setCandidateLastEntry(
                 TermIndexProto.newBuilder().setTerm(last.term()).setIndex(last.index()))
@@ -202,8 +332,11 @@ class VoteGuardTest {
               throw new IOException("the log is complete");
             },
             (group, failure) -> {});
-    List<Member> members = known.chars().mapToObj(digit -> member(digit - '0')).toList();
-    return nodes.of(member(self).id()).join(id, members, state, context);
+    return nodes.of(member(self).id()).join(id, members(known), state, context);
+  }
+
+  private List<Member> members(String digits) {
+    return digits.chars().mapToObj(digit -> member(digit - '0')).toList();
   }
 
   private Member member(int number) {
