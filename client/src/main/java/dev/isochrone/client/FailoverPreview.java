@@ -1,5 +1,8 @@
 package dev.isochrone.client;
 
+import dev.isochrone.wire.failover.FailoverOrder;
+import java.util.stream.Collectors;
+import java.util.Map;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.table.TableName;
@@ -61,6 +64,13 @@ public record FailoverPreview(
           Stream.concat(newest.stream(), other.newest.stream()).reduce(HlcTimestamp::max),
           isExact && other.isExact);
     }
+  }
+
+  /** The heirs of the tables that have one, for {@link FailoverOrder#expecting}. */
+  public Map<TableName, Region> heirs() {
+    return tables.stream()
+        .filter(table -> table.heir().isPresent())
+        .collect(Collectors.toMap(TableChange::table, table -> table.heir().orElseThrow()));
   }
 
   /** The lost writes of all tables. */

@@ -1,5 +1,6 @@
 package dev.isochrone.client;
 
+import dev.isochrone.api.v1.FailOverRequest;
 import dev.isochrone.api.v1.ClusterGrpc;
 import dev.isochrone.api.v1.FailBackRequest;
 import dev.isochrone.api.v1.FailoversGrpc;
@@ -87,7 +88,8 @@ public final class Failovers {
    * leases this takes up to a lease longer. Idempotent.
    *
    * @return the preview from right before the failover
-   * @throws RefusedException as {@link #preview}; or the order lacks a required statement. After
+   * @throws RefusedException as {@link #preview}; or the order lacks a required statement; {@code
+   *     CONDITION_FAILED} if a table's heir has changed since the preview. After
    *     {@code OUTCOME_UNKNOWN} the failover may have happened, or may follow
    */
   public FailoverPreview failOver(FailoverOrder order)
@@ -97,7 +99,7 @@ public final class Failovers {
     List<NodeEntry> nodes = answering(survey.nodes(), order.region());
     FailoverRequest request =
         new FailoverRequest(
-            survey.plan().withHeir(order),
+            survey.plan().withHeirs(order),
             /* isDryRun= */ false,
             OptionalInt.of(survey.plan().homeVersion()));
     FailoverPlan plan = send(request, nodes);
@@ -261,7 +263,9 @@ public final class Failovers {
                 .send(address(nodes.get(attempt % nodes.size()))));
       } catch (RefusedException e) {
         Refusal refusal = e.refusal();
-        if (refusal.kind() == RefusalKind.NEVER) {
+        boolean needsPreview =
+            refusal.code() == RefusalCode.CONDITION_FAILED && request instanceof FailOverRequest;
+        if (refusal.kind() == RefusalKind.NEVER || needsPreview) {
           throw e;
         }
         mayHaveHappened |=

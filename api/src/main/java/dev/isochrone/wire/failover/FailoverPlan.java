@@ -1,5 +1,7 @@
 package dev.isochrone.wire.failover;
 
+import java.util.HashMap;
+import java.util.Map;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.table.TableName;
 import java.time.Duration;
@@ -26,13 +28,17 @@ public record FailoverPlan(
   }
 
   /**
-   * The order that names the heir of this plan, if all tables have the same one. Otherwise a nearer
-   * region whose own failover ends meanwhile would get the rows, and no preview has counted for it.
+   * The order that expects the heirs of this plan, unless it expects others. If all tables have the
+   * same heir, it also asks for that one, so a nearer region that returns meanwhile changes nothing.
    */
-  public FailoverOrder withHeir(FailoverOrder order) {
-    List<Region> heirs =
-        tables.stream().flatMap(table -> table.heir().stream()).distinct().toList();
-    return order.heir().isEmpty() && heirs.size() == 1 ? order.to(heirs.get(0)) : order;
+  public FailoverOrder withHeirs(FailoverOrder order) {
+    Map<TableName, Region> heirs = new HashMap<>();
+    tables.forEach(table -> table.heir().ifPresent(heir -> heirs.put(table.table(), heir)));
+    FailoverOrder expecting = order.expecting(order.previewedHeirs().orElse(heirs));
+    List<Region> distinct = heirs.values().stream().distinct().toList();
+    return order.heir().isEmpty() && distinct.size() == 1
+        ? expecting.to(distinct.get(0))
+        : expecting;
   }
 
   /** How far a failover has come. */

@@ -31,6 +31,7 @@ public final class FailoverWire {
             .setIsolated(order.isIsolated())
             .setDryRun(request.isDryRun());
     request.plannedAt().ifPresent(proto::setPlannedAt);
+    order.previewedHeirs().map(FailoverWire::heirs).ifPresent(proto::setPreviewedHeirs);
     return proto.build();
   }
 
@@ -94,7 +95,8 @@ public final class FailoverWire {
                 new FailoverOrder(
                     FieldPath.of("region").construct(() -> new Region(request.getRegion())),
                     FieldPath.of("heir").construct(() -> optionalRegion(request.getHeir())),
-                    request.getIsolated()),
+                    request.getIsolated(),
+                    FieldPath.of("previewed_heirs").construct(() -> previewedHeirs(request))),
                 request.getDryRun(),
                 request.hasPlannedAt()
                     ? OptionalInt.of(FieldPath.of("planned_at").nonNegative(request.getPlannedAt()))
@@ -150,6 +152,21 @@ public final class FailoverWire {
           }
           return new UnreceivedWrites(byTable, answer.getComplete());
         });
+  }
+
+  private static FailOverRequest.Heirs heirs(Map<TableName, Region> heirs) {
+    FailOverRequest.Heirs.Builder proto = FailOverRequest.Heirs.newBuilder();
+    heirs.forEach((table, heir) -> proto.putByTable(table.toString(), heir.name()));
+    return proto.build();
+  }
+
+  private static Optional<Map<TableName, Region>> previewedHeirs(FailOverRequest request) {
+    Map<TableName, Region> heirs = new HashMap<>();
+    request
+        .getPreviewedHeirs()
+        .getByTableMap()
+        .forEach((table, heir) -> heirs.put(TableName.parse(table), new Region(heir)));
+    return request.hasPreviewedHeirs() ? Optional.of(heirs) : Optional.empty();
   }
 
   private static FailoverPlan.TableHeir heir(TableHeir table) {

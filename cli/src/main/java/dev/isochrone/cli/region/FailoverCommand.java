@@ -81,9 +81,10 @@ final class FailoverCommand implements Callable<Integer> {
                 .json("failed_over", preview.isAlreadyFailedOver()));
         return ExitCode.DONE.number();
       }
-      boolean isStated = isIsolated || ask(failovers, region, to, System.console());
+      FailoverOrder order = new FailoverOrder(region, to, isIsolated);
+      FailoverOrder confirmed = isIsolated ? order : ask(failovers, order, System.console());
       output.print(
-          describe(region, failovers.failOver(new FailoverOrder(region, to, isStated)))
+          describe(region, failovers.failOver(confirmed))
               .text("failed over", region)
               .json("failed_over", true)
               .text("next", OpenFailovers.nextStep(region)));
@@ -91,16 +92,17 @@ final class FailoverCommand implements Callable<Integer> {
     }
   }
 
-  /** Returns whether the operator has stated that the region is isolated. */
-  private static boolean ask(
-      Failovers failovers, Region region, Optional<Region> to, @Nullable Console console)
+  /** Returns the order with what the operator has confirmed: the heirs, and the isolation. */
+  private static FailoverOrder ask(
+      Failovers failovers, FailoverOrder order, @Nullable Console console)
       throws InputException, RefusedException, InterruptedException {
     if (console == null) {
-      return false;
+      return order;
     }
-    FailoverPreview preview = failovers.preview(region, to);
+    Region region = order.region();
+    FailoverPreview preview = failovers.preview(region, order.heir());
     if (preview.isAlreadyFailedOver()) {
-      return false;
+      return order;
     }
     describe(region, preview).toText().forEach(console.writer()::println);
     boolean needsStatement = preview.lease().isEmpty();
@@ -113,7 +115,7 @@ final class FailoverCommand implements Callable<Integer> {
     if (typed == null || !typed.strip().equals(region.name())) {
       throw new InputException("the name does not match; the region was not failed over");
     }
-    return needsStatement;
+    return (needsStatement ? order.isolated() : order).expecting(preview.heirs());
   }
 
   private static CommandOutput describe(Region region, FailoverPreview preview) {

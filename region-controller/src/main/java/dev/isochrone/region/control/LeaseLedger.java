@@ -78,6 +78,11 @@ final class LeaseLedger {
     revoked.remove(region);
   }
 
+  /** Ends the revocation by a refused order, but not that by another order. */
+  void withdraw(FailoverOrder order) {
+    revoked.remove(order.region(), order);
+  }
+
   /** Whether a failover waits for a lease. The policy must not change meanwhile. */
   boolean isRevoking() {
     return !revoked.isEmpty();

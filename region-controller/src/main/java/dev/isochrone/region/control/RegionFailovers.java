@@ -272,6 +272,11 @@ public final class RegionFailovers {
     GlobalDirectoryState state = round.state();
     if (plan.stage() == Stage.DONE) {
       return completed(Outcome.done(plan));
+    }
+    Optional<Refusal> outdated = FailoverHeirs.checkPreviewed(state, order);
+    if (outdated.isPresent()) {
+      round.ledger().withdraw(order);
+      return completed(Outcome.refused(outdated.get()));
     } else if (state.leases().isInForce()) {
       round.ledger().revoke(order);
       Optional<FailoverOrder> fenced = round.ledger().findFenced(state.leases(), round.nowNanos());
@@ -318,7 +323,9 @@ public final class RegionFailovers {
 
   private CompletableFuture<Outcome<GlobalDirectoryState>> commit(
       Round round, FailoverOrder order) {
-    return submit(round.state(), command(round.state(), order))
+    return FailoverHeirs.checkPreviewed(round.state(), order)
+        .map(refusal -> completed(Outcome.<GlobalDirectoryState>refused(refusal)))
+        .orElseGet(() -> submit(round.state(), command(round.state(), order)))
         .thenApply(
             outcome -> {
               Optional<Refusal> refusal = outcome.fold(state -> Optional.empty(), Optional::of);

@@ -1,5 +1,10 @@
 package dev.isochrone.region.directory;
 
+import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.model.refusal.Refusal;
+import dev.isochrone.model.table.TableName;
+import dev.isochrone.wire.failover.FailoverOrder;
+import java.util.Map;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.Directory;
@@ -41,6 +46,23 @@ public final class FailoverHeirs {
       }
     }
     return heirs;
+  }
+
+  /** Refuses an order whose preview has counted the lost writes for other heirs. */
+  public static Optional<Refusal> checkPreviewed(GlobalDirectoryState state, FailoverOrder order) {
+    if (order.previewedHeirs().isEmpty()) {
+      return Optional.empty();
+    }
+    Map<TableName, Region> previewed = order.previewedHeirs().get();
+    return of(state, order.region(), order.heir()).stream()
+        .filter(table -> !table.heir().equals(Optional.ofNullable(previewed.get(table.table()))))
+        .findFirst()
+        .map(
+            table ->
+                Refusal.of(
+                    RefusalCode.CONDITION_FAILED,
+                    "the heir of %s has changed since the preview, so other writes may be lost. %s was not failed over; preview it again"
+                        .formatted(table.table(), order.region())));
   }
 
   private static String staysBecause(Directory directory, TableSpec table, Region region) {

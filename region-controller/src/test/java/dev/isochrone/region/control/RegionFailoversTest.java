@@ -1,9 +1,18 @@
 package dev.isochrone.region.control;
 
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.fail;
 import static dev.isochrone.region.directory.Places.ASIA;
 import static dev.isochrone.region.directory.Places.EU;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.isochrone.model.refusal.Refusal;
+import dev.isochrone.wire.failover.FailoverRequest;
+import dev.isochrone.wire.failover.FailoverPlan;
+import dev.isochrone.wire.failover.FailoverOrder;
+import dev.isochrone.region.directory.HomeRequest;
+import java.util.OptionalInt;
+import java.time.Instant;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.ClusterId;
 import dev.isochrone.model.FormatLevel;
@@ -22,7 +31,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Asia has just renewed a lease of ten seconds, and is declared lost. */
+/** Asia has just renewed a lease of ten seconds. */
 class RegionFailoversTest {
   private static final ClusterId CLUSTER = Places.CLUSTER.id();
 
@@ -31,7 +40,7 @@ class RegionFailoversTest {
   private RegionFailovers failovers;
 
   @BeforeEach
-  void loseAsia() {
+  void grantLease() {
     failovers = leader();
     apply(new GlobalDirectoryCommand.RaiseFormatLevel(FormatLevel.NEWEST));
     apply(
@@ -39,6 +48,9 @@ class RegionFailoversTest {
             new LeasePolicy.Settings(Duration.ofSeconds(10), Duration.ZERO)));
     apply(new GlobalDirectoryCommand.EnforceLeases(1));
     assertThat(renew()).isInstanceOf(Outcome.Done.class);
+  }
+
+  private void loseAsia() {
     Departure lost =
         new Departure(
             ASIA, state.origin(ASIA).orElseThrow(), Departure.Stage.LOST, HlcTimestamp.MIN);
@@ -47,6 +59,7 @@ class RegionFailoversTest {
 
   @Test
   void endDepartures_lostRegionHasLease_waitsUntilItHasRunOut() {
+    loseAsia();
     now = Duration.ofSeconds(10);
     assertThat(renew()).isInstanceOf(Outcome.Refused.class);
     assertThat(removesAsia()).isFalse();
@@ -57,6 +70,7 @@ class RegionFailoversTest {
 
   @Test
   void endDepartures_newLeader_countsFromItsFirstRound() {
+    loseAsia();
     now = Duration.ofSeconds(60);
     failovers = leader();
     assertThat(removesAsia()).isFalse();
@@ -67,8 +81,84 @@ class RegionFailoversTest {
 
   @Test
   void leases_lostRegionHasLease_areNotTurnedOff() {
+    loseAsia();
     assertThat(failovers.leases(CLUSTER, Optional.of(LeasePolicy.Settings.OFF)).join())
         .isInstanceOf(Outcome.Refused.class);
+  }
+
+  @Test
+  void failOver_heirWasFailedOverSinceThePreview_isRefusedUnlessItNamesNoHeirs() {
+    FailoverOrder order = preview();
+    failOverHeir(order);
+    now = Duration.ofSeconds(11);
+
+    assertHeirHasChanged(send(order));
+    assertThat(send(FailoverOrder.of(ASIA))).isInstanceOf(Outcome.Done.class);
+    assertThat(state.homes().isFailedOver(ASIA)).isTrue();
+  }
+
+  @Test
+  void failOver_heirChangesWhileTheLeaseRunsOut_isRefusedAndRenewsAgain() {
+    FailoverOrder order = preview();
+    assertThat(send(order)).isInstanceOf(Outcome.Done.class);
+    assertThat(renew()).isInstanceOf(Outcome.Refused.class);
+    failOverHeir(order);
+
+    assertHeirHasChanged(send(order));
+    assertThat(renew()).isInstanceOf(Outcome.Done.class);
+  }
+
+  @Test
+  void failOver_heirChangesAfterTheClientHasLeft_doesNotFollow() {
+    FailoverOrder order = preview();
+    assertThat(send(order)).isInstanceOf(Outcome.Done.class);
+    failOverHeir(order);
+    now = Duration.ofSeconds(11);
+
+    var unused = failovers.renew(CLUSTER, EU, new NodeId("eu-a"), 1).join();
+
+    assertThat(state.homes().isFailedOver(ASIA)).isFalse();
+    assertThat(renew()).isInstanceOf(Outcome.Done.class);
+  }
+
+  @Test
+  void failOver_heirsAsPreviewed_isDoneAlsoIfRepeated() {
+    FailoverOrder order = preview();
+    now = Duration.ofSeconds(11);
+
+    assertThat(send(order)).isInstanceOf(Outcome.Done.class);
+    assertThat(state.homes().isFailedOver(ASIA)).isTrue();
+    assertThat(send(order)).isInstanceOf(Outcome.Done.class);
+  }
+
+  /** Creates a table in Asia, and returns the order that follows a preview. */
+  private FailoverOrder preview() {
+    apply(new GlobalDirectoryCommand.CreateTable("create", Places.pinned("rows", ASIA)));
+    FailoverOrder order = FailoverOrder.of(ASIA);
+    return failovers
+        .failOver(CLUSTER, new FailoverRequest(order, /* isDryRun= */ true, OptionalInt.empty()))
+        .join()
+        .fold(plan -> plan.withHeirs(order), refusal -> fail(refusal.message()));
+  }
+
+  private void failOverHeir(FailoverOrder order) {
+    HomeRequest request = new HomeRequest("other", 0, Instant.EPOCH);
+    apply(
+        new GlobalDirectoryCommand.FailOver(request, order.heir().orElseThrow(), Optional.empty()));
+  }
+
+  /** Names no heir, as for tables whose heirs differ. */
+  private Outcome<FailoverPlan> send(FailoverOrder order) {
+    FailoverOrder sent =
+        new FailoverOrder(ASIA, Optional.empty(), order.isIsolated(), order.previewedHeirs());
+    return failovers
+        .failOver(CLUSTER, new FailoverRequest(sent, /* isDryRun= */ false, OptionalInt.empty()))
+        .join();
+  }
+
+  private void assertHeirHasChanged(Outcome<FailoverPlan> outcome) {
+    assertThat(outcome.<String>fold(plan -> "", Refusal::message)).contains("has changed since the preview");
+    assertThat(state.homes().isFailedOver(ASIA)).isFalse();
   }
 
   private boolean removesAsia() {

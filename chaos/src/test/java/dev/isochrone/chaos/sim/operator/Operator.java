@@ -124,7 +124,7 @@ final class Operator extends Server {
                       }
                       failOver(
                           new FailoverRequest(
-                              plan.withHeir(order),
+                              plan.withHeirs(order),
                               /* isDryRun= */ false,
                               OptionalInt.of(plan.homeVersion())));
                     }));
