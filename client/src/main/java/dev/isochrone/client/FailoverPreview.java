@@ -1,14 +1,14 @@
 package dev.isochrone.client;
 
-import dev.isochrone.wire.failover.FailoverOrder;
-import java.util.stream.Collectors;
-import java.util.Map;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.table.TableName;
+import dev.isochrone.wire.failover.FailoverOrder;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**

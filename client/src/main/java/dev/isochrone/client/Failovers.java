@@ -1,8 +1,8 @@
 package dev.isochrone.client;
 
-import dev.isochrone.api.v1.FailOverRequest;
 import dev.isochrone.api.v1.ClusterGrpc;
 import dev.isochrone.api.v1.FailBackRequest;
+import dev.isochrone.api.v1.FailOverRequest;
 import dev.isochrone.api.v1.FailoversGrpc;
 import dev.isochrone.api.v1.LeasesRequest;
 import dev.isochrone.api.v1.StatusRequest;
@@ -89,8 +89,8 @@ public final class Failovers {
    *
    * @return the preview from right before the failover
    * @throws RefusedException as {@link #preview}; or the order lacks a required statement; {@code
-   *     CONDITION_FAILED} if a table's heir has changed since the preview. After
-   *     {@code OUTCOME_UNKNOWN} the failover may have happened, or may follow
+   *     CONDITION_FAILED} if a table's heir has changed since the preview. After {@code
+   *     OUTCOME_UNKNOWN} the failover may have happened, or may follow
    */
   public FailoverPreview failOver(FailoverOrder order)
       throws RefusedException, InterruptedException {

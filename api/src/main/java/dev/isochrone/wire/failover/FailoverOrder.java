@@ -1,8 +1,8 @@
 package dev.isochrone.wire.failover;
 
+import dev.isochrone.model.Region;
 import dev.isochrone.model.table.TableName;
 import java.util.Map;
-import dev.isochrone.model.Region;
 import java.util.Optional;
 
 /**

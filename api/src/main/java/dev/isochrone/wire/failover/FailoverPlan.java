@@ -1,11 +1,11 @@
 package dev.isochrone.wire.failover;
 
-import java.util.HashMap;
-import java.util.Map;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.table.TableName;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -29,7 +29,8 @@ public record FailoverPlan(
 
   /**
    * The order that expects the heirs of this plan, unless it expects others. If all tables have the
-   * same heir, it also asks for that one, so a nearer region that returns meanwhile changes nothing.
+   * same heir, it also asks for that one, so a nearer region that returns meanwhile changes
+   * nothing.
    */
   public FailoverOrder withHeirs(FailoverOrder order) {
     Map<TableName, Region> heirs = new HashMap<>();

@@ -2,15 +2,14 @@ package dev.isochrone.wire.failover;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.isochrone.model.Region;
 import dev.isochrone.model.refusal.Outcome;
-import java.util.stream.IntStream;
-import java.util.OptionalInt;
+import dev.isochrone.model.table.TableName;
 import java.util.List;
 import java.util.Map;
-import dev.isochrone.model.Region;
-import dev.isochrone.model.table.TableName;
 import java.util.Optional;
-import java.util.stream.Stream;
+import java.util.OptionalInt;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class FailoverPlanTest {

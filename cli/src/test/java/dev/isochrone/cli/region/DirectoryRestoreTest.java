@@ -7,7 +7,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.isochrone.cli.Command;
 import dev.isochrone.cli.ExitCode;
 import dev.isochrone.model.Region;
+import dev.isochrone.server.encryption.WrappingKeyUri;
+import dev.isochrone.server.encryption.WrappingKeys;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Matcher;
@@ -79,6 +82,30 @@ class DirectoryRestoreTest {
           () -> assertThat(cluster.directory(US).regions()).containsOnlyKeys(new Region(EU)));
       assertThat(done(run("get rows 1"))).contains("later");
       done(run("table create afterwards --key id:int64 --pinned eu-west --timeout 60"));
+      assertThat(cluster.failures).isEmpty();
+    }
+  }
+
+  /** This is the advice for a node that was given up, and returns with newer keys. */
+  @Tag("full")
+  @Test
+  void start_savedDirectoryWasMovedAway_keepsEncryptedRows() throws IOException {
+    try (SmallRegions cluster = new SmallRegions(dir, EU)) {
+      endpoint = cluster.endpoint(EU);
+      String file = cluster.describe(List.of(EU), List.of());
+      cluster.startControllers(EU);
+      done(Command.run("init", "-f", file));
+      cluster.startNodes(EU);
+      WrappingKeyUri key = WrappingKeys.createFile(dir.resolve("wrapping"));
+      eventually(() -> done(run("encryption enable --key " + key)));
+      done(run("table create rows --key id:int64 --pinned eu-west --timeout 60"));
+      eventually(() -> done(run("put rows 1 {\"v\":\"first\"}")));
+
+      cluster.stopNode(EU);
+      Files.move(dir.resolve("data-" + EU).resolve("directory"), dir.resolve("aside"));
+      cluster.startNodes(EU);
+
+      eventually(() -> assertThat(done(run("get rows 1"))).contains("first"));
       assertThat(cluster.failures).isEmpty();
     }
   }

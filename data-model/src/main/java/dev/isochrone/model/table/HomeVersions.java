@@ -20,6 +20,9 @@ public record HomeVersions(int current, SortedMap<Region, Integer> failovers, Le
   /** Rows have epoch 1 at first, and epoch 2 if they name a region that was removed. */
   public static final int FIRST = 3;
 
+  /** A restore of the directory skips far more versions than it loses, or a server lags behind. */
+  public static final int SKIPPED_BY_RESTORE = 100_000;
+
   public HomeVersions {
     failovers = Collections.unmodifiableSortedMap(new TreeMap<>(failovers));
     if (current != 0 && current < FIRST) {
@@ -45,6 +48,11 @@ public record HomeVersions(int current, SortedMap<Region, Integer> failovers, Le
   /** The versions after one more change of homes. */
   public HomeVersions next() {
     return new HomeVersions(Math.max(FIRST, Math.addExact(current, 1)), failovers, leases);
+  }
+
+  /** Whether another version is so far ahead that the directory was restored in between. */
+  public boolean isRestoredBefore(int version) {
+    return version - current > SKIPPED_BY_RESTORE / 2;
   }
 
   /**

@@ -1,18 +1,18 @@
 package dev.isochrone.region.directory;
 
-import dev.isochrone.model.refusal.RefusalCode;
-import dev.isochrone.model.refusal.Refusal;
-import dev.isochrone.model.table.TableName;
-import dev.isochrone.wire.failover.FailoverOrder;
-import java.util.Map;
 import dev.isochrone.model.Region;
+import dev.isochrone.model.refusal.Refusal;
+import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.Succession;
+import dev.isochrone.wire.failover.FailoverOrder;
 import dev.isochrone.wire.failover.FailoverPlan;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /** Describes where a failover takes the rows of a region. Pure functions. */

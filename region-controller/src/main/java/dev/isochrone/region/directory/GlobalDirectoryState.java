@@ -9,6 +9,7 @@ import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.subject.Subjects;
 import dev.isochrone.model.table.DomainName;
+import dev.isochrone.model.table.HomeVersions;
 import dev.isochrone.model.table.LeasePolicy;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
@@ -192,13 +193,14 @@ public record GlobalDirectoryState(
   /**
    * The copy that a new Raft group begins with, which earlier releases can't follow. It skips the
    * numbers that {@link GlobalDirectoryCommand.Restore} does not, and so many versions that a
-   * former majority which returns stays behind. Nodes must confirm the lease policy again, because
-   * they may obey a lost one.
+   * former majority which returns stays behind. The gap in the home versions tells nodes that their
+   * moves may be lost. Nodes must confirm the lease policy again, because they may obey a lost one.
    */
   public GlobalDirectoryState forNextGeneration() {
     return raiseFormatLevel(FormatLevel.THIRD).toBuilder()
         .version(version + (long) SKIPPED_VERSIONS * SKIPPED_VERSIONS)
         .numbers(numbers.skippingOrigins(REGIONS_MAX))
+        .homes(homes.skipping(HomeVersions.SKIPPED_BY_RESTORE))
         .leases(
             new LeasePolicy(
                 leases.version() + SKIPPED_VERSIONS, leases.settings(), /* isInForce= */ false))

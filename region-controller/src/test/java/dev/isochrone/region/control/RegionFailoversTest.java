@@ -1,32 +1,31 @@
 package dev.isochrone.region.control;
 
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.assertj.core.api.Assertions.fail;
 import static dev.isochrone.region.directory.Places.ASIA;
 import static dev.isochrone.region.directory.Places.EU;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.fail;
 
-import dev.isochrone.model.refusal.Refusal;
-import dev.isochrone.wire.failover.FailoverRequest;
-import dev.isochrone.wire.failover.FailoverPlan;
-import dev.isochrone.wire.failover.FailoverOrder;
-import dev.isochrone.region.directory.HomeRequest;
-import java.util.OptionalInt;
-import java.time.Instant;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.ClusterId;
 import dev.isochrone.model.FormatLevel;
 import dev.isochrone.model.NodeId;
 import dev.isochrone.model.refusal.Outcome;
+import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.table.LeasePolicy;
 import dev.isochrone.placement.Departure;
 import dev.isochrone.region.directory.CommandResult;
 import dev.isochrone.region.directory.GlobalDirectoryCommand;
 import dev.isochrone.region.directory.GlobalDirectoryState;
+import dev.isochrone.region.directory.HomeRequest;
 import dev.isochrone.region.directory.Places;
+import dev.isochrone.wire.failover.FailoverOrder;
+import dev.isochrone.wire.failover.FailoverPlan;
+import dev.isochrone.wire.failover.FailoverRequest;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -157,7 +156,8 @@ class RegionFailoversTest {
   }
 
   private void assertHeirHasChanged(Outcome<FailoverPlan> outcome) {
-    assertThat(outcome.<String>fold(plan -> "", Refusal::message)).contains("has changed since the preview");
+    assertThat(outcome.<String>fold(plan -> "", Refusal::message))
+        .contains("has changed since the preview");
     assertThat(state.homes().isFailedOver(ASIA)).isFalse();
   }
 

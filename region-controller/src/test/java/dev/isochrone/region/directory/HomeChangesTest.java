@@ -19,6 +19,7 @@ import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.table.Copies;
 import dev.isochrone.model.table.DomainName;
 import dev.isochrone.model.table.HomeRule;
+import dev.isochrone.model.table.HomeVersions;
 import dev.isochrone.placement.Home;
 import dev.isochrone.placement.ResidencyDomain;
 import dev.isochrone.region.directory.GlobalDirectoryCommand.AddRegion;
@@ -264,6 +265,18 @@ class HomeChangesTest {
 
     assertHome(key("NL", 1), EU, 3, Map.of(US, 3));
     assertThat(homes.version()).isEqualTo(1_003);
+  }
+
+  @Test
+  void restore_nextGeneration_isEvidentToNodesWithLostMoves() {
+    GlobalDirectoryState copy = homes.state;
+    homes.apply(homes.move("users", NL, EU));
+    HomeVersions lost = homes.state.homes().versions();
+
+    homes.state = GlobalDirectoryState.EMPTY.apply(new Restore(copy.forNextGeneration())).state();
+
+    assertThat(lost.isRestoredBefore(homes.version())).isTrue();
+    assertThat(copy.homes().versions().isRestoredBefore(lost.current())).isFalse();
   }
 
   private void assertHome(Key key, Region region, int epoch, Map<Region, Integer> former) {

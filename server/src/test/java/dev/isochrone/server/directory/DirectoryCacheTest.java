@@ -260,6 +260,7 @@ class DirectoryCacheTest {
           .isEqualTo(isReplaced ? next : Optional.of(saved));
       assertThat(cache.refusal().map(Refusal::code))
           .isEqualTo(isReplaced ? Optional.empty() : Optional.of(RefusalCode.DIRECTORY_REVERTED));
+      cache.refusal().ifPresent(why -> assertThat(why.message()).contains("move the file"));
       return isReplaced;
     }
   }

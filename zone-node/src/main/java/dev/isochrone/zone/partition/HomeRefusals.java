@@ -24,6 +24,13 @@ public final class HomeRefusals {
           "this region may have been failed over, and this node does not know yet where to; start the region's controllers, or use an endpoint in another region",
           DIRECTORY_DELAY);
 
+  /** For requests to moved rows at a node that has heard of a restore from links alone. */
+  public static final Refusal DIRECTORY_RESTORED =
+      Refusal.later(
+          RefusalCode.HOME_MOVING,
+          "the directory was restored, and this node does not know yet whether the row's move was kept; start the region's controllers, and see 'isochrone status'",
+          DIRECTORY_DELAY);
+
   /** For requests that need a freeze which the leader is about to log. */
   public static final Refusal NOT_FROZEN =
       Refusal.later(

@@ -37,6 +37,9 @@ public record Ownership(Region region, Directory directory, PartitionMetadata me
       return Optional.of(HomeRefusals.ROUTED_BEFORE_FREEZE);
     } else if (hasHeardOfOwnFailover()) {
       return Optional.of(HomeRefusals.FAILED_OVER);
+    } else if (!home.former().isEmpty() && versions().isRestoredBefore(heard())) {
+      // The move may be lost. Then the former home goes on, although its freeze has arrived.
+      return Optional.of(HomeRefusals.DIRECTORY_RESTORED);
     }
     for (Map.Entry<Region, Integer> former : home.former().entrySet()) {
       if (!hasLastWrites(home, former.getKey(), former.getValue())) {
@@ -75,11 +78,16 @@ public record Ownership(Region region, Directory directory, PartitionMetadata me
 
   /** Whether the replica has heard of a move of homes that the directory lacks. */
   public boolean isDirectoryBehind() {
+    return heard() > versions().current();
+  }
+
+  /** The greatest home version in the log, also from links. */
+  private int heard() {
     int heard = frozen();
     for (Cursor cursor : metadata.tables().cursors().values()) {
       heard = Math.max(heard, cursor.heardFreeze());
     }
-    return heard > versions().current();
+    return heard;
   }
 
   /**

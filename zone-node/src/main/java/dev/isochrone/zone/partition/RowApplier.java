@@ -14,8 +14,10 @@ import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.request.Condition;
 import dev.isochrone.model.row.CausalContext;
 import dev.isochrone.model.row.Change;
+import dev.isochrone.model.row.ChangeBatch;
 import dev.isochrone.model.row.ConflictCodec;
 import dev.isochrone.model.row.ConflictRecord;
+import dev.isochrone.model.row.Freeze;
 import dev.isochrone.model.row.RecordCodec;
 import dev.isochrone.model.row.RowKey;
 import dev.isochrone.model.row.RowVersion;
@@ -204,27 +206,28 @@ final class RowApplier {
       throws FormatException {
     List<Change> arrived =
         remote.batch().changes().stream().filter(change -> change.sequence() > after).toList();
-    Origin sender = remote.batch().source().origin().origin();
     Optional<Refusal> outdated = remote.late().check(rules.freeze());
     if (arrived.isEmpty() || outdated.isPresent()) {
       return arrived.isEmpty() ? Optional.empty() : outdated;
     } else if (remote.late().candidates().isEmpty()) {
-      return applyChanges(sender, arrived, rules, at);
+      return applyChanges(remote.batch(), arrived, rules, at);
     }
     RowChangeSet late = new RowChangeSet(rows, outbox, rules.hasPeers());
     Optional<List<Change>> others = new LateRows(late, rules, before, at).add(remote, arrived);
     late.apply();
     return others.isPresent()
-        ? applyChanges(sender, others.get(), rules, at)
+        ? applyChanges(remote.batch(), others.get(), rules, at)
         : Optional.of(MORE_LATE_CHANGES);
   }
 
   private Optional<Refusal> applyChanges(
-      Origin sender, List<Change> arrived, RoutingRules rules, HlcTimestamp at)
+      ChangeBatch batch, List<Change> arrived, RoutingRules rules, HlcTimestamp at)
       throws FormatException {
+    Origin sender = batch.source().origin().origin();
     RowChangeSet changes = new RowChangeSet(rows, outbox, rules.hasPeers());
     for (Change change : arrived) {
-      Optional<Refusal> refusal = addRemoteChange(changes, sender, change, rules, at);
+      Optional<Refusal> refusal =
+          addRemoteChange(changes, sender, batch.freeze(), change, rules, at);
       if (refusal.isPresent()) {
         return refusal;
       }
@@ -244,7 +247,7 @@ final class RowApplier {
           findLosers(changes, copy, lost, rules, at).stream()
               .filter(conflict -> changes.conflict(conflict.id()).isEmpty())
               .forEach(changes::shareConflict);
-          Optional<Refusal> refusal = addRemoteChange(changes, self, copy, rules, at);
+          Optional<Refusal> refusal = addRemoteChange(changes, self, Freeze.NONE, copy, rules, at);
           if (refusal.isPresent()) {
             return new ApplyResult.Refused(refusal.get());
           }
@@ -303,7 +306,12 @@ final class RowApplier {
   }
 
   private Optional<Refusal> addRemoteChange(
-      RowChangeSet changes, Origin sender, Change change, RoutingRules rules, HlcTimestamp at)
+      RowChangeSet changes,
+      Origin sender,
+      Freeze named,
+      Change change,
+      RoutingRules rules,
+      HlcTimestamp at)
       throws FormatException {
     Optional<ActiveRule> rule = rules.forRow(change.key());
     if (rule.isEmpty()) {
@@ -317,11 +325,12 @@ final class RowApplier {
     }
     return rule.get().policy().isPresent()
         ? rules.multiMaster(forgotten).mergeRemote(changes, rule.get(), sender, change)
-        : addHomedChange(changes, change, at);
+        : addHomedChange(changes, named, change, rules, at);
   }
 
   private static Optional<Refusal> addHomedChange(
-      RowChangeSet changes, Change change, HlcTimestamp at) throws FormatException {
+      RowChangeSet changes, Freeze named, Change change, RoutingRules rules, HlcTimestamp at)
+      throws FormatException {
     if (change.kind() == Change.Kind.CONFLICT_COPY) {
       ConflictRecord conflict = ConflictCodec.decode(change.key(), change.record());
       if (conflict.arrivedLate().isPresent()) {
@@ -339,7 +348,10 @@ final class RowApplier {
         HomedVersionOrder.compare(newest.map(StoredRow::version), version);
     StoredRow arrived = new StoredRow(version, change.record());
     newest
-        .flatMap(stored -> HeirContext.findLoss(key, stored, arrived, at))
+        .flatMap(
+            stored ->
+                HeirContext.findLoss(key, stored, arrived, at)
+                    .or(() -> LostMoves.findLoss(change, arrived, stored, named, rules, at)))
         .filter(loss -> changes.conflict(loss.id()).isEmpty())
         .ifPresent(changes::shareConflict);
     if (comparison == HomedVersionOrder.Comparison.NEWEST) {

@@ -190,6 +190,24 @@ class NodeKeysTest {
   }
 
   @Test
+  void follow_restoredDirectoryLacksAKey_startsUnlessTheDiskHasUsedIt() throws Exception {
+    WrappingKeyUri uri = WrappingKeys.createFile(directory.resolve("w"));
+    RegionKeys restored = RegionKeysFile.read(regionKeys("own", uri).keysFile().orElseThrow());
+    WrappingKey wrapping = WrappingKeys.open(uri, KeyServiceConfig.DEFAULT);
+    RegionKeys added = restored.adding(DataKey.generate(2).wrap(wrapping, REGION));
+
+    for (RegionKeys keys : List.of(added, restored, added.activating(2))) {
+      stored = Optional.of(keys);
+      follow().close();
+    }
+
+    stored = Optional.of(restored);
+    assertThatThrownBy(this::follow).hasMessageContaining("is encrypted with key 2");
+    stored = Optional.of(added); // Only its activation was lost.
+    follow().close();
+  }
+
+  @Test
   void rewriteIfOld_fails_keepsTheOldKeyOnRecord() throws Exception {
     EncryptionConfig config = regionKeys("own", WrappingKeys.createFile(directory.resolve("w")));
     try (NodeKeys keys = NodeKeys.fixed(data(), config)) {

@@ -87,6 +87,13 @@ final class FailoverHarness implements AutoCloseable {
             new HomeVersions(version, new TreeMap<>(failovers))));
   }
 
+  /** The directory {@link #BEFORE}, after a restore. */
+  static Directory restored() {
+    Bytes secret = Bytes.wrap(new byte[HomeOverrides.SECRET_BYTES_MIN]);
+    HomeVersions skipped = new HomeVersions(HomeVersions.SKIPPED_BY_RESTORE, new TreeMap<>());
+    return directory(new HomeOverrides(secret, new TreeMap<>(), skipped));
+  }
+
   private static Directory directory(HomeOverrides overrides) {
     Directory two = TwoRegions.directory(TABLE);
     NodeId id = new NodeId("us-east-a");
@@ -202,6 +209,11 @@ final class FailoverHarness implements AutoCloseable {
       } catch (FormatException e) {
         throw new AssertionError(e);
       }
+    }
+
+    /** Moves the clock past the other's, as a batch of a real link does. */
+    void observe(Member other) {
+      wallMillis = Math.max(wallMillis, other.wallMillis);
     }
 
     /** Takes the directory, and freezes its version. */
