@@ -149,7 +149,8 @@ class FailoverSurveyTest {
         1,
         new HlcTimestamp(frontier),
         Duration.ZERO,
-        freeze);
+        freeze,
+        /* isFreezeWithheld= */ false);
   }
 
   private static NodeStatus node(RegionEntry region, ReplicaStatus.Arrived... arrived) {

@@ -7,6 +7,7 @@ import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.refusal.RefusalKind;
 import dev.isochrone.model.row.Change;
 import dev.isochrone.model.row.ChangeBatch;
+import dev.isochrone.model.row.Freeze;
 import dev.isochrone.placement.Residency;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -434,6 +435,8 @@ public final class LinkSender {
     window.sent(slice.to(), closed);
     boolean hasBacklog = slice.to() < announced.sequence();
     nextBatchNanos = nowNanos + (hasBacklog ? 0 : window.pauseNanos());
+    Freeze freeze = announced.freeze().later(slice.freeze());
+    boolean isWithheld = announced.freeze().isWithheld() || slice.freeze().isWithheld();
     ChangeBatch batch =
         new ChangeBatch(
             source,
@@ -443,7 +446,7 @@ public final class LinkSender {
             closed,
             settled,
             changes,
-            announced.freeze().later(slice.freeze()));
+            isWithheld ? freeze.withheld() : freeze);
     actions.add(new SenderAction.Send(session, batch));
   }
 

@@ -73,6 +73,11 @@ public record HlcTimestamp(long packed) implements Comparable<HlcTimestamp> {
     return packed >= other.packed ? this : other;
   }
 
+  /** The earlier of the two. */
+  public HlcTimestamp min(HlcTimestamp other) {
+    return isAfter(other) ? other : this;
+  }
+
   /** Whether this timestamp is greater than the other one. */
   public boolean isAfter(HlcTimestamp other) {
     return packed > other.packed;

@@ -360,10 +360,12 @@ public record ReplicaStatus(
    *
    * @param region the origin's region
    * @param sequence the last applied sequence
-   * @param frontier every change at or below it has arrived
-   * @param lag the node's clock minus the frontier
+   * @param frontier every change at or below it has arrived, also those that the origin may have
+   *     lost with its disks
+   * @param lag the node's clock minus the last time that the origin has closed here
    * @param receivedFreeze the greatest home version whose freeze has arrived from all partitions of
    *     the region, with their earlier changes
+   * @param isFreezeWithheld whether the next freeze waits until the origin's disks are verified
    */
   public record Arrived(
       Region region,
@@ -371,11 +373,12 @@ public record ReplicaStatus(
       long sequence,
       HlcTimestamp frontier,
       Duration lag,
-      int receivedFreeze) {
+      int receivedFreeze,
+      boolean isFreezeWithheld) {
     /** The progress before any home has moved. */
     public Arrived(
         Region region, OriginPartition origin, long sequence, HlcTimestamp frontier, Duration lag) {
-      this(region, origin, sequence, frontier, lag, 0);
+      this(region, origin, sequence, frontier, lag, 0, false);
     }
   }
 

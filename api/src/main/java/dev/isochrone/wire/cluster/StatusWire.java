@@ -196,7 +196,8 @@ public final class StatusWire {
           .setAppliedSequence(arrived.sequence())
           .setFrontier(arrived.frontier().packed())
           .setLagMillis(arrived.lag().toMillis())
-          .setReceivedFreeze(arrived.receivedFreeze());
+          .setReceivedFreeze(arrived.receivedFreeze())
+          .setFreezeWithheld(arrived.isFreezeWithheld());
     }
     for (RowCount rows : replica.rows()) {
       proto
@@ -336,7 +337,8 @@ public final class StatusWire {
         path.field("applied_sequence").nonNegative(status.getAppliedSequence()),
         hlc(status.getFrontier(), path.field("frontier")),
         Duration.ofMillis(path.field("lag_millis").nonNegative(status.getLagMillis())),
-        path.field("received_freeze").nonNegative(status.getReceivedFreeze()));
+        path.field("received_freeze").nonNegative(status.getReceivedFreeze()),
+        status.getFreezeWithheld());
   }
 
   private static RowCount rows(PartitionStatus.RowCount count, FieldPath path)

@@ -137,6 +137,11 @@ final class CommandNames implements Command.Cases<String> {
   }
 
   @Override
+  public String started(Command.Started started) {
+    return "started";
+  }
+
+  @Override
   public String unverified(Command.Unverified unverified) {
     return "unverified";
   }

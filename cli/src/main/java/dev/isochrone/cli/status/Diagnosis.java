@@ -75,6 +75,7 @@ public final class Diagnosis {
     diagnosis.problems.addAll(Majorities.of(responses));
     diagnosis.reportRevertedDirectory();
     diagnosis.checkLinks();
+    diagnosis.reportWithheldFreezes();
     diagnosis.checkUpgrade();
     diagnosis.checkResidency();
     diagnosis.problems.sort(Comparator.comparing(Problem::kind));
@@ -470,6 +471,24 @@ public final class Diagnosis {
         Optional.of(StatusResponses.timeBefore(node, offset.lasted())),
         "chronyc tracking or timedatectl timesync-status, on its machine: check that it"
             + " synchronizes with a time server");
+  }
+
+  private void reportWithheldFreezes() {
+    responses.leaders().stream()
+        .flatMap(leader -> leader.replica().arrived().stream())
+        .filter(ReplicaStatus.Arrived::isFreezeWithheld)
+        .map(ReplicaStatus.Arrived::region)
+        .filter(region -> directory.departure(region).isEmpty())
+        .distinct()
+        .forEach(
+            region ->
+                add(
+                    Kind.MOVES_WAIT,
+                    region.name(),
+                    "rows that move away from %s wait, because not every other region has confirmed since its start that its disks are its newest"
+                        .formatted(region),
+                    Optional.empty(),
+                    "start the servers of all regions and resume their links, or move the rows back. For a region that is lost for good: isochrone region forget REGION --lost"));
   }
 
   private void checkLinks() {

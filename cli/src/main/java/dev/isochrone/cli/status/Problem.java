@@ -44,6 +44,7 @@ public record Problem(Kind kind, String where, String says, Optional<Instant> si
     LINK_PAUSED,
     LINK_DOWN,
     LAG_HIGH,
+    MOVES_WAIT,
     FEW_VOTES,
     UPGRADE_NOT_FINAL,
     RESIDENCY;

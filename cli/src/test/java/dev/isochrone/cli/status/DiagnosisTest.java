@@ -168,6 +168,14 @@ class DiagnosisTest {
   }
 
   @Test
+  void withheldFreeze_isReportedForItsRegion() {
+    Problem problem = singleProblem(new HealthyCluster().freezeWithheld());
+
+    assertThat(problem.kind()).isEqualTo(Kind.MOVES_WAIT);
+    assertThat(problem.says()).startsWith("rows that move away from us-east wait");
+  }
+
+  @Test
   void refusedWrites_areReportedWithReason() {
     Refusal stalled =
         Refusal.later(RefusalCode.CLOCK_STALLED, "until 2 h 59 min are over", Duration.ZERO);

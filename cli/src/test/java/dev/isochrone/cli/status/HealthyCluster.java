@@ -12,6 +12,7 @@ import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.model.row.OriginPartition;
 import dev.isochrone.model.table.DomainName;
 import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.Layout;
@@ -74,6 +75,7 @@ final class HealthyCluster {
   private int replicasMax = 3;
   private Optional<Boolean> hasTakenOver = Optional.empty();
   private boolean singleRegionDomain;
+  private List<ReplicaStatus.Arrived> arrivedInEu = List.of();
 
   HealthyCluster silent(String... nodes) {
     silent.addAll(List.of(nodes));
@@ -180,6 +182,14 @@ final class HealthyCluster {
     return this;
   }
 
+  /** The region us-east withholds its freeze. */
+  HealthyCluster freezeWithheld() {
+    OriginPartition us = new OriginPartition(new Origin(2), 0);
+    arrivedInEu =
+        List.of(new ReplicaStatus.Arrived(US, us, 0, HlcTimestamp.MIN, Duration.ZERO, 0, true));
+    return this;
+  }
+
   HealthyCluster wrongCopies(int rows) {
     wrongCopies = rows;
     return this;
@@ -239,7 +249,7 @@ final class HealthyCluster {
         new ReplicaStatus.Progress(7, 100, 90, still.getOrDefault(node, List.of())),
         HlcTimestamp.of(1, 0),
         new ReplicaStatus.Outbox(9, 8, isLeader ? List.of(link(region)) : List.of()),
-        List.of(),
+        region.equals(EU) ? arrivedInEu : List.of(),
         List.of(),
         new ReplicaStatus.Storage(
             overdue.containsKey(node) ? 6L << 30 : 0,

@@ -11,7 +11,7 @@ import java.util.TreeMap;
  * What the writer of a version had seen of the row: for each origin, all versions up to and
  * including a time. The context covers the versions that the write replaced, but not the write's
  * own stamp. Versions of rows with a home region are totally ordered, so their context names only
- * failed regions.
+ * failed regions, and a home whose start is unverified.
  *
  * @param upTo for each origin, the time up to which the writer had seen all versions
  */

@@ -12,7 +12,7 @@ import java.util.List;
  * A partition's promise to take no more writes that were routed by an older home version:
  * docs/adr/0035.
  *
- * @param at a closed timestamp that covers all such writes that it took
+ * @param at a closed timestamp that covers all such writes that it took; MAX if it is withheld
  * @param hasFailovers whether the directory of this version marks a region as failed over
  * @param failed the marked regions; empty below format level 3
  */
@@ -43,6 +43,18 @@ public record Freeze(int homeVersion, HlcTimestamp at, boolean hasFailovers, Lis
   /** Whether the version marks this region as failed over, or marks regions without naming them. */
   public boolean mayMark(Origin region) {
     return hasFailovers && (failed.isEmpty() || failed.contains(region));
+  }
+
+  /**
+   * The freeze as a partition names it whose disks may be older ones: no frontier reaches it, and
+   * the batch's closed timestamp says nothing about lost writes (docs/adr/0064).
+   */
+  public Freeze withheld() {
+    return new Freeze(homeVersion, HlcTimestamp.MAX, hasFailovers, failed);
+  }
+
+  public boolean isWithheld() {
+    return at.equals(HlcTimestamp.MAX);
   }
 
   /** The freeze with the greater version. */

@@ -9,7 +9,7 @@ import dev.isochrone.model.bytes.Bytes;
  * @param tombstone whether this version deletes the row; the payload is empty then
  * @param writtenBy the versions of schema and conflict policy that were current when it was written
  * @param context what the writer had seen of the row; in tables with home regions, only of failed
- *     regions (docs/adr/0058)
+ *     regions (docs/adr/0058) and of an unverified start (0064)
  * @param payload the encoded document
  */
 public record RowVersion(

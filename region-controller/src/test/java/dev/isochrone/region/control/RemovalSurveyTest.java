@@ -184,7 +184,8 @@ class RemovalSurveyTest {
                         1,
                         new HlcTimestamp(frontiers[i]),
                         Duration.ZERO,
-                        receivedFreeze))
+                        receivedFreeze,
+                        /* isFreezeWithheld= */ false))
             .toList(),
         List.of(new ReplicaStatus.RowCount(TableName.parse("rows"), ASIA, 5)),
         new ReplicaStatus.Storage(0, 0, 0, 0),

@@ -53,7 +53,8 @@ public final class UnreceivedCounter {
     LinkedOutbox outbox = new LinkedOutbox(replica, () -> false);
     UnreceivedCounter counter =
         new UnreceivedCounter(region, directory, outbox.withoutCopies(), limit);
-    boolean isComplete = replica.metadata().lineage().loss().isEmpty();
+    boolean isComplete =
+        replica.metadata().lineage().loss().isEmpty() && !replica.mayLackOwnWrites();
     for (UnreceivedQuery.Heir heir : heirs) {
       isComplete &= counter.add(heir);
       // The position of an heir that gets a copy of all rows says nothing about what it lacks.

@@ -266,10 +266,11 @@ public final class ClusterView {
                                 region,
                                 cursor.getKey(),
                                 cursor.getValue().sequence(),
-                                cursor.getValue().frontier(),
+                                cursor.getValue().verifiedFrontier(),
                                 lag(cursor.getValue().frontier()),
                                 OriginFrontier.receivedFreeze(
-                                    metadata.tables(), cursor.getKey().origin()))))
+                                    metadata.tables(), cursor.getKey().origin()),
+                                cursor.getValue().isFreezeWithheld())))
         .toList();
   }
 

@@ -75,6 +75,8 @@ public sealed interface Command {
 
     R rolledBack(RolledBack rolledBack);
 
+    R started(Started started);
+
     R unverified(Unverified unverified);
 
     R restore(Restore restore);
@@ -446,6 +448,14 @@ public sealed interface Command {
     @Override
     public <R> R fold(Cases<R> cases) {
       return cases.rolledBack(this);
+    }
+  }
+
+  /** The leader was opened at this time. If its entry skips the time, that gap is unverified. */
+  record Started(HlcTimestamp at) implements Command {
+    @Override
+    public <R> R fold(Cases<R> cases) {
+      return cases.started(this);
     }
   }
 

@@ -55,6 +55,7 @@ final class CommandCodec {
   private static final int RESTORE = 87;
   private static final int END_RESTORE = 88;
   private static final int UNVERIFIED = 110;
+  private static final int STARTED = 114;
 
   private static final Encoder ENCODER = new Encoder();
 
@@ -108,6 +109,7 @@ final class CommandCodec {
             case CLASSIFIED_REMOTE -> classifiedRemote(body, 0);
             case REMOTE_PART -> classifiedRemote(body, body.nonNegativeLong("layout version"));
             case ROLLED_BACK -> rolledBack(body);
+            case STARTED -> new Command.Started(body.hlc());
             case UNVERIFIED -> new Command.Unverified(Lineage.Gap.read(body));
             case RESTORE -> restore(body);
             case END_RESTORE ->
@@ -402,6 +404,11 @@ final class CommandCodec {
       ByteWriter out = new ByteWriter().origin(loss.peer()).u64(loss.position());
       out.hlc(loss.since()).u8(loss.isTooOld() ? 1 : 0);
       return framed(ROLLED_BACK, out.hlc(loss.skipped().after()).hlc(loss.skipped().before()));
+    }
+
+    @Override
+    public Bytes started(Command.Started started) {
+      return framed(STARTED, new ByteWriter().hlc(started.at()));
     }
 
     @Override

@@ -9,10 +9,12 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -71,6 +73,7 @@ final class GroupCommit {
 
   private final Limits limits;
   private final Function<ProposalBatch, CompletableFuture<ProposeOutcome>> propose;
+  private final Supplier<Optional<Command>> first;
 
   @GuardedBy("this") private final Queue<ProposalBatch.Pending> queue = new ArrayDeque<>();
 
@@ -92,15 +95,18 @@ final class GroupCommit {
   /**
    * Creates the queue in front of a log.
    *
+   * @param first a small command that each new entry must begin with, if there is one
    * @param responseBatch writes that arrive within one batch are proposed at its end, so that the
    *     writes of one request message form one entry; refusals are sent in one batch too
    */
   GroupCommit(
       Limits limits,
       Function<ProposalBatch, CompletableFuture<ProposeOutcome>> propose,
+      Supplier<Optional<Command>> first,
       ResponseBatch responseBatch) {
     this.limits = limits;
     this.propose = propose;
+    this.first = first;
     this.responseBatch = responseBatch;
   }
 
@@ -122,9 +128,7 @@ final class GroupCommit {
    *     proposed
    */
   CompletableFuture<ApplyResult> submit(Command command, @Nullable TimeLimit deadline) {
-    ProposalBatch.Pending pending =
-        new ProposalBatch.Pending(
-            command, CommandCodec.encode(command), deadline, new CompletableFuture<>());
+    ProposalBatch.Pending pending = pending(command, deadline);
     if (pending.bytes().length() > limits.entryBytesMax()) {
       return CompletableFuture.completedFuture(tooLarge(pending.bytes().length()));
     }
@@ -194,14 +198,16 @@ final class GroupCommit {
     if (inFlight >= limits.inFlightMax()) {
       return null;
     }
+    List<ProposalBatch.Pending> commands = new ArrayList<>();
+    first.get().ifPresent(command -> commands.add(pending(command, null)));
+    int leading = commands.size();
     if (closeRequested) {
       closeRequested = false;
-      return countInFlight(new ProposalBatch(List.of()));
+      return countInFlight(new ProposalBatch(commands));
     }
     if (inFlight > 0 && queue.size() < lastEntryCommands && queuedBytes < limits.entryBytesMax()) {
       return null;
     }
-    List<ProposalBatch.Pending> commands = new ArrayList<>();
     int bytesLeft = limits.entryBytesMax();
     while (!queue.isEmpty() && commands.size() < limits.entryCommandsMax()) {
       ProposalBatch.Pending next = queue.element();
@@ -217,7 +223,12 @@ final class GroupCommit {
       queue.remove();
       queuedBytes -= bytes;
     }
-    return commands.isEmpty() ? null : countInFlight(new ProposalBatch(commands));
+    return commands.size() == leading ? null : countInFlight(new ProposalBatch(commands));
+  }
+
+  private static ProposalBatch.Pending pending(Command command, @Nullable TimeLimit deadline) {
+    return new ProposalBatch.Pending(
+        command, CommandCodec.encode(command), deadline, new CompletableFuture<>());
   }
 
   private synchronized ProposalBatch countInFlight(ProposalBatch batch) {

@@ -42,18 +42,26 @@ final class HeirContext {
     }
     CausalContext context = new CausalContext(upTo);
     return replaced.isEmpty() || context.isEmpty()
-        ? context
-        : with(context, RepeatedVersions.decode(key, replaced.get()));
+        ? verified(context, rules)
+        : with(context, RepeatedVersions.decode(key, replaced.get()), rules);
   }
 
   /**
    * The context of a writer that also has this version, which can be ahead of its region's
    * frontier.
    */
-  static CausalContext with(CausalContext context, RowVersion seen) {
+  static CausalContext with(CausalContext context, RowVersion seen, RoutingRules rules) {
     SortedMap<Origin, HlcTimestamp> upTo =
         new TreeMap<>(context.join(seen.context().with(seen.version().stamp())).upTo());
     upTo.keySet().retainAll(context.upTo().keySet());
+    return verified(new CausalContext(upTo), rules);
+  }
+
+  /** A region with older disks has skipped its lost versions, so its later times cover nothing. */
+  private static CausalContext verified(CausalContext context, RoutingRules rules) {
+    SortedMap<Origin, HlcTimestamp> upTo = new TreeMap<>(context.upTo());
+    upTo.replaceAll(
+        (origin, at) -> at.min(OriginFrontier.unverifiedAfter(rules.received().cursors(), origin)));
     return new CausalContext(upTo);
   }
 

@@ -7,7 +7,9 @@ import dev.isochrone.model.Version;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.model.key.StoredKey;
+import dev.isochrone.model.row.CausalContext;
 import dev.isochrone.model.row.Change;
+import dev.isochrone.model.row.ChangeBatch;
 import dev.isochrone.model.row.ConflictId;
 import dev.isochrone.model.row.ConflictRecord;
 import dev.isochrone.model.row.OriginPartition;
@@ -65,7 +67,7 @@ final class LateRows {
         return Optional.empty();
       } else if (candidate == null
           || !isOfPartition(change.key())
-          || !addIfLate(remote.batch().source().origin(), change, candidate)) {
+          || !addIfLate(remote.batch(), change, candidate)) {
         others.add(change);
       }
     }
@@ -77,7 +79,7 @@ final class LateRows {
         && rules.forRow(key).filter(rule -> !rule.isDropped()).isPresent();
   }
 
-  private boolean addIfLate(OriginPartition sender, Change change, Candidate candidate)
+  private boolean addIfLate(ChangeBatch batch, Change change, Candidate candidate)
       throws FormatException {
     StoredKey key = change.key();
     RowVersion late = RecordCodec.decode(key, change.record());
@@ -86,7 +88,7 @@ final class LateRows {
     boolean wouldWin = own.isEmpty() || own.get().version().compareTo(version) < 0;
     // A partition that has had the version has no older row, but may have forgotten a deletion.
     boolean hasHad =
-        !version.stamp().at().isAfter(frontier(sender, version.stamp().origin()))
+        !version.stamp().at().isAfter(frontier(batch.source().origin(), version.stamp().origin()))
             && (!wouldWin || (own.isEmpty() && late.tombstone()));
     if (hasHad
         || version.homeEpoch() >= candidate.lostAt()
@@ -94,7 +96,8 @@ final class LateRows {
         || (wouldWin && !isServed(candidate))) {
       return false;
     }
-    Version winner = wouldWin ? rewrite(key, own, late, candidate) : own.orElseThrow().version();
+    Version winner =
+        wouldWin ? rewrite(key, own, late, candidate, batch) : own.orElseThrow().version();
     if (!RepeatedVersions.isRewrite(late) // No client wrote it.
         && changes.conflict(new ConflictId(key, version.stamp())).isEmpty()) {
       changes.shareConflict(ConflictRecord.late(key, late, winner, now.at()));
@@ -132,15 +135,20 @@ final class LateRows {
   }
 
   private Version rewrite(
-      StoredKey key, Optional<RowVersion> own, RowVersion late, Candidate candidate) {
+      StoredKey key,
+      Optional<RowVersion> own,
+      RowVersion late,
+      Candidate candidate,
+      ChangeBatch batch) {
     Version version = new Version(candidate.epoch(), now);
+    CausalContext context = HeirContext.of(key, version, changes.newest(key), rules);
     RowVersion rewritten =
         new RowVersion(
             version,
             own.map(RowVersion::tombstone).orElse(true),
             own.orElse(late).writtenBy(),
             RepeatedVersions.rewriteOf(own.map(RowVersion::version)),
-            HeirContext.with(HeirContext.of(key, version, changes.newest(key), rules), late),
+            batch.freeze().isWithheld() ? context : HeirContext.with(context, late, rules),
             own.map(RowVersion::payload).orElse(Bytes.EMPTY));
     StoredRow row = new StoredRow(rewritten.version(), RecordCodec.encode(key, rewritten));
     changes.putLocalVersion(key, row, changes.newest(key));

@@ -4,6 +4,7 @@ import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.Origin;
 import dev.isochrone.model.row.Change;
 import dev.isochrone.model.row.ChangeBatch;
+import dev.isochrone.model.row.Freeze;
 import dev.isochrone.placement.Departure;
 import dev.isochrone.replication.Inbox;
 import dev.isochrone.replication.LinkSource;
@@ -171,13 +172,19 @@ public final class LinkedOutbox implements PeerAckListener {
 
     @Override
     public OutboxWatermark announced() {
+      boolean isWithheld = replica.mayLackOwnWrites(); // Before the state that it speaks of.
       PartitionMetadata metadata = replica.metadata();
       OutboxWatermark announced = metadata.time().announced();
       boolean hasAllRows = announced.sequence() >= endOfCopy(metadata);
       return new OutboxWatermark(
           announced.sequence() + metadata.lineage().offset(),
           hasAllRows ? announced.closed() : HlcTimestamp.MIN,
-          metadata.tables().freeze());
+          freeze(metadata, isWithheld));
+    }
+
+    private static Freeze freeze(PartitionMetadata metadata, boolean isWithheld) {
+      Freeze freeze = metadata.tables().freeze();
+      return isWithheld ? freeze.withheld() : freeze;
     }
 
     @Override
@@ -240,8 +247,9 @@ public final class LinkedOutbox implements PeerAckListener {
     /** A peer must not learn a time after a freeze without the freeze. */
     @Override
     public OutboxSlice read(long from, int bytesMax) {
+      boolean isWithheld = replica.mayLackOwnWrites();
       OutboxSlice slice = readChanges(from, bytesMax);
-      return slice.with(metadataOf(slice).tables().freeze());
+      return slice.with(freeze(metadataOf(slice), isWithheld));
     }
 
     private OutboxSlice readChanges(long from, int bytesMax) {

@@ -43,7 +43,7 @@ public record LogEntry(HlcTimestamp at, HlcTimestamp closed, List<Command> comma
   }
 
   static boolean isAnnounced(List<Command> commands) {
-    return commands.isEmpty()
+    return commands.stream().allMatch(Command.Started.class::isInstance)
         || hasWrites(commands)
         || commands.stream().anyMatch(Command.FreezeHomes.class::isInstance);
   }
@@ -56,6 +56,7 @@ public record LogEntry(HlcTimestamp at, HlcTimestamp closed, List<Command> comma
                 command instanceof Command.Init
                     || command instanceof Command.Rule
                     || command instanceof Command.PeerAcked
+                    || command instanceof Command.Started
                     || command instanceof Command.Unverified
                     || command instanceof Command.KeepUndecided
                     || command instanceof Command.FreezeHomes

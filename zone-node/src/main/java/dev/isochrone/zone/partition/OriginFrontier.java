@@ -90,6 +90,20 @@ public final class OriginFrontier {
     return partitions == 0 || heard < partitions ? HlcTimestamp.MIN : least;
   }
 
+  /** The least {@link Cursor#unverifiedAfter} of the origin's partitions. */
+  static HlcTimestamp unverifiedAfter(SortedMap<OriginPartition, Cursor> cursors, Origin origin) {
+    return ofOrigin(cursors, origin).stream()
+        .map(Cursor::unverifiedAfter)
+        .reduce(HlcTimestamp.MAX, HlcTimestamp::min);
+  }
+
+  private static Collection<Cursor> ofOrigin(
+      SortedMap<OriginPartition, Cursor> cursors, Origin origin) {
+    return cursors
+        .subMap(new OriginPartition(origin, 0), new OriginPartition(origin, Integer.MAX_VALUE))
+        .values();
+  }
+
   /** Moves the cursors past a batch that leaves no gap, and returns that of its sender. */
   static Cursor advance(SortedMap<OriginPartition, Cursor> cursors, ChangeBatch batch) {
     ChangeBatch.Source sender = batch.source();
@@ -117,10 +131,7 @@ public final class OriginFrontier {
     if (cursors.containsKey(new OriginPartition(origin, sender.partitions() - 1))) {
       return;
     }
-    Collection<Cursor> known =
-        cursors
-            .subMap(new OriginPartition(origin, 0), new OriginPartition(origin, Integer.MAX_VALUE))
-            .values();
+    Collection<Cursor> known = ofOrigin(cursors, origin);
     int partitions = known.stream().mapToInt(Cursor::partitions).max().orElse(0);
     if (partitions == 0 || known.size() < partitions) {
       return; // The region has no frontier yet.
@@ -134,7 +145,15 @@ public final class OriginFrontier {
             .min(Comparator.comparingInt(Freeze::homeVersion))
             .orElseThrow();
     Cursor.Freezes freezes = new Cursor.Freezes(freeze.homeVersion(), freeze, freeze);
-    Cursor first = new Cursor(0, frontier, sender.layoutVersion(), sender.partitions(), 0, freezes);
+    Cursor first =
+        new Cursor(
+            0,
+            frontier,
+            sender.layoutVersion(),
+            sender.partitions(),
+            0,
+            freezes,
+            unverifiedAfter(cursors, origin));
     for (int added = partitions; added < sender.partitions(); added++) {
       cursors.put(new OriginPartition(origin, added), first);
     }

@@ -84,9 +84,22 @@ public final class PartitionReplica implements AutoCloseable {
     <P extends Proposal> Group<P> join(ReplicatedStateMachine<P> state) throws IOException;
   }
 
-  /** What all replicas of a node share. The batch collects the responses of one log entry. */
+  /**
+   * What all replicas of a node share. The batch collects the responses of one log entry.
+   *
+   * @param start when the node started
+   */
   public record Context(
-      HybridClock clock, Ticker ticker, ResponseBatch responseBatch, Keyring keys) {}
+      HybridClock clock,
+      Ticker ticker,
+      ResponseBatch responseBatch,
+      Keyring keys,
+      HlcTimestamp start) {
+    /** The context of a node that starts now. */
+    public Context(HybridClock clock, Ticker ticker, ResponseBatch responseBatch, Keyring keys) {
+      this(clock, ticker, responseBatch, keys, TimeGaps.now(clock));
+    }
+  }
 
   private final PartitionStore store;
   private final RecordReader records;
@@ -118,6 +131,7 @@ public final class PartitionReplica implements AutoCloseable {
         new GroupCommit(
             GroupCommit.Limits.DEFAULT,
             batch -> group.propose(batch.encrypt(context.keys())),
+            this::unloggedStart,
             context.responseBatch());
   }
 
@@ -366,6 +380,15 @@ public final class PartitionReplica implements AutoCloseable {
     return checkStart().or(this::checkLoss).isPresent();
   }
 
+  /**
+   * Whether another region may have writes of this log that its disks lack. False below format
+   * level 3.
+   */
+  public boolean mayLackOwnWrites() {
+    return startCheck().flatMap(StartCheck::checkVerified).isPresent()
+        || (preambleProgress.preamble().checksStart() && checkLoss().isPresent());
+  }
+
   /** Notes that a peer has no time that the log has skipped. */
   void onVerified(Origin peer) {
     verified.add(peer);
@@ -558,6 +581,15 @@ public final class PartitionReplica implements AutoCloseable {
 
   private Optional<Refusal> checkStart() {
     return startCheck().flatMap(StartCheck::checkServing);
+  }
+
+  /** The first entry after a start names it, so that no further stop can forget its gap. */
+  private Optional<Command> unloggedStart() {
+    return timeGaps()
+        .unclosedStart()
+        .filter(any -> preambleProgress.preamble().checksStart())
+        .filter(any -> metadata().identity().isPresent())
+        .map(Command.Started::new);
   }
 
   /** A departing region's links verify nothing, and a loss needs no more proof. */

@@ -214,7 +214,13 @@ public final class PartitionState {
 
     private RoutingRules routingRules() {
       return new RoutingRules(
-          rules, identity.orElseThrow(), peers.values(), departures, freeze, metadata.tables());
+          rules,
+          identity.orElseThrow(),
+          peers.values(),
+          departures,
+          freeze,
+          metadata.tables(),
+          lineage.unverified());
     }
 
     private ApplyResult writeInSession(
@@ -350,6 +356,15 @@ public final class PartitionState {
     public ApplyResult rolledBack(Command.RolledBack command) {
       if (!lineage.isBeforeRenumbering(command.loss().position())) {
         lineage = lineage.withLoss(command.loss());
+      }
+      return ApplyResult.Acknowledged.NOTED;
+    }
+
+    @Override
+    public ApplyResult started(Command.Started command) {
+      Lineage.Gap gap = TimeGaps.between(metadata, time.closed());
+      if (gap.skipped().contains(command.at())) {
+        lineage = lineage.withUnverified(TimeGaps.add(gap, lineage.unverified()));
       }
       return ApplyResult.Acknowledged.NOTED;
     }

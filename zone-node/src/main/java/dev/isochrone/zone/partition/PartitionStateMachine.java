@@ -7,7 +7,6 @@ import dev.isochrone.consensus.ReplicatedStateMachine;
 import dev.isochrone.consensus.StateSource;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.hlc.HybridClock;
-import dev.isochrone.hlc.TickResult;
 import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.replication.OutboxWatermark;
 import dev.isochrone.server.encryption.Keyring;
@@ -55,9 +54,9 @@ final class PartitionStateMachine implements ReplicatedStateMachine<ProposalBatc
     this.context = context;
     this.clock = context.clock();
     this.timestampAssigner = new TimestampAssigner(clock, () -> state.metadata().time().last());
-    // A node's clock issues nothing until it was compared with others, which happens later.
+    // A child continues its parent's disks, which are as old as the node's start.
     HlcTimestamp start =
-        clock.tick() instanceof TickResult.Issued issued ? issued.reading().at() : clock.now();
+        state.metadata().identity().isEmpty() ? context.start() : TimeGaps.now(clock);
     this.timeGaps = TimeGaps.of(state.metadata(), Optional.of(start));
     this.lastChange = state.metadata().time().announced().closed();
     clock.ratchet(state.metadata().time().last());

@@ -11,11 +11,13 @@ import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.row.Freeze;
 import dev.isochrone.zone.store.record.ActiveRule;
 import dev.isochrone.zone.store.record.Departures;
+import dev.isochrone.zone.store.record.Lineage;
 import dev.isochrone.zone.store.record.PartitionIdentity;
 import dev.isochrone.zone.store.record.PartitionMetadata;
 import dev.isochrone.zone.store.record.PeerProgress;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 
@@ -25,6 +27,7 @@ import java.util.SortedMap;
  * @param peers the other regions, also removed ones, whose siblings stay in rows
  * @param freeze the last one in the log
  * @param received has the cursors before the present entry
+ * @param unverified the gaps at starts of the log that some peer has not been compared with
  */
 record RoutingRules(
     SortedMap<Integer, ActiveRule> rules,
@@ -32,7 +35,8 @@ record RoutingRules(
     Collection<PeerProgress> peers,
     Departures departures,
     Freeze freeze,
-    PartitionMetadata.Tables received) {
+    PartitionMetadata.Tables received,
+    List<Lineage.Gap> unverified) {
   /** The leader writes the rule to the log as soon as its directory has the table. */
   private static final Refusal NEW_TABLE =
       Refusal.later(
@@ -49,7 +53,8 @@ record RoutingRules(
         tables.peers().values(),
         tables.departures(),
         tables.freeze(),
-        tables);
+        tables,
+        metadata.lineage().unverified());
   }
 
   /** The rule of the row's table; empty if the table has none here yet. */

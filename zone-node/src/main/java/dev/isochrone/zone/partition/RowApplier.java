@@ -163,7 +163,9 @@ final class RowApplier {
     }
     ActiveRule rule = rules.forRow(key).orElseThrow();
     if (rule.policy().isEmpty()) {
-      CausalContext context = HeirContext.of(key, version, newest, rules);
+      CausalContext context =
+          HeirContext.of(key, version, newest, rules)
+              .join(StartContext.of(key, version.stamp().origin(), newest, rules.unverified()));
       changes.putLocalVersion(key, newRow(mutation, version, cause, context), newest);
       return Optional.empty();
     }
@@ -351,7 +353,8 @@ final class RowApplier {
         .flatMap(
             stored ->
                 HeirContext.findLoss(key, stored, arrived, at)
-                    .or(() -> LostMoves.findLoss(change, arrived, stored, named, rules, at)))
+                    .or(() -> LostMoves.findLoss(change, arrived, stored, named, rules, at))
+                    .or(() -> StartContext.findLoss(change, stored, arrived, at)))
         .filter(loss -> changes.conflict(loss.id()).isEmpty())
         .ifPresent(changes::shareConflict);
     if (comparison == HomedVersionOrder.Comparison.NEWEST) {

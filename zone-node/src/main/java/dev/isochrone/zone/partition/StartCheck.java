@@ -5,7 +5,6 @@ import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.zone.store.record.Lineage.Gap;
 import java.time.Duration;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -15,7 +14,8 @@ import java.util.stream.Stream;
  * docs/adr/0060. A log has started if a replica was opened while no leader closed time. Pure.
  *
  * <pre>
- *   until all peers have verified the start    no split, merge or late changes; the lineage keeps the gap
+ *   until all peers have verified the start    no split, merge or late changes; the lineage keeps the gap,
+ *                                              and links withhold the freeze (docs/adr/0064)
  *   until then, but at most for WAIT_MAX       no writes, strong reads, replication, idle notices
  * </pre>
  *
@@ -46,7 +46,7 @@ record StartCheck(TimeGaps gaps, List<Origin> unheard) {
   Optional<Refusal> checkServing() {
     long recent = gaps.closed().millis() - WAIT_MAX.toMillis();
     boolean isWaiting =
-        !hasClosedSinceStart()
+        gaps.unclosedStart().isPresent()
             || unverified().anyMatch(gap -> gap.skipped().before().millis() > recent);
     return isWaiting && !unheard.isEmpty() ? Optional.of(STARTING) : Optional.empty();
   }
@@ -72,21 +72,12 @@ record StartCheck(TimeGaps gaps, List<Origin> unheard) {
   /** What the log lacks. It gets each gap also if all peers were heard, so that followers know. */
   Optional<Command> next() {
     if (gaps.ofStart().isPresent()) {
-      Comparator<Gap> longestFirst =
-          Comparator.comparingLong(
-              gap -> gap.skipped().after().millis() - gap.skipped().before().millis());
-      Stream<Gap> earlier =
-          gaps.lineage().unverified().stream().sorted(longestFirst).limit(TimeGaps.GAPS_MAX - 1);
-      return Optional.of(
-          new Command.Unverified(Stream.concat(gaps.ofStart().stream(), earlier).toList()));
+      return gaps.ofStart()
+          .map(gap -> new Command.Unverified(TimeGaps.add(gap, gaps.lineage().unverified())));
     }
     return unheard.isEmpty() && !gaps.lineage().unverified().isEmpty()
         ? Optional.of(new Command.Unverified(List.of()))
         : Optional.empty();
-  }
-
-  private boolean hasClosedSinceStart() {
-    return gaps.start().filter(start -> !gaps.closed().isAfter(start)).isEmpty();
   }
 
   private Stream<Gap> unverified() {

@@ -1,13 +1,14 @@
 package dev.isochrone.zone.partition;
 
 import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.hlc.HybridClock;
+import dev.isochrone.hlc.TickResult;
 import dev.isochrone.zone.store.record.Lineage;
 import dev.isochrone.zone.store.record.Lineage.Gap;
 import dev.isochrone.zone.store.record.PartitionMetadata;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.BinaryOperator;
 import java.util.stream.Stream;
 
 /**
@@ -24,7 +25,7 @@ import java.util.stream.Stream;
  */
 record TimeGaps(
     HlcTimestamp closed, long term, Lineage lineage, List<Gap> gaps, Optional<HlcTimestamp> start) {
-  static final int GAPS_MAX = 16;
+  private static final int GAPS_MAX = 16;
 
   /** Begins with a state that was opened or installed. */
   static TimeGaps of(PartitionMetadata state, Optional<HlcTimestamp> start) {
@@ -32,19 +33,23 @@ record TimeGaps(
         state.time().closed(), state.applied().term(), state.lineage(), List.of(), start);
   }
 
+  /** The time of a start. A clock issues nothing until it was compared with others, later. */
+  static HlcTimestamp now(HybridClock clock) {
+    return clock.tick() instanceof TickResult.Issued issued ? issued.reading().at() : clock.now();
+  }
+
   /** The gaps after one more entry. The end of a loss explains all earlier ones. */
   TimeGaps after(PartitionMetadata before, PartitionMetadata state) {
     HlcTimestamp next = state.time().closed();
     if (before.identity().isEmpty() || state.lineage().offset() != lineage.offset()) {
-      return of(state, start.filter(time -> !next.isAfter(time)));
+      // A child goes back to the time of its gift when it gets its identity.
+      return of(state, start.filter(time -> state.identity().isEmpty() || !next.isAfter(time)));
     }
     long nextTerm = next.isAfter(closed) ? state.applied().term() : term;
     List<Gap> newest =
         nextTerm == term
             ? gaps
-            : Stream.concat(
-                    Stream.of(new Gap(new Lineage.Skipped(closed, next), complete(before))),
-                    gaps.stream())
+            : Stream.concat(Stream.of(between(before, next)), gaps.stream())
                 .limit(GAPS_MAX)
                 .toList();
     Optional<HlcTimestamp> open =
@@ -52,6 +57,11 @@ record TimeGaps(
             .filter(time -> !next.isAfter(time) || find(newest, time).isPresent())
             .filter(time -> find(state.lineage().unverified(), time).isEmpty());
     return new TimeGaps(next, nextTerm, state.lineage(), newest, open);
+  }
+
+  /** The start of this replica, until the log has closed a later time. */
+  Optional<HlcTimestamp> unclosedStart() {
+    return start.filter(time -> !closed.isAfter(time));
   }
 
   Optional<Gap> find(HlcTimestamp time) {
@@ -67,10 +77,26 @@ record TimeGaps(
     return gaps.stream().filter(gap -> gap.skipped().contains(time)).findAny();
   }
 
-  private HlcTimestamp complete(PartitionMetadata state) {
-    return state.tables().peers().keySet().stream()
-        .filter(peer -> !state.tables().departures().isRemoved(peer))
-        .map(peer -> OriginFrontier.of(state, peer).frontier())
-        .reduce(closed, BinaryOperator.minBy(Comparator.naturalOrder()));
+  /** The gap between a state and the next time that its log closes. */
+  static Gap between(PartitionMetadata state, HlcTimestamp next) {
+    HlcTimestamp closed = state.time().closed();
+    HlcTimestamp complete =
+        state.tables().peers().keySet().stream()
+            .filter(peer -> !state.tables().departures().isRemoved(peer))
+            .map(peer -> OriginFrontier.of(state, peer).frontier())
+            .reduce(closed, HlcTimestamp::min);
+    return new Gap(new Lineage.Skipped(closed, next), complete);
+  }
+
+  /** A new gap, and the longest of the earlier ones. */
+  static List<Gap> add(Gap newest, List<Gap> earlier) {
+    Comparator<Gap> longestFirst =
+        Comparator.comparingLong(
+            gap -> gap.skipped().after().millis() - gap.skipped().before().millis());
+    return Stream.concat(
+            Stream.of(newest),
+            earlier.stream().filter(gap -> !gap.equals(newest)).sorted(longestFirst))
+        .limit(GAPS_MAX)
+        .toList();
   }
 }

@@ -265,6 +265,12 @@ enum GoldenEntry {
               new Command.EndRestore(77, 6)));
     }
   },
+  STARTED("started", "83caa4045f88ffa0870b003a62730d3c7bf5a173de9c6c6f32488ba18dc5df3c") {
+    @Override
+    LogEntry entry() {
+      return new LogEntry(at(42), at(42), List.of(new Command.Started(at(2))));
+    }
+  },
   UNVERIFIED("unverified", "5a1aa69feb72e96da0495b7e3af2017465ce3644e0529513c79fd2ca24e02547") {
     @Override
     LogEntry entry() {

@@ -36,7 +36,10 @@ class GroupCommitRefusalsTest {
   private final ResponseBatch responseBatch = new ResponseBatch();
   private final GroupCommit commit =
       new GroupCommit(
-          new GroupCommit.Limits(2, QUEUED_MAX, 1 << 20, 4, 1 << 20), this::propose, responseBatch);
+          new GroupCommit.Limits(2, QUEUED_MAX, 1 << 20, 4, 1 << 20),
+          this::propose,
+          Optional::empty,
+          responseBatch);
   private long nanos;
   private boolean refusing;
 

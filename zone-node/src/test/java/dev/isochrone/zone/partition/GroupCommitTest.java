@@ -354,6 +354,7 @@ class GroupCommitTest {
               lockHeld.add(Thread.holdsLock(self.get(0)));
               return new CompletableFuture<>();
             },
+            Optional::empty,
             new ResponseBatch());
     self.add(commit);
 
@@ -421,6 +422,7 @@ class GroupCommitTest {
           proposed.add(new Proposed(batch, new CompletableFuture<>()));
           return proposed.get(proposed.size() - 1).outcome();
         },
+        Optional::empty,
         responseBatch);
   }
 

@@ -59,6 +59,10 @@ final class LinkedRegions {
   final List<PartitionReplica> opened = new ArrayList<>();
   long wallMillis = 1_000_000;
   HlcTimestamp clockFloor = HlcTimestamp.MIN;
+
+  /** Empty: each replica is opened by a node that has just started. */
+  Optional<HlcTimestamp> nodeStart = Optional.empty();
+
   PartitionReplica home;
   PartitionReplica peer;
   PartitionReplica secondPeer;
@@ -163,7 +167,12 @@ final class LinkedRegions {
     PartitionReplica replica =
         PartitionReplica.open(
             store,
-            new PartitionReplica.Context(clock, () -> 0, responses, Keyring.of()),
+            new PartitionReplica.Context(
+                clock,
+                () -> 0,
+                responses,
+                Keyring.of(),
+                nodeStart.orElseGet(() -> TimeGaps.now(clock))),
             preamble,
             new PartitionReplica.GroupFactory() {
               @Override

@@ -9,6 +9,7 @@ import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.hlc.HybridClock;
 import dev.isochrone.model.NodeId;
 import dev.isochrone.model.Origin;
+import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.key.Slot;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
@@ -253,6 +254,52 @@ class StartCheckTest {
     Lineage.Loss loss = home.metadata().lineage().loss().orElseThrow();
     assertThat(loss.isTooOld()).isTrue();
     assertThat(loss.skipped().after()).isEqualTo(onDisk);
+  }
+
+  @Test
+  void link_secondStopRightAfterTheFirstEntry_findsAgeOfDisks() throws IOException {
+    restartAfter(DELETIONS_KEPT.plusDays(1));
+    restartAfter(Duration.ofMinutes(1));
+    pass(Duration.ofMillis(200));
+
+    link(REMOTE, Entries.at(onDisk.millis() + 60_000));
+
+    assertThat(home.metadata().lineage().loss().orElseThrow().isTooOld()).isTrue();
+  }
+
+  @Test
+  void link_childOfDisksThatWereCopiedDuringItsSplit_findsAgeOfDisks() throws IOException {
+    home.record(new Command.Split(GIVE)).join();
+    restartAfter(DELETIONS_KEPT.plusDays(1));
+    beginChild();
+    assertThat(refusals()).containsExactly(RefusalCode.NOT_READY, RefusalCode.NOT_READY);
+
+    link(REMOTE, Entries.at(onDisk.millis() + 60_000));
+
+    assertThat(home.metadata().lineage().loss().orElseThrow().isTooOld()).isTrue();
+  }
+
+  @Test
+  void split_nodeKeptRunning_childServesWithoutPeers() throws IOException {
+    regions.nodeStart = Optional.of(Entries.at(onDisk.millis() - 1_000));
+    home.record(new Command.Split(GIVE)).join();
+    regions.wallMillis += 500;
+
+    beginChild();
+
+    assertThat(refusals()).isEmpty();
+  }
+
+  /** Opens the child of the home's gift, which takes the home's place in the test. */
+  private void beginChild() throws IOException {
+    var begin =
+        new SplitStep.Begin(Bytes.EMPTY, home.metadata().tables().split().gift().orElseThrow());
+    home =
+        regions.open(
+            Stores.inMemory(), preamble(new SplitPlan(/* isChild= */ true, Optional.empty())));
+    regions.wallMillis += 100;
+    home.record(new Command.Split(begin)).join();
+    pass(Duration.ofMillis(200));
   }
 
   private void restartAfter(Duration down) throws IOException {

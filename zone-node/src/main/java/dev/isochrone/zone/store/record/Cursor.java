@@ -13,6 +13,8 @@ import dev.isochrone.model.row.Freeze;
  * @param layoutVersion layout version of the origin region, as of its last batch
  * @param partitions number of partitions of the origin region, as of its last batch
  * @param settled every peer of the origin has applied its outbox up to this sequence
+ * @param unverifiedAfter the frontier at which the origin began to withhold its freeze. It may have
+ *     lost later changes with its disks, which another region has. MAX if it does not withhold it
  */
 public record Cursor(
     long sequence,
@@ -20,19 +22,26 @@ public record Cursor(
     long layoutVersion,
     int partitions,
     long settled,
-    Freezes freezes) {
+    Freezes freezes,
+    HlcTimestamp unverifiedAfter) {
   public static final Cursor NONE = new Cursor(0, HlcTimestamp.MIN, 0, 0, 0);
 
   /** The cursor once its partition has merged into another one, and sends nothing more. */
   public Cursor merged(ChangeBatch.Source namedBy) {
     return new Cursor(
-        0, HlcTimestamp.MAX, namedBy.layoutVersion(), namedBy.partitions(), 0, freezes);
+        0,
+        HlcTimestamp.MAX,
+        namedBy.layoutVersion(),
+        namedBy.partitions(),
+        0,
+        freezes,
+        HlcTimestamp.MAX);
   }
 
   /** The cursor of a partition that has frozen no version. */
   public Cursor(
       long sequence, HlcTimestamp frontier, long layoutVersion, int partitions, long settled) {
-    this(sequence, frontier, layoutVersion, partitions, settled, Freezes.NONE);
+    this(sequence, frontier, layoutVersion, partitions, settled, Freezes.NONE, HlcTimestamp.MAX);
   }
 
   /** The cursor after a batch that leaves no gap. */
@@ -40,13 +49,33 @@ public record Cursor(
     // A former leader may still send a part of what this partition has; its time says nothing.
     boolean isOutdated = batch.interval().to() < sequence;
     HlcTimestamp reached = isOutdated ? frontier : frontier.max(batch.closed());
+    // After a restore, only the end of the copy of all rows closes a later time.
+    HlcTimestamp unverified =
+        batch.freeze().isWithheld()
+            ? verifiedFrontier()
+            : reached.isAfter(frontier) ? HlcTimestamp.MAX : unverifiedAfter;
     return new Cursor(
         Math.max(sequence, batch.interval().to()),
         reached,
         batch.source().layoutVersion(),
         batch.source().partitions(),
         Math.max(settled, batch.settled()),
-        freezes.after(batch.freeze(), reached));
+        freezes.after(batch.freeze(), reached.min(unverified)),
+        unverified);
+  }
+
+  /** The frontier that also holds for changes which the origin has lost. */
+  public HlcTimestamp verifiedFrontier() {
+    return frontier.min(unverifiedAfter);
+  }
+
+  public boolean isVerified() {
+    return unverifiedAfter.equals(HlcTimestamp.MAX);
+  }
+
+  /** Whether a freeze waits until the origin's disks are verified. */
+  public boolean isFreezeWithheld() {
+    return !isVerified() && heardFreeze() > receivedFreeze();
   }
 
   public boolean isMerged() {
@@ -61,11 +90,12 @@ public record Cursor(
     Freezes behind = receivedFreeze() <= other.receivedFreeze() ? freezes : other.freezes;
     return new Cursor(
         Math.min(sequence, other.sequence),
-        frontier.isAfter(other.frontier) ? other.frontier : frontier,
+        frontier.min(other.frontier),
         Math.max(layoutVersion, other.layoutVersion),
         Math.max(partitions, other.partitions),
         Math.min(settled, other.settled),
-        new Freezes(Math.max(heardFreeze(), other.heardFreeze()), behind.awaited, behind.received));
+        new Freezes(Math.max(heardFreeze(), other.heardFreeze()), behind.awaited, behind.received),
+        unverifiedAfter.min(other.unverifiedAfter));
   }
 
   /** The greatest home version that the partition is known to have frozen. */

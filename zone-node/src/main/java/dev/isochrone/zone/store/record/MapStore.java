@@ -1,5 +1,6 @@
 package dev.isochrone.zone.store.record;
 
+import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.Origin;
 import dev.isochrone.model.bytes.ByteReader;
 import dev.isochrone.model.bytes.ByteWriter;
@@ -115,9 +116,12 @@ record MapStore<K extends Comparable<K>, V>(
   private static void write(ByteWriter out, Cursor cursor) {
     out.u64(cursor.sequence()).hlc(cursor.frontier());
     out.u64(cursor.layoutVersion()).u32(cursor.partitions()).u64(cursor.settled());
-    if (cursor.heardFreeze() > 0) { // The first release can't read these.
+    if (cursor.heardFreeze() > 0 || !cursor.isVerified()) { // The first release can't read these.
       cursor.freezes().awaited().write(out.u32(cursor.heardFreeze()));
       cursor.freezes().received().write(out);
+    }
+    if (!cursor.isVerified()) {
+      out.hlc(cursor.unverifiedAfter());
     }
   }
 
@@ -131,7 +135,8 @@ record MapStore<K extends Comparable<K>, V>(
         in.remaining() == 0
             ? Cursor.Freezes.NONE
             : new Cursor.Freezes(
-                in.nonNegativeInt("heard freeze"), Freeze.read(in), Freeze.read(in)));
+                in.nonNegativeInt("heard freeze"), Freeze.read(in), Freeze.read(in)),
+        in.remaining() == 0 ? HlcTimestamp.MAX : in.hlc());
   }
 
   private static void write(ByteWriter out, PeerProgress peer) {
