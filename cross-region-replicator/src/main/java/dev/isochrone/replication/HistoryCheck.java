@@ -77,6 +77,9 @@ public enum HistoryCheck {
       return new SenderEvent.Diverged(welcome.session(), greatest, SENDER_LOST_CHANGES);
     }
     HistoryCheck result = compare(outbox, applied.cursor(), applied.frontier(), batchBytesMax);
+    if (result == SHARED && outbox.mayLackInheritedRows(applied)) {
+      return new SenderEvent.Diverged(welcome.session(), applied.cursor(), PEER_LOST_CHANGES);
+    }
     if (result == SHARED && outbox.isInDoubt()) {
       return new SenderEvent.Broken(
           welcome.session(), "the partition has just started, and waits for its other links");

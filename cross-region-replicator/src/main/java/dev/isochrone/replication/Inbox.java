@@ -17,12 +17,29 @@ public interface Inbox {
    * @param frontier the lowest frontier of all partitions
    * @param greatestCursor the cursor of the partition that is furthest ahead
    * @param greatestFrontier the frontier of that partition; the lowest one if there are several
+   * @param hasRestarted whether a partition has no change of the origin partition, and has started
+   *     since its frontier of the origin's region: docs/adr/0065. Only {@link #progress} says so
    */
   record Applied(
-      long cursor, HlcTimestamp frontier, long greatestCursor, HlcTimestamp greatestFrontier) {
+      long cursor,
+      HlcTimestamp frontier,
+      long greatestCursor,
+      HlcTimestamp greatestFrontier,
+      boolean hasRestarted) {
+    /** What partitions have applied that have not restarted. */
+    public Applied(
+        long cursor, HlcTimestamp frontier, long greatestCursor, HlcTimestamp greatestFrontier) {
+      this(cursor, frontier, greatestCursor, greatestFrontier, /* hasRestarted= */ false);
+    }
+
     /** What a single partition has applied. */
     public Applied(long cursor, HlcTimestamp frontier) {
       this(cursor, frontier, cursor, frontier);
+    }
+
+    /** Returns a copy that says whether a partition has restarted. */
+    public Applied withRestart(boolean restarted) {
+      return new Applied(cursor, frontier, greatestCursor, greatestFrontier, restarted);
     }
   }
 

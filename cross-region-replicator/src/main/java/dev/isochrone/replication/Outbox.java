@@ -33,6 +33,14 @@ public interface Outbox {
     return false;
   }
 
+  /**
+   * Whether the peer may lack rows that the partition got by a split. The outbox never had their
+   * changes, so no position can show that.
+   */
+  default boolean mayLackInheritedRows(Inbox.Applied peer) {
+    return false;
+  }
+
   /** Whether the peer has all rows up to what it acknowledged, and gets no copy of them. */
   default boolean hasPeerAllRows() {
     return true;

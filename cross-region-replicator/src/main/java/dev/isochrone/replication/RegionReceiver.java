@@ -57,7 +57,8 @@ public final class RegionReceiver {
           Math.min(applied.cursor(), other.cursor()),
           min(applied.frontier(), other.frontier()),
           furthest.greatestCursor(),
-          greatestFrontier);
+          greatestFrontier,
+          applied.hasRestarted() || other.hasRestarted());
     }
 
     private static HlcTimestamp min(HlcTimestamp one, HlcTimestamp other) {

@@ -73,7 +73,7 @@ public final class LocalPartitionDelivery implements PartitionDelivery {
     Optional<Cursor> heldUp =
         batch.isEmpty() ? findBeforeGive(replica.get(), partition, origin) : Optional.empty();
     if (heldUp.isPresent()) {
-      return CompletableFuture.completedFuture(progress(heldUp.get()));
+      return CompletableFuture.completedFuture(progress(replica.get(), origin, heldUp.get()));
     }
     if (!replica.get().isReadyForWrites()) {
       return refused(
@@ -88,7 +88,8 @@ public final class LocalPartitionDelivery implements PartitionDelivery {
     CompletableFuture<Outcome<Inbox.Applied>> answer =
         batch.isPresent()
             ? receive(replica.get(), batch.get())
-            : CompletableFuture.completedFuture(progress(cursor(replica.get(), origin)));
+            : CompletableFuture.completedFuture(
+                progress(replica.get(), origin, cursor(replica.get(), origin)));
     return answer.thenApply(
         outcome ->
             OwnSlots.checkSame(replica.get(), expected).isPresent()
@@ -136,10 +137,13 @@ public final class LocalPartitionDelivery implements PartitionDelivery {
     return replica.metadata().tables().cursors().getOrDefault(origin, Cursor.NONE);
   }
 
-  private static Outcome<Inbox.Applied> progress(Cursor cursor) {
+  private static Outcome<Inbox.Applied> progress(
+      PartitionReplica replica, OriginPartition origin, Cursor cursor) {
+    boolean hasRestarted =
+        cursor.sequence() == 0 && replica.wasOpenedAfterFrontier(origin.origin());
     return cursor.isMerged()
         ? Outcome.refused(OwnSlots.SENDER_MERGED)
-        : Outcome.done(applied(cursor));
+        : Outcome.done(applied(cursor).withRestart(hasRestarted));
   }
 
   private static Inbox.Applied applied(Cursor cursor) {

@@ -315,7 +315,7 @@ final class LogMover implements AutoCloseable {
 
   private boolean isRemoved(RegionEntry region, int log) {
     if (region.layout().partition(log).isMerged()) {
-      return true; // Its parent has logged that it has all rows.
+      return splits.mayDelete(region.layout(), region.layout().partition(log));
     }
     MemberId self = PartitionReplica.member(context.self());
     List<CompletableFuture<Outcome<Set<MemberId>>>> answers =

@@ -5,7 +5,6 @@ import dev.isochrone.model.Origin;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.Departure;
 import dev.isochrone.placement.Directory;
-import dev.isochrone.placement.Layout;
 import dev.isochrone.placement.RegionEntry;
 import dev.isochrone.replication.Peer;
 import dev.isochrone.zone.partition.LogPreamble;
@@ -20,24 +19,24 @@ import java.util.function.Supplier;
  * Derives from the cluster directory what the logs of a region's partitions must contain.
  *
  * @param region its origin never changes
- * @param layouts supplies its newest layout
+ * @param newest supplies its newest layout and moves
  * @param formatLevel empty without controllers; then an operator can use the id of a removed table
  *     again
  */
 public record Preambles(
-    RegionEntry region, Supplier<Layout> layouts, Optional<IntSupplier> formatLevel) {
+    RegionEntry region, Supplier<RegionEntry> newest, Optional<IntSupplier> formatLevel) {
 
   public LogPreamble of(int partition, Directory directory) {
-    Layout layout = layouts.get();
+    RegionEntry current = newest.get();
     return new LogPreamble(
-        SplitPlan.identity(region.origin(), layout, partition),
+        SplitPlan.identity(region.origin(), current.layout(), partition),
         peers(directory).stream().map(Peer::origin).toList(),
         directory.tables().values().stream().map(Preambles::rule).toList(),
         formatLevel.isPresent() ? directory.lastTableId() : 0,
         directory.departures(),
         directory.overrides().versions(),
         directory.overrides().versions().failovers().getOrDefault(region.region(), 0),
-        SplitPlan.of(region.origin(), layout, partition),
+        SplitPlan.of(current, partition),
         failed(directory),
         hasThirdLevel());
   }

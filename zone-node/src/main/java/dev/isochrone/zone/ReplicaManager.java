@@ -119,8 +119,7 @@ final class ReplicaManager implements Gateway.Replicas {
     this.linkContext = linkContext;
     this.stores = new ReplicaStores(context);
     this.limits = new ReplicaLimits(context.config(), context.ratis(), context.disks().own());
-    this.preambles =
-        new Preambles(context.region(), () -> region().layout(), context.formatLevel());
+    this.preambles = new Preambles(context.region(), this::region, context.formatLevel());
     this.directory = context.directory().get();
     this.logs =
         new PartitionLogs(

@@ -91,6 +91,16 @@ public final class SplitRunner {
             .isPresent();
   }
 
+  /**
+   * Whether this node may delete its replica of a partition that has merged. On an older disk, the
+   * parent lacks its rows.
+   */
+  public boolean mayDelete(Layout layout, PartitionEntry merged) {
+    return progress(layout.mergeTarget(merged).id())
+        .map(parent -> parent.merged().ids().contains(merged.id()))
+        .orElse(true);
+  }
+
   /** Looks at the logs themselves, because a replica's plan may be older than the layout. */
   private Optional<Transfer> find(Layout layout) {
     Optional<PartitionEntry> merging = layout.merging();

@@ -91,6 +91,7 @@ final class DeliveryWire {
     return DeliverAnswer.newBuilder()
         .setAppliedSequence(applied.cursor())
         .setFrontier(applied.frontier().packed())
+        .setHasRestarted(applied.hasRestarted())
         .build();
   }
 
@@ -98,7 +99,8 @@ final class DeliveryWire {
     return answer.getAppliedSequence() < 0 || answer.getFrontier() < 0
         ? refused(RefusalCode.NOT_READY, "the partition sent an invalid answer")
         : Outcome.done(
-            new Inbox.Applied(answer.getAppliedSequence(), new HlcTimestamp(answer.getFrontier())));
+            new Inbox.Applied(answer.getAppliedSequence(), new HlcTimestamp(answer.getFrontier()))
+                .withRestart(answer.getHasRestarted()));
   }
 
   private static <T> Outcome<T> refused(RefusalCode code, String message) {

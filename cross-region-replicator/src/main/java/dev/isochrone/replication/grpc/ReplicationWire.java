@@ -110,6 +110,7 @@ final class ReplicationWire {
               .setFrontier(welcome.applied().frontier().packed())
               .setGreatestSequence(welcome.applied().greatestCursor())
               .setGreatestFrontier(welcome.applied().greatestFrontier().packed())
+              .setHasRestarted(welcome.applied().hasRestarted())
               .setCredits(welcome.credits())
               .setFeatureLevel(welcome.featureLevel()));
     } else if (answer instanceof ReceiverAction.Ack ack) {
@@ -157,7 +158,10 @@ final class ReplicationWire {
         || !isLevelSupported) {
       return new SenderEvent.Broken(session, "the peer sent an invalid welcome");
     }
-    return new SenderEvent.Welcomed(welcome.getSession(), applied(welcome), welcome.getCredits());
+    return new SenderEvent.Welcomed(
+        welcome.getSession(),
+        applied(welcome).withRestart(welcome.getHasRestarted()),
+        welcome.getCredits());
   }
 
   private static Inbox.Applied applied(Welcome welcome) {

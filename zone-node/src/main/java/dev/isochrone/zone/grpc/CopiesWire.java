@@ -12,6 +12,7 @@ import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.Origin;
 import dev.isochrone.model.Stamp;
 import dev.isochrone.model.bytes.FormatException;
+import dev.isochrone.model.key.Slot;
 import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.model.key.StoredKeyRange;
 import dev.isochrone.model.refusal.Outcome;
@@ -73,7 +74,8 @@ final class CopiesWire {
     RestoreAnswer.Builder answer =
         RestoreAnswer.newBuilder()
             .setNext(ProtoBytes.toProto(page.next()))
-            .setHomeVersion(page.homeVersion());
+            .setHomeVersion(page.homeVersion())
+            .setLastSlot(page.last().number());
     for (Change change : page.changes()) {
       answer
           .addCopyBuilder()
@@ -97,7 +99,10 @@ final class CopiesWire {
                     ProtoBytes.fromProto(copy.getRecord())));
           }
           return new RestorePage(
-              changes, ProtoBytes.fromProto(answer.getNext()), answer.getHomeVersion());
+              changes,
+              ProtoBytes.fromProto(answer.getNext()),
+              answer.getHomeVersion(),
+              new Slot(answer.getLastSlot()));
         });
   }
 

@@ -236,6 +236,16 @@ public final class LinkedOutbox implements PeerAckListener {
       return replica.isInDoubt();
     }
 
+    /** Once a time after the split has reached the peer, this check has been made. */
+    @Override
+    public boolean mayLackInheritedRows(Inbox.Applied applied) {
+      return applied.hasRestarted()
+          && replica.splitPlan().isChild()
+          && replica.metadata().tables().split().since().isAfter(applied.frontier())
+          && hasPeerAllRows()
+          && deletionsKept.get().isPresent();
+    }
+
     @Override
     public boolean hasPeerAllRows() {
       PeerProgress progress = replica.metadata().tables().peers().get(peer);

@@ -10,6 +10,13 @@ final class LossRefusal {
   /** Rows must come back first, which takes longer than other retries. */
   private static final Duration RETRY_AFTER = Duration.ofSeconds(5);
 
+  /** A new leader that is still applying its log gets this for a moment, too. */
+  static final Refusal OLDER_THAN_LAYOUT =
+      Refusal.later(
+          RefusalCode.CHANGES_LOST,
+          "the partition's disks are older than a split or merge that has ended. Start its nodes with their newest disks. If these are lost, stop the region and use 'isochrone region forget'",
+          Duration.ofSeconds(1));
+
   private LossRefusal() {}
 
   static Refusal of(Lineage.Loss loss) {

@@ -10,7 +10,6 @@ import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.row.OriginPartition;
 import dev.isochrone.placement.Departure;
 import dev.isochrone.placement.Directory;
-import dev.isochrone.placement.PartitionEntry;
 import dev.isochrone.placement.RegionEntry;
 import dev.isochrone.placement.SlotRange;
 import dev.isochrone.zone.store.record.Lineage;
@@ -124,25 +123,9 @@ public final class LossRestorer {
     if (at.slots().isEmpty()) {
       return CompletableFuture.completedFuture(at);
     }
-    SlotRange wanted = at.slots().get();
-    Slot first = new Slot(wanted.first());
-    PartitionEntry partition = region.layout().owner(first);
-    int last =
-        partition.slots().stream()
-            .filter(range -> range.contains(first))
-            .findAny()
-            .orElseThrow()
-            .last();
-    SlotRange slots = new SlotRange(wanted.first(), Math.min(wanted.last(), last));
+    SlotRange slots = at.slots().get();
     Region self = directory.get().regionName(due.own().self().origin()).orElseThrow();
-    // A split of the other region can narrow the slots in the middle of a pass over them.
-    Bytes from = slots.equals(wanted) ? at.key() : Bytes.EMPTY;
-    return source
-        .read(
-            region,
-            partition.id(),
-            due.own().self(),
-            new RestorePage.Query(self, slots, from, due.loss().since()))
+    return read(due, region, new RestorePage.Query(self, slots, at.key(), due.loss().since()))
         .thenCompose(answer -> answer.fold(page -> merge(due, page), LossRestorer::refused))
         .exceptionally(
             failure -> Outcome.refused(Refusal.of(RefusalCode.NOT_READY, failure.toString())))
@@ -154,9 +137,29 @@ public final class LossRestorer {
                             due,
                             region,
                             page.next().isEmpty()
-                                ? due.from(slots.last() + 1)
-                                : new Position(Optional.of(slots), page.next(), "")),
+                                ? due.from(page.last().number() + 1)
+                                : new Position(
+                                    Optional.of(new SlotRange(slots.first(), page.last().number())),
+                                    page.next(),
+                                    "")),
                     refusal -> CompletableFuture.completedFuture(stop(due, region, at, refusal))));
+  }
+
+  /**
+   * Asks the owner of the first slot, and then the partition that gives it slots. That one keeps
+   * them while it has a loss itself, and may wait for this region in turn.
+   */
+  private CompletableFuture<Outcome<RestorePage>> read(
+      Task due, RegionEntry region, RestorePage.Query query) {
+    int owner = region.layout().owner(new Slot(query.slots().first())).id();
+    Optional<Integer> giver = SplitPlan.giverTo(region.layout(), owner);
+    return source
+        .read(region, owner, due.own().self(), query)
+        .thenCompose(
+            answer ->
+                answer instanceof Outcome.Refused<?> && giver.isPresent()
+                    ? source.read(region, giver.get(), due.own().self(), query)
+                    : CompletableFuture.completedFuture(answer));
   }
 
   /** With an older directory, the partition would serve rows that have left it. */

@@ -461,6 +461,14 @@ public final class PartitionReplica implements AutoCloseable {
     return OriginFrontier.of(metadata(), origin);
   }
 
+  /**
+   * Whether this replica was opened after the time up to which it has a region's changes. Its disk
+   * may then be an older one, and lack changes that it had acknowledged.
+   */
+  public boolean wasOpenedAfterFrontier(Origin origin) {
+    return !frontier(origin).frontier().isAfter(stateMachine.openedAt());
+  }
+
   /** Whether this node believes that it is the leader, and the log contains the whole preamble. */
   public boolean isReadyForWrites() {
     return group.isLeader() && preambleProgress.isComplete(metadata());
@@ -486,7 +494,7 @@ public final class PartitionReplica implements AutoCloseable {
     }
     Optional<StartCheck> start = startCheck();
     start.flatMap(StartCheck::next).ifPresent(commit::submitAndForget);
-    boolean mayGive = start.flatMap(StartCheck::checkGive).isEmpty();
+    boolean mayGive = start.flatMap(StartCheck::checkGive).isEmpty() && !isOlderThanLayout();
     preambleProgress.preamble().missingCommands(metadata()).stream()
         .filter(command -> mayGive || !(command instanceof Command.Split))
         .forEach(commit::submitAndForget);
@@ -612,7 +620,13 @@ public final class PartitionReplica implements AutoCloseable {
   }
 
   private Optional<Refusal> checkLoss() {
-    return metadata().lineage().loss().map(LossRefusal::of);
+    return isOlderThanLayout()
+        ? Optional.of(LossRefusal.OLDER_THAN_LAYOUT)
+        : metadata().lineage().loss().map(LossRefusal::of);
+  }
+
+  private boolean isOlderThanLayout() {
+    return splitPlan().ended().isMissingIn(metadata());
   }
 
   /** Only for reads. Apply refuses writes, and can still answer those that are repeated. */

@@ -35,6 +35,7 @@ final class PartitionStateMachine implements ReplicatedStateMachine<ProposalBatc
   private final HybridClock clock;
   private final TimestampAssigner timestampAssigner;
   private final PeerWaits peerWaits = new PeerWaits();
+  private final HlcTimestamp openedAt;
 
   /** What other partitions have added to a shared log since the last entry. Only for apply. */
   private long bytesSinceApplied;
@@ -54,9 +55,9 @@ final class PartitionStateMachine implements ReplicatedStateMachine<ProposalBatc
     this.context = context;
     this.clock = context.clock();
     this.timestampAssigner = new TimestampAssigner(clock, () -> state.metadata().time().last());
+    this.openedAt = TimeGaps.now(clock);
     // A child continues its parent's disks, which are as old as the node's start.
-    HlcTimestamp start =
-        state.metadata().identity().isEmpty() ? context.start() : TimeGaps.now(clock);
+    HlcTimestamp start = state.metadata().identity().isEmpty() ? context.start() : openedAt;
     this.timeGaps = TimeGaps.of(state.metadata(), Optional.of(start));
     this.lastChange = state.metadata().time().announced().closed();
     clock.ratchet(state.metadata().time().last());
@@ -79,6 +80,11 @@ final class PartitionStateMachine implements ReplicatedStateMachine<ProposalBatc
     return lastChange
         .max(metadata().tables().freeze().at())
         .max(metadata().tables().split().since());
+  }
+
+  /** Thread-safe. */
+  HlcTimestamp openedAt() {
+    return openedAt;
   }
 
   /** Thread-safe. */

@@ -39,8 +39,9 @@ import java.util.function.Supplier;
  *     nothing
  * @param next the key at which the next page begins; empty after the last page
  * @param homeVersion the last one that the answering log has frozen
+ * @param last the page covers the query's slots up to this one; other partitions have the rest
  */
-public record RestorePage(List<Change> changes, Bytes next, int homeVersion) {
+public record RestorePage(List<Change> changes, Bytes next, int homeVersion, Slot last) {
   private static final int BYTES = 256 << 10;
 
   /** Further conflict records of the last row stay in the other regions only. */
@@ -91,9 +92,7 @@ public record RestorePage(List<Change> changes, Bytes next, int homeVersion) {
   private static Outcome<RestorePage> read(PartitionStore store, Directory directory, Query query) {
     try (StoreSnapshot snapshot = store.snapshot()) {
       PartitionMetadata metadata = snapshot.metadata();
-      if (metadata.identity().filter(own -> own.covers(query.slots())).isEmpty()) {
-        return Outcome.refused(OwnSlots.SPLITTING);
-      }
+      Slot last = lastCovered(metadata, query.slots());
       int frozen = metadata.tables().freeze().homeVersion();
       PartitionRows records = new PartitionRows(store, metadata);
       List<Change> changes = new ArrayList<>();
@@ -104,10 +103,12 @@ public record RestorePage(List<Change> changes, Bytes next, int homeVersion) {
           continue;
         }
         TableSpec table = directory.table(rule.tableId()).orElseThrow(UNKNOWN_TABLE::asException);
-        for (Iterator<KeyedRow> rows = rows(snapshot, table, query); rows.hasNext(); scanned++) {
+        for (Iterator<KeyedRow> rows = rows(snapshot, table, query, last);
+            rows.hasNext();
+            scanned++) {
           KeyedRow row = rows.next();
           if (bytes >= BYTES || scanned >= ROWS_MAX) {
-            return Outcome.done(new RestorePage(changes, row.key().bytes(), frozen));
+            return Outcome.done(new RestorePage(changes, row.key().bytes(), frozen, last));
           }
           if ((mayBeLacked(row, table, query) || store.conflicts().hasLate(row))
               && isHeld(row.key(), table, directory, query.asker())) {
@@ -120,7 +121,7 @@ public record RestorePage(List<Change> changes, Bytes next, int homeVersion) {
           }
         }
       }
-      return Outcome.done(new RestorePage(changes, Bytes.EMPTY, frozen));
+      return Outcome.done(new RestorePage(changes, Bytes.EMPTY, frozen, last));
     } catch (RefusedException e) {
       return Outcome.refused(e.refusal());
     } catch (StoreException e) {
@@ -129,10 +130,21 @@ public record RestorePage(List<Change> changes, Bytes next, int homeVersion) {
     }
   }
 
-  private static Iterator<KeyedRow> rows(StoreSnapshot snapshot, TableSpec table, Query query) {
+  /** The log says which slots the partition has, because its split or merge may be waiting. */
+  private static Slot lastCovered(PartitionMetadata metadata, SlotRange wanted)
+      throws RefusedException {
+    return metadata.identity().stream()
+        .flatMap(own -> own.slots().stream())
+        .filter(range -> range.contains(new Slot(wanted.first())))
+        .map(range -> new Slot(Math.min(range.last(), wanted.last())))
+        .findAny()
+        .orElseThrow(OwnSlots.SPLITTING::asException);
+  }
+
+  private static Iterator<KeyedRow> rows(
+      StoreSnapshot snapshot, TableSpec table, Query query, Slot last) {
     StoredKeyRange keys =
-        StoredKeyRange.ofSlots(
-                table.id(), new Slot(query.slots().first()), new Slot(query.slots().last()))
+        StoredKeyRange.ofSlots(table.id(), new Slot(query.slots().first()), last)
             .atOrAbove(query.from());
     return keys.isEmpty() ? Collections.emptyIterator() : snapshot.rows(keys);
   }

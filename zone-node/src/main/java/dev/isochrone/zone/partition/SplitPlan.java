@@ -4,9 +4,12 @@ import dev.isochrone.model.Origin;
 import dev.isochrone.model.row.OriginPartition;
 import dev.isochrone.placement.Layout;
 import dev.isochrone.placement.PartitionEntry;
+import dev.isochrone.placement.RegionEntry;
 import dev.isochrone.placement.SlotRange;
 import dev.isochrone.zone.store.record.PartitionIdentity;
 import dev.isochrone.zone.store.record.PartitionMetadata;
+import dev.isochrone.zone.store.record.SplitProgress;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -18,12 +21,62 @@ import java.util.stream.Stream;
  * @param isChild whether it gets its identity from a parent, instead of INIT
  * @param give its own merge, or the region's last split if it is the parent. Earlier ones have
  *     ended
+ * @param ended what its log must contain
  */
-public record SplitPlan(boolean isChild, Optional<SplitStep.Give> give) {
+public record SplitPlan(boolean isChild, Optional<SplitStep.Give> give, Ended ended) {
   public static final SplitPlan NONE = new SplitPlan(/* isChild= */ false, Optional.empty());
 
-  /** The plan for a partition of this layout. */
-  public static SplitPlan of(Origin origin, Layout layout, int partition) {
+  /**
+   * The splits and merges of a partition that have ended. A log without them is on older disks:
+   * docs/adr/0065.
+   *
+   * @param partitions the number of the region's partition ids after its last split; 0 without one
+   * @param merged the partitions that have merged into it
+   */
+  public record Ended(int partitions, List<Integer> merged) {
+    public Ended {
+      merged = List.copyOf(merged);
+    }
+
+    static Ended of(RegionEntry region, int partition) {
+      Layout layout = region.layout();
+      int partitions = 0;
+      List<Integer> merged = new ArrayList<>();
+      for (PartitionEntry child : layout.entries()) {
+        boolean isOwn = child.id() == partition || child.parent() == partition;
+        if (child.isChild() && isOwn && !isSplitting(region, child)) {
+          partitions = child.id() + 1;
+        }
+        if (child.isMerged() && layout.mergeTarget(child).id() == partition) {
+          merged.add(child.id());
+        }
+      }
+      return new Ended(partitions, merged);
+    }
+
+    /** The parent's leader ends the move of its log after the last step of the split. */
+    private static boolean isSplitting(RegionEntry region, PartitionEntry child) {
+      Layout layout = region.layout();
+      return lastChild(layout).equals(Optional.of(child))
+          && layout.merging().isEmpty()
+          && region.moves().containsKey(layout.partition(child.parent()).log());
+    }
+
+    boolean isMissingIn(PartitionMetadata metadata) {
+      SplitProgress progress = metadata.tables().split();
+      return progress.partitions() < partitions || !progress.merged().ids().containsAll(merged);
+    }
+  }
+
+  /** The plan of a partition for which no split or merge has ended. */
+  public SplitPlan(boolean isChild, Optional<SplitStep.Give> give) {
+    this(isChild, give, new Ended(0, List.of()));
+  }
+
+  /** The plan for a partition of this region. */
+  public static SplitPlan of(RegionEntry region, int partition) {
+    Origin origin = region.origin();
+    Layout layout = region.layout();
     PartitionEntry own = layout.partition(partition);
     return new SplitPlan(
         own.isChild(),
@@ -31,8 +84,16 @@ public record SplitPlan(boolean isChild, Optional<SplitStep.Give> give) {
             .map(
                 taker ->
                     new SplitStep.Give(
-                        identity(origin, layout, partition),
-                        identity(origin, layout, taker.id()))));
+                        identity(origin, layout, partition), identity(origin, layout, taker.id()))),
+        Ended.of(region, partition));
+  }
+
+  /** The partition that gives slots to this one, or gave them in the region's last split. */
+  static Optional<Integer> giverTo(Layout layout, int partition) {
+    return Stream.concat(layout.merging().stream(), layout.partitions().stream())
+        .filter(giver -> taker(layout, giver).filter(taker -> taker.id() == partition).isPresent())
+        .map(PartitionEntry::id)
+        .findFirst();
   }
 
   private static Optional<PartitionEntry> taker(Layout layout, PartitionEntry giver) {

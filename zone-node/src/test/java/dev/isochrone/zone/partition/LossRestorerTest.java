@@ -38,7 +38,7 @@ import org.junit.jupiter.api.Test;
 /** The home's disks go back to a state with the rows 1 and 2. It has two peers. */
 class LossRestorerTest {
   private static final long SNAPSHOT_MILLIS = 1_000_000;
-  private static final Directory DIRECTORY = directory();
+  static final Directory DIRECTORY = directory();
 
   private LinkedRegions regions;
   private PartitionReplica third;

@@ -80,7 +80,7 @@ final class Replicas implements Gateway.Replicas {
     this.context = context;
     this.followed = node.directory();
     this.region = followed.region(node.site().region()).orElseThrow();
-    this.preambles = new Preambles(region, () -> region().layout(), Optional.of(node::formatLevel));
+    this.preambles = new Preambles(region, this::region, Optional.of(node::formatLevel));
     this.splits = new SplitRunner(this::find, () -> false, context.ticker());
   }
 
@@ -146,7 +146,9 @@ final class Replicas implements Gateway.Replicas {
     Open own = open.get(log);
     if (!region.hosts(log).contains(node.id())) {
       if (stores.containsKey(log)
-          && (first.isMerged() || !node.site().log(first).hasMember(node))) {
+          && (first.isMerged()
+              ? splits.mayDelete(region.layout(), first)
+              : !node.site().log(first).hasMember(node))) {
         delete(first);
       }
     } else if (own == null) {
