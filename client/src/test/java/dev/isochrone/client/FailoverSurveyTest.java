@@ -149,8 +149,7 @@ class FailoverSurveyTest {
         1,
         new HlcTimestamp(frontier),
         Duration.ZERO,
-        freeze,
-        /* isFreezeWithheld= */ false);
+        freeze);
   }
 
   private static NodeStatus node(RegionEntry region, ReplicaStatus.Arrived... arrived) {

@@ -378,7 +378,18 @@ public record ReplicaStatus(
     /** The progress before any home has moved. */
     public Arrived(
         Region region, OriginPartition origin, long sequence, HlcTimestamp frontier, Duration lag) {
-      this(region, origin, sequence, frontier, lag, 0, false);
+      this(region, origin, sequence, frontier, lag, 0);
+    }
+
+    /** The progress of an origin that withholds no freeze. */
+    public Arrived(
+        Region region,
+        OriginPartition origin,
+        long sequence,
+        HlcTimestamp frontier,
+        Duration lag,
+        int receivedFreeze) {
+      this(region, origin, sequence, frontier, lag, receivedFreeze, /* isFreezeWithheld= */ false);
     }
   }
 
