@@ -204,13 +204,13 @@ public final class LinkedOutbox implements PeerAckListener {
     @Override
     public boolean verifyFrontier(Inbox.Applied applied) {
       Optional<Duration> kept = deletionsKept.get();
-      if (kept.isEmpty() || replica.metadata().isFrozen()) {
+      if (replica.metadata().isFrozen()) {
         return true; // A departing region closes no more time, and will be no home.
       }
       TimeGaps known = replica.timeGaps();
       Optional<Lineage.Gap> gap =
           known.find(applied.frontier()).or(() -> known.find(applied.greatestFrontier()));
-      if (gap.isPresent()) {
+      if (gap.isPresent() && kept.isPresent()) {
         long ageMillis = known.closed().millis() - gap.get().skipped().after().millis();
         boolean isTooOld = !kept.get().isZero() && ageMillis >= kept.get().toMillis();
         // Apply ignores positions before the last renumbering, which may be all that the peer has.
@@ -225,8 +225,9 @@ public final class LinkedOutbox implements PeerAckListener {
       }
       if (gap.isPresent()
           || applied.greatestFrontier().max(applied.frontier()).isAfter(known.closed())) {
-        return false;
+        return kept.isEmpty(); // Below format level 3 the link opens, but verifies nothing.
       }
+      // Also below that level, because the link can stay open while the upgrade ends.
       replica.onVerified(peer);
       return true;
     }

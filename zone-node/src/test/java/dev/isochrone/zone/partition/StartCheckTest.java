@@ -90,6 +90,19 @@ class StartCheckTest {
   }
 
   @Test
+  void start_linksOpenBeforeTheUpgradeEnds_isVerified() throws IOException {
+    restartAfter(Duration.ofHours(1));
+    pass(Duration.ofMillis(200));
+    LinkedOutbox belowLevelThree = new LinkedOutbox(home, () -> true, Optional::empty);
+
+    belowLevelThree.forPeer(REMOTE).verifyFrontier(new Inbox.Applied(0, onDisk));
+    assertThat(home.mayLackOwnWrites()).isTrue();
+    belowLevelThree.forPeer(REMOTE_2).verifyFrontier(new Inbox.Applied(0, onDisk));
+
+    assertThat(home.mayLackOwnWrites()).isFalse();
+  }
+
+  @Test
   void start_clockStillWaitsForItsBound_asksThePeersToo() throws IOException {
     regions.clockFloor = Entries.at(regions.wallMillis + 3_000);
     restartAfter(Duration.ofSeconds(1));
