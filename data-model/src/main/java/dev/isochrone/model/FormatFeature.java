@@ -50,7 +50,11 @@ public enum FormatFeature {
   /** Every write session belongs to the caller that opened it. */
   BOUND_SESSIONS(3),
   /** A node that starts takes the format level from its disk. */
-  REMEMBERED_LEVEL(3);
+  REMEMBERED_LEVEL(3),
+  /** Tables have attributes, and replicas keep the replaced versions of rows. */
+  HISTORY(3),
+  /** Tables can be transactional, and logs hold prepares and decisions. */
+  TRANSACTIONS(3);
 
   private final int level;
 

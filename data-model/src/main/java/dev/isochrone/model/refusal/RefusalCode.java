@@ -246,6 +246,11 @@ public enum RefusalCode {
       NEVER,
       "The row belongs to a subject that was erased, so it takes no new documents.",
       "Use another value in the first key column; docs/operating/erasure.md has the reason."),
+  HISTORY_GONE(
+      421,
+      NEVER,
+      "The table's history does not reach back to the time of the read.",
+      "Read as of a later time; the message names the earliest. `isochrone table alter --history` sets the window."),
   OUTCOME_UNKNOWN(
       500,
       UNKNOWN,

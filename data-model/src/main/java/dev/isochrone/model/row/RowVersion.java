@@ -1,7 +1,9 @@
 package dev.isochrone.model.row;
 
+import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.Version;
 import dev.isochrone.model.bytes.Bytes;
+import java.nio.ByteBuffer;
 
 /**
  * A version of a row, as stored in a record of docs/formats.md, section 4.
@@ -50,5 +52,16 @@ public record RowVersion(
     if (tombstone && !payload.isEmpty()) {
       throw new IllegalArgumentException("a tombstone has a payload");
     }
+  }
+
+  /**
+   * The time from which reads of the past see this version. It is the time of the stamp, except
+   * after a two-phase commit: all its versions have the commit time, which is earlier than their
+   * stamps and fills the first 8 bytes of the cause id.
+   */
+  public HlcTimestamp time() {
+    return cause.cause() == Cause.TRANSACTION
+        ? new HlcTimestamp(ByteBuffer.wrap(cause.id().shared()).getLong())
+        : version.stamp().at();
   }
 }

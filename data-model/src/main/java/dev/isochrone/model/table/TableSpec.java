@@ -26,7 +26,8 @@ public record TableSpec(
     int partitionKeyColumns,
     List<Column> columns,
     Placement placement,
-    Versions versions) {
+    Versions versions,
+    TableAttributes attributes) {
 
   public static final int KEY_COLUMNS_MAX = 16;
 
@@ -215,6 +216,22 @@ public record TableSpec(
     for (KeyColumn column : placement.rule().columns()) {
       checkInPartitionKey(name, key.subList(0, partitionKeyColumns), column);
     }
+    require(
+        !attributes.isTransactional() || placement.locality().isHomed(),
+        name,
+        "a multi-master table can't be transactional, because its rows have no home");
+  }
+
+  /** A table with {@link TableAttributes#NONE}. */
+  public TableSpec(
+      int id,
+      TableName name,
+      List<KeyColumn> key,
+      int partitionKeyColumns,
+      List<Column> columns,
+      Placement placement,
+      Versions versions) {
+    this(id, name, key, partitionKeyColumns, columns, placement, versions, TableAttributes.NONE);
   }
 
   /**
@@ -238,7 +255,12 @@ public record TableSpec(
 
   /** A copy with another placement. */
   public TableSpec with(Placement other) {
-    return new TableSpec(id, name, key, partitionKeyColumns, columns, other, versions);
+    return new TableSpec(id, name, key, partitionKeyColumns, columns, other, versions, attributes);
+  }
+
+  /** A copy with other attributes. */
+  public TableSpec with(TableAttributes other) {
+    return new TableSpec(id, name, key, partitionKeyColumns, columns, placement, versions, other);
   }
 
   /** The columns of the partition key. */

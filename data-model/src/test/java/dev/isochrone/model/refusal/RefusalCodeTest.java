@@ -92,7 +92,8 @@ class RefusalCodeTest {
               REGION_REMOVED,
               NOT_AUTHENTICATED,
               NOT_PERMITTED,
-              SUBJECT_ERASED ->
+              SUBJECT_ERASED,
+              HISTORY_GONE ->
               false;
           case CONDITION_FAILED, UNREAD, OUTCOME_UNKNOWN, TOO_FEW_REGIONS -> false;
         };

@@ -75,7 +75,8 @@ record TableChanges(GlobalDirectoryState state) {
             definition.partitionKeyColumns(),
             definition.columns(),
             definition.placement(),
-            TableSpec.Versions.FIRST);
+            TableSpec.Versions.FIRST,
+            definition.attributes());
     return withTable(tableSpec, state.numbers().withCreatedTable(request));
   }
 
@@ -101,7 +102,8 @@ record TableChanges(GlobalDirectoryState state) {
               table.partitionKeyColumns(),
               columns,
               table.placement(),
-              new TableSpec.Versions(old.rule(), old.schema() + 1, old.policy())),
+              new TableSpec.Versions(old.rule(), old.schema() + 1, old.policy()),
+              table.attributes()),
           state.numbers());
     } catch (IllegalArgumentException e) {
       return state.refused(RefusalCode.INVALID_REQUEST, String.valueOf(e.getMessage()));
