@@ -6,6 +6,7 @@ import dev.isochrone.api.v1.CreateTableRequest;
 import dev.isochrone.api.v1.DropDomainRequest;
 import dev.isochrone.api.v1.DropTableRequest;
 import dev.isochrone.api.v1.FollowingGrpc;
+import dev.isochrone.api.v1.SetAttributesRequest;
 import dev.isochrone.api.v1.SetFollowUsersRequest;
 import dev.isochrone.api.v1.TableAnswer;
 import dev.isochrone.api.v1.TablesGrpc;
@@ -15,12 +16,14 @@ import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.table.Column;
 import dev.isochrone.model.table.DomainName;
 import dev.isochrone.model.table.FollowUsers;
+import dev.isochrone.model.table.TableAttributes;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.ResidencyDomain;
 import dev.isochrone.wire.cluster.DirectoryWire;
 import dev.isochrone.wire.cluster.FollowUsersWire;
+import dev.isochrone.wire.cluster.TableAttributesWire;
 import dev.isochrone.wire.cluster.TableWire;
 import java.util.SortedSet;
 import java.util.function.Predicate;
@@ -44,17 +47,60 @@ public final class Schema {
   /**
    * Creates a table.
    *
-   * @param table its id and versions are ignored
+   * @param table its id and versions are ignored. With {@link TableAttributes#NONE} it gets the
+   *     cluster's defaults: a day of history, once the format level allows that
    * @return the table with its assigned id
    * @throws RefusedException another table has this name, or the table contradicts the directory;
    *     the message says how
    */
   public TableSpec createTable(TableSpec table) throws RefusedException {
+    boolean hasAttributes = !table.attributes().equals(TableAttributes.NONE);
+    return createTable(
+        table,
+        hasAttributes
+            ? TableAttributes.Change.to(table.attributes())
+            : TableAttributes.Change.NONE);
+  }
+
+  /**
+   * Like {@link #createTable(TableSpec)}, with the cluster's defaults for all attributes but these.
+   * The attributes in {@code table} are ignored.
+   */
+  public TableSpec createTable(TableSpec table, TableAttributes.Change attributes)
+      throws RefusedException {
+    TableSpec created =
+        client.askAnyNode(
+            TablesGrpc.getCreateTableMethod(),
+            CreateTableRequest.newBuilder()
+                .setRequest(client.nextRequestId())
+                .setTable(
+                    TableWire.toProto(table).toBuilder()
+                        .setAttributes(TableAttributesWire.toProto(attributes)))
+                .build(),
+            Schema::table);
+    // Controllers of 0.2.0 ignore attributes; this call then tells the caller so.
+    return attributes.isMetBy(created.attributes()) ? created : setAttributes(created, attributes);
+  }
+
+  /**
+   * Changes a table's window of history, or makes the table transactional.
+   *
+   * @throws RefusedException {@code NO_SUCH_TABLE}; {@code NOT_SUPPORTED} until an upgrade from
+   *     0.2.0 is finalized; or the attributes don't fit the table
+   */
+  public TableSpec setAttributes(TableName table, TableAttributes.Change change)
+      throws RefusedException {
+    return setAttributes(client.findTable(table), change);
+  }
+
+  private TableSpec setAttributes(TableSpec table, TableAttributes.Change change)
+      throws RefusedException {
     return client.askAnyNode(
-        TablesGrpc.getCreateTableMethod(),
-        CreateTableRequest.newBuilder()
-            .setRequest(client.nextRequestId())
-            .setTable(TableWire.toProto(table))
+        TablesGrpc.getSetAttributesMethod(),
+        SetAttributesRequest.newBuilder()
+            .setTable(table.name().toString())
+            .setTableId(table.id())
+            .setAttributes(TableAttributesWire.toProto(change))
             .build(),
         Schema::table);
   }

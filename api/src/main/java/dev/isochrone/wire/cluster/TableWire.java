@@ -14,6 +14,7 @@ import dev.isochrone.model.table.HomeRule;
 import dev.isochrone.model.table.KeyColumn;
 import dev.isochrone.model.table.KeyType;
 import dev.isochrone.model.table.Partitioning;
+import dev.isochrone.model.table.TableAttributes;
 import dev.isochrone.model.table.TableLocality;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
@@ -43,6 +44,9 @@ public final class TableWire {
     table.placement().chosenReads().map(ReadLevelWire::toProto).ifPresent(proto::setConsistency);
     if (!table.placement().followUsers().equals(FollowUsers.OFF)) {
       proto.setFollowUsers(FollowUsersWire.toProto(table.placement().followUsers()));
+    }
+    if (!table.attributes().equals(TableAttributes.NONE)) {
+      proto.setAttributes(TableAttributesWire.toProto(table.attributes()));
     }
     Copies copies = table.placement().copies();
     if (!copies.isAll()) {
@@ -83,6 +87,9 @@ public final class TableWire {
             () ->
                 new TableSpec.Versions(
                     table.getRuleVersion(), table.getSchemaVersion(), table.getPolicyVersion()));
+    TableAttributes attributes =
+        TableAttributesWire.read(
+            table.getAttributes(), TableAttributes.NONE, path.field("attributes"));
     return path.construct(
         () ->
             new TableSpec(
@@ -92,7 +99,8 @@ public final class TableWire {
                 table.getPartitionKeyColumns(),
                 columns,
                 placement,
-                versions));
+                versions,
+                attributes));
   }
 
   private static TableSpec.Placement placement(Table table, FieldPath path)

@@ -8,6 +8,7 @@ import dev.isochrone.cli.output.CommandOutput;
 import dev.isochrone.client.IsochroneClient;
 import dev.isochrone.model.table.Column;
 import dev.isochrone.model.table.FollowUsers;
+import dev.isochrone.model.table.TableAttributes;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.server.config.FollowUsersPart;
@@ -23,13 +24,14 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "alter",
     description = {
-      "Adds columns to a table, or changes whether its rows follow their users.",
+      "Adds columns to a table, sets its history, makes it transactional, or changes whether its rows follow their users.",
       "Existing rows don't have new columns. A column that already exists with the same type is"
           + " left unchanged, and so is every --follow option that is not given."
     },
     footerHeading = "%nExamples:%n",
     footer = {
       "  isochrone table alter cities --add-column mayor:string",
+      "  isochrone table alter cities --history 3d",
       "  isochrone table alter users --follow-users dry-run --follow-period 30m"
     })
 final class AlterCommand extends ClientCommand {
@@ -46,6 +48,7 @@ final class AlterCommand extends ClientCommand {
   private List<String> added = List.of();
 
   @Mixin private FollowOptions follow = new FollowOptions();
+  @Mixin private AttributeOptions attributes = new AttributeOptions();
 
   @Override
   protected ExitCode run() throws Exception {
@@ -54,8 +57,10 @@ final class AlterCommand extends ClientCommand {
       columns.add(ColumnText.column("--add-column", text));
     }
     Optional<FollowUsersPart> following = follow.toPart();
-    if (columns.isEmpty() && following.isEmpty()) {
-      throw new InputException("nothing to change: give --add-column or --follow-users");
+    TableAttributes.Change change = attributes.toChange();
+    if (columns.isEmpty() && following.isEmpty() && attributes.isEmpty()) {
+      throw new InputException(
+          "nothing to change: give --add-column, --history, --transactional or --follow-users");
     }
     IsochroneClient client = connect();
     TableName table = client.table(name).name();
@@ -66,6 +71,9 @@ final class AlterCommand extends ClientCommand {
           table + " declares no columns, so it already accepts documents with any fields");
     }
     TableSpec after = before;
+    if (!attributes.isEmpty()) {
+      after = client.schema().setAttributes(table, change);
+    }
     if (following.isPresent()) {
       FollowUsers settings =
           Inputs.parse(() -> following.get().applyTo(before.placement().followUsers()));
@@ -85,6 +93,7 @@ final class AlterCommand extends ClientCommand {
                     || directory
                         .table(tableSpec.id())
                         .filter(spec -> spec.columns().containsAll(columns))
+                        .filter(spec -> change.isMetBy(spec.attributes()))
                         .filter(
                             spec ->
                                 following.isEmpty()
@@ -108,6 +117,9 @@ final class AlterCommand extends ClientCommand {
       result
           .text("added", newColumns.isEmpty() ? "none: the columns already exist" : newColumns)
           .text("columns", TablePrinter.columns(after));
+    }
+    if (!attributes.isEmpty()) {
+      TablePrinter.addAttributes(result, after.attributes());
     }
     if (follow.toPart().isPresent()) {
       TablePrinter.addFollowUsers(result, after.placement().followUsers());

@@ -10,6 +10,7 @@ import dev.isochrone.client.IsochroneClient;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.table.DomainName;
+import dev.isochrone.model.table.TableAttributes;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.Directory;
 import java.nio.file.Path;
@@ -74,8 +75,8 @@ final class CreateCommand extends ClientCommand {
     List<TableSpec> specs = specs(requests, client.directory());
     List<CreatedTable> createdTables = new ArrayList<>();
     try {
-      for (TableSpec spec : specs) {
-        createdTables.add(create(client, spec));
+      for (int i = 0; i < specs.size(); i++) {
+        createdTables.add(create(client, specs.get(i), requests.get(i).part().attributes()));
       }
     } finally {
       if (!createdTables.isEmpty()) {
@@ -112,7 +113,7 @@ final class CreateCommand extends ClientCommand {
       TableSpec spec = tableRequest.spec(directory);
       Optional<TableSpec> existing = directory.table(spec.name());
       List<String> differences =
-          existing.map(table -> TableRequest.differences(table, spec)).orElse(List.of());
+          existing.map(table -> tableRequest.unmetBy(table, spec)).orElse(List.of());
       if (!differences.isEmpty()) {
         throw new InputException(
             "the table "
@@ -132,10 +133,11 @@ final class CreateCommand extends ClientCommand {
     return specs;
   }
 
-  private static CreatedTable create(IsochroneClient client, TableSpec spec)
+  private static CreatedTable create(
+      IsochroneClient client, TableSpec spec, TableAttributes.Change attributes)
       throws RefusedException {
     Optional<TableSpec> existing = client.directory().table(spec.name());
-    TableSpec tableSpec = client.schema().createTable(spec);
+    TableSpec tableSpec = client.schema().createTable(spec, attributes);
     return new CreatedTable(
         tableSpec, existing.filter(table -> table.id() == tableSpec.id()).isPresent());
   }

@@ -127,6 +127,7 @@ final class TableOptions {
   private @Nullable String maxStaleness;
 
   @Mixin private FollowOptions follow = new FollowOptions();
+  @Mixin private AttributeOptions attributes = new AttributeOptions();
 
   /** Returns whether no option was given. */
   boolean isEmpty() {
@@ -143,7 +144,8 @@ final class TableOptions {
         && consistency == null
         && maxStaleness == null
         && partitioning == null
-        && follow.toPart().isEmpty();
+        && follow.toPart().isEmpty()
+        && attributes.isEmpty();
   }
 
   /** Returns the table definition with the defaults that depend on other options. */
@@ -173,7 +175,9 @@ final class TableOptions {
                     ? Consistency.BOUNDED_STALENESS
                     : consistency,
                 maxStaleness,
-                follow.toPart().orElse(null)));
+                follow.toPart().orElse(null),
+                attributes.history,
+                attributes.transactional));
   }
 
   /** Returns null to use the default home rule of the locality. */

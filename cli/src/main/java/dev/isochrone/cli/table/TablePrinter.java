@@ -8,6 +8,7 @@ import dev.isochrone.model.table.Column;
 import dev.isochrone.model.table.DomainName;
 import dev.isochrone.model.table.FollowUsers;
 import dev.isochrone.model.table.KeyColumn;
+import dev.isochrone.model.table.TableAttributes;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.ResidencyDomain;
@@ -65,12 +66,21 @@ final class TablePrinter {
         .text("consistency", reads(placement.reads()))
         .json("consistency", placement.reads().label())
         .json("max_staleness_millis", stalenessMaxMillis(table));
+    addAttributes(output, table.attributes());
     if (!placement.followUsers().equals(FollowUsers.OFF)) {
       addFollowUsers(output, placement.followUsers());
     }
     return output
         .text("rows", live.total(table) + ": " + live.byHome(table))
         .json("live_rows", live.counts(table));
+  }
+
+  static void addAttributes(CommandOutput output, TableAttributes attributes) {
+    output
+        .text("history", TablePart.formatHistory(attributes.history()))
+        .json("history_millis", attributes.history().toMillis())
+        .text("transactional", attributes.isTransactional() ? "yes" : "no")
+        .json("transactional", attributes.isTransactional());
   }
 
   /** Adds whether and when rows follow their users. */

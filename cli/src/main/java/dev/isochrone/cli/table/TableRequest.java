@@ -90,6 +90,15 @@ record TableRequest(TableName name, TablePart part, String source) {
     }
   }
 
+  /** Returns the properties in which a table differs from this request and its resolved form. */
+  List<String> unmetBy(TableSpec table, TableSpec requested) {
+    List<String> differences = new ArrayList<>(differences(table, requested));
+    if (!part.attributes().isMetBy(table.attributes())) {
+      differences.add("history or transactional");
+    }
+    return differences;
+  }
+
   /** Returns the properties in which two definitions of a table differ. */
   static List<String> differences(TableSpec table, TableSpec requested) {
     List<String> differences = new ArrayList<>();

@@ -1,6 +1,7 @@
 package dev.isochrone.model.table;
 
 import java.time.Duration;
+import java.util.Optional;
 
 /**
  * The settings of a table that can change while it has rows. Callers derive values from {@link
@@ -14,6 +15,8 @@ public record TableAttributes(Duration history, boolean isTransactional) {
   /** A failover reverts half-replicated transactions from history, so it must reach this far. */
   public static final Duration TRANSACTIONAL_HISTORY_MIN = Duration.ofMinutes(10);
 
+  public static final Duration HISTORY_MAX = Duration.ofDays(3_650);
+
   /** The attributes of all tables that were created before format level 3. */
   public static final TableAttributes NONE = new TableAttributes(Duration.ZERO, false);
 
@@ -21,14 +24,19 @@ public record TableAttributes(Duration history, boolean isTransactional) {
   public static final TableAttributes DEFAULT = NONE.withHistory(Duration.ofDays(1));
 
   public TableAttributes {
-    if (history.isNegative() || history.getNano() != 0) {
-      throw new IllegalArgumentException("the history must be 0 or more whole seconds");
-    }
+    checkWindow(history);
     if (isTransactional && history.compareTo(TRANSACTIONAL_HISTORY_MIN) < 0) {
       throw new IllegalArgumentException(
           "a transactional table needs a history of at least "
               + TRANSACTIONAL_HISTORY_MIN.toMinutes()
               + "m");
+    }
+  }
+
+  private static void checkWindow(Duration window) {
+    if (window.isNegative() || window.getNano() != 0 || window.compareTo(HISTORY_MAX) > 0) {
+      throw new IllegalArgumentException(
+          "the history must be whole seconds, and at most " + HISTORY_MAX.toDays() + "d");
     }
   }
 
@@ -44,5 +52,45 @@ public record TableAttributes(Duration history, boolean isTransactional) {
   /** A copy that allows transactions. */
   public TableAttributes transactional() {
     return new TableAttributes(history, true);
+  }
+
+  /** The attributes that a request names. The others keep their values, or get their defaults. */
+  public record Change(Optional<Duration> history, Optional<Boolean> isTransactional) {
+    public static final Change NONE = new Change(Optional.empty(), Optional.empty());
+
+    public Change {
+      history.ifPresent(TableAttributes::checkWindow);
+    }
+
+    /** Names every attribute. */
+    public static Change to(TableAttributes all) {
+      return new Change(Optional.of(all.history), Optional.of(all.isTransactional));
+    }
+
+    /** A copy that sets the window; zero for no history. */
+    public Change withHistory(Duration window) {
+      return new Change(Optional.of(window), isTransactional);
+    }
+
+    /** A copy that allows transactions. */
+    public Change transactional() {
+      return new Change(history, Optional.of(true));
+    }
+
+    /** Whether these attributes have all values that the change names. */
+    public boolean isMetBy(TableAttributes attributes) {
+      return history.orElse(attributes.history).equals(attributes.history)
+          && isTransactional.orElse(attributes.isTransactional) == attributes.isTransactional;
+    }
+
+    /**
+     * The attributes after this change.
+     *
+     * @throws IllegalArgumentException they contradict each other
+     */
+    public TableAttributes applyTo(TableAttributes before) {
+      return new TableAttributes(
+          history.orElse(before.history), isTransactional.orElse(before.isTransactional));
+    }
   }
 }

@@ -44,6 +44,7 @@ public final class GlobalDirectoryCommandCodec implements Codec<GlobalDirectoryC
   private static final int CHANGE_ACCESS = 40;
   private static final int CREATE_SUBJECT = 50;
   private static final int ERASE_SUBJECT = 51;
+  private static final int SET_ATTRIBUTES = 60;
 
   @Override
   public Bytes encode(GlobalDirectoryCommand command) {
@@ -102,6 +103,9 @@ public final class GlobalDirectoryCommandCodec implements Codec<GlobalDirectoryC
     } else if (command instanceof TableCommand.SetPlacement set) {
       TableCodecs.name(out.u8(SET_PLACEMENT), set.table());
       TableCodecs.placement(out.u32(set.id()), set.placement());
+    } else if (command instanceof TableCommand.SetAttributes set) {
+      TableCodecs.name(out.u8(SET_ATTRIBUTES), set.table());
+      TableCodecs.attributes(out.u32(set.id()), set.attributes());
     } else if (command instanceof TableCommand.DropTable drop) {
       TableCodecs.name(out.u8(DROP_TABLE), drop.table());
       out.u32(drop.id());
@@ -137,6 +141,9 @@ public final class GlobalDirectoryCommandCodec implements Codec<GlobalDirectoryC
       case SET_PLACEMENT ->
           new TableCommand.SetPlacement(
               TableCodecs.name(in), in.nonNegativeInt("table id"), TableCodecs.placement(in));
+      case SET_ATTRIBUTES ->
+          new TableCommand.SetAttributes(
+              TableCodecs.name(in), in.nonNegativeInt("table id"), TableCodecs.attributes(in));
       case DROP_TABLE ->
           new TableCommand.DropTable(TableCodecs.name(in), in.nonNegativeInt("table id"));
       case CREATE_DOMAIN -> new TableCommand.CreateDomain(TableCodecs.domain(in));

@@ -1,9 +1,12 @@
 package dev.isochrone.region.format;
 
+import com.google.protobuf.InvalidProtocolBufferException;
 import dev.isochrone.model.bytes.ByteReader;
 import dev.isochrone.model.bytes.ByteWriter;
+import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.model.document.ValueType;
+import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.request.Consistency;
 import dev.isochrone.model.request.ReadLevel;
 import dev.isochrone.model.table.Column;
@@ -15,11 +18,15 @@ import dev.isochrone.model.table.HomeRule;
 import dev.isochrone.model.table.KeyColumn;
 import dev.isochrone.model.table.KeyType;
 import dev.isochrone.model.table.Partitioning;
+import dev.isochrone.model.table.TableAttributes;
 import dev.isochrone.model.table.TableLocality;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.ResidencyDomain;
+import dev.isochrone.wire.FieldPath;
+import dev.isochrone.wire.cluster.TableAttributesWire;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 
 /** Encodes tables and residency domains; see docs/formats.md, section 19.2. */
@@ -32,6 +39,9 @@ final class TableCodecs {
   private static final int READS = 4;
   private static final int FOLLOW_USERS = 8;
 
+  /** Added to the number of partition key columns if attributes end the table. */
+  private static final int HAS_ATTRIBUTES = 128;
+
   private TableCodecs() {}
 
   static void table(ByteWriter out, TableSpec table) {
@@ -39,28 +49,54 @@ final class TableCodecs {
     name(out, table.name());
     CodecSupport.<KeyColumn>list(
         out, table.key(), (to, column) -> to.string(column.name()).u8(column.type().number()));
-    out.u8(table.partitionKeyColumns());
+    boolean hasAttributes = !table.attributes().equals(TableAttributes.NONE);
+    out.u8(table.partitionKeyColumns() | (hasAttributes ? HAS_ATTRIBUTES : 0));
     CodecSupport.<Column>list(out, table.columns(), TableCodecs::column);
     placement(out, table.placement());
     TableSpec.Versions versions = table.versions();
     out.u32(versions.rule()).u32(versions.schema()).u32(versions.policy());
+    if (hasAttributes) {
+      attributes(out, table.attributes());
+    }
   }
 
   static TableSpec table(ByteReader in) throws FormatException {
-    return new TableSpec(
-        in.u32(),
-        name(in),
-        CodecSupport.<KeyColumn>list(
-            in,
-            from ->
-                new KeyColumn(
-                    from.string(),
-                    CodecSupport.enumConstant(
-                        from, KeyType.values(), KeyType::number, "key type"))),
-        in.u8(),
-        CodecSupport.<Column>list(in, TableCodecs::column),
-        placement(in),
-        new TableSpec.Versions(in.u32(), in.u32(), in.u32()));
+    int id = in.u32();
+    TableName name = name(in);
+    List<KeyColumn> key = CodecSupport.list(in, TableCodecs::keyColumn);
+    int partitionKey = in.u8();
+    TableSpec table =
+        new TableSpec(
+            id,
+            name,
+            key,
+            partitionKey & ~HAS_ATTRIBUTES,
+            CodecSupport.<Column>list(in, TableCodecs::column),
+            placement(in),
+            new TableSpec.Versions(in.u32(), in.u32(), in.u32()));
+    return (partitionKey & HAS_ATTRIBUTES) == 0 ? table : table.with(attributes(in));
+  }
+
+  private static KeyColumn keyColumn(ByteReader in) throws FormatException {
+    return new KeyColumn(
+        in.string(), CodecSupport.enumConstant(in, KeyType.values(), KeyType::number, "key type"));
+  }
+
+  /** Attributes are a protobuf message, so that a new one needs no new code here. */
+  static void attributes(ByteWriter out, TableAttributes attributes) {
+    out.bytes(Bytes.wrap(TableAttributesWire.toProto(attributes).toByteArray()));
+  }
+
+  static TableAttributes attributes(ByteReader in) throws FormatException {
+    try {
+      var proto = dev.isochrone.api.v1.TableAttributes.parseFrom(in.bytes().shared());
+      if (!proto.getUnknownFields().asMap().isEmpty()) {
+        throw new FormatException(FormatException.Problem.NEWER_FORMAT, "an attribute of a table");
+      }
+      return TableAttributesWire.read(proto, TableAttributes.NONE, FieldPath.of("attributes"));
+    } catch (InvalidProtocolBufferException | RefusedException e) {
+      throw FormatException.malformed("the attributes of a table");
+    }
   }
 
   static void name(ByteWriter out, TableName name) {

@@ -17,6 +17,8 @@ import dev.isochrone.api.internal.v1.MirrorRequest;
 import dev.isochrone.api.internal.v1.ReadableFormatsAnswer;
 import dev.isochrone.api.internal.v1.TableAnswer;
 import dev.isochrone.api.v1.RegionsGrpc;
+import dev.isochrone.api.v1.SetAttributesRequest;
+import dev.isochrone.api.v1.TablesGrpc;
 import dev.isochrone.model.ClusterId;
 import dev.isochrone.model.FormatLevel;
 import dev.isochrone.model.refusal.Outcome;
@@ -143,6 +145,12 @@ public final class DirectoriesService {
   private void serveTables(Services services) {
     services.add(DirectoriesGrpc.getCreateTableMethod(), this::createTable, answer -> answer);
     services.add(DirectoriesGrpc.getAddColumnMethod(), this::addColumn, answer -> answer);
+    Relays.serve(
+        services,
+        TablesGrpc.getSetAttributesMethod(),
+        this::setAttributes,
+        answer ->
+            dev.isochrone.api.v1.TableAnswer.newBuilder().setTable(answer.getTable()).build());
     services.add(
         DirectoriesGrpc.getDropTableMethod(),
         request ->
@@ -199,7 +207,8 @@ public final class DirectoriesService {
   private CompletableFuture<Outcome<TableAnswer>> createTable(CreateTableRequest request)
       throws RefusedException {
     TableCommand.CreateTable create =
-        DirectoriesWire.createTable(request.getRequest(), request.getTable());
+        DirectoriesWire.createTable(
+            request.getRequest(), request.getTable(), controlPlane.global());
     ClusterId cluster = DirectoriesWire.cluster(request.getClusterId());
     return tableAfter(
         controlPlane.createTable(cluster, create, request.getKnownTable()),
@@ -214,6 +223,20 @@ public final class DirectoriesService {
     return tableAfter(
         controlPlane.change(
             cluster, new TableCommand.AddColumn(name, request.getTableId(), column)),
+        name);
+  }
+
+  private CompletableFuture<Outcome<TableAnswer>> setAttributes(
+      ClusterId cluster, SetAttributesRequest request) throws RefusedException {
+    TableName name = parseTableName(request.getTable());
+    return tableAfter(
+        controlPlane.withConfirmed(
+            cluster,
+            state ->
+                FieldPath.toOutcome(() -> DirectoriesWire.setAttributes(name, request, state))
+                    .fold(
+                        command -> controlPlane.change(cluster, command),
+                        refusal -> refused(refusal))),
         name);
   }
 

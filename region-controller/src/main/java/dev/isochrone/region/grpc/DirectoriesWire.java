@@ -9,6 +9,7 @@ import dev.isochrone.api.internal.v1.RegisterNodeRequest;
 import dev.isochrone.api.internal.v1.ReportLogsRequest;
 import dev.isochrone.api.internal.v1.SubmitRequest;
 import dev.isochrone.api.v1.ResidencyDomain;
+import dev.isochrone.api.v1.SetAttributesRequest;
 import dev.isochrone.consensus.LogPosition;
 import dev.isochrone.model.ClusterId;
 import dev.isochrone.model.Coordinates;
@@ -18,12 +19,18 @@ import dev.isochrone.model.FormatLevel;
 import dev.isochrone.model.NodeId;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.Zone;
+import dev.isochrone.model.refusal.Refusal;
+import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.table.DomainName;
+import dev.isochrone.model.table.TableAttributes;
+import dev.isochrone.model.table.TableName;
+import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.NodeEntry;
 import dev.isochrone.region.core.ControlPlane.ClusterInit;
 import dev.isochrone.region.directory.DirectoryView;
 import dev.isochrone.region.directory.GlobalDirectoryCommand;
+import dev.isochrone.region.directory.GlobalDirectoryState;
 import dev.isochrone.region.directory.InstanceId;
 import dev.isochrone.region.directory.RegionRole;
 import dev.isochrone.region.directory.RegionSpec;
@@ -40,6 +47,7 @@ import dev.isochrone.wire.EndpointWire;
 import dev.isochrone.wire.FieldPath;
 import dev.isochrone.wire.ProtoBytes;
 import dev.isochrone.wire.cluster.HomeRuleWire;
+import dev.isochrone.wire.cluster.TableAttributesWire;
 import dev.isochrone.wire.cluster.TableWire;
 import java.util.List;
 import java.util.Optional;
@@ -203,7 +211,8 @@ public final class DirectoriesWire {
         .build();
   }
 
-  static TableCommand.CreateTable createTable(String request, dev.isochrone.api.v1.Table table)
+  static TableCommand.CreateTable createTable(
+      String request, dev.isochrone.api.v1.Table table, GlobalDirectoryState state)
       throws RefusedException {
     // Placeholders: the global directory assigns the id and versions later.
     dev.isochrone.api.v1.Table definition =
@@ -212,9 +221,39 @@ public final class DirectoriesWire {
             .setRuleVersion(1)
             .setSchemaVersion(1)
             .setPolicyVersion(1)
+            .clearAttributes()
             .build();
-    var spec = TableWire.fromProto(definition).orThrow();
+    TableSpec plain = TableWire.fromProto(definition).orThrow();
+    FieldPath path = FieldPath.of("table").field("attributes");
+    TableAttributes attributes =
+        TableAttributesWire.read(table.getAttributes(), defaultAttributes(plain, state), path);
+    TableSpec spec = path.construct(() -> plain.with(attributes));
     return FieldPath.of("request").construct(() -> new TableCommand.CreateTable(request, spec));
+  }
+
+  /** A table that exists keeps its attributes, so that its creation can be repeated at any time. */
+  private static TableAttributes defaultAttributes(TableSpec table, GlobalDirectoryState state) {
+    TableSpec existing = state.tables().get(table.name());
+    if (existing != null) {
+      return existing.attributes();
+    }
+    return FormatFeature.HISTORY.isOn(state.formatLevel()) && table.placement().locality().isHomed()
+        ? TableAttributes.DEFAULT
+        : TableAttributes.NONE;
+  }
+
+  static TableCommand.SetAttributes setAttributes(
+      TableName name, SetAttributesRequest request, GlobalDirectoryState state)
+      throws RefusedException {
+    TableSpec table = state.tables().get(name);
+    if (table == null) {
+      throw Refusal.of(RefusalCode.NO_SUCH_TABLE, "there is no table " + name).asException();
+    }
+    return new TableCommand.SetAttributes(
+        name,
+        FieldPath.of("table_id").nonNegative(request.getTableId()),
+        TableAttributesWire.read(
+            request.getAttributes(), table.attributes(), FieldPath.of("attributes")));
   }
 
   static dev.isochrone.placement.ResidencyDomain domain(ResidencyDomain domain)

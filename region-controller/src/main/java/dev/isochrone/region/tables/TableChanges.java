@@ -6,6 +6,7 @@ import dev.isochrone.model.table.Column;
 import dev.isochrone.model.table.DomainName;
 import dev.isochrone.model.table.FollowUsers;
 import dev.isochrone.model.table.HomeRule;
+import dev.isochrone.model.table.TableAttributes;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.ResidencyDomain;
@@ -38,6 +39,10 @@ record TableChanges(GlobalDirectoryState state) {
     } else if (command instanceof TableCommand.SetPlacement set) {
       return find(set.table(), set.id())
           .map(table -> setPlacement(table, set.placement()))
+          .orElseGet(() -> noSuchTable(set.table(), set.id()));
+    } else if (command instanceof TableCommand.SetAttributes set) {
+      return find(set.table(), set.id())
+          .map(table -> setAttributes(table, set.attributes()))
           .orElseGet(() -> noSuchTable(set.table(), set.id()));
     } else if (command instanceof TableCommand.DropTable drop) {
       return drop(drop.table(), drop.id());
@@ -129,6 +134,22 @@ record TableChanges(GlobalDirectoryState state) {
                 + " new table");
   }
 
+  private CommandResult<GlobalDirectoryState> setAttributes(
+      TableSpec table, TableAttributes attributes) {
+    if (table.attributes().equals(attributes)) {
+      return CommandResult.done(state);
+    } else if (table.attributes().isTransactional() && !attributes.isTransactional()) {
+      return state.refused(
+          RefusalCode.NOT_SUPPORTED,
+          table.name() + " stays transactional, because transactions may be open on it");
+    }
+    try {
+      return withTable(table.with(attributes), state.numbers());
+    } catch (IllegalArgumentException e) {
+      return state.refused(RefusalCode.INVALID_REQUEST, String.valueOf(e.getMessage()));
+    }
+  }
+
   private CommandResult<GlobalDirectoryState> drop(TableName name, int id) {
     if (find(name, id).isPresent()) {
       return withTables(tables -> tables.remove(name), state.numbers());
@@ -157,7 +178,8 @@ record TableChanges(GlobalDirectoryState state) {
     return Objects.equals(table.key(), definition.key())
         && table.partitionKeyColumns() == definition.partitionKeyColumns()
         && table.columns().equals(definition.columns())
-        && table.placement().equals(definition.placement());
+        && table.placement().equals(definition.placement())
+        && table.attributes().equals(definition.attributes());
   }
 
   private int countNames() {

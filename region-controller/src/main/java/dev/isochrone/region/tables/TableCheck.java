@@ -8,6 +8,7 @@ import dev.isochrone.model.table.Column;
 import dev.isochrone.model.table.FollowUsers;
 import dev.isochrone.model.table.KeyColumn;
 import dev.isochrone.model.table.KeyType;
+import dev.isochrone.model.table.TableAttributes;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.region.directory.GlobalDirectoryState;
 import java.util.Optional;
@@ -15,7 +16,7 @@ import java.util.regex.Pattern;
 
 /**
  * Refuses tables and columns that this release does not support. Until the upgrade is finalized, it
- * also refuses columns and placements that the first release can't read.
+ * also refuses what an earlier release can't read.
  */
 final class TableCheck {
   /** The column names that the first release can read. */
@@ -31,10 +32,13 @@ final class TableCheck {
       return table
           .checkCreatable()
           .or(() -> check(state, table.placement()))
+          .or(() -> check(state, table.attributes()))
           .or(() -> table.key().stream().flatMap(key -> check(state, key).stream()).findFirst())
           .or(() -> table.columns().stream().flatMap(c -> check(state, c).stream()).findFirst());
     } else if (command instanceof TableCommand.SetPlacement set) {
       return check(state, set.placement());
+    } else if (command instanceof TableCommand.SetAttributes) {
+      return checkAttributesOn(state);
     }
     return command instanceof TableCommand.AddColumn add
         ? check(state, add.column())
@@ -51,6 +55,20 @@ final class TableCheck {
                 RefusalCode.NOT_SUPPORTED,
                 "servers may still go back to 0.1.0, in which rows can't follow their"
                     + " users. Upgrade all servers, then run 'isochrone upgrade finalize'"));
+  }
+
+  private static Optional<Refusal> check(GlobalDirectoryState state, TableAttributes attributes) {
+    return attributes.equals(TableAttributes.NONE) ? Optional.empty() : checkAttributesOn(state);
+  }
+
+  private static Optional<Refusal> checkAttributesOn(GlobalDirectoryState state) {
+    return FormatFeature.HISTORY.isOn(state.formatLevel())
+        ? Optional.empty()
+        : Optional.of(
+            Refusal.of(
+                RefusalCode.NOT_SUPPORTED,
+                "servers may still go back to 0.2.0, which has neither history nor transactions."
+                    + " Upgrade all servers, then run 'isochrone upgrade finalize'"));
   }
 
   private static Optional<Refusal> check(GlobalDirectoryState state, KeyColumn column) {

@@ -3,6 +3,7 @@ package dev.isochrone.region.tables;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.table.Column;
 import dev.isochrone.model.table.DomainName;
+import dev.isochrone.model.table.TableAttributes;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.ResidencyDomain;
@@ -54,6 +55,10 @@ public sealed interface TableCommand extends GlobalDirectoryCommand.Feature {
 
   /** Changes whether the rows follow their users. Refused if anything else differs. */
   record SetPlacement(TableName table, int id, TableSpec.Placement placement)
+      implements TableCommand {}
+
+  /** Replaces the attributes. Refused if a transactional table would stop being so. */
+  record SetAttributes(TableName table, int id, TableAttributes attributes)
       implements TableCommand {}
 
   /** Drops a table. Its id is never reused. */

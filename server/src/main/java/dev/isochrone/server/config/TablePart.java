@@ -16,12 +16,14 @@ import dev.isochrone.model.table.HomeRule;
 import dev.isochrone.model.table.KeyColumn;
 import dev.isochrone.model.table.KeyType;
 import dev.isochrone.model.table.Partitioning;
+import dev.isochrone.model.table.TableAttributes;
 import dev.isochrone.model.table.TableLocality;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.RegionEntry;
 import dev.isochrone.placement.ResidencyDomain;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -48,6 +50,9 @@ import org.jspecify.annotations.Nullable;
  * @param consistency default consistency of reads; absent: the strongest that the table supports
  * @param maxStaleness required for {@code bounded-staleness} and absent otherwise
  * @param followUsers absent: rows don't follow their users
+ * @param history a duration or {@code none}; absent: the default of new tables, and none in a
+ *     cluster file
+ * @param transactional absent: false
  */
 public record TablePart(
     @Nullable Integer id,
@@ -62,7 +67,9 @@ public record TablePart(
     @Nullable String copies,
     @Nullable Consistency consistency,
     @Nullable String maxStaleness,
-    @Nullable FollowUsersPart followUsers) {
+    @Nullable FollowUsersPart followUsers,
+    @Nullable String history,
+    @Nullable Boolean transactional) {
 
   /** A key column. */
   public record KeyPart(String name, KeyType type) {
@@ -151,7 +158,32 @@ public record TablePart(
         table.placement().copies().isAll() ? null : table.placement().copies().toString(),
         table.placement().chosenReads().map(ReadLevel::consistency).orElse(null),
         table.placement().reads().stalenessMax().map(DurationText::of).orElse(null),
-        FollowUsersPart.of(table.placement().followUsers()));
+        FollowUsersPart.of(table.placement().followUsers()),
+        table.attributes().hasHistory() ? formatHistory(table.attributes().history()) : null,
+        table.attributes().isTransactional() ? true : null);
+  }
+
+  /** Formats a window of history as files and options have it. */
+  public static String formatHistory(Duration window) {
+    return window.isZero() ? "none" : DurationText.inLargestUnit(window);
+  }
+
+  /**
+   * Parses attributes as files and options have them.
+   *
+   * @throws IllegalArgumentException the window is invalid
+   */
+  public static TableAttributes.Change attributes(
+      @Nullable String history, @Nullable Boolean transactional) {
+    return new TableAttributes.Change(
+        Optional.ofNullable(history)
+            .map(text -> text.equals("none") ? Duration.ZERO : DurationText.parse(text)),
+        Optional.ofNullable(transactional));
+  }
+
+  /** The attributes that this part names. */
+  public TableAttributes.Change attributes() {
+    return attributes(history, transactional);
   }
 
   /** The same table without its id, to create another table like it. */
@@ -169,7 +201,9 @@ public record TablePart(
         copies,
         consistency,
         maxStaleness,
-        followUsers);
+        followUsers,
+        history,
+        transactional);
   }
 
   /**
@@ -197,7 +231,12 @@ public record TablePart(
             ? List.of()
             : columns.stream().map(part -> new Column(part.name(), part.type())).toList(),
         placement(rule(keyColumns, places(regions, domains))),
-        TableSpec.Versions.FIRST);
+        TableSpec.Versions.FIRST,
+        attributes()
+            .applyTo(
+                Boolean.TRUE.equals(transactional)
+                    ? TableAttributes.DEFAULT
+                    : TableAttributes.NONE));
   }
 
   private TableSpec.Placement placement(HomeRule rule) {

@@ -39,7 +39,7 @@ class ByteSizeTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"", "10", "10 sec", "-1s", "PT10S", "1d"})
+  @ValueSource(strings = {"", "10", "10 sec", "-1s", "PT10S", "1w"})
   void duration_invalid_fails(String text) {
     assertThatThrownBy(() -> DurationText.parse(text))
         .isInstanceOf(IllegalArgumentException.class)

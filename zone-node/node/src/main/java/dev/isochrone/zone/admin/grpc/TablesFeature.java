@@ -3,6 +3,7 @@ package dev.isochrone.zone.admin.grpc;
 import static dev.isochrone.model.access.Action.SCHEMA;
 import static dev.isochrone.server.access.Demand.toChange;
 
+import com.google.protobuf.TextFormat;
 import dev.isochrone.api.internal.v1.AddColumnRequest;
 import dev.isochrone.api.internal.v1.CreateDomainRequest;
 import dev.isochrone.api.internal.v1.CreateTableRequest;
@@ -13,12 +14,19 @@ import dev.isochrone.api.v1.CreateDomainAnswer;
 import dev.isochrone.api.v1.DropDomainAnswer;
 import dev.isochrone.api.v1.DropTableAnswer;
 import dev.isochrone.api.v1.TableAnswer;
+import dev.isochrone.api.v1.TableAttributes;
 import dev.isochrone.api.v1.TablesGrpc;
+import dev.isochrone.model.refusal.Refusal;
+import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.server.Services;
+import dev.isochrone.server.config.DurationText;
 import dev.isochrone.zone.feature.NodeFeature;
 import dev.isochrone.zone.feature.NodeParts;
 import dev.isochrone.zone.grpc.Permissions;
 import dev.isochrone.zone.grpc.Relay;
+import java.time.Duration;
+import java.util.Optional;
 
 /** {@code isochrone.v1.Tables}: passes changes of tables and domains on to the controllers. */
 public record TablesFeature(NodeParts node) implements NodeFeature {
@@ -31,6 +39,16 @@ public record TablesFeature(NodeParts node) implements NodeFeature {
         TablesGrpc.getAddColumnMethod(),
         (rows, q) ->
             toChange(SCHEMA, q.getColumn().getName())
+                .on(rows.tableIfCurrent(q.getTable(), q.getTableId())));
+    permissions.declare(
+        TablesGrpc.getSetAttributesMethod(),
+        (rows, q) ->
+            toChange(
+                    SCHEMA,
+                    TextFormat.printer()
+                        .emittingSingleLine(true)
+                        .printToString(q.getAttributes())
+                        .strip())
                 .on(rows.tableIfCurrent(q.getTable(), q.getTableId())));
     permissions.declare(
         TablesGrpc.getDropTableMethod(),
@@ -52,14 +70,10 @@ public record TablesFeature(NodeParts node) implements NodeFeature {
     relay.translate(
         TablesGrpc.getCreateTableMethod(),
         DirectoriesGrpc.getCreateTableMethod(),
-        request ->
-            CreateTableRequest.newBuilder()
-                .setClusterId(cluster)
-                .setRequest(request.getRequest())
-                .setTable(request.getTable())
-                .setKnownTable(node.directory().get().lastTableId())
-                .build(),
+        this::createTable,
         answer -> TableAnswer.newBuilder().setTable(answer.getTable()).build());
+    relay.forward(
+        TablesGrpc.getSetAttributesMethod(), request -> checkWindow(request.getAttributes()));
     relay.translate(
         TablesGrpc.getAddColumnMethod(),
         DirectoriesGrpc.getAddColumnMethod(),
@@ -99,5 +113,35 @@ public record TablesFeature(NodeParts node) implements NodeFeature {
                 .setDomain(request.getDomain())
                 .build(),
         done -> DropDomainAnswer.getDefaultInstance());
+  }
+
+  private CreateTableRequest createTable(dev.isochrone.api.v1.CreateTableRequest request)
+      throws RefusedException {
+    Optional<Refusal> refusal = checkWindow(request.getTable().getAttributes());
+    if (refusal.isPresent()) {
+      throw refusal.get().asException();
+    }
+    return CreateTableRequest.newBuilder()
+        .setClusterId(node.cluster().hex())
+        .setRequest(request.getRequest())
+        .setTable(request.getTable())
+        .setKnownTable(node.directory().get().lastTableId())
+        .build();
+  }
+
+  /**
+   * A scan of the past finds deleted rows by their tombstones. Only nodes know how long these stay.
+   */
+  private Optional<Refusal> checkWindow(TableAttributes attributes) {
+    Duration tombstones = node.config().retention().deletedRows();
+    return tombstones.isZero()
+            || Duration.ofSeconds(attributes.getHistorySeconds()).compareTo(tombstones) < 0
+        ? Optional.empty()
+        : Optional.of(
+            Refusal.of(
+                RefusalCode.INVALID_REQUEST,
+                "the history must be shorter than the nodes' retention.deleted-rows, which is "
+                    + DurationText.inLargestUnit(tombstones)
+                    + "; choose a shorter one, or raise that setting"));
   }
 }

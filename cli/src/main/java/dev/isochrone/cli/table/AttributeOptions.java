@@ -1,0 +1,33 @@
+package dev.isochrone.cli.table;
+
+import dev.isochrone.cli.command.InputException;
+import dev.isochrone.cli.command.Inputs;
+import dev.isochrone.model.table.TableAttributes;
+import dev.isochrone.server.config.TablePart;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** Options for the attributes of a table. */
+final class AttributeOptions {
+  @Option(
+      names = "--history",
+      paramLabel = "DURATION|none",
+      description =
+          "How long replaced and deleted rows stay readable, such as 30m or 3d (default for a new"
+              + " table: 1d; none if it is multi-master).")
+  @Nullable String history;
+
+  @Option(
+      names = "--transactional",
+      description =
+          "Allow transactions on the table, for good. It needs homes, and a history of at least 10m.")
+  @Nullable Boolean transactional;
+
+  boolean isEmpty() {
+    return history == null && transactional == null;
+  }
+
+  TableAttributes.Change toChange() throws InputException {
+    return Inputs.parse("--history: ", () -> TablePart.attributes(history, transactional));
+  }
+}
