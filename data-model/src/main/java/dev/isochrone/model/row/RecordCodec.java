@@ -10,6 +10,7 @@ import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.model.bytes.FormatException.Problem;
 import dev.isochrone.model.key.StoredKey;
+import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -126,6 +127,27 @@ public final class RecordCodec {
   /** Whether a verified record is a set of siblings. */
   public static boolean isSiblings(Bytes record) {
     return (record.at(FLAGS_OFFSET) & SIBLINGS) != 0;
+  }
+
+  /** The version of a record, without verifying the record. */
+  public static Version version(Bytes record) throws FormatException {
+    ByteReader in = new ByteReader(record);
+    ByteReader unused = in.slice(CRC_END);
+    Stamp stamp = in.stamp();
+    return new Version(in.nonNegativeInt("home epoch"), stamp);
+  }
+
+  /** The {@link RowVersion#time} of a verified record, without decoding the record. */
+  public static HlcTimestamp time(Bytes record) {
+    boolean hasCommitTime = record.at(FIXED_BYTES - 1) == Cause.TRANSACTION.number();
+    int offset = CRC_END;
+    if (hasCommitTime) { // It follows the length of the cause id.
+      offset = FIXED_BYTES + 1;
+      while (record.at(offset - 1) >= 0x80) {
+        offset++;
+      }
+    }
+    return new HlcTimestamp(ByteBuffer.wrap(record.shared()).getLong(offset));
   }
 
   /** Encodes a causal context: docs/formats.md, section 5. */

@@ -55,6 +55,11 @@ public record MemoryBudget(long heapBytes, long engineCacheBytes) {
     return rest() / 12;
   }
 
+  /** The indexes of history, which only reads of the past build. */
+  public long historyIndexBytes() {
+    return rest() / 32;
+  }
+
   /** Unanswered writes of each kind: queued for a log, forwarded, waiting for other regions. */
   public long writeBytes() {
     return rest() / 32;

@@ -15,6 +15,9 @@ import dev.isochrone.zone.store.checkpoint.CheckpointManager;
 import dev.isochrone.zone.store.checkpoint.FileOperations;
 import dev.isochrone.zone.store.checkpoint.ReplicaFiles;
 import dev.isochrone.zone.store.checkpoint.StoreRewrite;
+import dev.isochrone.zone.store.history.DiskHistoryFiles;
+import dev.isochrone.zone.store.history.HistoryConfig;
+import dev.isochrone.zone.store.history.TableWindows;
 import dev.isochrone.zone.store.kv.EncryptedEngine;
 import dev.isochrone.zone.store.record.PartitionMetadata;
 import dev.isochrone.zone.store.transfer.FetchedStates;
@@ -98,6 +101,13 @@ public record ReplicaStores(NodeParts context) {
     try {
       return PartitionStore.open(
           checkpoints.engine(),
+          new HistoryConfig(
+              new DiskHistoryFiles(
+                  replicaDirectory.resolve("history"), FileOperations.ofThisMachine()),
+              keys(),
+              new TableWindows(context.directory()),
+              config.memory().historyIndexBytes(),
+              HistoryConfig.BLOCK_BYTES),
           config.store(),
           context.ticker(),
           checkpoints,

@@ -6,6 +6,9 @@ import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.model.row.RowKey;
 import dev.isochrone.wire.cluster.ReplicaStatus;
+import dev.isochrone.zone.store.history.HistoryConfig;
+import dev.isochrone.zone.store.history.HistoryLog;
+import dev.isochrone.zone.store.history.RowHistory;
 import dev.isochrone.zone.store.kv.ColumnFamily;
 import dev.isochrone.zone.store.kv.KvEngine;
 import dev.isochrone.zone.store.kv.KvEntry;
@@ -79,6 +82,8 @@ public final class PartitionStore implements AutoCloseable {
   private final RowCache cache;
   private final RecoveryPoints recoveryPoints;
   private final StoreExports exports;
+  private final HistoryLog historyLog;
+  private final RowHistory history;
 
   /** What the node allows the memtables, if that is less than the configuration allows. */
   private volatile long memoryShare = Long.MAX_VALUE / 2;
@@ -101,12 +106,17 @@ public final class PartitionStore implements AutoCloseable {
   private record CompletedEntry(
       Supplier<PartitionMetadata> metadata, Supplier<SessionChanges> sessions) {}
 
-  /** Keeps the row cache and the recovery points in step with the engine. */
-  private final class AfterFlush implements Flusher.FlushListener {
+  /** Keeps history, the row cache and the recovery points in step with the engine. */
+  private final class AroundFlush implements Flusher.FlushListener {
     private final Consumer<Throwable> onFailure;
 
-    AfterFlush(Consumer<Throwable> onFailure) {
+    AroundFlush(Consumer<Throwable> onFailure) {
       this.onFailure = onFailure;
+    }
+
+    @Override
+    public void onFlushing() {
+      historyLog.sync();
     }
 
     @Override
@@ -132,6 +142,7 @@ public final class PartitionStore implements AutoCloseable {
 
   private PartitionStore(
       KvEngine engine,
+      HistoryConfig historyConfig,
       StoreConfig config,
       Ticker ticker,
       RecoveryPoints recoveryPoints,
@@ -144,12 +155,14 @@ public final class PartitionStore implements AutoCloseable {
     this.flushJitter = new FlushJitter(config.flushInterval(), name);
     this.cache = new RowCache(config.cacheBytesMax());
     this.openedMetadata = StoreLoader.loadMetadata(engine);
-    this.flusher = new Flusher(engine, openedMetadata, new AfterFlush(onFailure));
+    this.flusher = new Flusher(engine, openedMetadata, new AroundFlush(onFailure));
     this.snapshotTracker = new SnapshotTracker(openedMetadata);
     this.source = new ReadSource(snapshotTracker, flusher, engine);
     this.outbox = new OutboxStore(source, openedMetadata.outbox());
     this.conflicts = new ConflictLog(source);
     this.exports = new StoreExports(source, ticker);
+    this.historyLog = new HistoryLog(historyConfig, openedMetadata);
+    this.history = new RowHistory(historyLog, this::newest);
     this.lastFrozen = openedMetadata.applied();
   }
 
@@ -166,15 +179,27 @@ public final class PartitionStore implements AutoCloseable {
    */
   public static PartitionStore open(
       KvEngine engine,
+      HistoryConfig history,
       StoreConfig config,
       Ticker ticker,
       RecoveryPoints recoveryPoints,
       String name,
       Consumer<Throwable> onFailure) {
     PartitionStore store =
-        new PartitionStore(engine, config, ticker, recoveryPoints, name, onFailure);
+        new PartitionStore(engine, history, config, ticker, recoveryPoints, name, onFailure);
     store.flusher.startThread(name);
     return store;
+  }
+
+  /** Opens a store that keeps no history. */
+  public static PartitionStore open(
+      KvEngine engine,
+      StoreConfig config,
+      Ticker ticker,
+      RecoveryPoints recoveryPoints,
+      String name,
+      Consumer<Throwable> onFailure) {
+    return open(engine, HistoryConfig.none(), config, ticker, recoveryPoints, name, onFailure);
   }
 
   /**
@@ -183,12 +208,25 @@ public final class PartitionStore implements AutoCloseable {
    */
   public static PartitionStore openWithoutThread(
       KvEngine engine,
+      HistoryConfig history,
       StoreConfig config,
       Ticker ticker,
       RecoveryPoints recoveryPoints,
       String name,
       Consumer<Throwable> onFailure) {
-    return new PartitionStore(engine, config, ticker, recoveryPoints, name, onFailure);
+    return new PartitionStore(engine, history, config, ticker, recoveryPoints, name, onFailure);
+  }
+
+  /** Opens a store that keeps no history, without a flusher thread. */
+  public static PartitionStore openWithoutThread(
+      KvEngine engine,
+      StoreConfig config,
+      Ticker ticker,
+      RecoveryPoints recoveryPoints,
+      String name,
+      Consumer<Throwable> onFailure) {
+    return openWithoutThread(
+        engine, HistoryConfig.none(), config, ticker, recoveryPoints, name, onFailure);
   }
 
   /** Without a flusher thread: flushes the oldest frozen memtable; false if it did not. */
@@ -297,6 +335,16 @@ public final class PartitionStore implements AutoCloseable {
   /** The records of a keyspace. */
   public RecordLookup records(RecordKeyspace keyspace) {
     return new RecordLookup(source, keyspace);
+  }
+
+  /** Reads the old versions of rows. */
+  public RowHistory history() {
+    return history;
+  }
+
+  /** Takes the old versions of rows, and deletes them in time. */
+  public HistoryLog historyLog() {
+    return historyLog;
   }
 
   /** The conflict records. */
@@ -486,6 +534,7 @@ public final class PartitionStore implements AutoCloseable {
     exports.release();
     PartitionMetadata installed = StateInstall.install(engine, state);
     recoveryPoints.onInstalled(installed);
+    historyLog.onInstalled(installed);
     cache.clear(); // After the content was replaced and before readers are admitted.
     lastFrozen = installed.applied();
     outbox.reset(installed.outbox());
@@ -534,6 +583,7 @@ public final class PartitionStore implements AutoCloseable {
       try {
         flusher.stop(mode);
       } finally {
+        historyLog.close();
         engine.close();
       }
       cleanly = mode == Flusher.StopMode.DRAINED && !flusher.hasFailed();

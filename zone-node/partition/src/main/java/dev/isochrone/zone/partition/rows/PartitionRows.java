@@ -9,6 +9,7 @@ import dev.isochrone.model.row.ConflictCodec;
 import dev.isochrone.model.row.ConflictId;
 import dev.isochrone.model.row.ConflictRecord;
 import dev.isochrone.zone.store.PartitionStore;
+import dev.isochrone.zone.store.history.HistoryLog;
 import dev.isochrone.zone.store.record.Digest;
 import dev.isochrone.zone.store.record.Keyspaces;
 import dev.isochrone.zone.store.record.PartitionMetadata;
@@ -75,6 +76,10 @@ public final class PartitionRows {
     }
   }
 
+  HistoryLog history() {
+    return store.historyLog();
+  }
+
   /** The digest over rows and conflict records. */
   public Digest digest() {
     return digest;
@@ -101,6 +106,9 @@ public final class PartitionRows {
    * @param newest the current result of {@link #newest}
    */
   public void remove(StoredKey key, StoredRow newest, RowObserver.Cause cause) {
+    if (cause == RowObserver.Cause.RETENTION) { // Reads of the past start at the newest version.
+      history().raiseFloor(key.tableId(), newest.stampedAt());
+    }
     store.putRow(key, StoredRow.removed(newest.version()), Optional.of(newest));
     digest = digest.minus(newest.digest(key));
     notifyObservers(key, newest, null, cause);

@@ -182,6 +182,7 @@ public record RowApplier(PartitionRows rows, OutboxAppender outbox) {
     Origin sender = batch.source().origin().origin();
     RowChangeSet changes = new RowChangeSet(rows, outbox, rules.hasPeers());
     for (Change change : arrived) {
+      noteSkippedVersions(changes, change, /* isPartOfCopy= */ false);
       Optional<Refusal> refusal =
           addRemoteChange(changes, sender, batch.freeze(), change, rules, at);
       if (refusal.isPresent()) {
@@ -192,6 +193,19 @@ public record RowApplier(PartitionRows rows, OutboxAppender outbox) {
     return Optional.empty();
   }
 
+  /** A copy brings only a row's newest version. If that is news here, earlier ones may be too. */
+  private static void noteSkippedVersions(RowChangeSet changes, Change change, boolean isPartOfCopy)
+      throws FormatException {
+    if (change.kind() == Change.Kind.COPY || (isPartOfCopy && change.kind() == Change.Kind.ROW)) {
+      if (changes
+          .newest(change.key())
+          .filter(row -> row.record().equals(change.record()))
+          .isEmpty()) {
+        changes.skipHistory(change.key(), change.subject().latest());
+      }
+    }
+  }
+
   /** Merges copies of rows and conflict records as if a link had brought them; all or none. */
   public ApplyResult restore(
       List<Change> copies, Lineage.Skipped lost, RoutingRules rules, HlcTimestamp at) {
@@ -200,6 +214,7 @@ public record RowApplier(PartitionRows rows, OutboxAppender outbox) {
     try {
       for (Change copy : copies) {
         if (rules.identity().contains(copy.key())) {
+          noteSkippedVersions(changes, copy, /* isPartOfCopy= */ true);
           findLosers(changes, copy, lost, rules, at).stream()
               .filter(conflict -> changes.conflict(conflict.id()).isEmpty())
               .forEach(changes::shareConflict);
@@ -291,6 +306,8 @@ public record RowApplier(PartitionRows rows, OutboxAppender outbox) {
       ConflictRecord conflict = ConflictCodec.decode(change.key(), change.record());
       if (conflict.arrivedLate().isPresent()) {
         changes.putConflict(conflict);
+        // This region may have applied the late version, which never was the row at the heir.
+        changes.skipHistory(change.key(), conflict.arrivedLate().get());
         return Optional.empty();
       }
     }
@@ -313,6 +330,8 @@ public record RowApplier(PartitionRows rows, OutboxAppender outbox) {
         .ifPresent(changes::shareConflict);
     if (comparison == HomedVersionOrder.Comparison.NEWEST) {
       changes.replace(key, arrived, newest);
+    } else if (newest.orElseThrow().version().compareTo(version) > 0) {
+      changes.addOvertaken(key, arrived, newest.get());
     } else if (comparison == HomedVersionOrder.Comparison.SAME
         && !newest.orElseThrow().record().equals(change.record())) {
       // Two regions used the same origin number, so neither version can be trusted.

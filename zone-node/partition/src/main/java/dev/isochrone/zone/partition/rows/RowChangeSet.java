@@ -1,15 +1,19 @@
 package dev.isochrone.zone.partition.rows;
 
+import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.model.row.Change;
 import dev.isochrone.model.row.ConflictId;
 import dev.isochrone.model.row.ConflictRecord;
+import dev.isochrone.zone.store.history.HistoryLog;
+import dev.isochrone.zone.store.history.OldVersion;
 import dev.isochrone.zone.store.record.StoredRow;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.LongFunction;
 
 /**
@@ -29,6 +33,9 @@ public final class RowChangeSet {
   private final Map<ConflictId, Optional<ConflictRecord>> conflicts = new LinkedHashMap<>(2);
 
   private final List<LongFunction<Change>> outboxChanges = new ArrayList<>(2);
+
+  /** Also has the versions that later changes of this set replace. */
+  private final List<Consumer<HistoryLog>> historyChanges = new ArrayList<>(2);
 
   /**
    * Creates an empty set.
@@ -66,6 +73,20 @@ public final class RowChangeSet {
       StoredKey key, StoredRow row, Optional<StoredRow> newest, RowObserver.Cause cause) {
     RowChange before = rowChanges.get(key);
     rowChanges.put(key, new RowChange(row, before == null ? newest : before.replaced(), cause));
+    // A row keeps its version when it gains an older sibling.
+    if (newest.isEmpty() || !newest.get().version().equals(row.version())) {
+      historyChanges.add(history -> history.append(OldVersion.replaced(key, newest, row)));
+    }
+  }
+
+  /** Keeps for reads of the past a version that arrives after a greater one. */
+  void addOvertaken(StoredKey key, StoredRow row, StoredRow newest) {
+    historyChanges.add(history -> history.append(OldVersion.overtaken(key, row, newest)));
+  }
+
+  /** Notes that this region does not know all that happened to the row up to a time. */
+  void skipHistory(StoredKey key, HlcTimestamp upTo) {
+    historyChanges.add(history -> history.raiseFloor(key.tableId(), upTo));
   }
 
   /** The conflict record of a version, including the collected changes. */
@@ -114,6 +135,7 @@ public final class RowChangeSet {
 
   /** Applies all collected changes. */
   public void apply() {
+    historyChanges.forEach(change -> change.accept(rows.history()));
     rowChanges.forEach(
         (key, rowChange) ->
             rows.replace(key, rowChange.row(), rowChange.replaced(), rowChange.cause()));

@@ -110,6 +110,7 @@ final class CommandDispatcher implements StateView {
     List<ApplyResult> results =
         entry.at().isAfter(time.last()) ? applyEntry(entry) : refuseTooLate(entry);
     PartitionMetadata next = current();
+    store.historyLog().endEntry(next);
     store.endEntry(() -> next, sessions::takeChanges);
     before = next;
     return results;

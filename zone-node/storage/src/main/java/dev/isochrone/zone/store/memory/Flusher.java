@@ -36,8 +36,11 @@ public final class Flusher {
     ABANDONED
   }
 
-  /** Notified after each flush, on the flusher's thread; an exception stops the store. */
+  /** Notified of each flush, on the flusher's thread; an exception stops the store. */
   public interface FlushListener {
+    /** A memtable is about to be written to the engine. */
+    void onFlushing();
+
     /** The engine has these rows, and readers still find them in the memtables. */
     void onWritten(RowTable rows);
 
@@ -231,6 +234,7 @@ public final class Flusher {
       return false;
     }
     try {
+      listener.onFlushing();
       Pace pace = new Pace(DELAY_MAX, this::isUrgent);
       engine.write(FlushPlan.batch(flushedMetadata, frozen, pace::step), pace::step);
       listener.onWritten(frozen.rows());

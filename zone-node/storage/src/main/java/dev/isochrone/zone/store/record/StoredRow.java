@@ -7,6 +7,7 @@ import dev.isochrone.model.Version;
 import dev.isochrone.model.bytes.ByteWriter;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.key.StoredKey;
+import dev.isochrone.model.row.RecordCodec;
 import dev.isochrone.model.row.RowKey;
 
 /**
@@ -46,6 +47,16 @@ public final class StoredRow {
 
   public Version version() {
     return new Version(homeEpoch, new Stamp(new HlcTimestamp(at), new Origin(origin)));
+  }
+
+  /** The time of the version's stamp. */
+  public HlcTimestamp stampedAt() {
+    return new HlcTimestamp(at);
+  }
+
+  /** The time from which reads of the past see the version: {@link RowVersion#time}. */
+  public HlcTimestamp time() {
+    return RecordCodec.time(record);
   }
 
   public Bytes record() {

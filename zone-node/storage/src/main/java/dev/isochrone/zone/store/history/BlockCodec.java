@@ -1,0 +1,103 @@
+package dev.isochrone.zone.store.history;
+
+import com.google.common.math.LongMath;
+import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.bytes.ByteReader;
+import dev.isochrone.model.bytes.ByteWriter;
+import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.model.bytes.ChecksummedFormat;
+import dev.isochrone.model.bytes.FormatException;
+import dev.isochrone.model.key.StoredKey;
+import dev.isochrone.model.row.RecordCodec;
+import dev.isochrone.server.encryption.DataKey;
+import dev.isochrone.server.encryption.Keyring;
+import dev.isochrone.zone.store.record.StoredRow;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+
+/** Encodes entries as the blocks of a segment: docs/formats.md, section 24. */
+record BlockCodec(Keyring keys) {
+  private static final ChecksummedFormat FORMAT = new ChecksummedFormat("block of history", 1);
+  private static final int PLAIN = 0;
+  private static final int ENCRYPTED = 1;
+  private static final int OVERTAKEN = 1;
+  private static final int ENTRY_BYTES_MIN = 12;
+
+  /** Encodes the block that continues a segment, under the primary key if there is one. */
+  Bytes encode(Segment segment, List<OldVersion> entries) {
+    Bytes plain = encodeEntries(entries);
+    Optional<DataKey> key = keys.primary();
+    if (key.isEmpty()) {
+      keys.noteUse(Keyring.PLAIN);
+    }
+    Bytes body =
+        key.map(it -> Bytes.wrap(it.encrypt(plain.shared(), place(segment, segment.bytes()), 0)))
+            .orElse(plain);
+    Bytes block = FORMAT.encode(out -> out.u8(key.isEmpty() ? PLAIN : ENCRYPTED).raw(body));
+    return new ByteWriter(ByteWriter.varintBytes(block.length()) + block.length())
+        .bytes(block)
+        .toBytes();
+  }
+
+  /**
+   * Decodes the next block, which begins at this offset of the segment.
+   *
+   * @throws IOException if its key is missing, which is no damage
+   */
+  List<OldVersion> decode(Segment segment, int offset, ByteReader in)
+      throws FormatException, IOException {
+    ByteReader block = FORMAT.decode(in.bytes());
+    return switch (block.u8()) {
+      case PLAIN -> decodeEntries(block);
+      case ENCRYPTED -> decodeEntries(decrypt(block.rest().shared(), place(segment, offset)));
+      default -> throw new FormatException(FormatException.Problem.NEWER_FORMAT, FORMAT.name());
+    };
+  }
+
+  private ByteReader decrypt(byte[] body, byte[] place) throws FormatException, IOException {
+    int id = DataKey.idOf(body, 0);
+    DataKey key = keys.find(id).orElseThrow(() -> new IOException("key " + id + " is missing"));
+    return new ByteReader(Bytes.wrap(key.decrypt(body, place, 0)));
+  }
+
+  /** The associated data: a block can't be moved to another place. */
+  private static byte[] place(Segment segment, int offset) {
+    return new ByteWriter(16).u32(segment.tableId()).u64(segment.number()).u32(offset).toArray();
+  }
+
+  static Bytes encodeEntries(List<OldVersion> entries) {
+    ByteWriter out = new ByteWriter(entries.stream().mapToInt(OldVersion::bytes).sum());
+    out.varint(entries.size());
+    for (OldVersion entry : entries) {
+      out.u8(entry.isOvertaken() ? OVERTAKEN : 0)
+          .hlc(entry.until())
+          .varint(entry.changedAt().packed() - entry.until().packed())
+          .bytes(entry.key().bytes())
+          .bytes(entry.row().isEmpty() ? Bytes.EMPTY : entry.row().get().record());
+    }
+    return out.toBytes();
+  }
+
+  static List<OldVersion> decodeEntries(ByteReader in) throws FormatException {
+    List<OldVersion> entries = in.list(ENTRY_BYTES_MIN, BlockCodec::decodeEntry);
+    in.checkEnd(FORMAT.name());
+    return entries;
+  }
+
+  private static OldVersion decodeEntry(ByteReader in) throws FormatException {
+    int flags = in.u8();
+    if ((flags & ~OVERTAKEN) != 0) {
+      throw new FormatException(FormatException.Problem.NEWER_FORMAT, "flags " + flags);
+    }
+    HlcTimestamp until = in.hlc();
+    HlcTimestamp changedAt = new HlcTimestamp(LongMath.saturatedAdd(until.packed(), in.varint()));
+    StoredKey key = StoredKey.decode(in.bytes());
+    Bytes record = in.bytes();
+    Optional<StoredRow> row =
+        record.isEmpty()
+            ? Optional.empty()
+            : Optional.of(new StoredRow(RecordCodec.version(record), record));
+    return new OldVersion(key, row, until, changedAt, flags == OVERTAKEN);
+  }
+}

@@ -1,0 +1,43 @@
+package dev.isochrone.zone.store.history;
+
+import dev.isochrone.server.encryption.Keyring;
+import java.time.Duration;
+import java.util.function.IntFunction;
+
+/**
+ * What a replica's history needs from its node.
+ *
+ * @param windows returns how long the history of the table with an id stays; ZERO if it has none.
+ *     Called for each change, so it must be quick
+ * @param indexBytesMax bounds the cached indexes of segments
+ * @param blockBytes a table's entries are written once they have this size
+ */
+public record HistoryConfig(
+    HistoryFiles files,
+    Keyring keys,
+    IntFunction<Duration> windows,
+    long indexBytesMax,
+    int blockBytes) {
+  /** One write for about 180 puts of 100 bytes. A read of an old version decodes a whole block. */
+  public static final int BLOCK_BYTES = 32 << 10;
+
+  /** For a store that keeps no history. */
+  public static HistoryConfig none() {
+    return inMemory(new MemoryHistoryFiles(), table -> Duration.ZERO);
+  }
+
+  /** For simulations and tests. Blocks are small, so that a few writes fill them. */
+  public static HistoryConfig inMemory(HistoryFiles files, IntFunction<Duration> windows) {
+    return new HistoryConfig(files, Keyring.of(), windows, 1 << 20, 512);
+  }
+
+  /** A segment takes no more blocks from this size on. */
+  int segmentBytesMax() {
+    return 256 * blockBytes;
+  }
+
+  /** The buffers of all tables are written once they have this size together. */
+  int bufferedBytesMax() {
+    return 16 * blockBytes;
+  }
+}

@@ -1,0 +1,124 @@
+package dev.isochrone.zone.store.history;
+
+import com.google.common.collect.Maps;
+import dev.isochrone.consensus.LogPosition;
+import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.bytes.ByteReader;
+import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.model.bytes.ChecksummedFormat;
+import dev.isochrone.model.bytes.FormatException;
+import dev.isochrone.zone.store.record.PartitionMetadata;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The durable part of a replica's history: docs/formats.md, section 24. Files and bytes that it
+ * does not list don't count, so a torn write needs no repair.
+ *
+ * @param position history has seen all log entries up to here
+ * @param tables by id. A table that is missing has never changed
+ */
+record Manifest(LogPosition position, SortedMap<Integer, Series> tables) {
+  static final String FILE_NAME = "manifest";
+
+  private static final Logger LOG = LoggerFactory.getLogger(Manifest.class);
+  private static final ChecksummedFormat FORMAT = new ChecksummedFormat("manifest of history", 1);
+  private static final int SEGMENT_BYTES = 28;
+
+  /** A gap is stored as a floor: after a restart nothing closes it. */
+  Bytes encode() {
+    return FORMAT.encode(
+        out -> {
+          out.u64(position.term()).u64(position.index() + 1).varint(tables.size());
+          tables.forEach(
+              (id, series) -> {
+                out.u32(id).hlc(series.completeFrom()).hlc(series.disorderedUpTo());
+                out.varint(series.segments().size());
+                for (Segment segment : series.segments()) {
+                  out.u64(segment.number()).u32(segment.bytes());
+                  out.hlc(segment.span().earliest()).hlc(segment.span().latest());
+                }
+              });
+        });
+  }
+
+  static Manifest decode(Bytes bytes) throws FormatException {
+    ByteReader in = FORMAT.decode(bytes);
+    LogPosition position =
+        new LogPosition(in.nonNegativeLong("term"), in.nonNegativeLong("index") - 1);
+    SortedMap<Integer, Series> tables = new TreeMap<>();
+    for (int left = in.count(1); left > 0; left--) {
+      int id = in.nonNegativeInt("table id");
+      HlcTimestamp floor = in.hlc();
+      HlcTimestamp disorderedUpTo = in.hlc();
+      List<Segment> segments = in.list(SEGMENT_BYTES, each -> decodeSegment(id, each));
+      tables.put(
+          id, new Series(floor, HlcTimestamp.MIN, disorderedUpTo, segments).withFloor(floor));
+    }
+    in.checkEnd(FORMAT.name());
+    return new Manifest(position, tables);
+  }
+
+  private static Segment decodeSegment(int tableId, ByteReader in) throws FormatException {
+    return new Segment(
+        tableId,
+        in.nonNegativeLong("number"),
+        in.nonNegativeInt("size"),
+        new Span(in.hlc(), in.hlc()));
+  }
+
+  /**
+   * Reads the manifest, and deletes all files that it does not list. Never fails: history that is
+   * missing, unreadable or older than the store begins anew.
+   */
+  static Manifest recover(HistoryFiles files, PartitionMetadata store) {
+    try {
+      Map<String, Integer> sizes = files.list();
+      Optional<Manifest> found =
+          read(files, sizes).filter(manifest -> !store.applied().isAfter(manifest.position));
+      Set<String> unlisted = new TreeSet<>(sizes.keySet());
+      if (found.isPresent()) {
+        unlisted.remove(FILE_NAME);
+        found.get().segments().forEach(segment -> unlisted.remove(segment.fileName()));
+      }
+      for (String name : unlisted) {
+        files.delete(name);
+      }
+      return found.orElseGet(() -> startingAt(store));
+    } catch (IOException e) {
+      LOG.warn("history begins anew, because its files can't be read", e);
+      return startingAt(store);
+    }
+  }
+
+  private static Optional<Manifest> read(HistoryFiles files, Map<String, Integer> sizes)
+      throws IOException {
+    Integer size = sizes.get(FILE_NAME);
+    try {
+      return size == null ? Optional.empty() : Optional.of(decode(files.read(FILE_NAME, 0, size)));
+    } catch (FormatException e) {
+      LOG.warn("history begins anew, because its manifest is damaged: {}", e.getMessage());
+      return Optional.empty();
+    }
+  }
+
+  /** No history of anything that the store has applied. */
+  private static Manifest startingAt(PartitionMetadata store) {
+    Series missed = Series.EMPTY.withFloor(store.time().last());
+    return new Manifest(
+        store.applied(), new TreeMap<>(Maps.transformValues(store.parts().rules(), any -> missed)));
+  }
+
+  Stream<Segment> segments() {
+    return tables.values().stream().flatMap(series -> series.segments().stream());
+  }
+}

@@ -1,0 +1,69 @@
+package dev.isochrone.zone.store.history;
+
+import com.google.common.collect.Comparators;
+import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.Version;
+import dev.isochrone.model.key.StoredKey;
+import dev.isochrone.zone.store.record.StoredRow;
+import java.util.Comparator;
+import java.util.Optional;
+
+/**
+ * What a row was until a greater version came: an entry of history. The newest version is in the
+ * store, so history has no copy of it.
+ *
+ * <p>An entry states a fact that stays true. So a replay or a copy may add it twice, in any order.
+ *
+ * @param row empty if the row had no version
+ * @param until the time of the greater version
+ * @param changedAt the later of the two versions' stamps; not before {@code until}
+ * @param isOvertaken whether {@code row} arrived after the greater version, as after a move
+ */
+public record OldVersion(
+    StoredKey key,
+    Optional<StoredRow> row,
+    HlcTimestamp until,
+    HlcTimestamp changedAt,
+    boolean isOvertaken) {
+  /** Orders the entries of a row by version. No version comes first. */
+  static final Comparator<OldVersion> BY_VERSION =
+      Comparator.comparing(
+          old -> old.row.map(StoredRow::version),
+          Comparators.emptiesFirst(Comparator.<Version>naturalOrder()));
+
+  /** The row that {@code successor} replaces. */
+  public static OldVersion replaced(StoredKey key, Optional<StoredRow> row, StoredRow successor) {
+    return of(key, row, successor, /* isOvertaken= */ false);
+  }
+
+  /** A version that arrives when the row already has a greater one. */
+  public static OldVersion overtaken(StoredKey key, StoredRow row, StoredRow newest) {
+    return of(key, Optional.of(row), newest, /* isOvertaken= */ true);
+  }
+
+  private static OldVersion of(
+      StoredKey key, Optional<StoredRow> row, StoredRow greater, boolean isOvertaken) {
+    HlcTimestamp changedAt =
+        row.isEmpty() ? greater.stampedAt() : greater.stampedAt().max(row.get().stampedAt());
+    return new OldVersion(key, row, greater.time(), changedAt, isOvertaken);
+  }
+
+  /** Whether the time lies from this version's up to, but not including, the greater one's. */
+  boolean covers(HlcTimestamp at) {
+    return until.isAfter(at) && !since().isAfter(at);
+  }
+
+  /** Whether this entry shows that several entries of its row can cover one time. */
+  boolean isOutOfOrder() {
+    return isOvertaken || since().isAfter(until);
+  }
+
+  private HlcTimestamp since() {
+    return row.isEmpty() ? HlcTimestamp.MIN : row.get().time();
+  }
+
+  /** The approximate size in a block. */
+  int bytes() {
+    return 16 + key.bytes().length() + (row.isEmpty() ? 0 : row.get().record().length());
+  }
+}

@@ -1,0 +1,229 @@
+package dev.isochrone.zone.store.history;
+
+import com.google.common.collect.FluentIterable;
+import com.google.common.collect.Lists;
+import com.google.common.collect.Streams;
+import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.Version;
+import dev.isochrone.model.key.StoredKey;
+import dev.isochrone.model.refusal.Outcome;
+import dev.isochrone.model.refusal.Refusal;
+import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.zone.store.record.PartitionIdentity;
+import dev.isochrone.zone.store.record.StoredRow;
+import java.io.UncheckedIOException;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.NavigableSet;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/**
+ * Reads the past of a replica's rows. Thread-safe. A method may block on the disk unless it says
+ * otherwise, and answers {@code NOT_READY} if the disk fails in a way that may pass.
+ *
+ * <p>A row as of a time is its greatest version with a {@linkplain StoredRow#time time} up to then.
+ * That needs a time from the table's {@link #floor} on, and an entry that covers it.
+ */
+public final class RowHistory {
+  private final HistoryLog log;
+  private final Segments segments;
+  private final Function<StoredKey, Optional<StoredRow>> newestRows;
+
+  /**
+   * Creates a reader.
+   *
+   * @param newestRows returns the newest version of a row from the store
+   */
+  public RowHistory(HistoryLog log, Function<StoredKey, Optional<StoredRow>> newestRows) {
+    this.log = log;
+    this.segments = log.segments();
+    this.newestRows = newestRows;
+  }
+
+  /**
+   * The row as of a time: empty if it had no version then; a tombstone is a version. {@code
+   * HISTORY_GONE} if that can't be known. Does not block if {@code newest} is empty or the answer.
+   *
+   * @param newest the row's newest version, read after the replica had all versions up to {@code
+   *     at}
+   */
+  public Outcome<Optional<StoredRow>> asOf(
+      StoredKey key, Optional<StoredRow> newest, HlcTimestamp at) {
+    if (newest.isEmpty()) { // Before the floor, the row may have had a tombstone that is gone.
+      HlcTimestamp floor = floor(key.tableId());
+      return floor.isAfter(at) ? gone(key.tableId(), floor) : Outcome.done(newest);
+    }
+    if (!newest.get().time().isAfter(at)) {
+      return Outcome.done(newest);
+    }
+    return search(() -> findOld(key, newest.get(), at));
+  }
+
+  private Outcome<Optional<StoredRow>> findOld(StoredKey key, StoredRow newest, HlcTimestamp at) {
+    Predicate<OldVersion> isMatch = entry -> entry.covers(at) && entry.key().equals(key);
+    HistoryLog.View view = log.view(key.tableId(), isMatch);
+    Series series = view.series();
+    if (series.completeFrom().isAfter(at)) {
+      return gone(key.tableId(), series.completeFrom());
+    }
+    Function<Predicate<Span>, Stream<OldVersion>> written =
+        spans -> entries(series.segments(), spans, index -> index.blocksOf(key)).filter(isMatch);
+    Predicate<Span> later = span -> span.endsAfter(at);
+    Optional<OldVersion> found =
+        series.disorderedUpTo().isAfter(at)
+            ? Stream.concat(view.buffered().stream(), written.apply(later))
+                .max(OldVersion.BY_VERSION)
+            // Any match is the answer. Most rows changed either only once, or soon after the time.
+            : view.buffered().stream()
+                .findAny()
+                .or(() -> written.apply(span -> span.contains(newest.stampedAt())).findFirst())
+                .or(() -> written.apply(later).findFirst());
+    return found.isPresent() ? Outcome.done(found.get().row()) : gone(key.tableId(), newest.time());
+  }
+
+  /**
+   * Lists up to {@code max} versions of a row, greatest first: the newest one, and those that it
+   * had from the floor on.
+   *
+   * @param before only lesser versions; the last one of the previous page
+   */
+  public Outcome<List<StoredRow>> versions(StoredKey key, Optional<Version> before, int max) {
+    Optional<StoredRow> newest = newestRows.apply(key);
+    return newest.isEmpty() || max < 1
+        ? Outcome.done(List.of())
+        : search(() -> Outcome.done(findVersions(key, newest.get(), before, max)));
+  }
+
+  private List<StoredRow> findVersions(
+      StoredKey key, StoredRow newest, Optional<Version> before, int max) {
+    NavigableMap<Version, StoredRow> page = new TreeMap<>(Comparator.reverseOrder());
+    Consumer<StoredRow> add =
+        row -> {
+          if (row.version().compareTo(newest.version()) <= 0
+              && before.map(last -> row.version().compareTo(last) < 0).orElse(true)) {
+            page.putIfAbsent(row.version(), row);
+          }
+          if (page.size() > max) {
+            page.pollLastEntry();
+          }
+        };
+    HistoryLog.View view = log.view(key.tableId(), entry -> entry.key().equals(key));
+    Series series = view.series();
+    // Unless versions are out of order, a greater one has no earlier time.
+    Predicate<Span> canAdd =
+        span ->
+            page.size() < max
+                || !page.lastEntry()
+                    .getValue()
+                    .time()
+                    .isAfter(span.latest().max(series.disorderedUpTo()));
+    add.accept(newest);
+    Stream.concat(
+            view.buffered().stream(),
+            entries(
+                Lists.reverse(series.segments()),
+                canAdd,
+                index -> Lists.reverse(index.blocksOf(key))))
+        .filter(entry -> entry.key().equals(key))
+        .filter(entry -> entry.changedAt().isAfter(series.completeFrom()))
+        .forEachOrdered(entry -> entry.row().ifPresent(add));
+    return List.copyOf(page.values());
+  }
+
+  /**
+   * Lists up to {@code max} keys of this partition that got a version with a stamp after a time,
+   * ascending. Each call reads all of the table's history since then. {@code HISTORY_GONE} if the
+   * time is before the floor.
+   *
+   * @param after only greater keys; the last one of the previous page
+   */
+  public Outcome<List<StoredKey>> keysChangedAfter(
+      int tableId, HlcTimestamp time, Optional<StoredKey> after, int max) {
+    Predicate<OldVersion> isMatch =
+        entry ->
+            entry.changedAt().isAfter(time)
+                && after.map(last -> entry.key().compareTo(last) > 0).orElse(true);
+    return search(
+        () -> {
+          HistoryLog.View view = log.view(tableId, isMatch);
+          if (view.series().completeFrom().isAfter(time)) {
+            return gone(tableId, view.series().completeFrom());
+          }
+          Optional<PartitionIdentity> identity = log.applied().identity();
+          NavigableSet<StoredKey> page = new TreeSet<>();
+          Stream.concat(
+                  view.buffered().stream(),
+                  entries(
+                      view.series().segments(), span -> span.endsAfter(time), SegmentIndex::blocks))
+              .filter(isMatch)
+              .map(OldVersion::key)
+              .filter(key -> identity.map(own -> own.contains(key)).orElse(true))
+              .forEachOrdered(
+                  key -> {
+                    if (page.add(key) && page.size() > max) {
+                      page.pollLast();
+                    }
+                  });
+          return Outcome.done(List.copyOf(page));
+        });
+  }
+
+  /**
+   * The earliest time as of which all rows of the table can be read here; MIN if history has all
+   * its changes. For a table without a window it follows the last change. Does not block.
+   */
+  public HlcTimestamp floor(int tableId) {
+    return log.series(tableId).completeFrom();
+  }
+
+  /** Deletes this replica's history of the table. Later changes begin a new one. */
+  public void purge(int tableId) {
+    log.purge(tableId);
+  }
+
+  /** The entries of the chosen blocks. Lazy: a block is chosen and read when its turn comes. */
+  private Stream<OldVersion> entries(
+      List<Segment> all,
+      Predicate<Span> spans,
+      Function<SegmentIndex, List<SegmentIndex.Block>> blocks) {
+    return Streams.stream(
+        FluentIterable.from(all)
+            .filter(segment -> spans.test(segment.span()))
+            .transformAndConcat(
+                segment ->
+                    FluentIterable.from(blocks.apply(segments.index(segment)))
+                        .filter(block -> spans.test(block.span()))
+                        .transformAndConcat(block -> segments.read(segment, block))));
+  }
+
+  /** Runs a search, and repeats it without each segment that turns out to be damaged or deleted. */
+  private <T> Outcome<T> search(Supplier<Outcome<T>> attempt) {
+    while (true) {
+      try {
+        return attempt.get();
+      } catch (Segments.DamagedException e) {
+        log.onDamaged(e);
+      } catch (UncheckedIOException e) {
+        return Outcome.refused(
+            Refusal.of(RefusalCode.NOT_READY, "history can't be read now: " + e.getCause()));
+      }
+    }
+  }
+
+  private <T> Outcome<T> gone(int tableId, HlcTimestamp earliest) {
+    Instant works = Instant.ofEpochMilli(earliest.millis() + (earliest.logical() > 0 ? 1 : 0));
+    String cause = log.keepsHistory(tableId) ? "history begins later" : "table keeps no history";
+    return Outcome.refused(
+        Refusal.of(
+            RefusalCode.HISTORY_GONE, "the " + cause + "; read as of " + works + " or later"));
+  }
+}
