@@ -49,6 +49,7 @@ public final class BatchSplitter {
         new ChangeBatch.Interval(interval.from(), interval.to(), interval.heldBack(), elsewhere),
         batch.endsInsideEntry(),
         batch.closed(),
+        batch.resolved(),
         batch.settled(),
         changes,
         batch.freeze());

@@ -392,9 +392,7 @@ public final class LinkSender {
       return;
     }
     countHeldBack(filtered.heldBack());
-    boolean upToAnnounced = slice.to() >= announced.sequence();
-    HlcTimestamp closed = upToAnnounced ? slice.closed().max(announced.closed()) : slice.closed();
-    send(slice, filtered.changes(), closed);
+    send(slice, filtered.changes());
   }
 
   private void countHeldBack(List<Long> sequences) {
@@ -419,16 +417,17 @@ public final class LinkSender {
       }
     } else if (window.shouldSendTime(announced.closed())) {
       OutboxSlice nothing = new OutboxSlice(sent, sent, false, HlcTimestamp.MIN, List.of());
-      send(nothing, List.of(), announced.closed());
+      send(nothing, List.of());
     }
   }
 
-  private void send(OutboxSlice slice, List<Change> changes, HlcTimestamp closed) {
+  private void send(OutboxSlice slice, List<Change> changes) {
+    boolean hasBacklog = slice.to() < announced.sequence();
+    HlcTimestamp closed = hasBacklog ? slice.closed() : slice.closed().max(announced.closed());
     if (window.isEmpty()) {
       startAnswerTimeout();
     }
     window.sent(slice.to(), closed);
-    boolean hasBacklog = slice.to() < announced.sequence();
     nextBatchNanos = nowNanos + (hasBacklog ? 0 : window.pauseNanos());
     Freeze freeze = announced.freeze().later(slice.freeze());
     boolean isWithheld = announced.freeze().isWithheld() || slice.freeze().isWithheld();
@@ -439,6 +438,7 @@ public final class LinkSender {
                 slice.from(), slice.to(), slice.to() - slice.from() - changes.size(), 0),
             slice.endsInsideEntry(),
             closed,
+            hasBacklog ? slice.resolved() : slice.resolved().max(announced.resolved()),
             settled,
             changes,
             isWithheld ? freeze.withheld() : freeze);

@@ -21,6 +21,7 @@ import java.util.OptionalInt;
  * @param endsInsideEntry whether a log entry was too large for the slice
  * @param closed the closed timestamp of the last log entry that ends in the slice; {@link
  *     HlcTimestamp#MIN} if none does
+ * @param resolved the resolved timestamp of the same entry
  * @param changes ascending, one for each sequence that has one
  * @param freeze the partition's last one, as of a moment after the changes were read
  */
@@ -29,12 +30,13 @@ public record OutboxSlice(
     long to,
     boolean endsInsideEntry,
     HlcTimestamp closed,
+    HlcTimestamp resolved,
     List<Change> changes,
     Freeze freeze) {
-  /** A slice that names no freeze. */
+  /** A slice without prepared transactions that names no freeze. */
   public OutboxSlice(
       long from, long to, boolean endsInsideEntry, HlcTimestamp closed, List<Change> changes) {
-    this(from, to, endsInsideEntry, closed, changes, Freeze.NONE);
+    this(from, to, endsInsideEntry, closed, closed, changes, Freeze.NONE);
   }
 
   public OutboxSlice {
@@ -61,7 +63,12 @@ public record OutboxSlice(
   }
 
   public OutboxSlice with(Freeze last) {
-    return new OutboxSlice(from, to, endsInsideEntry, closed, changes, last);
+    return new OutboxSlice(from, to, endsInsideEntry, closed, resolved, changes, last);
+  }
+
+  /** The same times for changes at other positions. */
+  public OutboxSlice at(long otherFrom, long otherTo, List<Change> moved) {
+    return new OutboxSlice(otherFrom, otherTo, endsInsideEntry, closed, resolved, moved, freeze);
   }
 
   /** Separates the changes that the region may hold from the others. */

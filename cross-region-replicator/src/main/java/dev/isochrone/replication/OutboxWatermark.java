@@ -9,15 +9,18 @@ import dev.isochrone.model.row.Freeze;
  *
  * @param sequence the last change of the outbox; 0 if there never was one
  * @param closed no change after {@code sequence} belongs to a log entry closed at or before this
+ * @param resolved no change after {@code sequence} has a time at or before this. Prepared
+ *     transactions hold it below {@code closed}
  * @param freeze the partition's last one, as of that step
  */
-public record OutboxWatermark(long sequence, HlcTimestamp closed, Freeze freeze) {
+public record OutboxWatermark(
+    long sequence, HlcTimestamp closed, HlcTimestamp resolved, Freeze freeze) {
   /** The watermark of an empty outbox. */
   public static final OutboxWatermark NOTHING = new OutboxWatermark(0, HlcTimestamp.MIN);
 
-  /** A watermark that names no freeze. */
+  /** A watermark without prepared transactions that names no freeze. */
   public OutboxWatermark(long sequence, HlcTimestamp closed) {
-    this(sequence, closed, Freeze.NONE);
+    this(sequence, closed, closed, Freeze.NONE);
   }
 
   public OutboxWatermark {

@@ -141,6 +141,11 @@ public enum RefusalCode {
       "The state of a region does not allow this change of the cluster.",
       "Do what the message says, and try again."),
 
+  LOCKED(
+      230,
+      LATER,
+      "A transaction has locked the row, and did not end in time.",
+      "Try again; if it lasts, `isochrone transactions` says what the transaction waits for."),
   CONDITION_FAILED(
       300,
       READ_AGAIN,
@@ -153,6 +158,16 @@ public enum RefusalCode {
       "Read the row, merge its versions, and write the result with the context that the read"
           + " returned."),
 
+  TRANSACTION_CONFLICT(
+      330,
+      READ_AGAIN,
+      "The transaction has ended without effect, because what it read has changed, or the cluster changed during its commit.",
+      "Run the transaction again. Locking reads make it wait instead of fail."),
+  DEADLOCK(
+      331,
+      READ_AGAIN,
+      "The transaction has ended without effect, because it and others waited for each other's locks.",
+      "Run the transaction again. Lock rows in one order, or with one statement."),
   INVALID_REQUEST(
       400,
       NEVER,
@@ -251,6 +266,11 @@ public enum RefusalCode {
       NEVER,
       "The table's history does not reach back to the time of the read.",
       "Read as of a later time; the message names the earliest. `isochrone table alter --history` sets the window."),
+  TRANSACTION_ENDED(
+      430,
+      NEVER,
+      "The transaction is not open: it was committed or rolled back, or took too long.",
+      "Begin a new transaction."),
   OUTCOME_UNKNOWN(
       500,
       UNKNOWN,
@@ -262,7 +282,12 @@ public enum RefusalCode {
       "The write happened, but fewer regions than its write concern requires had applied it in"
           + " time.",
       "Do not write it again: the other regions get it later. The message names the regions that"
-          + " have it.");
+          + " have it."),
+  COMMITTED_NOT_APPLIED(
+      530,
+      UNKNOWN,
+      "The transaction is committed, but a partition did not confirm its writes in time. It applies them when it is reachable.",
+      "Do not run the transaction again. Strong reads of its rows wait for the writes.");
 
   private final int number;
   private final RefusalKind kind;

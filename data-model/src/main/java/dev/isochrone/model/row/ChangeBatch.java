@@ -13,6 +13,8 @@ import java.util.List;
  *     for one batch
  * @param closed the closed timestamp: no change above {@code interval.to} belongs to a log entry
  *     closed at or below it
+ * @param resolved no change above {@code interval.to} has a time at or below it. Prepared
+ *     transactions hold it below {@code closed}
  * @param settled all peers of the sender have applied the outbox up to this sequence
  * @param changes in ascending order of their sequences
  * @param freeze the sender's last one; it can be later than {@code closed}
@@ -22,6 +24,7 @@ public record ChangeBatch(
     Interval interval,
     boolean endsInsideEntry,
     HlcTimestamp closed,
+    HlcTimestamp resolved,
     long settled,
     List<Change> changes,
     Freeze freeze) {
@@ -84,8 +87,23 @@ public record ChangeBatch(
     }
   }
 
+  /** A batch of a sender without prepared transactions. */
+  public ChangeBatch(
+      Source source,
+      Interval interval,
+      boolean endsInsideEntry,
+      HlcTimestamp closed,
+      long settled,
+      List<Change> changes,
+      Freeze freeze) {
+    this(source, interval, endsInsideEntry, closed, closed, settled, changes, freeze);
+  }
+
   public ChangeBatch {
     changes = List.copyOf(changes);
+    if (resolved.isAfter(closed)) {
+      throw new IllegalArgumentException("resolved " + resolved + " is after closed " + closed);
+    }
     if (settled < 0) {
       throw new IllegalArgumentException("settled must not be negative: " + settled);
     }
@@ -107,6 +125,7 @@ public record ChangeBatch(
   public ChangeBatch from(Source sender) {
     return sender.equals(source)
         ? this
-        : new ChangeBatch(sender, interval, endsInsideEntry, closed, settled, changes, freeze);
+        : new ChangeBatch(
+            sender, interval, endsInsideEntry, closed, resolved, settled, changes, freeze);
   }
 }

@@ -17,6 +17,7 @@ public final class ChangeBatchCodec {
   private static final int ENDS_INSIDE_ENTRY = 1;
   private static final int HAS_FREEZE = 2;
   private static final int HAS_MERGED = 4;
+  private static final int HAS_RESOLVED = 8;
   private static final int CRC_BYTES = 4;
 
   /** The maximum size of a batch without its changes, in bytes. */
@@ -32,11 +33,13 @@ public final class ChangeBatchCodec {
     out.u8(FORMAT).u32(0);
     ChangeBatch.Source source = batch.source();
     boolean hasMerged = !source.merged().isEmpty();
+    boolean hasResolved = batch.closed().isAfter(batch.resolved());
     out.u8(
         (batch.endsInsideEntry() ? ENDS_INSIDE_ENTRY : 0)
             | (hasFreeze ? HAS_FREEZE : 0)
-            | (hasMerged ? HAS_MERGED : 0));
-    out.origin(source.origin().origin()).u32(source.origin().partition());
+            | (hasMerged ? HAS_MERGED : 0)
+            | (hasResolved ? HAS_RESOLVED : 0));
+    source.origin().write(out);
     out.u64(source.layoutVersion()).u32(source.partitions());
     if (hasMerged) {
       source.merged().write(out);
@@ -46,6 +49,9 @@ public final class ChangeBatchCodec {
     out.u64(interval.heldBack()).u64(interval.elsewhere());
     if (hasFreeze) {
       batch.freeze().write(out);
+    }
+    if (hasResolved) {
+      out.hlc(batch.resolved());
     }
     out.varint(batch.changes().size());
     for (Change change : batch.changes()) {
@@ -62,16 +68,15 @@ public final class ChangeBatchCodec {
       throw new FormatException(Problem.NEWER_FORMAT, "the change batch is encrypted");
     }
     int flags = in.u8();
-    if ((flags & ~(ENDS_INSIDE_ENTRY | HAS_FREEZE | HAS_MERGED)) != 0) {
+    if ((flags & ~(ENDS_INSIDE_ENTRY | HAS_FREEZE | HAS_MERGED | HAS_RESOLVED)) != 0) {
       throw new FormatException(
           Problem.NEWER_FORMAT, "the change batch has unknown flags: " + flags);
     }
     try {
-      OriginPartition origin =
-          new OriginPartition(in.origin(), in.nonNegativeInt("origin partition"));
+
       ChangeBatch.Source source =
           new ChangeBatch.Source(
-              origin,
+              OriginPartition.read(in),
               in.nonNegativeLong("layout version"),
               in.nonNegativeInt("origin partitions"),
               (flags & HAS_MERGED) == 0 ? MergedPartitions.NONE : MergedPartitions.read(in));
@@ -83,10 +88,18 @@ public final class ChangeBatchCodec {
           new ChangeBatch.Interval(
               from, to, in.nonNegativeLong("held back"), in.nonNegativeLong("elsewhere"));
       Freeze freeze = (flags & HAS_FREEZE) == 0 ? Freeze.NONE : Freeze.read(in);
+      HlcTimestamp resolved = (flags & HAS_RESOLVED) == 0 ? closed : in.hlc();
       List<Change> changes = changes(in);
       in.checkEnd("change batch");
       return new ChangeBatch(
-          source, interval, (flags & ENDS_INSIDE_ENTRY) != 0, closed, settled, changes, freeze);
+          source,
+          interval,
+          (flags & ENDS_INSIDE_ENTRY) != 0,
+          closed,
+          resolved,
+          settled,
+          changes,
+          freeze);
     } catch (IllegalArgumentException e) {
       throw FormatException.malformed("change batch: " + e.getMessage());
     }

@@ -1,6 +1,9 @@
 package dev.isochrone.model.row;
 
 import dev.isochrone.model.Origin;
+import dev.isochrone.model.bytes.ByteReader;
+import dev.isochrone.model.bytes.ByteWriter;
+import dev.isochrone.model.bytes.FormatException;
 import java.util.Comparator;
 
 /**
@@ -17,6 +20,14 @@ public record OriginPartition(Origin origin, int partition) implements Comparabl
     if (partition < 0) {
       throw new IllegalArgumentException("partition " + partition);
     }
+  }
+
+  public ByteWriter write(ByteWriter out) {
+    return out.origin(origin).u32(partition);
+  }
+
+  public static OriginPartition read(ByteReader in) throws FormatException {
+    return new OriginPartition(in.origin(), in.nonNegativeInt("origin partition"));
   }
 
   @Override

@@ -71,7 +71,8 @@ class RefusalCodeTest {
               REGIONS_UNREACHABLE,
               HOME_MOVED,
               HOME_MOVING,
-              REGION_BUSY ->
+              REGION_BUSY,
+              LOCKED ->
               true;
           // The request asks for something that does not exist, or that its sender ended or used
           // up.
@@ -93,9 +94,17 @@ class RefusalCodeTest {
               NOT_AUTHENTICATED,
               NOT_PERMITTED,
               SUBJECT_ERASED,
+              TRANSACTION_ENDED,
               HISTORY_GONE ->
               false;
-          case CONDITION_FAILED, UNREAD, OUTCOME_UNKNOWN, TOO_FEW_REGIONS -> false;
+          case CONDITION_FAILED,
+              UNREAD,
+              TRANSACTION_CONFLICT,
+              DEADLOCK,
+              OUTCOME_UNKNOWN,
+              TOO_FEW_REGIONS,
+              COMMITTED_NOT_APPLIED ->
+              false;
         };
 
     assertThat(code.kind() == RefusalKind.LATER || code.kind() == RefusalKind.ELSEWHERE)

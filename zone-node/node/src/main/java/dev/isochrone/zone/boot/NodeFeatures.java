@@ -51,6 +51,7 @@ import dev.isochrone.zone.scan.ScanLimits;
 import dev.isochrone.zone.scan.ScanManager;
 import dev.isochrone.zone.security.grpc.AccessInterceptor;
 import dev.isochrone.zone.security.grpc.SecurityFeature;
+import dev.isochrone.zone.transaction.grpc.TransactionsFeature;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -105,6 +106,7 @@ final class NodeFeatures {
         List.of(
             security,
             data,
+            new TransactionsFeature(node, localNode, gateway, replicas),
             new ClocksFeature(node),
             new ReplicasFeature(node, replicas),
             new IdleFeature(node, replicas::all, gateway.replicaStaleness()::onIdleNotice),

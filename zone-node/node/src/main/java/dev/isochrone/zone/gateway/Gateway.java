@@ -178,6 +178,10 @@ public final class Gateway {
     return router.localRegion();
   }
 
+  public RowWrites writes() {
+    return writes;
+  }
+
   public Redirects redirects() {
     return redirects;
   }

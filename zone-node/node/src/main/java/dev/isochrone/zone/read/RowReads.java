@@ -12,6 +12,7 @@ import dev.isochrone.placement.Directory;
 import dev.isochrone.zone.health.traffic.TrafficMeter;
 import dev.isochrone.zone.partition.replica.PartitionReplica;
 import dev.isochrone.zone.partition.replica.ResponseBatch;
+import dev.isochrone.zone.partition.transaction.OpenTransactions;
 import dev.isochrone.zone.routing.Answers;
 import dev.isochrone.zone.routing.FencedAnswers;
 import dev.isochrone.zone.routing.FirstCopy;
@@ -140,7 +141,20 @@ public final class RowReads {
             .confirmLeadership(first.level())
             .thenAccept(
                 refusal ->
-                    responseBatch.run(() -> round.forEach(read -> serve(read, refusal, callback))));
+                    responseBatch.run(
+                        () -> round.forEach(read -> serveDecided(read, refusal, callback))));
+  }
+
+  /** Waits for a prepare that writes the row, because other partitions may show its commit. */
+  private void serveDecided(LeaderRead read, Optional<Refusal> refusal, ReadCallback callback) {
+    List<OpenTransactions.Prepared> writers =
+        read.replica().transactions().writing(read.row().place().key());
+    if (refusal.isPresent() || writers.isEmpty()) {
+      serve(read, refusal, callback);
+    } else {
+      var unused =
+          read.replica().awaitDecided(writers).thenAccept(locked -> serve(read, locked, callback));
+    }
   }
 
   private void serve(LeaderRead read, Optional<Refusal> refusal, ReadCallback callback) {

@@ -92,6 +92,12 @@ public record RowSealer(SubjectKeys keys) {
     return decode(open(row, version));
   }
 
+  /** The same for a payload that is not stored yet. */
+  public Optional<Document> document(StoredKey row, Bytes payload)
+      throws FormatException, RefusedException {
+    return decode(open(row, payload));
+  }
+
   private static Optional<Document> decode(Optional<Bytes> bytes) throws FormatException {
     return bytes.isEmpty()
         ? Optional.empty()

@@ -8,6 +8,7 @@ import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.scan.ScanRequest;
 import dev.isochrone.server.Threads;
 import dev.isochrone.zone.gateway.Gateway;
+import dev.isochrone.zone.partition.replica.PartitionReplica;
 import dev.isochrone.zone.routing.HomeFence;
 import dev.isochrone.zone.routing.LocalNode;
 import dev.isochrone.zone.routing.LocalReplicas;
@@ -125,6 +126,11 @@ public final class ScanManager implements AutoCloseable {
             ? serving
                 .replica()
                 .confirmLeadership(scan.level().consistency())
+                .thenCompose(
+                    refusal ->
+                        refusal.isPresent()
+                            ? CompletableFuture.completedFuture(refusal)
+                            : awaitDecided(scan, serving.replica()))
                 .thenApply(refusal -> refusal.or(() -> fence.check(homeVersion)))
             : CompletableFuture.completedFuture(Optional.empty());
     CompletableFuture<Outcome<Scan>> opened = new CompletableFuture<>();
@@ -143,6 +149,15 @@ public final class ScanManager implements AutoCloseable {
               }
             });
     return opened;
+  }
+
+  /**
+   * Waits for the prepares that write rows of the scan, because other partitions may show their
+   * commits.
+   */
+  private static CompletableFuture<Optional<Refusal>> awaitDecided(
+      LocatedScan scan, PartitionReplica leader) {
+    return leader.awaitDecided(leader.transactions().writing(scan.segment().keys()));
   }
 
   private Outcome<Scan> read(LocatedScan located, ServingReplica serving, Consumer<Refusal> onEnd) {

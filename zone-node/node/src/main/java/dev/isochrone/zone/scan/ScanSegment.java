@@ -16,7 +16,7 @@ import java.util.Optional;
  * @param keys the keys of the scan within this segment
  * @param next the first slot of the next segment; empty if this is the last one
  */
-record ScanSegment(int partition, StoredKeyRange keys, Optional<Slot> next) {
+public record ScanSegment(int partition, StoredKeyRange keys, Optional<Slot> next) {
 
   /**
    * The segment in which a scan starts or continues.
@@ -38,7 +38,7 @@ record ScanSegment(int partition, StoredKeyRange keys, Optional<Slot> next) {
   }
 
   /** The segment that begins at this slot, for a scan over all slots. */
-  static ScanSegment at(Layout layout, StoredKeyRange keys, Slot first) {
+  public static ScanSegment at(Layout layout, StoredKeyRange keys, Slot first) {
     PartitionEntry owner = layout.owner(first);
     int last = first.number();
     for (SlotRange range : owner.slots()) {

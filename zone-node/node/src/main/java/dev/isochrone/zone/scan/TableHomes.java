@@ -11,14 +11,14 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /** Finds the homes that rows of a table have now. Pure. */
-final class TableHomes {
+public final class TableHomes {
   private TableHomes() {}
 
   /**
    * One home for each region. It stands for all rows there: its former homes are those of any of
    * them, each with the last version at which it lost one. Its epoch means nothing.
    */
-  static List<Home> of(Directory directory, TableSpec table) {
+  public static List<Home> of(Directory directory, TableSpec table) {
     HomeOverrides overrides = directory.overrides();
     SortedMap<Region, SortedMap<Region, Integer>> former = new TreeMap<>();
     for (Region region : directory.homes(table)) {

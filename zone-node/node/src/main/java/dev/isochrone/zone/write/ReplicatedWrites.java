@@ -8,6 +8,7 @@ import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.request.WriteConcern;
+import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.CopyPlan;
 import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.RegionEntry;
@@ -18,8 +19,8 @@ import dev.isochrone.zone.partition.rows.Mutation;
 import dev.isochrone.zone.partition.rows.RowCommand;
 import dev.isochrone.zone.routing.Answers;
 import dev.isochrone.zone.routing.LocatedRow;
-import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -29,7 +30,7 @@ import java.util.stream.Collectors;
  * Writes rows on the local leader and waits until as many regions have applied them as the write
  * concern requires. Thread-safe; never blocks.
  */
-final class ReplicatedWrites {
+public final class ReplicatedWrites {
 
   private final Region region;
   private final Supplier<Directory> directory;
@@ -44,7 +45,7 @@ final class ReplicatedWrites {
    *
    * @param bytesMax of unanswered writes with the concern {@code home}, and again of all others
    */
-  ReplicatedWrites(Region region, Supplier<Directory> directory, long bytesMax) {
+  public ReplicatedWrites(Region region, Supplier<Directory> directory, long bytesMax) {
     this.region = region;
     this.directory = directory;
     this.queued = new Allowance(bytesMax, "too many writes wait for the logs of this node");
@@ -66,10 +67,9 @@ final class ReplicatedWrites {
     if (concern.equals(WriteConcern.HOME)) {
       return queued.run(bytesOf(write), () -> replica.write(write, deadline));
     }
-    List<RegionEntry> peers = peersWith(row);
-    int required = concern.regionsOf(peers.size() + 1) - 1;
-    if (required > peers.size()) {
-      return refused(RefusalCode.INVALID_REQUEST, neverMet(row, concern, peers));
+    Optional<Refusal> neverMet = checkConcern(directory.get(), row.table(), region, concern);
+    if (neverMet.isPresent()) {
+      return CompletableFuture.completedFuture(Outcome.refused(neverMet.get()));
     }
     TimeLimit answerBy = Answers.timeToAnswer(deadline);
     return waiting.run(
@@ -77,13 +77,34 @@ final class ReplicatedWrites {
         () ->
             replica
                 .write(write, deadline)
-                .thenCompose(
-                    ifDone(version -> awaitPeers(replica, peers, required, version, answerBy)))
-                .thenCompose(
-                    ifDone(
-                        version ->
-                            awaitNextHolders(replica, row, concern, peers, version, answerBy)))
-                .thenCompose(ifDone(version -> checkNotFailedOver(row, version))));
+                .thenCompose(ifDone(version -> await(replica, row, concern, version, answerBy))));
+  }
+
+  /** Refuses a concern of more regions than hold the rows that this region writes. */
+  public static Optional<Refusal> checkConcern(
+      Directory directory, TableSpec table, Region writer, WriteConcern concern) {
+    List<RegionEntry> peers = peersWith(directory, table, writer);
+    return concern.regionsOf(peers.size() + 1) <= peers.size() + 1
+        ? Optional.empty()
+        : Optional.of(
+            Refusal.of(
+                RefusalCode.INVALID_REQUEST,
+                "write concern %s: the rows of %s are only in %s"
+                    .formatted(concern, table.name(), names(writer, peers))));
+  }
+
+  /** Waits until a version that the replica has applied meets the concern. */
+  public CompletableFuture<Outcome<Version>> await(
+      PartitionReplica replica,
+      LocatedRow row,
+      WriteConcern concern,
+      Version version,
+      TimeLimit answerBy) {
+    List<RegionEntry> peers = peersWith(directory.get(), row.table(), region);
+    return awaitPeers(replica, peers, concern.regionsOf(peers.size() + 1) - 1, version, answerBy)
+        .thenCompose(
+            ifDone(any -> awaitNextHolders(replica, row, concern, peers, version, answerBy)))
+        .thenCompose(ifDone(any -> checkNotFailedOver(row, version)));
   }
 
   /** An heir acknowledges late writes too, although it only puts them into the conflict log. */
@@ -161,22 +182,12 @@ final class ReplicatedWrites {
             });
   }
 
-  /** The other regions that hold the row. */
-  private List<RegionEntry> peersWith(LocatedRow row) {
-    Directory current = directory.get();
-    return current.regions().values().stream()
-        .filter(peer -> !peer.region().equals(region))
-        .filter(peer -> current.holds(row.table(), region, peer.region()))
+  /** The other regions that hold the rows that this one writes. */
+  private static List<RegionEntry> peersWith(Directory directory, TableSpec table, Region writer) {
+    return directory.regions().values().stream()
+        .filter(peer -> !peer.region().equals(writer))
+        .filter(peer -> directory.holds(table, writer, peer.region()))
         .toList();
-  }
-
-  private String neverMet(LocatedRow row, WriteConcern concern, List<RegionEntry> peers) {
-    return "write concern "
-        + concern
-        + ": the rows of "
-        + row.table().name()
-        + " are only in "
-        + names(region, peers);
   }
 
   private String tooFew(List<RegionEntry> peers, List<Origin> reached) {
@@ -204,10 +215,5 @@ final class ReplicatedWrites {
       bytes += mutation.document().map(document -> (long) document.length()).orElse(0L);
     }
     return bytes;
-  }
-
-  private static CompletableFuture<Outcome<Version>> refused(RefusalCode code, String message) {
-    return CompletableFuture.completedFuture(
-        Outcome.refused(Refusal.later(code, message, Duration.ZERO)));
   }
 }

@@ -1,5 +1,6 @@
 package dev.isochrone.zone.write;
 
+import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.hlc.TimeLimit;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.Version;
@@ -8,11 +9,14 @@ import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.request.RequestHeader;
 import dev.isochrone.model.request.RowWrite;
 import dev.isochrone.model.request.WriteAnswer;
+import dev.isochrone.model.request.WriteConcern;
 import dev.isochrone.model.request.WriteRequest;
+import dev.isochrone.model.row.TransactionId;
 import dev.isochrone.placement.RowPlace;
 import dev.isochrone.zone.budget.MemoryBudget;
 import dev.isochrone.zone.health.traffic.TrafficMeter;
 import dev.isochrone.zone.partition.replica.PartitionReplica;
+import dev.isochrone.zone.partition.rows.RowCommand;
 import dev.isochrone.zone.routing.Answers;
 import dev.isochrone.zone.routing.FencedAnswers;
 import dev.isochrone.zone.routing.LocalNode;
@@ -25,6 +29,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 
 /**
  * Writes rows: on the local replica if it leads their partition, otherwise by forwarding the
@@ -40,6 +45,8 @@ public final class RowWrites {
   private final RowSealer sealer;
   private final FencedAnswers fenced;
   private final ReplicatedWrites replicated;
+  private final LockQueue locks = new LockQueue();
+  private final Supplier<TransactionId> newLockOwner;
 
   public RowWrites(
       LocalNode localNode,
@@ -56,6 +63,24 @@ public final class RowWrites {
     this.fenced = new FencedAnswers(router.localRegion(), localNode.fence());
     this.replicated =
         new ReplicatedWrites(router.localRegion(), router::directory, budget.writeBytes());
+    this.newLockOwner =
+        () ->
+            new TransactionId(
+                answers.clock().issueAfter(HlcTimestamp.MIN, 1),
+                localNode.region().origin(),
+                localNode.node());
+  }
+
+  public WriteAdmission admission() {
+    return admission;
+  }
+
+  public ReplicatedWrites replicated() {
+    return replicated;
+  }
+
+  public LockQueue locks() {
+    return locks;
   }
 
   /**
@@ -121,9 +146,23 @@ public final class RowWrites {
     int homeVersion = isAtFormerHome ? FormerHomeWrites.HOME_VERSION : row.homeVersion();
     return WriteCommandBuilder.build(row.table(), places, homeVersion, request, sealer)
         .fold(
-            write -> replicated.write(leader.get(), row, request.concern(), write, deadline),
+            write -> writeInTurn(leader.get(), row, request.concern(), write, deadline),
             RowWrites::<Version>refused)
         .thenApply(written -> answer(row, header, written, isAtFormerHome));
+  }
+
+  private CompletableFuture<Outcome<Version>> writeInTurn(
+      PartitionReplica leader,
+      LocatedRow row,
+      WriteConcern concern,
+      RowCommand.Write write,
+      TimeLimit deadline) {
+    return row.table().attributes().isTransactional()
+        ? locks.inTurn(
+            write.mutations(),
+            newLockOwner,
+            () -> replicated.write(leader, row, concern, write, deadline))
+        : replicated.write(leader, row, concern, write, deadline);
   }
 
   private Outcome<WriteAnswer> answer(

@@ -105,10 +105,15 @@ public final class WriteAdmission {
    */
   public Optional<Refusal> checkAtHome(
       LocatedRow row, RequestHeader header, PartitionReplica leader) {
+    return checkAtHome(row, leader)
+        .or(() -> row.checkSessionAfterMove(header, leader, clock.offsetMax()));
+  }
+
+  /** The same for a caller that never repeats a write at another home. */
+  public Optional<Refusal> checkAtHome(LocatedRow row, PartitionReplica leader) {
     return firstCopy
         .checkWrite(row, leader)
         .or(() -> row.checkOwned(leader))
-        .or(() -> row.checkSessionAfterMove(header, leader, clock.offsetMax()))
         .or(() -> fenced.check(row));
   }
 

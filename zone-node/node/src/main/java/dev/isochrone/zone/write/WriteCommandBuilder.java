@@ -26,7 +26,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** Builds the log command for a write request. */
-final class WriteCommandBuilder {
+public final class WriteCommandBuilder {
   private WriteCommandBuilder() {}
 
   /**
@@ -48,10 +48,7 @@ final class WriteCommandBuilder {
       RowWrite row = request.rows().get(i);
       Optional<Bytes> document = Optional.empty();
       if (row.document().isPresent()) {
-        Outcome<Bytes> encoded = encode(table, row.document().get());
-        if (encoded instanceof Outcome.Done<Bytes> plain) {
-          encoded = sealer.seal(places.get(i).key(), plain.value());
-        }
+        Outcome<Bytes> encoded = payload(table, places.get(i).key(), row.document().get(), sealer);
         if (encoded instanceof Outcome.Refused<Bytes> refused) {
           return Outcome.refused(withRowIndex(i, request, refused.refusal()));
         }
@@ -109,6 +106,12 @@ final class WriteCommandBuilder {
                   : RefusalCode.INVALID_REQUEST,
               "causal_context: does not come from a read of this row: " + e.getMessage()));
     }
+  }
+
+  /** Validates, encodes and seals the document of a row. */
+  public static Outcome<Bytes> payload(
+      TableSpec table, StoredKey key, Document document, RowSealer sealer) {
+    return encode(table, document).flatMap(plain -> sealer.seal(key, plain));
   }
 
   private static Outcome<Bytes> encode(TableSpec table, Document document) {

@@ -1,5 +1,6 @@
 package dev.isochrone.zone.partition;
 
+import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.Version;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.bytes.FormatException;
@@ -77,6 +78,9 @@ public sealed interface ApplyResult {
    * batch, none of it was applied, and the cursor is below the batch's end.
    */
   record Received(Cursor cursor) implements ApplyResult {}
+
+  /** A step of a transaction took effect at this time, or had taken effect before. */
+  record At(HlcTimestamp time) implements ApplyResult {}
 
   /** The command was applied, or ignored as a duplicate. */
   enum Acknowledged implements ApplyResult {

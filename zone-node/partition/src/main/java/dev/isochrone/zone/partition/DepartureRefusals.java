@@ -20,5 +20,11 @@ public final class DepartureRefusals {
           RefusalCode.REGION_REMOVED,
           "the sender's region was removed from the cluster; stop its servers");
 
+  public static final Refusal HAS_TRANSACTIONS =
+      Refusal.later(
+          RefusalCode.NOT_READY,
+          "it waits for a transaction; see 'isochrone transactions'",
+          Duration.ofMillis(100));
+
   private DepartureRefusals() {}
 }

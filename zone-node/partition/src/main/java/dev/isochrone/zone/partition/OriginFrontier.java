@@ -34,6 +34,20 @@ public final class OriginFrontier {
   }
 
   /**
+   * The time up to which this partition has all versions of another region, and so its transactions
+   * whole; MIN until it has received a batch from each of the region's partitions.
+   */
+  public static HlcTimestamp resolved(PartitionMetadata metadata, Origin origin) {
+    return of(metadata, origin)
+        .frontier()
+        .min(leastResolved(ofOrigin(metadata.parts().cursors(), origin)));
+  }
+
+  private static HlcTimestamp leastResolved(Collection<Cursor> cursors) {
+    return cursors.stream().map(Cursor::resolved).reduce(HlcTimestamp.MAX, HlcTimestamp::min);
+  }
+
+  /**
    * The time up to which this partition has all versions that another region wrote to the rows of
    * one of its partitions. After a split or merge, other partitions have written some of them.
    */
@@ -145,6 +159,7 @@ public final class OriginFrontier {
         new Cursor(
             0,
             frontier,
+            leastResolved(known),
             sender.layoutVersion(),
             sender.partitions(),
             0,

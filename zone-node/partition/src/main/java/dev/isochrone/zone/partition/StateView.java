@@ -51,4 +51,7 @@ public interface StateView {
   SplitProgress split();
 
   ForgottenDeletions forgotten();
+
+  /** Whether the partition has a prepare, or a verdict that other partitions still need. */
+  boolean hasTransactions();
 }

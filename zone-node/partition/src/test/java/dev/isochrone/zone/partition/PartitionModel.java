@@ -113,7 +113,7 @@ final class PartitionModel {
     }
     if (outbox.size() > outboxSizeBefore) {
       Change last = outbox.remove(outbox.size() - 1).change();
-      outbox.add(new OutboxRecord(last, closed, true, /* isCopy= */ false));
+      outbox.add(new OutboxRecord(last, closed, closed, true, /* isCopy= */ false));
       isAnnounced = true;
     }
     OutboxWatermark announced =
@@ -234,7 +234,7 @@ final class PartitionModel {
       if (!acknowledged.isEmpty()) {
         Change numbered =
             new Change(outbox.size() + 1, change.kind(), change.key(), change.record());
-        outbox.add(new OutboxRecord(numbered, closed, false, /* isCopy= */ false));
+        outbox.add(new OutboxRecord(numbered, closed, closed, false, /* isCopy= */ false));
       }
     }
   }

@@ -81,6 +81,7 @@ public final class Samples {
     return new OutboxRecord(
         new Change(sequence, key, row.record()),
         row.version().stamp().at(),
+        row.version().stamp().at(),
         last,
         /* isCopy= */ false);
   }

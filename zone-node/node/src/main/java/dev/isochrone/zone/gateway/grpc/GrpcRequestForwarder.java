@@ -3,7 +3,7 @@ package dev.isochrone.zone.gateway.grpc;
 import dev.isochrone.api.internal.v1.ForwardedOperations;
 import dev.isochrone.api.v1.OperationAnswer;
 import dev.isochrone.hlc.TimeLimit;
-import dev.isochrone.model.NodeId;
+import dev.isochrone.model.access.Target;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
@@ -13,8 +13,6 @@ import dev.isochrone.model.request.RequestId;
 import dev.isochrone.model.request.WriteAnswer;
 import dev.isochrone.model.request.WriteRequest;
 import dev.isochrone.placement.Directory;
-import dev.isochrone.placement.NodeEntry;
-import dev.isochrone.placement.RegionEntry;
 import dev.isochrone.wire.OperationWire;
 import dev.isochrone.wire.SharedHeader;
 import dev.isochrone.wire.cluster.ForwardingGateway;
@@ -29,27 +27,19 @@ import dev.isochrone.zone.budget.Allowance;
 import dev.isochrone.zone.routing.RequestForwarder;
 import io.grpc.StatusRuntimeException;
 import java.time.Duration;
-import java.util.List;
-import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Forwards requests to the leaders of other partitions over {@code
- * isochrone.internal.v1.Forwarding}. It remembers the last leader of each partition. Thread-safe;
- * never blocks.
+ * isochrone.internal.v1.Forwarding}. Thread-safe; never blocks.
  */
 public final class GrpcRequestForwarder implements RequestForwarder {
-  private final Supplier<Directory> directory;
-  private final NodeId self;
+
   private final Allowance writes;
   private final OperationClients<ForwardedOperations> clients;
-  private final Map<Target, NodeId> leaders = new ConcurrentHashMap<>();
+  private final PartitionLeaders leaders;
 
   /**
    * Creates the forwarder of this node's gateway.
@@ -63,8 +53,7 @@ public final class GrpcRequestForwarder implements RequestForwarder {
       Channels channels,
       long writeBytesMax) {
     this.writes = new Allowance(writeBytesMax, "too many writes wait for other nodes");
-    this.directory = directory;
-    this.self = gateway.node();
+    this.leaders = new PartitionLeaders(directory, gateway.node());
     this.clients =
         OperationClients.forInternalPorts(channels, ForwardingGatewayWire.toProto(gateway));
   }
@@ -105,52 +94,10 @@ public final class GrpcRequestForwarder implements RequestForwarder {
       Target target,
       TimeLimit deadline,
       LeaderCall.Attempt<OperationClient<ForwardedOperations>, T> attempt) {
-    List<NodeEntry> nodes =
-        directory.get().region(target.region()).stream()
-            .flatMap(region -> otherReplicas(region, target.partition()))
-            .toList();
-    if (nodes.isEmpty()) {
-      return CompletableFuture.completedFuture(unreachable(target));
-    }
-    int first = find(leaders.get(target), nodes).map(nodes::indexOf).orElse(0);
-    return LeaderCall.<NodeEntry, T>send(
-        nodes,
-        first,
-        leader -> find(leader.node(), nodes),
-        deadline::isExpired,
-        (node, onOutcome) -> {
-          try {
-            attempt.send(
-                clients.to(node.internal()),
-                outcome -> {
-                  if (outcome instanceof Outcome.Done<T>) {
-                    leaders.put(target, node.id());
-                  }
-                  onOutcome.accept(outcome);
-                });
-          } catch (IllegalStateException e) {
-            onOutcome.accept(unreachable(target));
-          }
-        });
-  }
-
-  private Stream<NodeEntry> otherReplicas(RegionEntry region, int partition) {
-    // While a log moves, a node that is about to store it can already be the leader.
-    List<NodeId> hosts = region.hosts(region.layout().partition(partition).log());
-    return region.nodes().values().stream()
-        .filter(node -> !node.id().equals(self) && hosts.contains(node.id()));
-  }
-
-  private static Optional<NodeEntry> find(@Nullable NodeId id, List<NodeEntry> nodes) {
-    return nodes.stream().filter(node -> node.id().equals(id)).findAny();
-  }
-
-  private static <T> Outcome<T> unreachable(Target target) {
-    return Outcome.refused(
-        Refusal.later(
-            RefusalCode.HOME_UNREACHABLE,
-            "no server of region " + target.region() + " could be reached",
-            Duration.ofMillis(500)));
+    return leaders.call(
+        target,
+        deadline,
+        (node, onOutcome) -> attempt.send(clients.to(node.internal()), onOutcome));
   }
 
   private record WriteReply(Consumer<Outcome<WriteAnswer>> answer, RequestId requestId)

@@ -2,6 +2,7 @@ package dev.isochrone.zone.partition.homes;
 
 import dev.isochrone.model.row.Freeze;
 import dev.isochrone.zone.partition.ApplyResult;
+import dev.isochrone.zone.partition.DepartureRefusals;
 import dev.isochrone.zone.partition.StateView;
 import dev.isochrone.zone.partition.dedup.SessionTable;
 import dev.isochrone.zone.partition.loss.StartCheck;
@@ -47,9 +48,12 @@ public final class OwnershipHandler {
     if (state.identity().isEmpty()) {
       return ApplyResult.notInitialized();
     }
-    if (!command.departure().isSealed()
-        && command.departure().origin().equals(state.identity().get().self().origin())
-        && state.lineage().mayHaveOlderDisks()) {
+    boolean leaves =
+        !command.departure().isSealed()
+            && command.departure().origin().equals(state.identity().get().self().origin());
+    if (leaves && state.hasTransactions()) {
+      return new ApplyResult.Refused(DepartureRefusals.HAS_TRANSACTIONS);
+    } else if (leaves && state.lineage().mayHaveOlderDisks()) {
       // The links of a region that leaves verify nothing, so older disks would go unnoticed.
       return new ApplyResult.Refused(StartCheck.UNVERIFIED);
     }

@@ -143,18 +143,12 @@ public final class LinkedOutbox implements PeerAckListener {
         slice.changes().stream()
             .map(change -> change.withSequence(change.sequence() + offset))
             .toList();
-    return new OutboxSlice(
-        slice.from() + offset,
-        slice.to() + offset,
-        slice.endsInsideEntry(),
-        slice.closed(),
-        changes);
+    return slice.at(slice.from() + offset, slice.to() + offset, changes);
   }
 
   /** The same changes, but the positions before them count as empty. */
   private static OutboxSlice from(long from, OutboxSlice slice) {
-    return new OutboxSlice(
-        from, slice.to(), slice.endsInsideEntry(), slice.closed(), slice.changes());
+    return slice.at(from, slice.to(), slice.changes());
   }
 
   /**
@@ -178,6 +172,7 @@ public final class LinkedOutbox implements PeerAckListener {
       return new OutboxWatermark(
           announced.sequence() + metadata.lineage().offset(),
           hasAllRows ? announced.closed() : HlcTimestamp.MIN,
+          hasAllRows ? announced.resolved() : HlcTimestamp.MIN,
           freeze(metadata, isWithheld));
     }
 

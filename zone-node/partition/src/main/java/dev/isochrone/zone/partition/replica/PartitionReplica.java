@@ -8,8 +8,10 @@ import dev.isochrone.consensus.MemberId;
 import dev.isochrone.consensus.MemberStatus;
 import dev.isochrone.consensus.Proposal;
 import dev.isochrone.consensus.ReplicatedStateMachine;
+import dev.isochrone.hlc.ClockReading;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.hlc.HybridClock;
+import dev.isochrone.hlc.ObserveResult;
 import dev.isochrone.hlc.TickResult;
 import dev.isochrone.hlc.Ticker;
 import dev.isochrone.hlc.TimeLimit;
@@ -30,6 +32,7 @@ import dev.isochrone.zone.partition.Command;
 import dev.isochrone.zone.partition.DepartureRefusals;
 import dev.isochrone.zone.partition.LossRefusal;
 import dev.isochrone.zone.partition.OriginFrontier;
+import dev.isochrone.zone.partition.OwnSlots;
 import dev.isochrone.zone.partition.PeerQuorum;
 import dev.isochrone.zone.partition.Replica;
 import dev.isochrone.zone.partition.loss.LossCommand;
@@ -41,6 +44,9 @@ import dev.isochrone.zone.partition.rows.LateChanges;
 import dev.isochrone.zone.partition.rows.RowCommand;
 import dev.isochrone.zone.partition.split.SlotCommand;
 import dev.isochrone.zone.partition.split.SplitPlan;
+import dev.isochrone.zone.partition.transaction.OpenTransactions;
+import dev.isochrone.zone.partition.transaction.TransactionCommand;
+import dev.isochrone.zone.partition.transaction.TransactionHandler;
 import dev.isochrone.zone.store.PartitionStore;
 import dev.isochrone.zone.store.record.Cursor;
 import dev.isochrone.zone.store.record.PartitionMetadata;
@@ -60,6 +66,8 @@ import java.util.function.Function;
  */
 public final class PartitionReplica implements Replica, AutoCloseable {
   private static final Duration RETRY_AFTER = Duration.ofMillis(100);
+
+  private static final long DOUBT_MILLIS = 5_000;
 
   private static final Refusal NOT_CONFIRMED =
       Refusal.later(
@@ -403,9 +411,61 @@ public final class PartitionReplica implements Replica, AutoCloseable {
         level == Consistency.LEASED ? group.confirmLease() : group.confirmLeadership();
     return confirmed.thenApply(
         confirmation ->
-            confirmation == Confirmation.CONFIRMED
-                ? checkLoss().or(this::checkDeparting).or(this::checkStart)
-                : Optional.of(NOT_CONFIRMED));
+            confirmation == Confirmation.CONFIRMED ? checkServing() : Optional.of(NOT_CONFIRMED));
+  }
+
+  /** Refuses strong reads if the log may lack writes, or its rows are leaving. */
+  public Optional<Refusal> checkServing() {
+    return checkLoss().or(this::checkDeparting).or(this::checkStart);
+  }
+
+  /** The prepares and verdicts of the applied state. */
+  public OpenTransactions transactions() {
+    return stateMachine.transactions();
+  }
+
+  /** See {@link PartitionState#lastArrival}. */
+  public HlcTimestamp lastArrival() {
+    return stateMachine.lastArrival();
+  }
+
+  /** Waits until these prepares are decided; refuses with {@code LOCKED} after about a second. */
+  public CompletableFuture<Optional<Refusal>> awaitDecided(
+      List<OpenTransactions.Prepared> prepares) {
+    OpenTransactions open = transactions();
+    return stateMachine
+        .lockWaits()
+        .await(() -> open.areDecided(prepares, metadata().time().last()));
+  }
+
+  /** Prepares a part of a transaction, unless a split or merge waits for the earlier ones. */
+  public CompletableFuture<ApplyResult> prepare(
+      TransactionCommand.Prepare prepare, TimeLimit deadline) {
+    boolean freesSpace = prepare.mutations().stream().allMatch(each -> each.document().isEmpty());
+    Optional<Refusal> refusal =
+        splitPlan().isGiveDue(metadata())
+            ? Optional.of(OwnSlots.SPLITTING)
+            : checkWritable(freesSpace);
+    return refusal.isPresent()
+        ? CompletableFuture.completedFuture(new ApplyResult.Refused(refusal.get()))
+        : commit.submit(prepare, deadline);
+  }
+
+  /**
+   * Logs another command of a transaction. A full disk does not refuse it, but a log that may have
+   * lost its prepares does.
+   *
+   * @param after the command gets a later time
+   */
+  public CompletableFuture<ApplyResult> settle(TransactionCommand command, HlcTimestamp after) {
+    Optional<Refusal> refusal = checkLoss().or(this::checkStart).or(this::checkClock);
+    if (refusal.isEmpty()
+        && context.clock().observe(new ClockReading(after)) instanceof ObserveResult.TooFarAhead) {
+      refusal = Optional.of(TransactionHandler.CLOCK_BEHIND);
+    }
+    return refusal.isPresent()
+        ? CompletableFuture.completedFuture(new ApplyResult.Refused(refusal.get()))
+        : commit.submit(command);
   }
 
   /** Reads rows and conflict records of the applied state. */
@@ -445,10 +505,11 @@ public final class PartitionReplica implements Replica, AutoCloseable {
 
   /**
    * Proposes missing commands of the log's preamble, lets a shared log be purged, and ends waits
-   * for peers whose time is over. Call it about every 200 ms.
+   * for peers and locks whose time is over. Call it about every 200 ms.
    */
   public void tick() {
     context.responseBatch().run(() -> stateMachine.peerWaits().tick(group.isLeader()));
+    stateMachine.lockWaits().endDue();
     if (!group.isLeader() || checkClock().isPresent()) {
       return; // A clock that is ahead of wall time must not advance the clocks of the region.
     }
@@ -513,21 +574,32 @@ public final class PartitionReplica implements Replica, AutoCloseable {
   public Optional<Refusal> checkGive() {
     return startCheck()
         .filter(any -> splitPlan().isGiveDue(metadata()))
-        .flatMap(StartCheck::checkGive);
+        .flatMap(StartCheck::checkGive)
+        .or(() -> splitPlan().isGiveDue(metadata()) ? checkDecided() : Optional.empty());
   }
 
   /** Whether the log can't give slots away until other regions answer. Followers know that, too. */
   public boolean isGiveHeldUp() {
     PartitionMetadata metadata = metadata();
     return splitPlan().isGiveDue(metadata)
-        && (metadata.lineage().loss().isPresent() || !metadata.lineage().unverified().isEmpty());
+        && (metadata.lineage().loss().isPresent()
+            || !metadata.lineage().unverified().isEmpty()
+            || checkDecided().isPresent());
   }
 
   /** Refuses to begin a split or merge that would have to wait. Followers know that, too. */
   public Optional<Refusal> checkSplittable() {
     return metadata().lineage().unverified().isEmpty()
-        ? Optional.empty()
+        ? checkDecided()
         : Optional.of(StartCheck.UNVERIFIED);
+  }
+
+  /** Refuses while a transaction has been open here for longer than its recovery takes. */
+  private Optional<Refusal> checkDecided() {
+    return transactions()
+        .oldest()
+        .filter(at -> context.clock().now().millis() - at.millis() > DOUBT_MILLIS)
+        .map(at -> DepartureRefusals.HAS_TRANSACTIONS);
   }
 
   /**

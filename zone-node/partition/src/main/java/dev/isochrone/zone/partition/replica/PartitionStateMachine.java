@@ -15,6 +15,7 @@ import dev.isochrone.zone.partition.loss.TimeGaps;
 import dev.isochrone.zone.partition.state.LogEntry;
 import dev.isochrone.zone.partition.state.LogEntryCodec;
 import dev.isochrone.zone.partition.state.PartitionState;
+import dev.isochrone.zone.partition.transaction.OpenTransactions;
 import dev.isochrone.zone.store.PartitionStore;
 import dev.isochrone.zone.store.record.PartitionMetadata;
 import java.io.IOException;
@@ -40,6 +41,7 @@ final class PartitionStateMachine implements ReplicatedStateMachine<ProposalBatc
   private final HybridClock clock;
   private final TimestampAssigner timestampAssigner;
   private final PeerWaits peerWaits = new PeerWaits();
+  private final LockWaits lockWaits;
   private final HlcTimestamp openedAt;
 
   /** What other partitions have added to a shared log since the last entry. Only for apply. */
@@ -48,6 +50,7 @@ final class PartitionStateMachine implements ReplicatedStateMachine<ProposalBatc
   private volatile boolean isFarBehindLog;
   private volatile boolean hasLeft;
   private volatile HlcTimestamp lastChange;
+
   private volatile TimeGaps timeGaps;
 
   @GuardedBy("this") private PartitionReplica.@Nullable Listener listener;
@@ -60,6 +63,8 @@ final class PartitionStateMachine implements ReplicatedStateMachine<ProposalBatc
     this.context = context;
     this.clock = context.clock();
     this.timestampAssigner = new TimestampAssigner(clock, () -> state.metadata().time().last());
+    this.lockWaits = new LockWaits(context.ticker());
+
     this.openedAt = TimeGaps.now(clock);
     // A child continues its parent's disks, which are as old as the node's start.
     HlcTimestamp start = state.metadata().identity().isEmpty() ? context.start() : openedAt;
@@ -83,6 +88,21 @@ final class PartitionStateMachine implements ReplicatedStateMachine<ProposalBatc
   /** Freezes, splits and merges count as changes: after them, others write some of the rows. */
   HlcTimestamp lastChange() {
     return lastChange.max(metadata().parts().freeze().at()).max(metadata().parts().split().since());
+  }
+
+  /** Thread-safe. */
+  HlcTimestamp lastArrival() {
+    return state.lastArrival();
+  }
+
+  /** Thread-safe. */
+  OpenTransactions transactions() {
+    return state.transactions();
+  }
+
+  /** Thread-safe. */
+  LockWaits lockWaits() {
+    return lockWaits;
   }
 
   /** Thread-safe. */
@@ -133,6 +153,7 @@ final class PartitionStateMachine implements ReplicatedStateMachine<ProposalBatc
                 batch.complete(results);
               }
               peerWaits.onApplied(metadata().parts().peers());
+              lockWaits.endDue();
             });
     if (!state.metadata().parts().split().since().equals(lastSplit)) {
       var unused = store.flush(); // The other partition copies its rows from the disk.

@@ -9,12 +9,13 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The change that a write makes to one row.
+ * The change that a write makes to one row, or a check of a row that a transaction has read.
  *
  * @param document the row's new content, encoded; empty deletes the row
  * @param condition checked when the entry is applied, not when it is proposed
  * @param routedBy the rule and home epoch that routed the write; apply refuses outdated ones
  * @param context the causal context that the client had read; empty for a blind write
+ * @param isCheck whether the row stays as it is, and only has to meet the condition
  */
 public record Mutation(
     StoredKey key,
@@ -22,7 +23,37 @@ public record Mutation(
     Condition condition,
     RoutedBy routedBy,
     RowVersion.WrittenBy writtenBy,
-    Optional<CausalContext> context) {
+    Optional<CausalContext> context,
+    boolean isCheck) {
+  private static final RowVersion.WrittenBy NOT_WRITTEN = new RowVersion.WrittenBy(0, 0);
+
+  /** A put or a deletion. */
+  public Mutation(
+      StoredKey key,
+      Optional<Bytes> document,
+      Condition condition,
+      RoutedBy routedBy,
+      RowVersion.WrittenBy writtenBy,
+      Optional<CausalContext> context) {
+    this(key, document, condition, routedBy, writtenBy, context, /* isCheck= */ false);
+  }
+
+  /** A check that the row meets the condition. */
+  public static Mutation check(StoredKey key, Condition condition, RoutedBy routedBy) {
+    return new Mutation(
+        key,
+        Optional.empty(),
+        condition,
+        routedBy,
+        NOT_WRITTEN,
+        Optional.empty(),
+        /* isCheck= */ true);
+  }
+
+  /** The greatest size of the encoded mutation, if it has no context. */
+  public int bytesMax() {
+    return 64 + key.bytes().length() + document.map(Bytes::length).orElse(0);
+  }
 
   /**
    * The rule version and home epoch that the row's home was derived from.

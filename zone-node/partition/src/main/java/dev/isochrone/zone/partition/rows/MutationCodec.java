@@ -11,12 +11,14 @@ import dev.isochrone.model.request.Condition;
 import dev.isochrone.model.row.CausalContext;
 import dev.isochrone.model.row.RecordCodec;
 import dev.isochrone.model.row.RowVersion;
+import java.util.List;
 import java.util.Optional;
 
 /** Encodes mutations: docs/formats.md, section 8. */
-final class MutationCodec {
+public final class MutationCodec {
   private static final int PUT = 1;
   private static final int DELETE = 2;
+  private static final int CHECK = 3;
   private static final int CONTEXT_GIVEN = 1;
   private static final int HAS_HOME_VERSION = 2;
   private static final int NONE = 0;
@@ -25,11 +27,27 @@ final class MutationCodec {
 
   private MutationCodec() {}
 
+  public static ByteWriter write(ByteWriter out, List<Mutation> mutations) {
+    out.varint(mutations.size());
+    for (Mutation mutation : mutations) {
+      out.bytes(toWriter(mutation));
+    }
+    return out;
+  }
+
+  public static List<Mutation> read(ByteReader in) throws FormatException {
+    return in.list(2, each -> decode(each.slice(each.count(1))));
+  }
+
+  static int kind(Mutation mutation) {
+    return mutation.isCheck() ? CHECK : mutation.document().isPresent() ? PUT : DELETE;
+  }
+
   /** The encoded mutation, still in the writer's buffer, so that callers copy it only once. */
   static ByteWriter toWriter(Mutation mutation) {
     Bytes document = mutation.document().orElse(Bytes.EMPTY);
     ByteWriter out = new ByteWriter(96 + document.length());
-    out.u8(mutation.document().isPresent() ? PUT : DELETE);
+    out.u8(kind(mutation));
     int homeVersion = mutation.routedBy().homeVersion();
     out.u8(
         (mutation.context().isPresent() ? CONTEXT_GIVEN : 0)
@@ -48,7 +66,7 @@ final class MutationCodec {
   static Mutation decode(ByteReader in) throws FormatException {
     int kind = in.u8();
     int flags = in.u8();
-    if ((kind != PUT && kind != DELETE) || (flags & ~(CONTEXT_GIVEN | HAS_HOME_VERSION)) != 0) {
+    if (kind < PUT || kind > CHECK || (flags & ~(CONTEXT_GIVEN | HAS_HOME_VERSION)) != 0) {
       throw new FormatException(
           Problem.NEWER_FORMAT, "mutation of kind " + kind + ", flags " + flags);
     }
@@ -64,13 +82,13 @@ final class MutationCodec {
     StoredKey key = StoredKey.decode(in.bytes());
     Optional<CausalContext> context =
         (flags & CONTEXT_GIVEN) != 0 ? Optional.of(RecordCodec.context(in)) : Optional.empty();
-    if (kind == DELETE) {
-      in.checkEnd("delete");
+    if (kind != PUT) {
+      in.checkEnd("delete or check");
     } else if (in.remaining() == 0) {
       throw FormatException.malformed("put without a document");
     }
     Optional<Bytes> document = kind == PUT ? Optional.of(in.rest()) : Optional.empty();
-    return new Mutation(key, document, condition, routedBy, writtenBy, context);
+    return new Mutation(key, document, condition, routedBy, writtenBy, context, kind == CHECK);
   }
 
   static void condition(ByteWriter out, Condition condition) {

@@ -16,6 +16,7 @@ public final class OutboxAppender {
   private final PartitionStore store;
   private final List<Appended> entryChanges = new ArrayList<>();
   private HlcTimestamp closed = HlcTimestamp.MIN;
+  private HlcTimestamp resolved = HlcTimestamp.MIN;
   private long last;
 
   private record Appended(Change change, boolean isCopy) {}
@@ -38,6 +39,12 @@ public final class OutboxAppender {
   /** Begins an entry with this closed timestamp. */
   public void beginEntry(HlcTimestamp closed) {
     this.closed = closed;
+    this.resolved = closed;
+  }
+
+  /** Keeps the entry from resolving a later time than this one. */
+  public void resolveAtMost(HlcTimestamp time) {
+    resolved = resolved.min(time);
   }
 
   /** Adds a change with the next sequence. */
@@ -68,7 +75,8 @@ public final class OutboxAppender {
     for (int i = 0; i < entryChanges.size(); i++) {
       Appended appended = entryChanges.get(i);
       boolean isLast = i == entryChanges.size() - 1;
-      store.appendOutbox(new OutboxRecord(appended.change(), closed, isLast, appended.isCopy()));
+      store.appendOutbox(
+          new OutboxRecord(appended.change(), closed, resolved, isLast, appended.isCopy()));
     }
     entryChanges.clear();
     return any;

@@ -34,7 +34,7 @@ import java.util.Optional;
  * MultiMasterRows} handles tables that every region writes; the other rows have one home region.
  * Only the apply thread may use it.
  */
-public record RowApplier(PartitionRows rows, OutboxAppender outbox) {
+public record RowApplier(PartitionRows rows, OutboxAppender outbox, RowLocks locks) {
   private static final Refusal MORE_LATE_CHANGES =
       Refusal.later(
           RefusalCode.OVERLOADED,
@@ -100,27 +100,22 @@ public record RowApplier(PartitionRows rows, OutboxAppender outbox) {
       HlcTimestamp at,
       RowVersion.CauseOf cause) {
     Mutation mutation = write.mutations().get(mutationIndex);
-    Optional<Refusal> misrouted = rules.checkRouting(mutation);
-    if (misrouted.isPresent()) {
-      return Optional.of(new ApplyResult.Refused(misrouted.get()));
-    }
     StoredKey key = mutation.key();
     Version version = rules.versionAt(mutation, at);
     // Each mutation has its own row, so no earlier one changed it.
     Optional<StoredRow> newest = rows.newest(key);
-    if (newest.isPresent() && newest.get().version().compareTo(version) >= 0) {
-      return Optional.of(
-          new ApplyResult.Refused(newerVersionRefusal(newest.get().version(), version)));
+    Optional<Refusal> refusal = checkWritable(mutation, version, newest, rules, locks);
+    if (refusal.isPresent()) {
+      return Optional.of(new ApplyResult.Refused(refusal.get()));
     }
     if (!isMet(mutation.condition(), key, newest)) {
       return Optional.of(conditionFailed(write, mutationIndex, newest));
     }
     ActiveRule rule = rules.forRow(key).orElseThrow();
-    if (rule.policy().isEmpty()) {
-      CausalContext context =
-          HeirContext.of(key, version, newest, rules)
-              .join(StartContext.of(key, version.stamp().origin(), newest, rules.unverified()));
-      changes.putLocalVersion(key, newRow(mutation, version, cause, context), newest);
+    if (mutation.isCheck()) {
+      return Optional.empty();
+    } else if (rule.policy().isEmpty()) {
+      changes.putLocalVersion(key, newRow(mutation, version, cause, newest, rules), newest);
       return Optional.empty();
     }
     NewVersion newVersion =
@@ -130,6 +125,63 @@ public record RowApplier(PartitionRows rows, OutboxAppender outbox) {
         .multiMaster()
         .write(changes, rule, key, newVersion, newest)
         .map(ApplyResult.Refused::new);
+  }
+
+  private static Optional<Refusal> checkWritable(
+      Mutation mutation,
+      Version version,
+      Optional<StoredRow> newest,
+      RoutingRules rules,
+      RowLocks locks) {
+    Optional<Refusal> misrouted = rules.checkRouting(mutation);
+    if (misrouted.isPresent()) {
+      return misrouted;
+    } else if (newest.isPresent() && newest.get().version().compareTo(version) >= 0) {
+      return Optional.of(newerVersionRefusal(newest.get().version(), version));
+    }
+    return locks.blocks(mutation) ? Optional.of(RowLocks.LOCKED) : Optional.empty();
+  }
+
+  /**
+   * Refuses a mutation of a transaction unless a write of it would succeed now. Changes nothing.
+   *
+   * @param others the locks of other transactions
+   */
+  public Optional<Refusal> validate(
+      Mutation mutation, RoutingRules rules, HlcTimestamp at, RowLocks others) {
+    Optional<StoredRow> newest = rows.newest(mutation.key());
+    Optional<Refusal> refusal =
+        checkWritable(mutation, rules.versionAt(mutation, at), newest, rules, others);
+    return refusal.isPresent() || isMet(mutation.condition(), mutation.key(), newest)
+        ? refusal
+        : Optional.of(
+            Refusal.of(RefusalCode.CONDITION_FAILED, "the row is not the expected version"));
+  }
+
+  /**
+   * Writes the rows of mutations that were validated and locked. It leaves out a row that has got a
+   * version since: locks don't stop an heir's writes, nor the restore of older disks.
+   */
+  public void writeValidated(
+      List<Mutation> mutations,
+      HlcTimestamp validatedAt,
+      RowVersion.CauseOf cause,
+      RoutingRules rules,
+      HlcTimestamp at) {
+    RowChangeSet changes = new RowChangeSet(rows, outbox, rules.hasPeers());
+    for (Mutation mutation : mutations) {
+      StoredKey key = mutation.key();
+      if (mutation.isCheck() || rules.forRow(key).orElseThrow().isDropped()) {
+        continue;
+      }
+      Optional<StoredRow> newest = rows.newest(key);
+      if (newest.isEmpty()
+          || newest.get().version().compareTo(rules.versionAt(mutation, validatedAt)) < 0) {
+        changes.putLocalVersion(
+            key, newRow(mutation, rules.versionAt(mutation, at), cause, newest, rules), newest);
+      }
+    }
+    changes.apply();
   }
 
   private static Refusal newerVersionRefusal(Version newest, Version version) {
@@ -370,7 +422,15 @@ public record RowApplier(PartitionRows rows, OutboxAppender outbox) {
   }
 
   private static StoredRow newRow(
-      Mutation mutation, Version version, RowVersion.CauseOf cause, CausalContext context) {
+      Mutation mutation,
+      Version version,
+      RowVersion.CauseOf cause,
+      Optional<StoredRow> newest,
+      RoutingRules rules) {
+    StoredKey key = mutation.key();
+    CausalContext context =
+        HeirContext.of(key, version, newest, rules)
+            .join(StartContext.of(key, version.stamp().origin(), newest, rules.unverified()));
     RowVersion row =
         new RowVersion(
             version,
@@ -379,6 +439,6 @@ public record RowApplier(PartitionRows rows, OutboxAppender outbox) {
             cause,
             context,
             mutation.document().orElse(Bytes.EMPTY));
-    return new StoredRow(version, RecordCodec.encode(mutation.key(), row));
+    return new StoredRow(version, RecordCodec.encode(key, row));
   }
 }

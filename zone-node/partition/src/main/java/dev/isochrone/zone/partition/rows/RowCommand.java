@@ -102,16 +102,11 @@ public sealed interface RowCommand extends Command {
       } else {
         out.u64(0).u64(0).u64(0).u64(0);
       }
-      out.varint(mutations.size());
-      for (Mutation mutation : mutations) {
-        out.bytes(MutationCodec.toWriter(mutation));
-      }
-      return KIND.frame(out);
+      return KIND.frame(MutationCodec.write(out, mutations));
     }
 
     private static Write read(ByteReader in) throws FormatException {
-      return new Write(
-          readSession(in), in.list(2, each -> MutationCodec.decode(each.slice(each.count(1)))));
+      return new Write(readSession(in), MutationCodec.read(in));
     }
 
     /** Four zeros mean that the write has no session. */

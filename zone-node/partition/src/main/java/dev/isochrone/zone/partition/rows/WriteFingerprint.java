@@ -11,8 +11,7 @@ import dev.isochrone.model.row.RecordCodec;
  * Stores keep it: docs/formats.md, section 11.
  */
 public final class WriteFingerprint {
-  private static final int PUT = 1;
-  private static final int DELETE = 2;
+
   private static final int CONTEXT = 3;
   private static final int ROW_OVERHEAD_BYTES = 32;
 
@@ -26,7 +25,7 @@ public final class WriteFingerprint {
     }
     ByteWriter out = new ByteWriter(size);
     for (Mutation mutation : write.mutations()) {
-      out.u8(mutation.document().isPresent() ? PUT : DELETE);
+      out.u8(MutationCodec.kind(mutation));
       MutationCodec.condition(out, mutation.condition());
       out.bytes(mutation.key().bytes());
       out.bytes(mutation.document().orElse(Bytes.EMPTY));

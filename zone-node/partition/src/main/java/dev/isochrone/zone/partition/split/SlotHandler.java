@@ -52,6 +52,9 @@ public final class SlotHandler {
   }
 
   ApplyResult split(SlotCommand.Split command) {
+    if (command.step() instanceof SplitStep.Give && state.hasTransactions()) {
+      return ApplyResult.Acknowledged.NOTED; // The leader prepares no more, and proposes it again.
+    }
     new SplitApplier(state.current(), rows, outbox, sessions, state.entryAt())
         .apply(command.step())
         .ifPresent(result -> loader.load(result.identity(), result.time(), result.parts()));

@@ -142,6 +142,7 @@ record SplitApplier(
     if (isFirst) {
       long before = change.closed().packed() - Command.PER_ENTRY_MAX;
       outbox.beginEntry(new HlcTimestamp(Math.max(0, before)));
+      outbox.resolveAtMost(change.resolved());
     }
     outbox.appendInherited(change.change()::withSequence);
   }

@@ -104,7 +104,7 @@ final class SplitStepCodec {
     for (RecordKeyspace keyspace : Keyspaces.OF_RECORDS) {
       for (int left = in.count(2); left > 0; left--) {
         Bytes key = in.bytes();
-        StoredKey unused = keyspace.rowOf(key); // Validates the key.
+        var unused = keyspace.rowOf(key); // Validates the key.
         removals.add(StoredRecord.removed(keyspace, key));
       }
       if (in.remaining() <= 1) { // Only the flag follows.

@@ -30,6 +30,9 @@ import dev.isochrone.zone.partition.rows.RowCounts;
 import dev.isochrone.zone.partition.rows.RowHandler;
 import dev.isochrone.zone.partition.split.SlotCommand;
 import dev.isochrone.zone.partition.split.SlotHandler;
+import dev.isochrone.zone.partition.transaction.OpenTransactions;
+import dev.isochrone.zone.partition.transaction.TransactionCommand;
+import dev.isochrone.zone.partition.transaction.TransactionHandler;
 import dev.isochrone.zone.store.PartitionStore;
 import dev.isochrone.zone.store.record.ActiveRule;
 import dev.isochrone.zone.store.record.Departures;
@@ -63,6 +66,8 @@ final class CommandDispatcher implements StateView {
   private final OwnershipHandler homes;
   private final SlotHandler splits;
   private final RetentionHandler retention;
+  private final OpenTransactions open = new OpenTransactions();
+  private final TransactionHandler transactions;
 
   private PartitionMetadata before;
   private LogPosition applied;
@@ -80,7 +85,8 @@ final class CommandDispatcher implements StateView {
     forgotten = new ForgottenDeletionsTracker(this);
     rows = new PartitionRows(store, stored, rowCounts, forgotten);
     appender = new OutboxAppender(store, stored.outbox().last());
-    RowApplier applier = new RowApplier(rows, appender);
+    RowApplier applier =
+        new RowApplier(rows, appender, mutation -> !open.blocking(mutation).isEmpty());
     rowHandler = new RowHandler(this, applier, sessions);
     outbox = new OutboxHandler(this, rows, appender, stored.outbox().trimmed());
     preamble = new PreambleHandler(outbox);
@@ -88,6 +94,7 @@ final class CommandDispatcher implements StateView {
     homes = new OwnershipHandler(this, outbox, sessions);
     splits = new SlotHandler(this, rows, appender, sessions, this::load);
     retention = new RetentionHandler(this, rows);
+    transactions = new TransactionHandler(this, applier, open, store);
     load(stored.identity(), stored.time(), stored.parts());
   }
 
@@ -123,11 +130,14 @@ final class CommandDispatcher implements StateView {
     entryAt = entry.at();
     commandAt = entry.at();
     outbox.beginEntry();
+    appender.resolveAtMost(open.resolved(closed));
     List<ApplyResult> results = new ArrayList<>(entry.commands().size());
     for (Command command : entry.commands()) {
       results.add(dispatch(command));
       commandAt = command.usesTimestamp() ? commandAt.next() : commandAt; // Also if refused.
     }
+    HlcTimestamp resolved = open.resolved(closed);
+    appender.resolveAtMost(resolved);
     boolean hasOutboxChanges = appender.endEntry();
     sessions.endEntry(entry.at());
     store.trimOutbox(outbox.trimmed()); // The store has the entry's own changes only now.
@@ -135,7 +145,9 @@ final class CommandDispatcher implements StateView {
     if (hasOutboxChanges || entry.isAnnounced()) {
       time =
           new PartitionMetadata.Time(
-              time.last(), closed, new OutboxWatermark(outbox.last(), closed));
+              time.last(),
+              closed,
+              new OutboxWatermark(outbox.last(), closed, resolved, Freeze.NONE));
     }
     return results;
   }
@@ -155,6 +167,8 @@ final class CommandDispatcher implements StateView {
       return member.applyTo(splits);
     } else if (command instanceof RetentionCommand member) {
       return member.applyTo(retention);
+    } else if (command instanceof TransactionCommand member) {
+      return member.applyTo(transactions);
     }
     throw new AssertionError("a command without a family: " + command.getClass());
   }
@@ -250,5 +264,14 @@ final class CommandDispatcher implements StateView {
   @Override
   public ForgottenDeletions forgotten() {
     return forgotten.get();
+  }
+
+  @Override
+  public boolean hasTransactions() {
+    return !open.isEmpty();
+  }
+
+  OpenTransactions transactions() {
+    return open;
   }
 }

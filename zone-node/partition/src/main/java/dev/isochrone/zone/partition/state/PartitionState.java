@@ -1,6 +1,7 @@
 package dev.isochrone.zone.partition.state;
 
 import dev.isochrone.consensus.LogPosition;
+import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.zone.partition.ApplyResult;
 import dev.isochrone.zone.partition.CommandCodec;
 import dev.isochrone.zone.partition.homes.OwnershipCommand;
@@ -10,14 +11,17 @@ import dev.isochrone.zone.partition.preamble.PreambleCommand;
 import dev.isochrone.zone.partition.retention.RetentionCommand;
 import dev.isochrone.zone.partition.rows.RowCommand;
 import dev.isochrone.zone.partition.split.SlotCommand;
+import dev.isochrone.zone.partition.transaction.OpenTransactions;
+import dev.isochrone.zone.partition.transaction.TransactionCommand;
 import dev.isochrone.zone.store.PartitionStore;
+import dev.isochrone.zone.store.record.Cursor;
 import dev.isochrone.zone.store.record.PartitionMetadata;
 import java.util.List;
 
 /**
  * The state of a partition. Applying an entry depends only on the previous state, the log position
- * and the entry. Only the apply thread may use this class, except for {@link #metadata}, which is
- * thread-safe.
+ * and the entry. Only the apply thread may use this class, except for the methods that say
+ * otherwise.
  *
  * <p>Invariants: the applied position, the last and closed timestamps, every cursor, frontier and
  * acknowledgement only increase. No local version is created at or below a timestamp that was
@@ -36,28 +40,45 @@ public final class PartitionState {
               LossCommand.KINDS,
               OwnershipCommand.KINDS,
               SlotCommand.KINDS,
-              RetentionCommand.KINDS));
+              RetentionCommand.KINDS,
+              TransactionCommand.KINDS));
 
   private final PartitionStore store;
-  private CommandDispatcher dispatcher;
+  private volatile CommandDispatcher dispatcher;
   private volatile PartitionMetadata metadata;
+  private volatile HlcTimestamp lastArrival;
 
   /** Continues from the content of an open store. */
   public PartitionState(PartitionStore store) {
     this.store = store;
     this.dispatcher = new CommandDispatcher(store, store.openedMetadata());
     this.metadata = dispatcher.before();
+    this.lastArrival = metadata.time().closed();
   }
 
   /** Continues from a state that was installed into the store. */
   public void restart(PartitionMetadata installed) {
     dispatcher = new CommandDispatcher(store, installed);
+    lastArrival = installed.time().closed();
     metadata = dispatcher.before();
   }
 
   /** The metadata after the last applied entry. Thread-safe. */
   public PartitionMetadata metadata() {
     return metadata;
+  }
+
+  /**
+   * A closed timestamp that covers the rows that other homes or partitions have handed over, as of
+   * the metadata or later. Thread-safe.
+   */
+  public HlcTimestamp lastArrival() {
+    return lastArrival;
+  }
+
+  /** The prepares and verdicts. Thread-safe. */
+  public OpenTransactions transactions() {
+    return dispatcher.transactions();
   }
 
   /**
@@ -71,8 +92,26 @@ public final class PartitionState {
       throw new IllegalStateException(position + " applied after " + metadata.applied());
     }
     List<ApplyResult> results = dispatcher.apply(position, entry);
+    if (mayHaveGotRows(metadata.parts(), dispatcher.before().parts())) {
+      lastArrival = dispatcher.before().time().closed();
+    }
     // After the store: readers that see an announced change must find it there.
     metadata = dispatcher.before();
     return results;
+  }
+
+  private static boolean mayHaveGotRows(
+      PartitionMetadata.Parts before, PartitionMetadata.Parts after) {
+    return handOvers(before) != handOvers(after)
+        || !before.split().since().equals(after.split().since())
+        || !before.departures().equals(after.departures());
+  }
+
+  private static long handOvers(PartitionMetadata.Parts parts) {
+    long sum = parts.freeze().homeVersion();
+    for (Cursor cursor : parts.cursors().values()) {
+      sum += cursor.receivedFreeze();
+    }
+    return sum;
   }
 }

@@ -17,6 +17,7 @@ public enum ColumnFamily {
   COUNTS(6),
   META(7),
   REQUESTS(8),
+  LOCKS(9),
   CONFLICTS(11),
   /**
    * Digests of other stores. The first release ignores this one, so it must not be part of an
@@ -37,7 +38,7 @@ public enum ColumnFamily {
   /** Whether values can contain parts of rows, so that writing them unencrypted must be noted. */
   boolean hasRowContent() {
     return switch (this) {
-      case ROWS, OUTBOX, CONFLICTS -> true;
+      case ROWS, OUTBOX, LOCKS, CONFLICTS -> true;
       case CURSORS, PEERS, RULES, COUNTS, META, REQUESTS, DIGESTS -> false;
     };
   }

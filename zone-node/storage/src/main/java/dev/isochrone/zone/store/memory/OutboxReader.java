@@ -3,6 +3,7 @@ package dev.isochrone.zone.store.memory;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.model.row.Change;
+import dev.isochrone.model.row.Freeze;
 import dev.isochrone.replication.OutboxSlice;
 import dev.isochrone.zone.store.kv.ColumnFamily;
 import dev.isochrone.zone.store.kv.KvEntry;
@@ -33,6 +34,7 @@ final class OutboxReader {
   private int completeRecords;
 
   private HlcTimestamp closed = HlcTimestamp.MIN;
+  private HlcTimestamp resolved = HlcTimestamp.MIN;
 
   private OutboxReader(Range range) {
     this.from = range.from;
@@ -103,6 +105,7 @@ final class OutboxReader {
     if (record.lastOfEntry()) {
       completeRecords = records.size();
       closed = record.closed();
+      resolved = record.resolved();
     }
     return true;
   }
@@ -118,6 +121,8 @@ final class OutboxReader {
             .filter(record -> withCopies || !record.isCopy())
             .map(OutboxRecord::change)
             .toList();
-    return Optional.of(new OutboxSlice(from, from + size, endsInsideEntry, closed, changes));
+    return Optional.of(
+        new OutboxSlice(
+            from, from + size, endsInsideEntry, closed, resolved, changes, Freeze.NONE));
   }
 }

@@ -18,7 +18,7 @@ public final class ConflictKeyspace extends RecordKeyspace {
   }
 
   public ConflictRecord decode(StoredRecord record) throws FormatException {
-    return ConflictCodec.decode(rowOf(record.key()), record.body());
+    return ConflictCodec.decode(ConflictId.decode(record.key()).key(), record.body());
   }
 
   @Override
@@ -27,13 +27,13 @@ public final class ConflictKeyspace extends RecordKeyspace {
   }
 
   @Override
-  public StoredKey rowOf(Bytes key) throws FormatException {
-    return ConflictId.decode(key).key();
+  public Optional<StoredKey> rowOf(Bytes key) throws FormatException {
+    return Optional.of(ConflictId.decode(key).key());
   }
 
   @Override
   public Optional<StoredKey> leadingRow(Bytes key) throws FormatException {
-    return Optional.of(rowOf(key));
+    return rowOf(key);
   }
 
   @Override

@@ -10,6 +10,8 @@ import dev.isochrone.model.row.Freeze;
  *
  * @param sequence the last applied sequence of its outbox
  * @param frontier all its changes at or below this timestamp have arrived
+ * @param resolved the same for the times of versions: a transaction that is prepared at the origin
+ *     commits after it, but perhaps before the frontier
  * @param layoutVersion layout version of the origin region, as of its last batch
  * @param partitions number of partitions of the origin region, as of its last batch
  * @param settled every peer of the origin has applied its outbox up to this sequence
@@ -19,6 +21,7 @@ import dev.isochrone.model.row.Freeze;
 public record Cursor(
     long sequence,
     HlcTimestamp frontier,
+    HlcTimestamp resolved,
     long layoutVersion,
     int partitions,
     long settled,
@@ -27,10 +30,24 @@ public record Cursor(
   public static final Cursor NONE =
       new Cursor(0, HlcTimestamp.MIN, 0, 0, 0, Freezes.NONE, HlcTimestamp.MAX);
 
+  /** The cursor of a partition without prepared transactions. */
+  public Cursor(
+      long sequence,
+      HlcTimestamp frontier,
+      long layoutVersion,
+      int partitions,
+      long settled,
+      Freezes freezes,
+      HlcTimestamp unverifiedAfter) {
+    this(
+        sequence, frontier, frontier, layoutVersion, partitions, settled, freezes, unverifiedAfter);
+  }
+
   /** The cursor once its partition has merged into another one, and sends nothing more. */
   public Cursor merged(ChangeBatch.Source namedBy) {
     return new Cursor(
         0,
+        HlcTimestamp.MAX,
         HlcTimestamp.MAX,
         namedBy.layoutVersion(),
         namedBy.partitions(),
@@ -44,6 +61,7 @@ public record Cursor(
     // A former leader may still send a part of what this partition has; its time says nothing.
     boolean isOutdated = batch.interval().to() < sequence;
     HlcTimestamp reached = isOutdated ? frontier : frontier.max(batch.closed());
+    HlcTimestamp decided = isOutdated ? resolved : resolved.max(batch.resolved());
     // After a restore, only the end of the copy of all rows closes a later time.
     HlcTimestamp unverified =
         batch.freeze().isWithheld()
@@ -52,10 +70,12 @@ public record Cursor(
     return new Cursor(
         Math.max(sequence, batch.interval().to()),
         reached,
+        decided,
         batch.source().layoutVersion(),
         batch.source().partitions(),
         Math.max(settled, batch.settled()),
-        freezes.after(batch.freeze(), reached.min(unverified)),
+        // A transaction that was prepared before a freeze still writes after it.
+        freezes.after(batch.freeze(), decided.min(unverified)),
         unverified);
   }
 
@@ -86,6 +106,7 @@ public record Cursor(
     return new Cursor(
         Math.min(sequence, other.sequence),
         frontier.min(other.frontier),
+        resolved.min(other.resolved),
         Math.max(layoutVersion, other.layoutVersion),
         Math.max(partitions, other.partitions),
         Math.min(settled, other.settled),

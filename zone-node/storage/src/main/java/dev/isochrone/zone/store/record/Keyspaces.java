@@ -17,9 +17,10 @@ public final class Keyspaces {
   public static final ConflictKeyspace CONFLICTS = new ConflictKeyspace();
   public static final Keyspace OUTBOX = new Outbox();
   public static final Keyspace SESSIONS = new Sessions();
+  public static final LockKeyspace LOCKS = new LockKeyspace();
 
   /** Splits and merges store positions in this list, so add a new keyspace at its end. */
-  public static final List<Keyspace> ALL = List.of(ROWS, CONFLICTS, OUTBOX, SESSIONS);
+  public static final List<Keyspace> ALL = List.of(ROWS, CONFLICTS, OUTBOX, SESSIONS, LOCKS);
 
   /**
    * The keyspaces of {@link StoredRecord}s, in the same order. The others have their own structures

@@ -28,9 +28,7 @@ record MapStore<K extends Comparable<K>, V>(
   static final MapStore<OriginPartition, Cursor> CURSORS =
       new MapStore<>(
           ColumnFamily.CURSORS,
-          new EntryCodec<OriginPartition>(
-              (out, key) -> out.origin(key.origin()).u32(key.partition()),
-              in -> new OriginPartition(in.origin(), in.nonNegativeInt("origin partition"))),
+          new EntryCodec<OriginPartition>((out, key) -> key.write(out), OriginPartition::read),
           new EntryCodec<Cursor>(MapStore::write, MapStore::readCursor));
 
   static final MapStore<Origin, PeerProgress> PEERS =
@@ -110,27 +108,35 @@ record MapStore<K extends Comparable<K>, V>(
   private static void write(ByteWriter out, Cursor cursor) {
     out.u64(cursor.sequence()).hlc(cursor.frontier());
     out.u64(cursor.layoutVersion()).u32(cursor.partitions()).u64(cursor.settled());
-    if (cursor.heardFreeze() > 0 || !cursor.isVerified()) { // The first release can't read these.
+    boolean hasResolved = cursor.frontier().isAfter(cursor.resolved());
+    boolean hasUnverified = hasResolved || !cursor.isVerified();
+    if (cursor.heardFreeze() > 0 || hasUnverified) { // Version 0.1.0 can't read these.
       cursor.freezes().awaited().write(out.u32(cursor.heardFreeze()));
       cursor.freezes().received().write(out);
     }
-    if (!cursor.isVerified()) {
+    if (hasUnverified) {
       out.hlc(cursor.unverifiedAfter());
+    }
+    if (hasResolved) {
+      out.hlc(cursor.resolved());
     }
   }
 
   private static Cursor readCursor(ByteReader in) throws FormatException {
-    return new Cursor(
-        in.nonNegativeLong("sequence"),
-        in.hlc(),
-        in.nonNegativeLong("layout version"),
-        in.nonNegativeInt("origin partitions"),
-        in.nonNegativeLong("settled"),
+    long sequence = in.nonNegativeLong("sequence");
+    HlcTimestamp frontier = in.hlc();
+    long layoutVersion = in.nonNegativeLong("layout version");
+    int partitions = in.nonNegativeInt("origin partitions");
+    long settled = in.nonNegativeLong("settled");
+    Cursor.Freezes freezes =
         in.remaining() == 0
             ? Cursor.Freezes.NONE
             : new Cursor.Freezes(
-                in.nonNegativeInt("heard freeze"), Freeze.read(in), Freeze.read(in)),
-        in.remaining() == 0 ? HlcTimestamp.MAX : in.hlc());
+                in.nonNegativeInt("heard freeze"), Freeze.read(in), Freeze.read(in));
+    HlcTimestamp unverifiedAfter = in.remaining() == 0 ? HlcTimestamp.MAX : in.hlc();
+    HlcTimestamp resolved = in.remaining() == 0 ? frontier : in.hlc();
+    return new Cursor(
+        sequence, frontier, resolved, layoutVersion, partitions, settled, freezes, unverifiedAfter);
   }
 
   private static void write(ByteWriter out, PeerProgress peer) {

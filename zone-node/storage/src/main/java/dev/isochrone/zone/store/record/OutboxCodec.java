@@ -16,6 +16,7 @@ import dev.isochrone.zone.store.kv.KvEntry;
 public final class OutboxCodec {
   private static final int LAST_OF_ENTRY = 1;
   private static final int COPY = 2;
+  private static final int HAS_RESOLVED = 4;
 
   private OutboxCodec() {}
 
@@ -28,7 +29,11 @@ public final class OutboxCodec {
     Change change = record.change();
     ByteWriter body = new ByteWriter(change.bytesMax());
     int flags = (record.lastOfEntry() ? LAST_OF_ENTRY : 0) | (record.isCopy() ? COPY : 0);
-    body.hlc(record.closed()).u8(flags);
+    if (record.closed().isAfter(record.resolved())) {
+      body.hlc(record.closed()).u8(flags | HAS_RESOLVED).hlc(record.resolved());
+    } else {
+      body.hlc(record.closed()).u8(flags);
+    }
     ChangeBatchCodec.change(body, change);
     Bytes key = key(change.sequence());
     return new KvChange.Put(
@@ -45,12 +50,13 @@ public final class OutboxCodec {
     ByteReader in = Envelope.open(ColumnFamily.OUTBOX, entry);
     HlcTimestamp closed = in.hlc();
     int flags = in.u8();
-    if ((flags & ~(LAST_OF_ENTRY | COPY)) != 0) {
+    if ((flags & ~(LAST_OF_ENTRY | COPY | HAS_RESOLVED)) != 0) {
       throw new FormatException(Problem.NEWER_FORMAT, "outbox record with flags " + flags);
     }
+    HlcTimestamp resolved = (flags & HAS_RESOLVED) == 0 ? closed : in.hlc();
     Change change = ChangeBatchCodec.change(sequence, in);
     in.checkEnd("outbox record");
     return new OutboxRecord(
-        change, closed, (flags & LAST_OF_ENTRY) != 0, /* isCopy= */ (flags & COPY) != 0);
+        change, closed, resolved, (flags & LAST_OF_ENTRY) != 0, /* isCopy= */ (flags & COPY) != 0);
   }
 }

@@ -63,6 +63,14 @@ public record PartitionMetadata(
   public record Time(HlcTimestamp last, HlcTimestamp closed, OutboxWatermark announced) {
     public static final Time NONE =
         new Time(HlcTimestamp.MIN, HlcTimestamp.MIN, OutboxWatermark.NOTHING);
+
+    /**
+     * No local version with a time at or below this one will be created. It is {@code closed}, or
+     * the tick before the oldest prepared transaction, whose entry is always announced.
+     */
+    public HlcTimestamp resolved() {
+      return announced.closed().isAfter(announced.resolved()) ? announced.resolved() : closed;
+    }
   }
 
   /**

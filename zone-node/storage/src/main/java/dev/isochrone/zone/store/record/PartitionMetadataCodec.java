@@ -183,7 +183,11 @@ public final class PartitionMetadataCodec {
     OutboxWatermark announced = metadata.time().announced();
     out.u64(announced.sequence()).hlc(announced.closed());
     out.u64(metadata.outbox().last()).u64(metadata.outbox().trimmed());
-    return out.u64(metadata.digest().high()).u64(metadata.digest().low()).toBytes();
+    out.u64(metadata.digest().high()).u64(metadata.digest().low());
+    if (announced.closed().isAfter(announced.resolved())) {
+      out.hlc(announced.resolved());
+    }
+    return out.toBytes();
   }
 
   private static Departures departures(KvSnapshot snapshot) throws FormatException {
@@ -259,14 +263,19 @@ public final class PartitionMetadataCodec {
       LogPosition applied =
           new LogPosition(in.nonNegativeLong("term"), in.nonNegativeLong("index"));
       Optional<PartitionIdentity> identity = identity(in);
-      PartitionMetadata.Time time =
-          new PartitionMetadata.Time(
-              in.hlc(), in.hlc(), new OutboxWatermark(in.nonNegativeLong("announced"), in.hlc()));
+      HlcTimestamp last = in.hlc();
+      HlcTimestamp closed = in.hlc();
+      long announced = in.nonNegativeLong("announced");
+      HlcTimestamp announcedClosed = in.hlc();
       PartitionMetadata.OutboxMarks outbox =
           new PartitionMetadata.OutboxMarks(
               in.nonNegativeLong("outbox last"), in.nonNegativeLong("outbox trimmed"));
       Digest digest = new Digest(in.u64(), in.u64());
+      HlcTimestamp resolved = in.remaining() == 0 ? announcedClosed : in.hlc();
       in.checkEnd("checkpoint");
+      PartitionMetadata.Time time =
+          new PartitionMetadata.Time(
+              last, closed, new OutboxWatermark(announced, announcedClosed, resolved, Freeze.NONE));
       return new PartitionMetadata(
           applied, identity, time, outbox, lineage, digest, /* sessionDigest= */ 0, parts);
     } catch (IllegalArgumentException e) {

@@ -4,10 +4,11 @@ import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.zone.store.kv.KvEntry;
+import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * A keyspace of {@link StoredRecord}s. Each record belongs to a row, which need not exist, and
+ * A keyspace of {@link StoredRecord}s. A record can belong to a row, which need not exist, and then
  * moves with that row's slot. Memtables, flushes, checksums and reads are the same for all such
  * keyspaces.
  *
@@ -15,8 +16,8 @@ import java.util.function.Predicate;
  * its key.
  */
 public abstract class RecordKeyspace implements Keyspace {
-  /** The row to which the record with this key belongs. */
-  public abstract StoredKey rowOf(Bytes key) throws FormatException;
+  /** The row to which the record with this key belongs; empty if it stays with its partition. */
+  public abstract Optional<StoredKey> rowOf(Bytes key) throws FormatException;
 
   /** Verifies the content of a record whose checksum is right. */
   protected abstract void verifyContent(StoredRecord record) throws FormatException;
@@ -43,6 +44,6 @@ public abstract class RecordKeyspace implements Keyspace {
 
   @Override
   public final boolean goesWith(KvEntry entry, Predicate<StoredKey> rows) throws FormatException {
-    return rows.test(rowOf(entry.key()));
+    return rowOf(entry.key()).filter(rows).isPresent();
   }
 }

@@ -1,0 +1,50 @@
+package dev.isochrone.model.row;
+
+import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.NodeId;
+import dev.isochrone.model.Origin;
+import dev.isochrone.model.bytes.ByteReader;
+import dev.isochrone.model.bytes.ByteWriter;
+import dev.isochrone.model.bytes.FormatException;
+import java.util.Comparator;
+
+/**
+ * Names a transaction, and the node that coordinates it. Older transactions sort first.
+ *
+ * @param began a reading of the node's clock, which never repeats one
+ * @param origin the node's region
+ */
+public record TransactionId(HlcTimestamp began, Origin origin, NodeId node)
+    implements Comparable<TransactionId> {
+  private static final Comparator<TransactionId> ORDER =
+      Comparator.comparing(TransactionId::began)
+          .thenComparing(TransactionId::origin)
+          .thenComparing(TransactionId::node);
+
+  public ByteWriter write(ByteWriter out) {
+    return out.hlc(began).origin(origin).string(node.name());
+  }
+
+  public static TransactionId read(ByteReader in) throws FormatException {
+    try {
+      return new TransactionId(in.hlc(), in.origin(), new NodeId(in.string()));
+    } catch (IllegalArgumentException e) {
+      throw FormatException.malformed("transaction id: " + e.getMessage());
+    }
+  }
+
+  /** The cause of the versions that this transaction writes in two phases. */
+  public RowVersion.CauseOf committedAt(HlcTimestamp time) {
+    return new RowVersion.CauseOf(Cause.TRANSACTION, write(new ByteWriter().hlc(time)).toBytes());
+  }
+
+  @Override
+  public int compareTo(TransactionId other) {
+    return ORDER.compare(this, other);
+  }
+
+  @Override
+  public String toString() {
+    return node + "/" + began;
+  }
+}

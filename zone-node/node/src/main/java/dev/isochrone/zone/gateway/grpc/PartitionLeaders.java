@@ -1,0 +1,93 @@
+package dev.isochrone.zone.gateway.grpc;
+
+import dev.isochrone.hlc.TimeLimit;
+import dev.isochrone.model.NodeId;
+import dev.isochrone.model.refusal.Outcome;
+import dev.isochrone.model.refusal.Refusal;
+import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.placement.Directory;
+import dev.isochrone.placement.NodeEntry;
+import dev.isochrone.placement.RegionEntry;
+import dev.isochrone.wire.grpc.LeaderCall;
+import dev.isochrone.zone.routing.RequestForwarder;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sends requests to the leaders of partitions on other nodes, and remembers the last leader of
+ * each. Thread-safe; never blocks.
+ */
+public final class PartitionLeaders {
+  private final Supplier<Directory> directory;
+  private final NodeId self;
+  private final Map<RequestForwarder.Target, NodeId> leaders = new ConcurrentHashMap<>();
+
+  public PartitionLeaders(Supplier<Directory> directory, NodeId self) {
+    this.directory = directory;
+    this.self = self;
+  }
+
+  /**
+   * See {@link LeaderCall}.
+   *
+   * @param attempt may throw {@link IllegalStateException} if the node's channels are closed
+   */
+  public <T> CompletableFuture<Outcome<T>> call(
+      RequestForwarder.Target target,
+      TimeLimit deadline,
+      LeaderCall.Attempt<NodeEntry, T> attempt) {
+    List<NodeEntry> nodes =
+        directory.get().region(target.region()).stream()
+            .flatMap(region -> otherReplicas(region, target.partition()))
+            .toList();
+    if (nodes.isEmpty()) {
+      return CompletableFuture.completedFuture(unreachable(target));
+    }
+    int first = find(leaders.get(target), nodes).map(nodes::indexOf).orElse(0);
+    return LeaderCall.<NodeEntry, T>send(
+        nodes,
+        first,
+        leader -> find(leader.node(), nodes),
+        deadline::isExpired,
+        (node, onOutcome) -> {
+          try {
+            attempt.send(
+                node,
+                outcome -> {
+                  if (outcome instanceof Outcome.Done<T>) {
+                    leaders.put(target, node.id());
+                  }
+                  onOutcome.accept(outcome);
+                });
+          } catch (IllegalStateException e) {
+            onOutcome.accept(unreachable(target));
+          }
+        });
+  }
+
+  private Stream<NodeEntry> otherReplicas(RegionEntry region, int partition) {
+    // While a log moves, a node that is about to store it can already be the leader.
+    List<NodeId> hosts = region.hosts(region.layout().partition(partition).log());
+    return region.nodes().values().stream()
+        .filter(node -> !node.id().equals(self) && hosts.contains(node.id()));
+  }
+
+  private static Optional<NodeEntry> find(@Nullable NodeId id, List<NodeEntry> nodes) {
+    return nodes.stream().filter(node -> node.id().equals(id)).findAny();
+  }
+
+  private static <T> Outcome<T> unreachable(RequestForwarder.Target target) {
+    return Outcome.refused(
+        Refusal.later(
+            RefusalCode.HOME_UNREACHABLE,
+            "no server of region " + target.region() + " could be reached",
+            Duration.ofMillis(500)));
+  }
+}

@@ -1,0 +1,139 @@
+package dev.isochrone.zone.transaction;
+
+import com.google.common.collect.Sets;
+import dev.isochrone.model.Origin;
+import dev.isochrone.model.key.StoredKey;
+import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.model.row.OriginPartition;
+import dev.isochrone.model.row.TransactionId;
+import dev.isochrone.zone.partition.replica.WriteLimits;
+import dev.isochrone.zone.partition.rows.Mutation;
+import dev.isochrone.zone.partition.rows.RowCommand;
+import dev.isochrone.zone.partition.transaction.LockedRange;
+import dev.isochrone.zone.partition.transaction.TransactionCommand;
+import dev.isochrone.zone.routing.LocatedRow;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.ToIntFunction;
+
+/**
+ * What each partition must validate and write for a commit, by one directory. Pure.
+ *
+ * @param primary the participant that decides; one of the coordinator's region if there is any
+ */
+record CommitPlan(SortedMap<OriginPartition, Share> shares, OriginPartition primary) {
+  /** The rows and ranges of one participant. */
+  record Share(List<Mutation> mutations, List<Call.RangeRead> ranges) {
+    /** One written row of each table. */
+    Collection<Mutation> samples() {
+      Map<Integer, Mutation> byTable = new TreeMap<>();
+      mutations.stream()
+          .filter(each -> !each.isCheck())
+          .forEach(each -> byTable.putIfAbsent(each.key().tableId(), each));
+      return byTable.values();
+    }
+  }
+
+  static CommitPlan of(Routes routes, Reads reads, WriteBuffer writes, Predicate<Origin> isLocal)
+      throws RefusedException {
+    SortedMap<OriginPartition, Share> shares = new TreeMap<>();
+    Function<OriginPartition, Share> shareOf =
+        partition ->
+            shares.computeIfAbsent(
+                partition, any -> new Share(new ArrayList<>(), new ArrayList<>()));
+    for (StoredKey key : Sets.union(writes.all().keySet(), reads.rows().keySet())) {
+      LocatedRow row = routes.locate(key);
+      WriteBuffer.Write write = writes.all().get(key);
+      shareOf
+          .apply(routes.partition(row))
+          .mutations()
+          .add(
+              write == null
+                  ? Mutation.check(key, reads.condition(key), Routes.routedBy(row))
+                  : new Mutation(
+                      key,
+                      write.payload(),
+                      reads.condition(key),
+                      Routes.routedBy(row),
+                      write.writtenBy(),
+                      Optional.empty()));
+    }
+    for (Reads.ScannedRange range : reads.ranges()) {
+      shareOf.apply(routes.partition(range)).ranges().add(range.read());
+    }
+    return new CommitPlan(
+        shares,
+        shares.keySet().stream()
+            .filter(each -> isLocal.test(each.origin()))
+            .findFirst()
+            .orElse(shares.firstKey()));
+  }
+
+  Share share(OriginPartition partition) {
+    return Objects.requireNonNull(shares.get(partition));
+  }
+
+  /** Whether one WRITE can validate and write everything. */
+  boolean isOnePhase() {
+    Share only = share(primary);
+    return shares.size() == 1
+        && only.ranges().isEmpty()
+        && only.mutations().size() <= RowCommand.Write.MUTATIONS_MAX
+        && only.mutations().stream().mapToLong(Mutation::bytesMax).sum()
+            < WriteLimits.DEFAULT.writeBytesMax() - 1_024;
+  }
+
+  /** The participants besides the primary. */
+  List<OriginPartition> others() {
+    return shares.keySet().stream().filter(partition -> !partition.equals(primary)).toList();
+  }
+
+  /** The prepares of a participant; at least one. */
+  List<Call.Prepare> prepares(TransactionId id, OriginPartition partition) {
+    Share share = share(partition);
+    List<List<Mutation>> rows = divide(share.mutations(), Mutation::bytesMax);
+    List<List<Call.RangeRead>> ranges =
+        divide(
+            share.ranges(),
+            read -> 64 + read.range().keys().from().length() + read.range().keys().to().length());
+    List<Call.Prepare> parts = new ArrayList<>();
+    for (List<Mutation> some : rows) {
+      parts.add(
+          new Call.Prepare(
+              new TransactionCommand.Prepare(id, parts.size(), primary, some, List.of()),
+              List.of()));
+    }
+    for (List<Call.RangeRead> some : ranges) {
+      List<LockedRange> locked =
+          some.stream()
+              .map(read -> new LockedRange(read.range().keys(), (int) read.range().homes()))
+              .toList();
+      parts.add(
+          new Call.Prepare(
+              new TransactionCommand.Prepare(id, parts.size(), primary, List.of(), locked), some));
+    }
+    return parts;
+  }
+
+  private static <T> List<List<T>> divide(List<T> all, ToIntFunction<T> size) {
+    List<List<T>> parts = new ArrayList<>();
+    long bytes = 0;
+    for (T next : all) {
+      bytes += size.applyAsInt(next);
+      if (parts.isEmpty() || bytes > TransactionCommand.Prepare.BYTES_MAX) {
+        parts.add(new ArrayList<>());
+        bytes = size.applyAsInt(next);
+      }
+      parts.get(parts.size() - 1).add(next);
+    }
+    return parts;
+  }
+}

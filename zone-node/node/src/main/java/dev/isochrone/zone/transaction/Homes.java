@@ -1,0 +1,90 @@
+package dev.isochrone.zone.transaction;
+
+import dev.isochrone.model.key.Slot;
+import dev.isochrone.model.key.StoredKey;
+import dev.isochrone.model.refusal.Refusal;
+import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.placement.Home;
+import dev.isochrone.placement.PartitionEntry;
+import dev.isochrone.placement.RowPlace;
+import dev.isochrone.zone.gateway.Gateway;
+import dev.isochrone.zone.partition.DepartureRefusals;
+import dev.isochrone.zone.partition.DroppedTable;
+import dev.isochrone.zone.partition.OwnSlots;
+import dev.isochrone.zone.partition.replica.PartitionReplica;
+import dev.isochrone.zone.partition.rows.Mutation;
+import dev.isochrone.zone.routing.DepartingHomes;
+import dev.isochrone.zone.routing.LocalNode;
+import dev.isochrone.zone.routing.LocatedRow;
+import dev.isochrone.zone.scan.TableHomes;
+import java.util.List;
+import java.util.Optional;
+
+/** Decides whether a leader of this node may serve rows and ranges as their home. Thread-safe. */
+record Homes(LocalNode self, Gateway gateway) {
+  Routes routes() {
+    return new Routes(gateway.directory());
+  }
+
+  /** Locates a row, and refuses it unless the leader has its newest version. */
+  LocatedRow admit(StoredKey key, PartitionReplica leader) throws RefusedException {
+    LocatedRow row = routes().locate(key);
+    if (!row.home().region().equals(gateway.localRegion())) {
+      throw Refusals.OTHER_DIRECTORY.asException();
+    }
+    Step.require(OwnSlots.checkCopied(leader, key));
+    Step.require(checkHome(row, leader));
+    return row;
+  }
+
+  /** The same for the rows of a command, which must have been routed to this very home. */
+  void admit(List<Mutation> mutations, PartitionReplica leader) throws RefusedException {
+    for (Mutation mutation : mutations) {
+      if (admit(mutation.key(), leader).home().epoch() != mutation.routedBy().homeEpoch()) {
+        throw Refusals.OTHER_DIRECTORY.asException();
+      }
+    }
+  }
+
+  /** The same for a range. Returns the routes by which its rows have their homes. */
+  Routes admit(Call.Range range, PartitionReplica leader) throws RefusedException {
+    Routes routes = routes();
+    if (routes.homes() != range.homes()) {
+      throw Refusals.OTHER_DIRECTORY.asException();
+    }
+    Step.require(OwnSlots.checkBegun(leader));
+    TableSpec table = routes.table(range.keys().tableId());
+    for (Home home : TableHomes.of(routes.directory(), table)) {
+      if (home.region().equals(gateway.localRegion())) {
+        // One row stands for all, since only its table and its home count.
+        RowPlace any = new RowPlace(home, Slot.FIRST, new StoredKey(range.keys().from()));
+        PartitionEntry partition =
+            self.region()
+                .layout()
+                .partition(
+                    leader.metadata().identity().map(own -> own.self().partition()).orElse(0));
+        Step.require(checkHome(new LocatedRow(routes.directory(), table, any, partition), leader));
+      }
+    }
+    return routes;
+  }
+
+  private Optional<Refusal> checkHome(LocatedRow row, PartitionReplica leader) {
+    if (row.directory().departure(gateway.localRegion()).isPresent()) {
+      return Optional.of(DepartureRefusals.HOME_MOVING);
+    } else if (!leader.isReadyForWrites()
+        || DepartingHomes.mayLackRows(row.table(), row.directory(), leader)) {
+      return Optional.of(Refusals.OTHER_DIRECTORY);
+    }
+    return leader
+        .checkServing()
+        .or(() -> DroppedTable.check(leader.metadata(), row.table().id()))
+        .or(() -> gateway.writes().admission().checkAtHome(row, leader));
+  }
+
+  /** Refuses an answer if the region may have been failed over since these routes were taken. */
+  Optional<Refusal> checkFence(Routes routes) {
+    return self.fence().check(routes.homeVersion());
+  }
+}

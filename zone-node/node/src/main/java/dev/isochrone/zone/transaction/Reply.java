@@ -1,0 +1,33 @@
+package dev.isochrone.zone.transaction;
+
+import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.key.StoredKey;
+import dev.isochrone.model.row.TransactionId;
+import dev.isochrone.zone.store.record.KeyedRow;
+import java.util.List;
+import java.util.Optional;
+
+/** The answer to a {@link Call}. */
+public sealed interface Reply {
+  /**
+   * The versions that rows had at a time, with deletions.
+   *
+   * @param confirmed the partitions whose acknowledged writes are all up to that time
+   * @param cutAfter the last key that was read, if the answer had no room for all
+   */
+  record Rows(
+      HlcTimestamp at, List<Integer> confirmed, List<KeyedRow> rows, Optional<StoredKey> cutAfter)
+      implements Reply {}
+
+  /** The call took effect at this time. */
+  record Done(HlcTimestamp at) implements Reply {}
+
+  /** The transaction goes on, and may be waiting for the lock of another one. */
+  record Waiting(Optional<TransactionId> holder) implements Reply {}
+
+  /** The transaction has no effect. */
+  record Aborted() implements Reply {}
+
+  /** The transaction has ended, and the server can't say how. */
+  record Unknown() implements Reply {}
+}

@@ -1,0 +1,144 @@
+package dev.isochrone.zone.transaction;
+
+import dev.isochrone.model.Origin;
+import dev.isochrone.model.Region;
+import dev.isochrone.model.bytes.FormatException;
+import dev.isochrone.model.key.Key;
+import dev.isochrone.model.key.KeyTuple;
+import dev.isochrone.model.key.StoredKey;
+import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.model.row.OriginPartition;
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.placement.Departure;
+import dev.isochrone.placement.Directory;
+import dev.isochrone.placement.Layout;
+import dev.isochrone.placement.Placement;
+import dev.isochrone.placement.RegionEntry;
+import dev.isochrone.placement.RowPlace;
+import dev.isochrone.zone.partition.DroppedTable;
+import dev.isochrone.zone.partition.rows.Mutation;
+import dev.isochrone.zone.routing.LocatedRow;
+import dev.isochrone.zone.scan.Scan;
+import dev.isochrone.zone.scan.ScanSegment;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+
+/** Finds the partitions of a transaction's rows and ranges in one directory. Pure. */
+record Routes(Directory directory) {
+  /** The row, with its partition in its home region. */
+  LocatedRow locate(StoredKey key) throws RefusedException {
+    TableSpec table = table(key.tableId());
+    RowPlace place = Placement.place(directory, table, keyOf(key)).orThrow();
+    return new LocatedRow(
+        directory, table, place, region(place.home().region()).layout().owner(place.slot()));
+  }
+
+  TableSpec table(int id) throws RefusedException {
+    Optional<TableSpec> table = directory.table(id);
+    if (table.isEmpty()) {
+      throw (directory.wasDropped(id) ? DroppedTable.REFUSAL : Refusals.OTHER_DIRECTORY)
+          .asException();
+    }
+    return table.get();
+  }
+
+  static Key keyOf(StoredKey key) throws RefusedException {
+    try {
+      return KeyTuple.decode(key.tuple());
+    } catch (FormatException e) {
+      throw Scan.corrupt().asException();
+    }
+  }
+
+  RegionEntry region(Region home) {
+    return directory.region(home).orElseThrow(); // It contains every home region.
+  }
+
+  OriginPartition partition(LocatedRow row) {
+    return new OriginPartition(region(row.home().region()).origin(), row.partition().id());
+  }
+
+  static Mutation.RoutedBy routedBy(LocatedRow row) {
+    return new Mutation.RoutedBy(row.home().ruleVersion(), row.home().epoch(), row.homeVersion());
+  }
+
+  /** Groups rows by partition. All transactions lock in the order of the result. */
+  SortedMap<OriginPartition, List<StoredKey>> group(SortedSet<StoredKey> keys)
+      throws RefusedException {
+    SortedMap<OriginPartition, List<StoredKey>> groups = new TreeMap<>();
+    for (StoredKey key : keys) {
+      groups.computeIfAbsent(partition(locate(key)), any -> new ArrayList<>()).add(key);
+    }
+    return groups;
+  }
+
+  /** The partition that has a range which was read, unless homes or slots have moved since. */
+  OriginPartition partition(Reads.ScannedRange scanned) throws RefusedException {
+    Call.Range range = scanned.read().range();
+    Optional<ScanSegment> segment =
+        directory
+            .origin(scanned.region())
+            .map(region -> ScanSegment.at(region.layout(), range.keys(), scanned.first()));
+    if (range.homes() != homes()
+        || segment.filter(whole -> whole.keys().equals(range.keys())).isEmpty()) {
+      throw Refusals.RANGE_MOVED.asException();
+    }
+    return new OriginPartition(scanned.region(), segment.orElseThrow().partition());
+  }
+
+  /** The first partition that has the same log. */
+  OriginPartition log(OriginPartition partition) {
+    return directory
+        .origin(partition.origin())
+        .map(
+            region ->
+                new OriginPartition(
+                    region.origin(), region.layout().partition(partition.partition()).log()))
+        .orElse(partition);
+  }
+
+  int homeVersion() {
+    return directory.overrides().versions().current();
+  }
+
+  /** A number that changes whenever any row gets another home: by a move, or by a removal. */
+  long homes() {
+    long removals = directory.departures().stream().filter(each -> !each.isPending()).count();
+    return removals << Integer.SIZE | homeVersion();
+  }
+
+  /**
+   * Whether a partition will never answer again. One that has merged or left had no transactions.
+   */
+  boolean isGone(OriginPartition partition) {
+    Origin origin = partition.origin();
+    Optional<Layout> layout = directory.origin(origin).map(RegionEntry::layout);
+    if (layout.isEmpty()) { // Origins only grow, so this directory is not just too old.
+      return directory.departure(origin).isPresent()
+          || directory.regions().values().stream()
+              .anyMatch(other -> other.origin().compareTo(origin) > 0);
+    }
+    return directory.departure(origin).filter(Departure::isSealed).isPresent()
+        || (partition.partition() < layout.get().entries().size()
+            && !layout.get().contains(partition.partition()));
+  }
+
+  boolean isFailedOver(Origin origin) {
+    return directory
+        .regionName(origin)
+        .filter(directory.overrides().versions().failovers()::containsKey)
+        .isPresent();
+  }
+
+  /** A partition as people name it. */
+  String describe(OriginPartition partition) {
+    return "partition %s of %s"
+        .formatted(
+            partition.partition(),
+            directory.regionName(partition.origin()).map(Region::name).orElse("a new region"));
+  }
+}

@@ -1,0 +1,233 @@
+package dev.isochrone.zone.transaction;
+
+import dev.isochrone.hlc.TimeLimit;
+import dev.isochrone.model.Endpoint;
+import dev.isochrone.model.Region;
+import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.model.bytes.FormatException;
+import dev.isochrone.model.document.Document;
+import dev.isochrone.model.key.Key;
+import dev.isochrone.model.key.StoredKey;
+import dev.isochrone.model.refusal.Refusal;
+import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.model.row.OriginPartition;
+import dev.isochrone.model.row.RowVersion;
+import dev.isochrone.model.scan.ScanRange;
+import dev.isochrone.model.table.TableName;
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.placement.Directory;
+import dev.isochrone.placement.Placement;
+import dev.isochrone.placement.RangeLocation;
+import dev.isochrone.placement.RangePlacement;
+import dev.isochrone.placement.RegionEntry;
+import dev.isochrone.zone.gateway.Gateway;
+import dev.isochrone.zone.routing.RowSealer;
+import dev.isochrone.zone.routing.TableLookup;
+import dev.isochrone.zone.scan.Scan;
+import dev.isochrone.zone.scan.ScanSegment;
+import dev.isochrone.zone.store.record.StoredRow;
+import dev.isochrone.zone.write.WriteCommandBuilder;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.function.Predicate;
+
+/**
+ * Turns the names and documents of a transaction's statements into stored keys and records, and
+ * back. Its own writes hide what it reads. Not thread-safe.
+ */
+record Statements(
+    Gateway gateway,
+    RowSealer sealer,
+    Region caller,
+    Calls calls,
+    Reads reads,
+    WriteBuffer writes) {
+  /** A table that transactions of this node may use. */
+  TableSpec table(TableName name) throws RefusedException {
+    Directory directory = gateway.directory();
+    TableSpec table =
+        TableLookup.find(directory, gateway.localRegion(), name, Optional.empty()).orThrow();
+    if (!table.attributes().isTransactional()) {
+      String why =
+          table.placement().locality().isHomed()
+              ? "; allow them with 'isochrone table alter " + name + " --transactional'"
+              : ", because every region writes its rows; use a table with homes";
+      throw Refusal.of(RefusalCode.NOT_SUPPORTED, "transactions can't use " + name + why)
+          .asException();
+    }
+    Optional<Refusal> outside = gateway.checkResidency(table);
+    if (outside.isPresent()) {
+      RegionEntry inside =
+          calls.routes().region(directory.servingRegion(table, gateway.localRegion()));
+      Endpoint node = inside.nodes().values().iterator().next().client();
+      throw Refusal.notHome(inside.region(), 0, outside.get().message(), node).asException();
+    }
+    return table;
+  }
+
+  StoredKey key(Transaction.RowName name) throws RefusedException {
+    TableSpec table = table(name.table());
+    Key key = name.key().in(table).orThrow();
+    return Placement.place(
+            gateway.directory(), table, Placement.fillRegion(table, key, caller).orElse(key))
+        .orThrow()
+        .key();
+  }
+
+  WriteBuffer.Write write(StoredKey key, Optional<Document> document) throws RefusedException {
+    TableSpec table = calls.routes().table(key.tableId());
+    return new WriteBuffer.Write(
+        document.isEmpty()
+            ? Optional.empty()
+            : Optional.of(
+                WriteCommandBuilder.payload(table, key, document.get(), sealer).orThrow()),
+        new RowVersion.WrittenBy(table.versions().schema(), table.versions().policy()));
+  }
+
+  /** The rows of a get, in the order of its keys. */
+  List<Transaction.Row> rows(List<StoredKey> keys, Map<StoredKey, StoredRow> found)
+      throws RefusedException {
+    List<Transaction.Row> rows = new ArrayList<>(keys.size());
+    long bytes = 0;
+    for (StoredKey key : keys) {
+      if (bytes > SnapshotReads.BYTES_MAX) {
+        throw Reads.TOO_MUCH.asException();
+      }
+      bytes += sizeOf(key, found);
+      rows.add(row(key, found));
+    }
+    return rows;
+  }
+
+  /** Reads a page of a scan, from one partition. It can be empty although others follow. */
+  Step<Transaction.Page> scan(
+      TableName name, ScanRange scanRange, Bytes resume, int rowsMax, TimeLimit deadline)
+      throws RefusedException {
+    TableSpec table = table(name);
+    Routes routes = calls.routes();
+    RangeLocation range = RangePlacement.place(routes.directory(), table, scanRange).orThrow();
+    List<RegionEntry> regions = ScanPosition.regions(routes, table, range);
+    ScanPosition position =
+        resume.isEmpty()
+            ? ScanPosition.start(routes, regions.get(0), range)
+            : ScanPosition.decode(resume);
+    RegionEntry region =
+        regions.stream()
+            .filter(
+                home ->
+                    home.origin().equals(position.region()) && position.homes() == routes.homes())
+            .findAny()
+            .orElseThrow(Refusals.RANGE_MOVED::asException);
+    ScanSegment segment = position.segment(region, range);
+    if (segment.keys().isEmpty()) {
+      return Step.done(
+          new Transaction.Page(List.of(), token(position.after(segment, regions, range))));
+    }
+    OriginPartition partition = new OriginPartition(region.origin(), segment.partition());
+    Set<OriginPartition> all = new TreeSet<>(Set.of(partition));
+    if (range.partitionKey().isEmpty()) {
+      regions.forEach(
+          home ->
+              home.layout()
+                  .partitions()
+                  .forEach(each -> all.add(new OriginPartition(home.origin(), each.id()))));
+    }
+    // Bounds that span slots filter the rows here, so a small page would take many calls.
+    int readMax =
+        range.tupleBounds().isPresent() && !scanRange.equals(ScanRange.ALL)
+            ? Transaction.ROWS_PER_STATEMENT_MAX
+            : rowsMax;
+    return reads
+        .survey(all, deadline)
+        .then(
+            at ->
+                reads.scan(
+                    partition,
+                    position.slot(),
+                    new Call.Range(segment.keys(), routes.homes()),
+                    readMax,
+                    at,
+                    deadline))
+        .then(
+            scanned -> {
+              Optional<ScanPosition> next =
+                  scanned
+                      .cutAfter()
+                      .map(last -> position.after(last, range))
+                      .or(() -> position.after(segment, regions, range));
+              return Step.done(
+                  page(
+                      scanned,
+                      range::contains,
+                      region.region(),
+                      rowsMax,
+                      last -> position.after(last, range),
+                      next));
+            });
+  }
+
+  private Transaction.Page page(
+      Reads.Scanned scanned,
+      Predicate<StoredKey> isInRange,
+      Region home,
+      int rowsMax,
+      Function<StoredKey, ScanPosition> after,
+      Optional<ScanPosition> next)
+      throws RefusedException {
+    Map<StoredKey, StoredRow> found = new HashMap<>();
+    scanned.rows().forEach(row -> found.put(row.key(), row.row()));
+    SortedSet<StoredKey> keys = new TreeSet<>(found.keySet());
+    keys.addAll(writes.within(scanned.covered()).keySet());
+    List<Transaction.Row> rows = new ArrayList<>();
+    long bytes = 0;
+    for (StoredKey key : keys) {
+      if (isInRange.test(key)
+          && (found.containsKey(key) || calls.routes().locate(key).home().region().equals(home))) {
+        Optional.of(row(key, found)).filter(row -> row.document().isPresent()).ifPresent(rows::add);
+        bytes += sizeOf(key, found);
+      }
+      if ((rows.size() == rowsMax || bytes > SnapshotReads.BYTES_MAX) && !key.equals(keys.last())) {
+        return new Transaction.Page(rows, after.apply(key).encode());
+      }
+    }
+    return new Transaction.Page(rows, token(next));
+  }
+
+  private static Bytes token(Optional<ScanPosition> position) {
+    return position.map(ScanPosition::encode).orElse(Bytes.EMPTY);
+  }
+
+  private Transaction.Row row(StoredKey key, Map<StoredKey, StoredRow> found)
+      throws RefusedException {
+    WriteBuffer.Write own = writes.all().get(key);
+    StoredRow stored = own == null ? found.get(key) : null;
+    try {
+      Optional<Document> document = Optional.empty();
+      if (own != null && own.payload().isPresent()) {
+        document = sealer.document(key, own.payload().get());
+      } else if (stored != null) {
+        document = sealer.document(key, Reads.decode(key, stored));
+      }
+      return new Transaction.Row(
+          Routes.keyOf(key), document, Optional.ofNullable(stored).map(StoredRow::version));
+    } catch (FormatException e) {
+      throw Scan.corrupt().asException();
+    }
+  }
+
+  private long sizeOf(StoredKey key, Map<StoredKey, StoredRow> found) {
+    WriteBuffer.Write own = writes.all().get(key);
+    StoredRow stored = found.get(key);
+    return own != null
+        ? WriteBuffer.sizeOf(key, own)
+        : key.bytes().length() + (stored == null ? 0 : stored.record().length());
+  }
+}

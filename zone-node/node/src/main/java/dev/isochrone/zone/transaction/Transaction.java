@@ -1,0 +1,348 @@
+package dev.isochrone.zone.transaction;
+
+import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.hlc.TimeLimit;
+import dev.isochrone.model.Region;
+import dev.isochrone.model.Version;
+import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.model.document.Document;
+import dev.isochrone.model.key.Key;
+import dev.isochrone.model.key.StoredKey;
+import dev.isochrone.model.refusal.Outcome;
+import dev.isochrone.model.refusal.Refusal;
+import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.model.refusal.RefusalKind;
+import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.model.request.KeyForm;
+import dev.isochrone.model.request.WriteConcern;
+import dev.isochrone.model.row.TransactionId;
+import dev.isochrone.model.scan.ScanRange;
+import dev.isochrone.model.table.TableName;
+import dev.isochrone.zone.store.record.StoredRow;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
+
+/**
+ * An interactive transaction, on its coordinator. It keeps its writes until the commit, which
+ * validates its reads.
+ *
+ * <pre>
+ *   state       entered by  left by
+ *   open        begin       commit; a rollback, a conflict, a deadlock, five minutes
+ *   committing  commit      its outcome
+ *   ended
+ * </pre>
+ *
+ * <p>Start a statement when the one before has ended. Only {@link #rollBack} and the getters may be
+ * called at any time. Nothing blocks; futures complete on any thread. A statement that is refused
+ * for another reason than a conflict or deadlock has no effect, and the transaction stays open.
+ */
+public final class Transaction {
+  /** The rows that a transaction may read and write, unless it only reads. */
+  public static final int ROWS_MAX = 131_072;
+
+  public static final int ROWS_PER_STATEMENT_MAX = 4_096;
+  public static final long BYTES_MAX = 32L << 20;
+
+  /** A transaction that only reads may be idle for so long instead. */
+  public static final Duration AGE_MAX = Duration.ofMinutes(5);
+
+  private static final Refusal TOO_OLD =
+      Refusal.of(
+          RefusalCode.TRANSACTION_ENDED,
+          "the transaction was rolled back after " + AGE_MAX.toMinutes() + " minutes");
+
+  /**
+   * How a transaction behaves.
+   *
+   * @param callerRegion fills empty region columns; by default the coordinator's
+   * @param locksAll whether every get and write locks its row
+   */
+  public record Options(Optional<Region> callerRegion, boolean locksAll) {}
+
+  public record RowName(TableName table, KeyForm key) {}
+
+  /**
+   * @param version empty if the row was never written, or is the transaction's own write
+   */
+  public record Row(Key key, Optional<Document> document, Optional<Version> version) {}
+
+  /**
+   * @param resume continues the scan; empty at its end
+   */
+  public record Page(List<Row> rows, Bytes resume) {}
+
+  /**
+   * A commit.
+   *
+   * @param time reads as of this time see all its writes; the snapshot, if it only read
+   * @param versions one for each participant, for a session token
+   */
+  public record Committed(HlcTimestamp time, List<Version> versions) {}
+
+  private enum State {
+    OPEN,
+    COMMITTING,
+    ENDED
+  }
+
+  private final Transactions node;
+  private final TransactionId id;
+  private final boolean locksAll;
+  private final RoundTrips trips;
+  private final Locks locks;
+  private final Reads reads;
+  private final WriteBuffer writes = new WriteBuffer();
+  private final Statements statements;
+  private final TimeLimit ageLimit;
+  private final AtomicReference<State> state = new AtomicReference<>(State.OPEN);
+
+  /** What the node has counted of this transaction's memory. */
+  private final AtomicLong countedBytes = new AtomicLong();
+
+  private volatile TimeLimit expiry;
+  private volatile Refusal ended = Refusals.ENDED;
+
+  Transaction(Transactions node, TransactionId id, Options options) {
+    this.node = node;
+    this.id = id;
+    this.locksAll = options.locksAll();
+    this.trips = new RoundTrips(node.calls());
+    this.locks = new Locks(id, node.calls(), trips);
+    this.reads = new Reads(node.calls(), trips, node.latestSeen());
+    Homes homes = node.homes();
+    this.statements =
+        new Statements(
+            homes.gateway(),
+            homes.self().sealer(),
+            options.callerRegion().orElse(homes.gateway().localRegion()),
+            node.calls(),
+            reads,
+            writes);
+    this.ageLimit = node.calls().in(AGE_MAX);
+    this.expiry = ageLimit;
+  }
+
+  public TransactionId id() {
+    return id;
+  }
+
+  public boolean isOpen() {
+    return state.get() == State.OPEN;
+  }
+
+  /** The round trips between regions that the transaction has waited for. */
+  public int roundTrips() {
+    return trips.count();
+  }
+
+  /**
+   * Reads rows, and returns them in this order.
+   *
+   * @param lock whether to wait for each row's lock, and then read its newest version
+   */
+  public CompletableFuture<Outcome<List<Row>>> get(
+      List<RowName> rows, boolean lock, TimeLimit deadline) {
+    return statement(
+        () -> {
+          if (rows.size() > ROWS_PER_STATEMENT_MAX) {
+            throw Refusals.tooLarge(ROWS_PER_STATEMENT_MAX + " rows in one get").asException();
+          }
+          List<StoredKey> keys = new ArrayList<>(rows.size());
+          for (RowName row : rows) {
+            keys.add(statements.key(row));
+          }
+          SortedSet<StoredKey> distinct = new TreeSet<>(keys);
+          boolean isLocking = lock || locksAll;
+          requireRoom(distinct.size(), 0, isLocking);
+          distinct.removeIf(key -> !isLocking && writes.all().containsKey(key));
+          Step<Map<StoredKey, StoredRow>> found =
+              distinct.isEmpty()
+                  ? Step.done(Map.of())
+                  : isLocking
+                      ? locks
+                          .lock(distinct, deadline)
+                          .then(newest -> reads.locked(List.copyOf(distinct), newest, deadline))
+                      : reads.get(distinct, deadline);
+          return found.then(byKey -> Step.done(statements.rows(keys, byKey)));
+        });
+  }
+
+  /**
+   * Reads a page of a range. The commit fails if any row in the range has changed or appeared.
+   *
+   * @param resume of the page before; empty for the first
+   * @param rowsMax 0: as many as a statement may have
+   */
+  public CompletableFuture<Outcome<Page>> scan(
+      TableName table, ScanRange range, Bytes resume, int rowsMax, TimeLimit deadline) {
+    int limit = rowsMax < 1 ? ROWS_PER_STATEMENT_MAX : Math.min(rowsMax, ROWS_PER_STATEMENT_MAX);
+    return statement(
+        () -> {
+          requireRoom(1, 0, /* willWrite= */ false);
+          return node.calls()
+              .repeat(
+                  Refusals::isTransient,
+                  deadline,
+                  () -> statements.scan(table, range, resume, limit, deadline));
+        });
+  }
+
+  /** Puts a row, or deletes it if there is no document. Returns its complete key. */
+  public CompletableFuture<Outcome<Key>> write(
+      RowName row, Optional<Document> document, TimeLimit deadline) {
+    return statement(
+        () -> {
+          StoredKey key = statements.key(row);
+          WriteBuffer.Write write = statements.write(key, document);
+          requireRoom(
+              reads.rows().containsKey(key) || writes.all().containsKey(key) ? 0 : 1,
+              WriteBuffer.sizeOf(key, write),
+              /* willWrite= */ true);
+          boolean isLocked = reads.rows().containsKey(key) || writes.all().containsKey(key);
+          Step<?> locked =
+              locksAll && !isLocked ? locks.lock(new TreeSet<>(Set.of(key)), deadline) : Step.OK;
+          return locked.then(
+              any -> {
+                writes.put(key, write);
+                return Step.done(Routes.keyOf(key));
+              });
+        });
+  }
+
+  public Optional<Refusal> savepoint(String name) {
+    return isOpen() ? writes.savepoint(name) : Optional.of(ended);
+  }
+
+  /**
+   * Undoes the writes after a savepoint. Its reads and locks stay, because the caller has seen
+   * them.
+   */
+  public Optional<Refusal> rollBackTo(String name) {
+    return isOpen() ? writes.rollBackTo(name) : Optional.of(ended);
+  }
+
+  public Optional<Refusal> release(String name) {
+    return isOpen() ? writes.release(name) : Optional.of(ended);
+  }
+
+  /** Commits and ends the transaction. Unless a refusal has the kind UNKNOWN, it had no effect. */
+  public CompletableFuture<Outcome<Committed>> commit(WriteConcern concern, TimeLimit deadline) {
+    if (!state.compareAndSet(State.OPEN, State.COMMITTING)) {
+      return CompletableFuture.completedFuture(Outcome.refused(ended));
+    }
+    Step<Committed> commit =
+        Step.run(
+            () -> {
+              if (isReadOnly() || (writes.all().isEmpty() && reads.count() == 0)) {
+                return Step.done(new Committed(reads.snapshot(), List.of()));
+              }
+              requireLimits(0, 0);
+              return new Commit(id, node.calls(), trips, locks, node.sessions(), deadline)
+                  .run(reads, writes, concern);
+            });
+    return commit
+        .future()
+        .whenComplete(
+            (outcome, failure) -> {
+              if (outcome instanceof Outcome.Done<Committed> done
+                  && !done.value().versions().isEmpty()) {
+                node.onSeen(done.value().time());
+              }
+              end(
+                  State.COMMITTING,
+                  outcome == null
+                      ? Transactions.Ending.UNKNOWN
+                      : outcome.fold(
+                          any -> Transactions.Ending.COMMITTED, Transactions.Ending::of));
+            });
+  }
+
+  /** Ends the transaction without effect, unless it is committing or has ended. */
+  public void rollBack() {
+    end(State.OPEN, Transactions.Ending.ROLLED_BACK);
+  }
+
+  void rollBackIfExpired() {
+    if (isOpen() && expiry.isExpired()) {
+      ended = TOO_OLD;
+      end(State.OPEN, Transactions.Ending.EXPIRED);
+    }
+  }
+
+  Optional<TransactionId> awaited() {
+    return locks.awaited();
+  }
+
+  Duration age() {
+    return AGE_MAX.minus(ageLimit.remaining());
+  }
+
+  private boolean isReadOnly() {
+    return writes.all().isEmpty() && locks.isEmpty();
+  }
+
+  private <T> CompletableFuture<Outcome<T>> statement(Step.Start<T> statement) {
+    if (!isOpen()) {
+      return CompletableFuture.completedFuture(Outcome.refused(ended));
+    }
+    return Step.run(statement)
+        .future()
+        .whenComplete(
+            (outcome, failure) -> {
+              expiry = isReadOnly() ? node.calls().in(AGE_MAX) : ageLimit;
+              node.onSeen(reads.latest());
+              count(reads.bytes() + writes.bytes() + (long) Reads.ROW_BYTES * writes.count());
+              if (outcome instanceof Outcome.Refused<T> refused
+                  && refused.refusal().kind() == RefusalKind.READ_AGAIN) {
+                end(State.OPEN, Transactions.Ending.of(refused.refusal()));
+              } else if (failure != null) {
+                rollBack();
+              }
+              if (!isOpen()) { // Another thread may have ended it during the statement.
+                letGo();
+              }
+            });
+  }
+
+  private void requireRoom(int rows, long bytes, boolean willWrite) throws RefusedException {
+    if (willWrite || !isReadOnly()) {
+      requireLimits(rows, bytes);
+    }
+    Step.require(node.checkMemory(countedBytes.get()));
+  }
+
+  private void requireLimits(int moreRows, long moreBytes) throws RefusedException {
+    if (Math.max(reads.count(), writes.count()) + moreRows > ROWS_MAX) {
+      throw Refusals.tooLarge(ROWS_MAX + " rows that it reads, and as many that it writes")
+          .asException();
+    } else if (writes.bytes() + moreBytes > BYTES_MAX) {
+      throw Refusals.tooLarge((BYTES_MAX >> 20) + " MiB of writes").asException();
+    }
+  }
+
+  private void end(State from, Transactions.Ending ending) {
+    if (state.compareAndSet(from, State.ENDED)) {
+      node.onEnd(id, ending);
+      letGo();
+    }
+  }
+
+  private void letGo() {
+    count(0);
+    locks.release();
+  }
+
+  private void count(long bytes) {
+    node.onMemory(bytes - countedBytes.getAndSet(bytes));
+  }
+}

@@ -1,0 +1,247 @@
+package dev.isochrone.zone.transaction;
+
+import dev.isochrone.hlc.ClockReading;
+import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.hlc.HybridClock;
+import dev.isochrone.hlc.ObserveResult;
+import dev.isochrone.hlc.TickResult;
+import dev.isochrone.hlc.TimeLimit;
+import dev.isochrone.model.refusal.Outcome;
+import dev.isochrone.model.refusal.Refusal;
+import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.model.row.TransactionId;
+import dev.isochrone.placement.NodeEntry;
+import dev.isochrone.placement.RegionEntry;
+import dev.isochrone.zone.gateway.Gateway;
+import dev.isochrone.zone.partition.replica.ClockRefusal;
+import dev.isochrone.zone.routing.LocalNode;
+import dev.isochrone.zone.routing.LocalReplicas;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.function.LongSupplier;
+import java.util.stream.Stream;
+
+/**
+ * The transactions of a node: it coordinates some, and its leaders take part in any. Thread-safe;
+ * never blocks.
+ */
+public final class Transactions {
+  /** The transactions that a node coordinates at once. */
+  public static final int OPEN_MAX = 4_096;
+
+  private static final Duration RETRY_AFTER = Duration.ofMillis(100);
+
+  /** The network, timers and threads. No future completes exceptionally. */
+  public interface Environment {
+    /**
+     * Sends a call to the leader of a partition, which is not this node. If a {@linkplain
+     * Call#isLogged logged} call was sent and not answered, the refusal has the kind UNKNOWN, and
+     * the call is not sent again.
+     */
+    CompletableFuture<Outcome<Reply>> toLeader(
+        RegionEntry region, int partition, Call call, TimeLimit deadline);
+
+    CompletableFuture<Outcome<Reply>> toNode(
+        RegionEntry region, NodeEntry node, Call call, TimeLimit deadline);
+
+    /** Completes after the pause. */
+    CompletableFuture<?> after(Duration pause);
+
+    /** Runs reads that may block on the disk. It may reject them. */
+    Executor disk();
+  }
+
+  /** How a transaction has ended. */
+  public enum Ending {
+    COMMITTED,
+    ROLLED_BACK,
+    CONFLICT,
+    DEADLOCK,
+    EXPIRED,
+    /** Its commit was refused for another reason, without effect. */
+    REFUSED,
+    UNKNOWN;
+
+    static Ending of(Refusal refusal) {
+      return switch (refusal.code()) {
+        case TRANSACTION_CONFLICT -> CONFLICT;
+        case DEADLOCK -> DEADLOCK;
+        case OUTCOME_UNKNOWN -> UNKNOWN;
+        case TOO_FEW_REGIONS, COMMITTED_NOT_APPLIED -> COMMITTED;
+        default -> REFUSED;
+      };
+    }
+  }
+
+  private final Homes homes;
+  private final HybridClock clock;
+  private final long bytesMax;
+  private final Calls calls;
+  private final Participant participant;
+  private final Recovery recovery;
+  private final WriteSessions sessions;
+  private final Map<TransactionId, Transaction> open = new ConcurrentHashMap<>();
+  private final AtomicLongArray endings = new AtomicLongArray(Ending.values().length);
+  private final AtomicLong bytes = new AtomicLong();
+  private final AtomicLong latestSeen = new AtomicLong();
+
+  /**
+   * Starts no threads.
+   *
+   * @param random supplies the ids of write sessions
+   * @param bytesMax a transaction grows only while all others together use less memory
+   */
+  public Transactions(
+      LocalNode self,
+      Gateway gateway,
+      LocalReplicas replicas,
+      HybridClock clock,
+      Environment environment,
+      LongSupplier random,
+      long bytesMax) {
+    this.homes = new Homes(self, gateway);
+    this.clock = clock;
+    this.bytesMax = bytesMax;
+    this.calls = new Calls(self, gateway, replicas, environment, this::answer);
+    this.participant = new Participant(homes, replicas, environment);
+    this.recovery = new Recovery(calls, self, replicas, gateway.writes().locks());
+    this.sessions = new WriteSessions(clock, random);
+  }
+
+  /** Begins a transaction. The caller must commit it or roll it back. */
+  public Outcome<Transaction> begin(Transaction.Options options) {
+    TickResult tick = clock.tick();
+    if (tick instanceof TickResult.Stalled stalled) {
+      return Outcome.refused(ClockRefusal.of(stalled));
+    } else if (open.size() >= OPEN_MAX) {
+      return Outcome.refused(
+          Refusal.later(
+              RefusalCode.OVERLOADED,
+              "this node has " + OPEN_MAX + " open transactions",
+              RETRY_AFTER));
+    }
+    TransactionId id =
+        new TransactionId(
+            ((TickResult.Issued) tick).reading().at(),
+            homes.self().region().origin(),
+            homes.self().node());
+    Transaction transaction = new Transaction(this, id, options);
+    open.put(id, transaction);
+    return Outcome.done(transaction);
+  }
+
+  /**
+   * Serves a call of another node to the leader of a partition, or to this node as a coordinator.
+   */
+  public CompletableFuture<Outcome<Reply>> serve(int partition, Call call, TimeLimit deadline) {
+    return answer(partition, call, deadline).future();
+  }
+
+  private Step<Reply> answer(int partition, Call call, TimeLimit deadline) {
+    if (call instanceof Call.Status status) {
+      Transaction transaction = open.get(status.id());
+      return Step.done(
+          transaction == null ? new Reply.Unknown() : new Reply.Waiting(transaction.awaited()));
+    }
+    return participant.serve(partition, call, deadline);
+  }
+
+  /**
+   * Ends transactions that are too old or were left by their coordinators. Call it about every 200
+   * ms, from one thread.
+   */
+  public void tick() {
+    open.values().forEach(Transaction::rollBackIfExpired);
+    recovery.tick();
+  }
+
+  /**
+   * The transactions that this node coordinates, and those in the partitions that it leads; the
+   * oldest first.
+   */
+  public List<OpenTransaction> list() {
+    return Stream.concat(open.values().stream().map(Transactions::describe), recovery.list())
+        .sorted(Comparator.comparing(OpenTransaction::id))
+        .toList();
+  }
+
+  private static OpenTransaction describe(Transaction transaction) {
+    Optional<TransactionId> holder = transaction.awaited();
+    OpenTransaction.State state =
+        !transaction.isOpen()
+            ? OpenTransaction.State.COMMITTING
+            : holder.isPresent() ? OpenTransaction.State.WAITING : OpenTransaction.State.OPEN;
+    return new OpenTransaction(
+        transaction.id(),
+        transaction.age(),
+        state,
+        OptionalInt.empty(),
+        holder.map(id -> "it waits for a lock of " + id).orElse(""));
+  }
+
+  /** The number of this node's transactions that have ended so. */
+  public long count(Ending ending) {
+    return endings.get(ending.ordinal());
+  }
+
+  /** The number of prepares that this node has ended in place of their coordinators. */
+  public long recovered() {
+    return recovery.settled();
+  }
+
+  Homes homes() {
+    return homes;
+  }
+
+  Calls calls() {
+    return calls;
+  }
+
+  WriteSessions sessions() {
+    return sessions;
+  }
+
+  /**
+   * No snapshot of this node is below a version that it has read or committed, so a connection
+   * never goes back.
+   */
+  HlcTimestamp latestSeen() {
+    return new HlcTimestamp(latestSeen.get());
+  }
+
+  /** Ignores the time of a clock that is far ahead, which no leader of this region could close. */
+  void onSeen(HlcTimestamp time) {
+    if (time.isAfter(latestSeen())
+        && clock.observe(new ClockReading(time)) instanceof ObserveResult.Accepted) {
+      latestSeen.accumulateAndGet(time.packed(), Math::max);
+    }
+  }
+
+  Optional<Refusal> checkMemory(long own) {
+    return bytes.get() - own < bytesMax
+        ? Optional.empty()
+        : Optional.of(
+            Refusal.later(
+                RefusalCode.OVERLOADED,
+                "other transactions use this node's memory for transactions",
+                RETRY_AFTER));
+  }
+
+  void onMemory(long more) {
+    bytes.addAndGet(more);
+  }
+
+  void onEnd(TransactionId id, Ending ending) {
+    open.remove(id);
+    endings.incrementAndGet(ending.ordinal());
+  }
+}

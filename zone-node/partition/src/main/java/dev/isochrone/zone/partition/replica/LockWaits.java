@@ -1,0 +1,60 @@
+package dev.isochrone.zone.partition.replica;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import dev.isochrone.hlc.Ticker;
+import dev.isochrone.hlc.TimeLimit;
+import dev.isochrone.model.refusal.Refusal;
+import dev.isochrone.zone.partition.rows.RowLocks;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+
+/** Readers that wait until prepared transactions are decided. Thread-safe. */
+final class LockWaits {
+  /** Bounds the number of waits while a transaction is in doubt. Callers can ask again. */
+  private static final Duration WAIT_MAX = Duration.ofSeconds(1);
+
+  private record Wait(
+      BooleanSupplier isOver, TimeLimit deadline, CompletableFuture<Optional<Refusal>> end) {}
+
+  private final Ticker ticker;
+
+  @GuardedBy("this") private final List<Wait> waits = new ArrayList<>();
+
+  LockWaits(Ticker ticker) {
+    this.ticker = ticker;
+  }
+
+  /** Completes in {@link #endDue}: empty once the condition holds, or with {@code LOCKED}. */
+  synchronized CompletableFuture<Optional<Refusal>> await(BooleanSupplier isOver) {
+    if (isOver.getAsBoolean()) {
+      return CompletableFuture.completedFuture(Optional.empty());
+    }
+    Wait wait = new Wait(isOver, TimeLimit.in(WAIT_MAX, ticker), new CompletableFuture<>());
+    waits.add(wait);
+    return wait.end();
+  }
+
+  /**
+   * Ends the waits that are over or have lasted too long. Call it after each entry, and now and
+   * then.
+   */
+  void endDue() {
+    List<Wait> due;
+    synchronized (this) {
+      if (waits.isEmpty()) {
+        return;
+      }
+      due = new ArrayList<>();
+      waits.removeIf(
+          wait -> (wait.isOver().getAsBoolean() || wait.deadline().isExpired()) && due.add(wait));
+    }
+    for (Wait wait : due) { // Without the lock, because callers continue in here.
+      wait.end()
+          .complete(wait.isOver().getAsBoolean() ? Optional.empty() : Optional.of(RowLocks.LOCKED));
+    }
+  }
+}

@@ -1,0 +1,209 @@
+package dev.isochrone.zone.partition.transaction;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.model.key.StoredKey;
+import dev.isochrone.model.key.StoredKeyRange;
+import dev.isochrone.model.row.TransactionId;
+import dev.isochrone.zone.partition.rows.Mutation;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The prepares and verdicts of a partition, and the locks of the prepares: exclusive on written
+ * rows, shared on checked rows and ranges. Only the apply thread changes them; any thread may read.
+ *
+ * <p>A decision writes its rows before it unlocks them. So a reader looks for locks first, and then
+ * reads the rows.
+ */
+public final class OpenTransactions {
+  /** Enough for the requests that are repeated after an election, in which the log stands still. */
+  private static final int DECISIONS_MAX = 4_096;
+
+  /** A prepare, with the time of its command. */
+  public record Prepared(TransactionCommand.Prepare command, HlcTimestamp at) {
+    public TransactionId id() {
+      return command.id();
+    }
+  }
+
+  /** A transaction that its primary has committed at this time. */
+  public record Verdict(TransactionCommand.Commit command, HlcTimestamp at) {}
+
+  /** How this partition ended a prepare, and the time of that command. */
+  public record Decision(boolean isCommitted, HlcTimestamp at) {}
+
+  private final NavigableMap<HlcTimestamp, Prepared> byTime = new ConcurrentSkipListMap<>();
+  private final Map<TransactionId, List<Prepared>> byId = new ConcurrentHashMap<>();
+  private final NavigableMap<Bytes, Prepared> writers = new ConcurrentSkipListMap<>();
+  private final Map<StoredKey, List<Prepared>> readers = new ConcurrentHashMap<>();
+  private final NavigableMap<HlcTimestamp, Prepared> scanners = new ConcurrentSkipListMap<>();
+  private final Map<TransactionId, Verdict> verdicts = new ConcurrentSkipListMap<>();
+
+  @GuardedBy("decisions") private final Map<TransactionId, Decision> decisions = new LinkedHashMap<>();
+
+  private volatile HlcTimestamp lastDecision = HlcTimestamp.MIN;
+
+  public boolean isEmpty() {
+    return byTime.isEmpty() && verdicts.isEmpty();
+  }
+
+  /** The time of the oldest prepare or verdict. */
+  public Optional<HlcTimestamp> oldest() {
+    return Stream.concat(
+            byTime.keySet().stream().limit(1), verdicts.values().stream().map(Verdict::at))
+        .min(Comparator.naturalOrder());
+  }
+
+  /** All prepares, the oldest first. */
+  public Collection<Prepared> prepares() {
+    return Collections.unmodifiableCollection(byTime.values());
+  }
+
+  /** The prepares of one transaction. */
+  public List<Prepared> prepares(TransactionId id) {
+    return byId.getOrDefault(id, List.of());
+  }
+
+  public Collection<Verdict> verdicts() {
+    return Collections.unmodifiableCollection(verdicts.values());
+  }
+
+  /** A commit adds its verdict before it removes its prepares. So look for the prepares first. */
+  public Optional<Verdict> verdict(TransactionId id) {
+    return Optional.ofNullable(verdicts.get(id));
+  }
+
+  /**
+   * How a transaction ended here, if this replica applied that a moment ago. Apply must not use it:
+   * other replicas may not know.
+   */
+  public Optional<Decision> decision(TransactionId id) {
+    synchronized (decisions) {
+      return Optional.ofNullable(decisions.get(id));
+    }
+  }
+
+  /**
+   * Whether these prepares are decided, and snapshots of the store have the rows of all decisions.
+   *
+   * @param applied the time of the last entry that has ended
+   */
+  public boolean areDecided(List<Prepared> prepares, HlcTimestamp applied) {
+    return prepares.stream().noneMatch(prepared -> byTime.containsKey(prepared.at()))
+        && !lastDecision.isAfter(applied);
+  }
+
+  /** The prepare that writes the row, if there is one. */
+  public List<Prepared> writing(StoredKey key) {
+    Prepared writer = writers.get(key.bytes());
+    return writer == null ? List.of() : List.of(writer);
+  }
+
+  /** The prepares that write rows of the range. */
+  public List<Prepared> writing(StoredKeyRange range) {
+    Map<HlcTimestamp, Prepared> distinct = new TreeMap<>();
+    if (!range.isEmpty()) {
+      writers
+          .subMap(range.from(), range.to())
+          .values()
+          .forEach(writer -> distinct.put(writer.at(), writer));
+    }
+    return List.copyOf(distinct.values());
+  }
+
+  /** The prepares that keep others from writing the row. */
+  public List<Prepared> locking(StoredKey key) {
+    if (byId.isEmpty()) {
+      return List.of();
+    }
+    List<Prepared> locking = new ArrayList<>(writing(key));
+    locking.addAll(readers.getOrDefault(key, List.of()));
+    for (Prepared scanner : scanners.values()) {
+      if (scanner.command().ranges().stream().anyMatch(range -> range.keys().contains(key))) {
+        locking.add(scanner);
+      }
+    }
+    return locking;
+  }
+
+  /** The prepares whose locks keep the mutation from being applied. */
+  public List<Prepared> blocking(Mutation mutation) {
+    return mutation.isCheck() ? writing(mutation.key()) : locking(mutation.key());
+  }
+
+  /** The latest time up to this one below which no prepared transaction can commit. */
+  public HlcTimestamp resolved(HlcTimestamp closed) {
+    Map.Entry<HlcTimestamp, Prepared> oldest = byTime.firstEntry();
+    return oldest == null ? closed : closed.min(new HlcTimestamp(oldest.getKey().packed() - 1));
+  }
+
+  void add(Prepared prepared) {
+    byTime.put(prepared.at(), prepared);
+    byId.merge(prepared.id(), List.of(prepared), OpenTransactions::concat);
+    for (Mutation mutation : prepared.command().mutations()) {
+      if (mutation.isCheck()) {
+        readers.merge(mutation.key(), List.of(prepared), OpenTransactions::concat);
+      } else {
+        writers.put(mutation.key().bytes(), prepared);
+      }
+    }
+    if (!prepared.command().ranges().isEmpty()) {
+      scanners.put(prepared.at(), prepared);
+    }
+  }
+
+  /** Removes the prepares of a transaction with their locks. */
+  void remove(TransactionId id, Decision decision) {
+    lastDecision = decision.at();
+    synchronized (decisions) {
+      decisions.put(id, decision);
+      if (decisions.size() > DECISIONS_MAX) {
+        decisions.remove(decisions.keySet().iterator().next());
+      }
+    }
+    for (Prepared prepared : prepares(id)) {
+      for (Mutation mutation : prepared.command().mutations()) {
+        if (mutation.isCheck()) {
+          readers.computeIfPresent(mutation.key(), (key, all) -> without(id, all));
+        } else {
+          writers.remove(mutation.key().bytes());
+        }
+      }
+      scanners.remove(prepared.at());
+      byTime.remove(prepared.at());
+    }
+    byId.remove(id);
+  }
+
+  void add(Verdict verdict) {
+    verdicts.put(verdict.command().id(), verdict);
+  }
+
+  void removeVerdict(TransactionId id) {
+    verdicts.remove(id);
+  }
+
+  private static List<Prepared> concat(List<Prepared> first, List<Prepared> second) {
+    return Stream.concat(first.stream(), second.stream()).toList();
+  }
+
+  /** Null if none is left. */
+  private static @Nullable List<Prepared> without(TransactionId id, List<Prepared> all) {
+    List<Prepared> others = all.stream().filter(prepared -> !prepared.id().equals(id)).toList();
+    return others.isEmpty() ? null : others;
+  }
+}

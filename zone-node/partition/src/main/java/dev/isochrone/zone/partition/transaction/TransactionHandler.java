@@ -1,0 +1,187 @@
+package dev.isochrone.zone.partition.transaction;
+
+import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.bytes.ByteReader;
+import dev.isochrone.model.bytes.ByteWriter;
+import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.model.bytes.FormatException;
+import dev.isochrone.model.refusal.Refusal;
+import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.model.row.TransactionId;
+import dev.isochrone.zone.partition.ApplyResult;
+import dev.isochrone.zone.partition.Command;
+import dev.isochrone.zone.partition.CommandCodec;
+import dev.isochrone.zone.partition.DepartureRefusals;
+import dev.isochrone.zone.partition.HomeRefusals;
+import dev.isochrone.zone.partition.LossRefusal;
+import dev.isochrone.zone.partition.OwnSlots;
+import dev.isochrone.zone.partition.StateView;
+import dev.isochrone.zone.partition.rows.Mutation;
+import dev.isochrone.zone.partition.rows.RoutingRules;
+import dev.isochrone.zone.partition.rows.RowApplier;
+import dev.isochrone.zone.partition.rows.RowLocks;
+import dev.isochrone.zone.store.PartitionStore;
+import dev.isochrone.zone.store.kv.ColumnFamily;
+import dev.isochrone.zone.store.kv.StoreException;
+import dev.isochrone.zone.store.record.Keyspaces;
+import dev.isochrone.zone.store.record.PartitionMetadata;
+import dev.isochrone.zone.store.record.StoredRecord;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Applies the commands of two-phase commit. It stores each prepare and verdict as its command with
+ * that command's time. Apply never waits: a command that meets a lock is refused. Only the apply
+ * thread may use it.
+ */
+public final class TransactionHandler {
+  private static final CommandCodec CODEC = new CommandCodec(List.of(TransactionCommand.KINDS));
+
+  /** The number of a verdict among the records of its transaction; a prepare has its part's. */
+  private static final int VERDICT = 0xFFFF;
+
+  public static final Refusal CLOCK_BEHIND =
+      Refusal.later(
+          RefusalCode.CLOCK_BEHIND,
+          "a leader's clock is behind a time that the transaction has seen",
+          Duration.ofMillis(50));
+
+  private final StateView state;
+  private final RowApplier rows;
+  private final OpenTransactions open;
+
+  /** Fills {@code open} with the records of the store. */
+  public TransactionHandler(
+      StateView state, RowApplier rows, OpenTransactions open, PartitionStore store) {
+    this.state = state;
+    this.rows = rows;
+    this.open = open;
+    store
+        .records(Keyspaces.LOCKS)
+        .list(Bytes.EMPTY, Bytes.EMPTY, Integer.MAX_VALUE)
+        .forEach(this::load);
+  }
+
+  private void load(StoredRecord record) {
+    try {
+      ByteReader in = new ByteReader(record.body());
+      HlcTimestamp at = in.hlc();
+      Command command = CODEC.decode(in);
+      if (command instanceof TransactionCommand.Prepare prepare) {
+        open.add(new OpenTransactions.Prepared(prepare, at));
+      } else {
+        open.add(new OpenTransactions.Verdict((TransactionCommand.Commit) command, at));
+      }
+    } catch (FormatException e) {
+      throw StoreException.damaged(ColumnFamily.LOCKS, e);
+    }
+  }
+
+  ApplyResult prepare(TransactionCommand.Prepare prepare) {
+    if (state.identity().isEmpty()) {
+      return ApplyResult.notInitialized();
+    }
+    Optional<Refusal> refusal =
+        state.lineage().loss().map(LossRefusal::of).or(() -> validate(prepare));
+    if (refusal.isPresent()) {
+      return new ApplyResult.Refused(refusal.get());
+    }
+    store(prepare.id(), prepare.part(), prepare);
+    open.add(new OpenTransactions.Prepared(prepare, state.commandAt()));
+    return new ApplyResult.At(state.commandAt());
+  }
+
+  private Optional<Refusal> validate(TransactionCommand.Prepare prepare) {
+    TransactionId id = prepare.id();
+    if (open.verdict(id).isPresent()
+        || open.prepares(id).stream().anyMatch(each -> each.command().part() == prepare.part())) {
+      return Optional.of(Refusal.of(RefusalCode.INVALID_REQUEST, "the part is prepared already"));
+    }
+    RoutingRules rules = RoutingRules.of(state);
+    RowLocks others = mutation -> isAnyOther(id, open.blocking(mutation));
+    for (Mutation mutation : prepare.mutations()) {
+      Optional<Refusal> refusal = rows.validate(mutation, rules, state.commandAt(), others);
+      if (refusal.isPresent()) {
+        return refusal;
+      }
+    }
+    return prepare.ranges().stream().flatMap(range -> validate(id, range).stream()).findFirst();
+  }
+
+  /** Apply never scans. The leader compares the rows of a range once it is locked. */
+  private Optional<Refusal> validate(TransactionId id, LockedRange range) {
+    PartitionMetadata now = state.current();
+    if (now.isDeparting()) {
+      return Optional.of(DepartureRefusals.HOME_MOVING);
+    } else if (range.homeVersion() < state.freeze().homeVersion()) {
+      return Optional.of(HomeRefusals.ROUTED_BEFORE_FREEZE);
+    }
+    return isAnyOther(id, open.writing(range.keys()))
+        ? Optional.of(RowLocks.LOCKED)
+        : OwnSlots.check(now, range.keys());
+  }
+
+  private static boolean isAnyOther(TransactionId id, List<OpenTransactions.Prepared> prepares) {
+    return !prepares.isEmpty() && prepares.stream().anyMatch(prepared -> !prepared.id().equals(id));
+  }
+
+  /** Returns the commit time, or NOTED if the transaction is not prepared and has no verdict. */
+  ApplyResult commit(TransactionCommand.Commit commit) {
+    Optional<OpenTransactions.Verdict> earlier = open.verdict(commit.id());
+    if (earlier.isPresent()) {
+      return new ApplyResult.At(earlier.get().at());
+    } else if (open.prepares(commit.id()).size() != commit.parts()) {
+      return ApplyResult.Acknowledged.NOTED; // It was aborted, perhaps between two parts.
+    } else if (!state.commandAt().isAfter(commit.after())) {
+      return new ApplyResult.Refused(CLOCK_BEHIND);
+    }
+    if (!commit.others().isEmpty()) {
+      store(commit.id(), VERDICT, commit);
+      open.add(new OpenTransactions.Verdict(commit, state.commandAt()));
+    }
+    return end(commit.id(), Optional.of(state.commandAt()));
+  }
+
+  /** Returns the time of the versions, or NOTED if the transaction is not prepared. */
+  ApplyResult decide(TransactionCommand.Decide decide) {
+    if (open.prepares(decide.id()).isEmpty()) {
+      return ApplyResult.Acknowledged.NOTED;
+    }
+    // The next writer of these rows must get a later time than this transaction.
+    return decide.committedAt().filter(time -> !state.commandAt().isAfter(time)).isPresent()
+        ? new ApplyResult.Refused(CLOCK_BEHIND)
+        : end(decide.id(), decide.committedAt());
+  }
+
+  ApplyResult forget(TransactionCommand.Forget forget) {
+    remove(forget.id(), VERDICT);
+    open.removeVerdict(forget.id());
+    return ApplyResult.Acknowledged.NOTED;
+  }
+
+  private ApplyResult end(TransactionId id, Optional<HlcTimestamp> committedAt) {
+    for (OpenTransactions.Prepared prepared : open.prepares(id)) {
+      committedAt.ifPresent(
+          time ->
+              rows.writeValidated(
+                  prepared.command().mutations(),
+                  prepared.at(),
+                  id.committedAt(time),
+                  RoutingRules.of(state),
+                  state.commandAt()));
+      remove(id, prepared.command().part());
+    }
+    open.remove(id, new OpenTransactions.Decision(committedAt.isPresent(), state.commandAt()));
+    return new ApplyResult.At(state.commandAt());
+  }
+
+  private void store(TransactionId id, int number, Command command) {
+    Bytes body = new ByteWriter().hlc(state.commandAt()).raw(command.encode()).toBytes();
+    rows.rows().put(new StoredRecord(Keyspaces.LOCKS, Keyspaces.LOCKS.key(id, number), body));
+  }
+
+  private void remove(TransactionId id, int number) {
+    rows.rows().put(StoredRecord.removed(Keyspaces.LOCKS, Keyspaces.LOCKS.key(id, number)));
+  }
+}
