@@ -81,6 +81,7 @@ public final class AnswerWire {
     GetAnswer.Builder proto = GetAnswer.newBuilder().setHeader(header).setFound(answer.isFound());
     answer.document().map(document -> toDocument(document, packed)).ifPresent(proto::setDocument);
     answer.context().ifPresent(token -> proto.setCausalContext(ProtoBytes.toProto(token.bytes())));
+    answer.moment().ifPresent(moment -> proto.setAsOfHlc(moment.packed()));
     if (!answer.siblings().isEmpty()) {
       answer.siblings().forEach(sibling -> proto.addSibling(toProto(sibling, packed)));
       proto.getHeaderBuilder().setSiblings(true);
@@ -97,7 +98,7 @@ public final class AnswerWire {
     return proto.build();
   }
 
-  private static dev.isochrone.api.v1.Document toDocument(Document document, boolean packed) {
+  static dev.isochrone.api.v1.Document toDocument(Document document, boolean packed) {
     return packed ? DocumentWire.packStored(document) : DocumentWire.toFields(document);
   }
 
@@ -154,7 +155,10 @@ public final class AnswerWire {
             ? Optional.of(DocumentWire.read(answer.getDocument(), FieldPath.of("document")))
             : Optional.empty(),
         List.of(),
-        context);
+        context,
+        answer.getAsOfHlc() == 0
+            ? Optional.empty()
+            : Optional.of(FieldPath.of("as_of_hlc").hlc(answer.getAsOfHlc())));
   }
 
   static Sibling sibling(dev.isochrone.api.v1.Sibling sibling, FieldPath path)

@@ -1,6 +1,7 @@
 package dev.isochrone.wire;
 
 import com.google.protobuf.ByteString;
+import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.NodeId;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.bytes.Bytes;
@@ -145,6 +146,11 @@ public final class FieldPath {
   /** Reads an unsigned number of milliseconds. */
   public Duration millis(long unsigned) throws RefusedException {
     return Duration.ofMillis(nonNegative(unsigned));
+  }
+
+  /** Reads a timestamp of a hybrid clock. */
+  public HlcTimestamp hlc(long packed) throws RefusedException {
+    return construct(() -> new HlcTimestamp(packed));
   }
 
   /** Creates the value of a text field that may be empty; see {@link #construct}. */

@@ -16,6 +16,7 @@ public final class ReadLevelWire {
             .setLevelValue(level.consistency().number())
             .setRegions(level.regions());
     level.stalenessMax().ifPresent(age -> proto.setStalenessMaxMillis(age.toMillis()));
+    level.moment().ifPresent(moment -> proto.setAsOfHlc(moment.packed()));
     return proto.build();
   }
 
@@ -27,6 +28,12 @@ public final class ReadLevelWire {
         proto.getStalenessMaxMillis() == 0
             ? Optional.empty()
             : Optional.of(boundPath.millis(proto.getStalenessMaxMillis()));
+    FieldPath momentPath = path.field("as_of_hlc");
+    if (proto.getLevel() == Consistency.Level.AS_OF) {
+      boundPath.require(stalenessMax.isEmpty(), "only valid with bounded-staleness");
+      return Optional.of(ReadLevel.asOf(momentPath.hlc(proto.getAsOfHlc())));
+    }
+    momentPath.require(proto.getAsOfHlc() == 0, "only valid with the level AS_OF");
     if (proto.getLevelValue() == 0) {
       boundPath.require(stalenessMax.isEmpty(), "only valid with bounded-staleness");
       return Optional.empty();

@@ -174,6 +174,10 @@ public final class Samples {
     Consistency level = oneOf(Consistency.values());
     RequestHeader header =
         random.nextBoolean() ? header() : header().withSessionToken(newSession().with(version()));
+    if (level == Consistency.AS_OF) {
+      ReadLevel asOf = ReadLevel.asOf(version().stamp().at());
+      return new ReadRequest(header, tableName(), new KeyForm.Text("FR/1"), Optional.of(asOf));
+    }
     return level == Consistency.BOUNDED_STALENESS
         ? new ReadRequest(
             header,

@@ -37,6 +37,7 @@ import dev.isochrone.cli.replication.VerifyCommand;
 import dev.isochrone.cli.row.BatchCommand;
 import dev.isochrone.cli.row.DeleteCommand;
 import dev.isochrone.cli.row.GetCommand;
+import dev.isochrone.cli.row.HistoryCommand;
 import dev.isochrone.cli.row.LevelOption;
 import dev.isochrone.cli.row.PutCommand;
 import dev.isochrone.cli.row.RowPrinter;
@@ -92,6 +93,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
       DeleteCommand.class,
       BatchCommand.class,
       ScanCommand.class,
+      HistoryCommand.class,
       WhereCommand.class,
       TableCommand.class,
       ResidencyCommand.class,

@@ -518,6 +518,10 @@ public final class IsochroneClient implements AutoCloseable {
         ClusterWire::fromProto);
   }
 
+  HistoryCalls history(TableName table) {
+    return new HistoryCalls(this, dispatcher.directories(), table);
+  }
+
   ConflictCalls conflicts(TableName table) {
     return new ConflictCalls(this, dispatcher.directories(), table);
   }

@@ -3,6 +3,7 @@ package dev.isochrone.client;
 import dev.isochrone.api.v1.Operation;
 import dev.isochrone.api.v1.OperationAnswer;
 import dev.isochrone.client.routing.Route;
+import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.key.Key;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
@@ -176,6 +177,7 @@ sealed interface RowRequest<V> {
    * @param consistency empty: the table's default
    * @param stalenessMax only for bounded staleness
    * @param regions the number of regions; 0 unless the row is read from several
+   * @param moment only for reads as of a time
    * @param sessionToken what the reader's session has read and written
    */
   record Read(
@@ -184,6 +186,7 @@ sealed interface RowRequest<V> {
       Optional<Consistency> consistency,
       Optional<Duration> stalenessMax,
       int regions,
+      Optional<HlcTimestamp> moment,
       Optional<SessionToken> sessionToken)
       implements RowRequest<ReadAnswer> {
 
@@ -202,7 +205,7 @@ sealed interface RowRequest<V> {
       return switch (consistency.orElse(spec.placement().reads().consistency())) {
         case EVENTUAL, REGIONS -> Target.READ_NEAR;
         case REGION_STRONG -> Target.READ_IN_REGION;
-        case BOUNDED_STALENESS, SESSION -> Target.READ_NEAR_ELSE_HOME;
+        case BOUNDED_STALENESS, SESSION, SNAPSHOT, AS_OF -> Target.READ_NEAR_ELSE_HOME;
         case STRONG, LEASED -> Target.READ_AT_HOME;
       };
     }
@@ -221,7 +224,7 @@ sealed interface RowRequest<V> {
                                   table,
                                   new KeyForm.Typed(route.key()),
                                   consistency.map(
-                                      it -> new ReadLevel(it, stalenessMax, regions))))));
+                                      it -> new ReadLevel(it, stalenessMax, regions, moment))))));
     }
 
     @Override

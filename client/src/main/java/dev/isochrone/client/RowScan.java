@@ -16,6 +16,7 @@ import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.refusal.RefusalKind;
 import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.model.request.ReadLevel;
 import dev.isochrone.model.request.RequestHeader;
 import dev.isochrone.model.scan.ResumeToken;
 import dev.isochrone.model.scan.ScanHeader;
@@ -203,7 +204,8 @@ public final class RowScan implements AutoCloseable {
 
   private ScanPage<ScannedRow> accept(ScanPage<ScannedRow> newPage) {
     retryState = null; // The page arrived, so the next failure starts with fresh retries.
-    resumeCount += isNewStream && page != null && !endsPartition(page) ? 1 : 0;
+    boolean isOneMoment = options.level().filter(ReadLevel::isPast).isPresent();
+    resumeCount += isNewStream && page != null && !isOneMoment && !endsPartition(page) ? 1 : 0;
     isNewStream = false;
     receivedRows += newPage.rows().size();
     isEnded =

@@ -49,7 +49,11 @@ public record ScanOptions(Optional<ReadLevel> level, long limit, int pageRows, B
     return withLevel(ReadLevel.within(staleness));
   }
 
-  private ScanOptions withLevel(ReadLevel readLevel) {
+  /**
+   * Returns a copy with this level. With {@link ReadLevel#SNAPSHOT} or as of a time, all rows are
+   * read at one moment, which {@link RowScan#header} states, and a resumed scan keeps.
+   */
+  public ScanOptions withLevel(ReadLevel readLevel) {
     return new ScanOptions(Optional.of(readLevel), limit, pageRows, resume);
   }
 

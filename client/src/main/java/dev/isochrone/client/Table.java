@@ -1,6 +1,8 @@
 package dev.isochrone.client;
 
 import dev.isochrone.hlc.TimeLimit;
+import dev.isochrone.model.NodeId;
+import dev.isochrone.model.Version;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.document.Document;
 import dev.isochrone.model.refusal.Refusal;
@@ -14,6 +16,7 @@ import dev.isochrone.model.request.KeyForm;
 import dev.isochrone.model.request.ReadAnswer;
 import dev.isochrone.model.request.ReadLevel;
 import dev.isochrone.model.request.RowWrite;
+import dev.isochrone.model.request.VersionPage;
 import dev.isochrone.model.request.WriteAnswer;
 import dev.isochrone.model.request.WriteConcern;
 import dev.isochrone.model.request.WriteRequest;
@@ -26,6 +29,7 @@ import dev.isochrone.wire.conflict.ConflictPage;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
@@ -303,6 +307,9 @@ public final class Table {
    * <p>{@link ReadLevel#within} reads from a nearby replica if that is fresh enough by its node's
    * clock, otherwise from the home region. A multi-master row has no home: the read waits within
    * the request's timeout and is then refused with {@code STALE}.
+   *
+   * <p>{@link ReadLevel#SNAPSHOT} and {@link ReadLevel#asOf(java.time.Instant)} read the row as it
+   * was at one moment, which {@link ReadAnswer#moment} states.
    */
   public CompletableFuture<ReadAnswer> getAsync(KeyForm key, ReadLevel level) {
     return readAsync(newRead(key, level));
@@ -320,7 +327,13 @@ public final class Table {
   private RowRequest.Read newRead(KeyForm key, ReadLevel level) {
     RowRequest.Read read = newRead(key, Optional.of(level.consistency()));
     return new RowRequest.Read(
-        name, key, read.consistency(), level.stalenessMax(), level.regions(), read.sessionToken());
+        name,
+        key,
+        read.consistency(),
+        level.stalenessMax(),
+        level.regions(),
+        level.moment(),
+        read.sessionToken());
   }
 
   public ReadAnswer get(String key, Consistency consistency) throws RefusedException {
@@ -399,12 +412,14 @@ public final class Table {
         Optional.of(Consistency.BOUNDED_STALENESS),
         Optional.of(staleness),
         /* regions= */ 0,
+        /* moment= */ Optional.empty(),
         Optional.empty());
   }
 
   private RowRequest.Read newRead(KeyForm key, Optional<Consistency> consistency) {
     if (session.isEmpty()) {
-      return new RowRequest.Read(name, key, consistency, Optional.empty(), 0, Optional.empty());
+      return new RowRequest.Read(
+          name, key, consistency, Optional.empty(), 0, Optional.empty(), Optional.empty());
     }
     Consistency level = consistency.orElse(Consistency.SESSION);
     return new RowRequest.Read(
@@ -413,6 +428,7 @@ public final class Table {
         Optional.of(level),
         Optional.empty(),
         /* regions= */ 0,
+        /* moment= */ Optional.empty(),
         level == Consistency.SESSION ? session.map(Session::seen) : Optional.empty());
   }
 
@@ -451,6 +467,32 @@ public final class Table {
     return client.scan(
         new RowScan.Scanned(name, range, session),
         hasLevel ? options : options.withConsistency(Consistency.SESSION));
+  }
+
+  /**
+   * Returns a page of a row's versions, the newest first, from the leader in its home region.
+   *
+   * @param before {@link VersionPage#next} of the previous page; empty for the first page
+   * @param max maximum number of versions; 0: the node decides
+   * @throws RefusedException {@code HISTORY_GONE} if the table keeps no history
+   */
+  public VersionPage history(KeyForm key, Optional<Version> before, int max)
+      throws RefusedException, InterruptedException {
+    return client.history(name).list(key, before, max);
+  }
+
+  /** Returns the first page of a row's versions. */
+  public VersionPage history(String key) throws RefusedException, InterruptedException {
+    return history(new KeyForm.Text(key), Optional.empty(), 0);
+  }
+
+  /**
+   * Deletes the table's history from all nodes. The present rows stay, and a new history begins.
+   *
+   * @return the nodes that may still have the history, with the reason; call again for them
+   */
+  public SortedMap<NodeId, Refusal> purgeHistory() throws RefusedException {
+    return client.history(name).purge();
   }
 
   /**

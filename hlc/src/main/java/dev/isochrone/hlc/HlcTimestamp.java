@@ -40,6 +40,11 @@ public record HlcTimestamp(long packed) implements Comparable<HlcTimestamp> {
     return new HlcTimestamp((millis << LOGICAL_BITS) | logical);
   }
 
+  /** The last timestamp of a Unix millisecond. */
+  public static HlcTimestamp endOf(long millis) {
+    return of(millis, LOGICAL_MAX);
+  }
+
   /** Unix milliseconds. */
   public long millis() {
     return packed >>> LOGICAL_BITS;

@@ -29,10 +29,15 @@ public final class Threads {
    * One thread for calls that block. It ends when it is idle, and rejects tasks beyond its queue.
    */
   public static ExecutorService worker(String name, int waitingMax) {
+    return workers(name, 1, waitingMax);
+  }
+
+  /** Like {@link #worker}, with several threads. */
+  public static ExecutorService workers(String name, int threads, int waitingMax) {
     ThreadPoolExecutor worker =
         new ThreadPoolExecutor(
-            /* corePoolSize= */ 1,
-            /* maximumPoolSize= */ 1,
+            /* corePoolSize= */ threads,
+            /* maximumPoolSize= */ threads,
             IDLE_SECONDS_MAX,
             TimeUnit.SECONDS,
             new ArrayBlockingQueue<>(waitingMax),

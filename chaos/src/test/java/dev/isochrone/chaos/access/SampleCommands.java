@@ -24,6 +24,8 @@ final class SampleCommands {
       delete: orders FR/2
       batch: orders {"delete":"FR/3"}
       scan: orders
+      history: orders FR/1
+      history purge: orders --yes
       where: orders FR/1
       import: orders DIR/rows.jsonl
       export: orders DIR/export.jsonl --force

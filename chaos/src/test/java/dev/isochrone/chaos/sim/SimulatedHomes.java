@@ -5,6 +5,7 @@ import dev.isochrone.model.Endpoint;
 import dev.isochrone.model.NodeId;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.Zone;
+import dev.isochrone.model.access.Target;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.key.Key;
 import dev.isochrone.model.key.KeyPart;
@@ -294,7 +295,8 @@ final class SimulatedHomes {
         partition -> Optional.of(node.replicas().get(partition).replica()),
         new NoForwarder(),
         () -> 1,
-        MemoryBudget.DEFAULT);
+        MemoryBudget.DEFAULT,
+        Runnable::run);
   }
 
   /** Asks the leaders of other regions whether deletions may be forgotten. */

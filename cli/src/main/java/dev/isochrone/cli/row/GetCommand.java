@@ -23,6 +23,7 @@ import picocli.CommandLine.Mixin;
       "  isochrone get cities FR/2996944",
       "  isochrone get cities FR/2996944 --region ap-south --consistency eventual -o json",
       "  isochrone get cities FR/2996944 --region ap-south --max-staleness 2s",
+      "  isochrone get cities FR/2996944 --as-of -10m",
       "  isochrone get cities FR/2996944 --region ap-south --session new"
     })
 public final class GetCommand extends ClientCommand {

@@ -1,7 +1,9 @@
 package dev.isochrone.cli.row;
 
 import dev.isochrone.cli.command.InputException;
+import dev.isochrone.cli.command.Inputs;
 import dev.isochrone.client.Session;
+import dev.isochrone.hlc.PhysicalClock;
 import dev.isochrone.model.request.Consistency;
 import dev.isochrone.model.request.ReadLevel;
 import dev.isochrone.server.config.DurationText;
@@ -31,6 +33,7 @@ public final class LevelOption {
             + " from the home region.",
         "session: from a nearby copy if it has everything that the session has seen"
             + " (--session), else from the home region.",
+        "snapshot: from a nearby copy, as of one recent moment.",
         "eventual: from a nearby copy.",
         "regions=N: from N regions; the newest version counts."
       },
@@ -44,12 +47,23 @@ public final class LevelOption {
       description = "For bounded-staleness: maximum age of the returned rows, such as 500ms or 2s.")
   private String stalenessMax = "";
 
+  @Option(
+      names = "--as-of",
+      paramLabel = "TIME",
+      description =
+          "Read the rows as they were then: -10m, 2030-01-31T12:00:00Z, or the moment that another"
+              + " read printed.")
+  private @Nullable String asOf;
+
   /**
    * Returns the requested read level; empty to use the table's default.
    *
    * @param session the command's session, if it has one
    */
   public Optional<ReadLevel> readLevel(Optional<Session> session) throws InputException {
+    if (asOf != null) {
+      return Optional.of(parseAsOf(asOf));
+    }
     Optional<Duration> bound = parseMaxStaleness();
     @Nullable Consistency consistency = choice == null ? null : choice.consistency();
     boolean bounded = consistency == Consistency.BOUNDED_STALENESS;
@@ -67,6 +81,15 @@ public final class LevelOption {
     }
     return Optional.ofNullable(choice)
         .map(it -> new ReadLevel(it.consistency(), Optional.empty(), it.regions()));
+  }
+
+  private ReadLevel parseAsOf(String text) throws InputException {
+    if (choice != null || !stalenessMax.isEmpty()) {
+      throw new InputException("--as-of can't be combined with --consistency or --max-staleness");
+    }
+    return Inputs.parse(
+        "--as-of " + text + ": ",
+        () -> ReadLevel.asOf(MomentText.parse(text, PhysicalClock.system())));
   }
 
   private Optional<Duration> parseMaxStaleness() throws InputException {
@@ -88,6 +111,7 @@ public final class LevelOption {
   public static Consistency consistency(String text) {
     for (Consistency level : Consistency.values()) {
       if (level != Consistency.REGIONS // Needs a number.
+          && level != Consistency.AS_OF // Needs a time.
           && level.name().replace('_', '-').equalsIgnoreCase(text)) {
         return level;
       }
@@ -95,7 +119,7 @@ public final class LevelOption {
     throw new TypeConversionException(
         "unknown consistency '"
             + text
-            + "'; use strong, region-strong, leased, bounded-staleness, session or eventual; to read a"
+            + "'; use strong, region-strong, leased, bounded-staleness, session, snapshot or eventual; to read a"
             + " single row also regions=N");
   }
 

@@ -8,6 +8,7 @@ import dev.isochrone.cli.output.OutputOptions;
 import dev.isochrone.cli.output.TableColumns;
 import dev.isochrone.client.Session;
 import dev.isochrone.model.Region;
+import dev.isochrone.model.Version;
 import dev.isochrone.model.key.KeyText;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.request.AnswerHeader;
@@ -73,6 +74,10 @@ public final class RowPrinter {
         .text("served by", servedBy(header.served()))
         .text("staleness", staleness(header))
         .add("level", "consistency", details.level());
+    answer
+        .moment()
+        .ifPresent(
+            at -> output.text("as of", MomentText.describe(at)).json("as_of", at.toString()));
     SessionOption.addTo(output, details.session());
     output
         .json("found", answer.isFound())
@@ -102,10 +107,10 @@ public final class RowPrinter {
 
   private static TableColumns<Sibling> siblings(Directory directory) {
     return siblings()
-        .text("WRITTEN IN", sibling -> region(sibling, directory))
+        .text("WRITTEN IN", sibling -> region(sibling.version(), directory))
         .text("VERSION", Sibling::version)
         .text("ROW", sibling -> sibling.document().map(DocumentJson::text).orElse("deleted"))
-        .json("region", sibling -> region(sibling, directory));
+        .json("region", sibling -> region(sibling.version(), directory));
   }
 
   /** Returns the JSON members of siblings that don't need the directory. */
@@ -116,11 +121,9 @@ public final class RowPrinter {
         .json("row", sibling -> sibling.document().map(DocumentJson::toJson));
   }
 
-  private static String region(Sibling sibling, Directory directory) {
-    return directory
-        .regionName(sibling.version().stamp().origin())
-        .map(Region::name)
-        .orElse("unknown");
+  /** The region that wrote a version. */
+  static String region(Version version, Directory directory) {
+    return directory.regionName(version.stamp().origin()).map(Region::name).orElse("unknown");
   }
 
   /** Describes the row that a failed condition was checked against. */

@@ -46,6 +46,7 @@ import picocli.CommandLine.Parameters;
       "  isochrone scan cities FR --from 2996944 --to 3000000",
       "  isochrone scan cities --region ap-south -o json",
       "  isochrone scan cities --count",
+      "  isochrone scan cities --as-of -10m",
       "  isochrone scan cities --region ap-south --max-staleness 5s"
     })
 public final class ScanCommand extends ClientCommand {
@@ -180,6 +181,10 @@ public final class ScanCommand extends ClientCommand {
     }
     line.append(", consistency ").append(readDetails.level());
     json.put("consistency", readDetails.level());
+    if (readDetails.readLevel().isPast() && scan.header().isPresent()) {
+      line.append(", as of ").append(MomentText.describe(scan.header().get().at()));
+      json.put("as_of", scan.header().get().at().toString());
+    }
     if (scan.resumeCount() > 0) {
       line.append(", at ").append(scan.resumeCount() + 1).append(" positions");
     }

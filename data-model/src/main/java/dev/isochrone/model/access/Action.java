@@ -21,7 +21,9 @@ public enum Action {
   /** Read the audit log. */
   AUDIT,
   /** Manage users, roles, grants and keys. */
-  ADMIN;
+  ADMIN,
+  /** With {@link #READ}: list the versions of rows, and read them as of more than minutes ago. */
+  HISTORY;
 
   /** Finds an action by its name in grants. */
   public static Optional<Action> named(String name) {

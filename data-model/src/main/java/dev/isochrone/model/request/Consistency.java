@@ -35,7 +35,17 @@ public enum Consistency {
    * ReadLevel#regions} says how many.
    */
   REGIONS(6),
-  LEASED(7);
+  LEASED(7),
+  /**
+   * A nearby replica serves the rows as they were at the latest moment up to which it has all
+   * versions. The answer states that moment.
+   */
+  SNAPSHOT(8),
+  /**
+   * A replica that has all versions up to {@link ReadLevel#moment} serves the rows as they were
+   * then.
+   */
+  AS_OF(9);
 
   private final int number;
 

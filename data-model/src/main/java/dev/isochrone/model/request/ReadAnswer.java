@@ -1,5 +1,6 @@
 package dev.isochrone.model.request;
 
+import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.document.Document;
 import java.util.List;
 import java.util.Optional;
@@ -15,12 +16,15 @@ import java.util.Optional;
  * @param context the causal context of this read, to be passed to the write that replaces what was
  *     read. Every read of a multi-master table has one, also if the row does not exist; nodes up to
  *     0.2.0 omit it then
+ * @param moment for the levels snapshot and as-of, the time as of which the row was read. Pass it
+ *     to {@link ReadLevel#asOf(HlcTimestamp)} to read further rows at the same moment
  */
 public record ReadAnswer(
     AnswerHeader header,
     Optional<Document> document,
     List<Sibling> siblings,
-    Optional<ContextToken> context) {
+    Optional<ContextToken> context,
+    Optional<HlcTimestamp> moment) {
   public ReadAnswer {
     siblings = List.copyOf(siblings);
     if (siblings.size() == 1 || (document.isPresent() && !siblings.isEmpty())) {
@@ -29,9 +33,23 @@ public record ReadAnswer(
     }
   }
 
+  /** The answer to a read of the present. */
+  public ReadAnswer(
+      AnswerHeader header,
+      Optional<Document> document,
+      List<Sibling> siblings,
+      Optional<ContextToken> context) {
+    this(header, document, siblings, context, Optional.empty());
+  }
+
   /** The answer for a row with a home region, which has at most one version. */
   public ReadAnswer(AnswerHeader header, Optional<Document> document) {
     this(header, document, List.of(), Optional.empty());
+  }
+
+  /** The same answer to a read as of this moment. */
+  public ReadAnswer asOf(HlcTimestamp at) {
+    return new ReadAnswer(header, document, siblings, context, Optional.of(at));
   }
 
   /** Whether the row exists, that is, has a version that is not a deletion. */

@@ -1,29 +1,41 @@
 package dev.isochrone.model.request;
 
+import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.table.TableLocality;
 import dev.isochrone.model.table.TableSpec;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Locale;
 import java.util.Optional;
 
 /**
- * The consistency of a read, with its maximum staleness or its number of regions if it has one.
+ * The consistency of a read, with its maximum staleness, number of regions or moment if it has one.
  *
  * @param stalenessMax the maximum staleness; required for {@link Consistency#BOUNDED_STALENESS} and
  *     not allowed otherwise
  * @param regions the number of regions that must answer; at least 1 for {@link
  *     Consistency#REGIONS}, otherwise 0
+ * @param moment the time as of which to read; required for {@link Consistency#AS_OF} and not
+ *     allowed otherwise
  */
-public record ReadLevel(Consistency consistency, Optional<Duration> stalenessMax, int regions) {
+public record ReadLevel(
+    Consistency consistency,
+    Optional<Duration> stalenessMax,
+    int regions,
+    Optional<HlcTimestamp> moment) {
   /** The greatest maximum staleness that a read can request. */
   public static final Duration MAX_STALENESS = Duration.ofDays(366);
 
   public static final ReadLevel EVENTUAL = of(Consistency.EVENTUAL);
+  public static final ReadLevel SNAPSHOT = of(Consistency.SNAPSHOT);
 
   public ReadLevel {
     if (consistency == Consistency.REGIONS ? regions < 1 : regions != 0) {
       throw new IllegalArgumentException(
           "consistency regions, and no other, needs a number of regions, such as regions=2");
+    }
+    if ((consistency == Consistency.AS_OF) != moment.isPresent()) {
+      throw new IllegalArgumentException("consistency as-of, and no other, needs a time");
     }
     boolean bounded = consistency == Consistency.BOUNDED_STALENESS;
     if (bounded != stalenessMax.isPresent()) {
@@ -41,6 +53,11 @@ public record ReadLevel(Consistency consistency, Optional<Duration> stalenessMax
         });
   }
 
+  /** A level without a moment. */
+  public ReadLevel(Consistency consistency, Optional<Duration> stalenessMax, int regions) {
+    this(consistency, stalenessMax, regions, Optional.empty());
+  }
+
   /** A level that does not read from several regions. */
   public ReadLevel(Consistency consistency, Optional<Duration> stalenessMax) {
     this(consistency, stalenessMax, 0);
@@ -54,6 +71,16 @@ public record ReadLevel(Consistency consistency, Optional<Duration> stalenessMax
   /** A level without a maximum staleness. */
   public static ReadLevel of(Consistency consistency) {
     return new ReadLevel(consistency, Optional.empty());
+  }
+
+  /** Reads rows as they were at this moment, such as that of an earlier snapshot read. */
+  public static ReadLevel asOf(HlcTimestamp moment) {
+    return new ReadLevel(Consistency.AS_OF, Optional.empty(), 0, Optional.of(moment));
+  }
+
+  /** Reads rows as they were at the end of this instant's millisecond. */
+  public static ReadLevel asOf(Instant time) {
+    return asOf(HlcTimestamp.endOf(time.toEpochMilli()));
   }
 
   /** The strongest level that tables of this locality support. */
@@ -97,6 +124,9 @@ public record ReadLevel(Consistency consistency, Optional<Duration> stalenessMax
       case REGIONS ->
           throw new IllegalArgumentException(
               "a table can't default to consistency regions; each request asks for it");
+      case SNAPSHOT, AS_OF ->
+          throw new IllegalArgumentException(
+              "a table can't default to consistency " + label() + "; each request asks for it");
       case REGION_STRONG, BOUNDED_STALENESS, EVENTUAL -> {}
     }
   }
@@ -106,7 +136,14 @@ public record ReadLevel(Consistency consistency, Optional<Duration> stalenessMax
    * otherwise.
    */
   public boolean isNearElseHome() {
-    return consistency == Consistency.BOUNDED_STALENESS || consistency == Consistency.SESSION;
+    return consistency == Consistency.BOUNDED_STALENESS
+        || consistency == Consistency.SESSION
+        || isPast();
+  }
+
+  /** Whether the read sees one moment of the past, and so needs the table's history. */
+  public boolean isPast() {
+    return consistency == Consistency.SNAPSHOT || consistency == Consistency.AS_OF;
   }
 
   /** Whether the level allows data of this staleness. */

@@ -1,5 +1,6 @@
 package dev.isochrone.model.scan;
 
+import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.bytes.ByteReader;
 import dev.isochrone.model.bytes.ByteWriter;
 import dev.isochrone.model.bytes.Bytes;
@@ -19,10 +20,15 @@ import java.util.Optional;
  *
  * @param tableId the id of the scanned table
  * @param position the position from which the scan continues
+ * @param moment the time as of which a scan of the past reads all its rows
  */
-public record ResumeToken(int tableId, ScanRange range, Position position) {
+public record ResumeToken(
+    int tableId, ScanRange range, Position position, Optional<HlcTimestamp> moment) {
   private static final int AFTER_ROW = 1;
   private static final int AT_SLOT = 2;
+
+  /** Added to the format if the token has a moment. */
+  private static final int HAS_MOMENT = 4;
 
   /** The position a scan has reached. */
   public sealed interface Position {}
@@ -32,6 +38,11 @@ public record ResumeToken(int tableId, ScanRange range, Position position) {
 
   /** The scan continues at the start of this slot. */
   public record AtSlot(Slot first) implements Position {}
+
+  /** A token of a scan of the present. */
+  public ResumeToken(int tableId, ScanRange range, Position position) {
+    this(tableId, range, position, Optional.empty());
+  }
 
   /** A token that continues after a row. */
   public ResumeToken(int tableId, ScanRange range, StoredKey last) {
@@ -46,7 +57,8 @@ public record ResumeToken(int tableId, ScanRange range, Position position) {
   /** Encodes the token. */
   public Bytes encode() {
     ByteWriter out = new ByteWriter(256);
-    out.u8(position instanceof AfterRow ? AFTER_ROW : AT_SLOT).u32(tableId);
+    int format = position instanceof AfterRow ? AFTER_ROW : AT_SLOT;
+    out.u8(moment.isPresent() ? format | HAS_MOMENT : format).u32(tableId);
     out.bytes(tuple(range.prefix())).bytes(tuple(range.from())).bytes(tuple(range.to()));
     if (position instanceof AfterRow afterRow) {
       out.bytes(afterRow.last().bytes());
@@ -55,6 +67,7 @@ public record ResumeToken(int tableId, ScanRange range, Position position) {
     } else {
       throw new AssertionError(position);
     }
+    moment.ifPresent(out::hlc);
     return out.checksum().toBytes();
   }
 
@@ -62,7 +75,8 @@ public record ResumeToken(int tableId, ScanRange range, Position position) {
   public static ResumeToken decode(Bytes token) throws FormatException {
     ByteReader in = new ByteReader(token);
     int format = in.u8();
-    if (format != AFTER_ROW && format != AT_SLOT) {
+    int kind = format & ~HAS_MOMENT;
+    if (kind != AFTER_ROW && kind != AT_SLOT) {
       throw new FormatException(
           Problem.NEWER_FORMAT, "the resume token has the unknown format " + format);
     }
@@ -71,10 +85,11 @@ public record ResumeToken(int tableId, ScanRange range, Position position) {
     }
     int table = in.nonNegativeInt("table id");
     ScanRange range = new ScanRange(key(in.bytes()), key(in.bytes()), key(in.bytes()));
-    Position position = format == AFTER_ROW ? decodeAfterRow(table, in) : decodeAtSlot(in);
+    Position position = kind == AFTER_ROW ? decodeAfterRow(table, in) : decodeAtSlot(in);
+    Optional<HlcTimestamp> moment = kind == format ? Optional.empty() : Optional.of(in.hlc());
     int unused = in.u32(); // the checksum, verified above
     in.checkEnd("resume token");
-    return new ResumeToken(table, range, position);
+    return new ResumeToken(table, range, position, moment);
   }
 
   private static Position decodeAfterRow(int table, ByteReader in) throws FormatException {

@@ -12,7 +12,8 @@ import java.util.Optional;
  * The header of a page of a scan.
  *
  * @param at the greatest timestamp in the log at the position where the rows were read. Pages with
- *     different times were read at different positions.
+ *     different times were read at different positions. For the levels snapshot and as-of it is the
+ *     moment as of which the whole scan reads.
  * @param served the region and node that served the page
  * @param home the home region of the rows; empty if they can have different ones
  * @param staleness how far the serving replica may lag behind the rows' home regions; zero for

@@ -1,5 +1,6 @@
 package dev.isochrone.model.scan;
 
+import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.request.ReadLevel;
 import dev.isochrone.model.request.RequestHeader;
 import dev.isochrone.model.table.TableName;
@@ -27,6 +28,16 @@ public record ScanRequest(
    */
   public ReadLevel levelFor(TableSpec spec, boolean isWithinPartitionKey) {
     return level.orElseGet(() -> ReadLevel.ofScan(spec, isWithinPartitionKey));
+  }
+
+  /** The moment of a scan of the past, if it has one yet. A scan that continues keeps its own. */
+  public Optional<HlcTimestamp> moment() {
+    return resume.flatMap(ResumeToken::moment).or(() -> level.flatMap(ReadLevel::moment));
+  }
+
+  /** A copy with this consistency. */
+  public ScanRequest withLevel(ReadLevel other) {
+    return new ScanRequest(header, table, range, Optional.of(other), limits, resume);
   }
 
   /**

@@ -1,8 +1,13 @@
 package dev.isochrone.region.access;
 
+import dev.isochrone.model.FormatFeature;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.access.AccessChange;
+import dev.isochrone.model.access.Action;
+import dev.isochrone.model.access.Grant;
 import dev.isochrone.model.access.PolicyEditor;
+import dev.isochrone.model.refusal.Refusal;
+import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.region.directory.CommandResult;
 import dev.isochrone.region.directory.GlobalDirectoryCommand;
 import dev.isochrone.region.directory.GlobalDirectoryState;
@@ -22,6 +27,25 @@ public record ChangeAccess(AccessChange change) implements GlobalDirectoryComman
                         ? state
                         : state.change(next -> next.access = policy)),
             refusal -> new CommandResult<>(state, Optional.of(refusal)));
+  }
+
+  @Override
+  public Optional<Refusal> checkSupported(GlobalDirectoryState state) {
+    boolean namesHistory =
+        change instanceof AccessChange.AddGrant add
+            ? namesHistory(add.grant())
+            : change instanceof AccessChange.RemoveGrant remove && namesHistory(remove.grant());
+    return !namesHistory || FormatFeature.HISTORY.isOn(state.formatLevel())
+        ? Optional.empty()
+        : Optional.of(
+            Refusal.of(
+                RefusalCode.NOT_SUPPORTED,
+                "servers may still go back to 0.2.0, which has no action history. Upgrade all"
+                    + " servers, then run 'isochrone upgrade finalize'"));
+  }
+
+  private static boolean namesHistory(Grant grant) {
+    return grant.conditions().actions().contains(Action.HISTORY);
   }
 
   private static PolicyEditor.Places places(GlobalDirectoryState state) {

@@ -33,12 +33,15 @@ final class TableCheck {
           .checkCreatable()
           .or(() -> check(state, table.placement()))
           .or(() -> check(state, table.attributes()))
+          .or(() -> checkReadable(table, table.attributes()))
           .or(() -> table.key().stream().flatMap(key -> check(state, key).stream()).findFirst())
           .or(() -> table.columns().stream().flatMap(c -> check(state, c).stream()).findFirst());
     } else if (command instanceof TableCommand.SetPlacement set) {
       return check(state, set.placement());
-    } else if (command instanceof TableCommand.SetAttributes) {
-      return checkAttributesOn(state);
+    } else if (command instanceof TableCommand.SetAttributes set) {
+      Optional<TableSpec> table = Optional.ofNullable(state.tables().get(set.table()));
+      return checkAttributesOn(state)
+          .or(() -> table.flatMap(found -> checkReadable(found, set.attributes())));
     }
     return command instanceof TableCommand.AddColumn add
         ? check(state, add.column())
@@ -59,6 +62,18 @@ final class TableCheck {
 
   private static Optional<Refusal> check(GlobalDirectoryState state, TableAttributes attributes) {
     return attributes.equals(TableAttributes.NONE) ? Optional.empty() : checkAttributesOn(state);
+  }
+
+  /** A history that no read can use would only keep deleted content. */
+  private static Optional<Refusal> checkReadable(TableSpec table, TableAttributes attributes) {
+    return table.placement().locality().isHomed() || !attributes.hasHistory()
+        ? Optional.empty()
+        : Optional.of(
+            Refusal.of(
+                RefusalCode.NOT_SUPPORTED,
+                table.name()
+                    + " is multi-master, so its rows have no single past to keep; use a"
+                    + " table with homes"));
   }
 
   private static Optional<Refusal> checkAttributesOn(GlobalDirectoryState state) {

@@ -118,6 +118,11 @@ public final class AccessControl implements AutoCloseable {
     return FormatFeature.BOUND_SESSIONS.isOn(context.formatLevel().getAsInt());
   }
 
+  /** The clock by which callers are checked. */
+  public PhysicalClock clock() {
+    return context.clock();
+  }
+
   long nowMillis() {
     return context.clock().millis();
   }

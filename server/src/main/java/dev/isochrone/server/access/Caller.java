@@ -3,6 +3,7 @@ package dev.isochrone.server.access;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.common.hash.Hashing;
+import dev.isochrone.hlc.PhysicalClock;
 import dev.isochrone.model.access.AccessPolicy;
 import dev.isochrone.model.access.Identity;
 import dev.isochrone.model.access.Rights;
@@ -92,6 +93,11 @@ public final class Caller {
   public void replaceToken(String next) {
     token = next;
     standing = null;
+  }
+
+  /** The clock by which the node checks its callers. */
+  public PhysicalClock clock() {
+    return control.clock();
   }
 
   /** The caller's IP address. */

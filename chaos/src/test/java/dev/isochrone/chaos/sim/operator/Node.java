@@ -263,7 +263,8 @@ final class Node extends Server implements RequestForwarder, ClockBound.Store {
             replicas,
             this,
             () -> 1,
-            MemoryBudget.DEFAULT);
+            MemoryBudget.DEFAULT,
+            Runnable::run);
     DiskUsageMonitor disk = new DiskUsageMonitor(() -> 0, DiskWatermarks.DEFAULT, scheduler::nanos);
     parts =
         new Parts(

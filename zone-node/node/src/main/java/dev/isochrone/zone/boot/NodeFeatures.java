@@ -40,6 +40,7 @@ import dev.isochrone.zone.health.clocks.grpc.ClocksFeature;
 import dev.isochrone.zone.health.metrics.NodeMetrics;
 import dev.isochrone.zone.health.traffic.grpc.TrafficFeature;
 import dev.isochrone.zone.health.watchdog.Watchdog;
+import dev.isochrone.zone.history.grpc.HistoryFeature;
 import dev.isochrone.zone.idle.grpc.IdleFeature;
 import dev.isochrone.zone.links.grpc.LinksFeature;
 import dev.isochrone.zone.replicas.ReplicaManager;
@@ -57,6 +58,8 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
 import java.util.function.Consumer;
 
 /** Creates the features of a node, and takes them through the steps of {@link NodeFeature}. */
@@ -75,7 +78,8 @@ final class NodeFeatures {
     this.node = node;
     this.security = SecurityFeature.open(node);
     LocalNode localNode = localNode(node, security.subjects());
-    Gateway gateway = gateway(node, localNode, replicas);
+    ExecutorService historyReads = HistoryFeature.newThreads(localNode.node());
+    Gateway gateway = gateway(node, localNode, replicas, historyReads);
     var comparisons = new ComparisonFeature(node, localNode, gateway, replicas, replicas::links);
     ScanManager scans =
         new ScanManager(
@@ -114,6 +118,7 @@ final class NodeFeatures {
             comparisons,
             new ScanFeature(scans, () -> replicas.divideMemory(scans.limitMemory(scanBytes))),
             new ConflictsService(conflicts, scans, data.requestIds(), gateway.redirects()),
+            new HistoryFeature(gateway, replicas::all, historyReads, data.requestIds()),
             new MembershipFeature(node, security.audit()),
             new ClusterService(view, data.requestIds()),
             new TablesFeature(node),
@@ -135,7 +140,8 @@ final class NodeFeatures {
         new RowSealer(subjects));
   }
 
-  private static Gateway gateway(NodeParts node, LocalNode localNode, ReplicaManager replicas) {
+  private static Gateway gateway(
+      NodeParts node, LocalNode localNode, ReplicaManager replicas, Executor historyReads) {
     MemoryBudget memory = node.config().memory();
     var self = new ForwardingGateway(node.cluster(), localNode.node(), node.region().region());
     return new Gateway(
@@ -145,7 +151,8 @@ final class NodeFeatures {
         replicas,
         new GrpcRequestForwarder(node.directory(), self, node.channels(), memory.writeBytes()),
         node.random(),
-        memory);
+        memory,
+        historyReads);
   }
 
   private ClusterView.MonitoringSources monitors(

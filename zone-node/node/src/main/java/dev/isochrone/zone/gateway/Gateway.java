@@ -13,6 +13,8 @@ import dev.isochrone.model.request.ReadAnswer;
 import dev.isochrone.model.request.ReadRequest;
 import dev.isochrone.model.request.RequestHeader;
 import dev.isochrone.model.request.SessionToken;
+import dev.isochrone.model.request.VersionPage;
+import dev.isochrone.model.request.VersionsRequest;
 import dev.isochrone.model.request.WriteAnswer;
 import dev.isochrone.model.request.WriteRequest;
 import dev.isochrone.model.table.TableName;
@@ -28,6 +30,7 @@ import dev.isochrone.zone.routing.Answers;
 import dev.isochrone.zone.routing.LocalNode;
 import dev.isochrone.zone.routing.LocalReplicas;
 import dev.isochrone.zone.routing.LocatedRow;
+import dev.isochrone.zone.routing.Moments;
 import dev.isochrone.zone.routing.Redirects;
 import dev.isochrone.zone.routing.ReplicaStaleness;
 import dev.isochrone.zone.routing.RequestForwarder;
@@ -39,6 +42,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
@@ -71,6 +75,7 @@ public final class Gateway {
    * @param directory supplies the current directory; called for each request
    * @param sessionIds supplies a new session id on each call, unique among all nodes
    * @param budget limits the writes that wait for their answers
+   * @param historyReads runs reads of the past, which block on the disk; it may reject them
    */
   public Gateway(
       LocalNode localNode,
@@ -79,7 +84,8 @@ public final class Gateway {
       LocalReplicas replicas,
       RequestForwarder forwarder,
       LongSupplier sessionIds,
-      MemoryBudget budget) {
+      MemoryBudget budget,
+      Executor historyReads) {
 
     this.router = new RowRouter(localNode.region(), directory, replicas, forwarder);
     this.ticker = clocks.ticker();
@@ -99,7 +105,8 @@ public final class Gateway {
             replicaStaleness,
             answers,
             traffic,
-            clocks.responseBatch());
+            clocks.responseBatch(),
+            historyReads);
     WriteAdmission admission =
         new WriteAdmission(localNode, router, replicaStaleness, clocks.clock());
     this.writes = new RowWrites(localNode, router, admission, answers, traffic, budget);
@@ -123,6 +130,12 @@ public final class Gateway {
   /** See {@link RowReads#read}. */
   public CompletableFuture<Outcome<ReadAnswer>> read(ReadRequest request, TimeLimit deadline) {
     return reads.read(request, deadline);
+  }
+
+  /** See {@link RowReads#listVersions}. */
+  public CompletableFuture<Outcome<VersionPage>> listVersions(
+      VersionsRequest request, TimeLimit deadline) {
+    return reads.listVersions(request, deadline);
   }
 
   /** See {@link RowReads#readAll}. */
@@ -188,6 +201,10 @@ public final class Gateway {
 
   public ReplicaStaleness replicaStaleness() {
     return replicaStaleness;
+  }
+
+  public Moments moments() {
+    return reads.moments();
   }
 
   public TrafficMeter traffic() {

@@ -1,14 +1,18 @@
 package dev.isochrone.zone.grpc;
 
 import dev.isochrone.api.v1.Condition;
+import dev.isochrone.api.v1.Consistency;
 import dev.isochrone.api.v1.DeleteRequest;
 import dev.isochrone.api.v1.GetRequest;
 import dev.isochrone.api.v1.Key;
+import dev.isochrone.api.v1.ListVersionsRequest;
 import dev.isochrone.api.v1.PutRequest;
 import dev.isochrone.api.v1.RowWrite;
 import dev.isochrone.api.v1.ScanRequest;
 import dev.isochrone.api.v1.Table;
 import dev.isochrone.api.v1.WriteRequest;
+import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.hlc.PhysicalClock;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.access.Action;
 import dev.isochrone.model.access.Target;
@@ -29,6 +33,8 @@ import dev.isochrone.wire.KeyWire;
 import dev.isochrone.wire.RequestWire;
 import dev.isochrone.wire.ScanWire;
 import dev.isochrone.wire.cluster.TableWire;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.HashSet;
@@ -42,8 +48,17 @@ import java.util.stream.Stream;
 /**
  * What requests for tables and rows need from their callers. A part of a request that can't be read
  * needs a grant without a condition on that part; the service then refuses the request.
+ *
+ * @param clock tells recent moments from those that need the action {@code history}
  */
-public record RowDemands(Directory directory) {
+public record RowDemands(Directory directory, PhysicalClock clock) {
+  /**
+   * The past that every reader may see. Further reads at the moment of a snapshot need it, and a
+   * transaction can read as far back.
+   */
+  private static final Duration RECENT = Duration.ofMinutes(5);
+
+  private static final Set<Action> READ_AND_HISTORY = Set.of(Action.READ, Action.HISTORY);
   private static final Set<Action> READ = Set.of(Action.READ);
   private static final Set<Action> WRITE = Set.of(Action.WRITE);
   private static final Set<Action> DELETE = Set.of(Action.DELETE);
@@ -51,7 +66,24 @@ public record RowDemands(Directory directory) {
   private static final Set<Action> READ_AND_DELETE = Set.of(Action.READ, Action.DELETE);
 
   public Demand get(GetRequest get) {
-    return rows(READ, AuditLevel.ALL, get.getTable(), List.of(get.getKey()));
+    Demand present = rows(READ, AuditLevel.ALL, get.getTable(), List.of(get.getKey()));
+    return get.getConsistency().getLevel() == Consistency.Level.AS_OF
+        ? asOf(present, new HlcTimestamp(Math.max(0, get.getConsistency().getAsOfHlc())))
+        : present;
+  }
+
+  public Demand versions(ListVersionsRequest list) {
+    return rows(READ_AND_HISTORY, AuditLevel.ALL, list.getTable(), List.of(list.getKey()));
+  }
+
+  private Demand asOf(Demand present, HlcTimestamp moment) {
+    boolean isRecent = moment.millis() >= clock.millis() - RECENT.toMillis();
+    return new Demand(
+        isRecent ? READ : READ_AND_HISTORY,
+        present.target(),
+        present.level(),
+        present.keys(),
+        "as of " + Instant.ofEpochMilli(moment.millis()));
   }
 
   public Demand put(PutRequest put) {
@@ -97,18 +129,20 @@ public record RowDemands(Directory directory) {
 
   /** A scan within one partition key has one home; any other one has all homes of its table. */
   public Demand scan(ScanRequest scan) {
+    var parsed = valueOf(ScanWire.fromProto(scan, () -> "scan"));
     Target target =
         target(
             scan.getTable(),
             table ->
-                valueOf(ScanWire.fromProto(scan, () -> "scan"))
+                parsed
                     .filter(request -> table.placement().locality().isHomed())
                     .flatMap(
                         request -> valueOf(RangePlacement.place(directory, table, request.range())))
                     .flatMap(RangeLocation::partitionKey)
                     .map(key -> Set.of(key.home().region()))
                     .orElseGet(() -> directory.homes(table)));
-    return new Demand(READ, target, AuditLevel.ALL, max -> List.of(), "");
+    Demand present = new Demand(READ, target, AuditLevel.ALL, max -> List.of(), "");
+    return parsed.flatMap(request -> request.moment()).map(at -> asOf(present, at)).orElse(present);
   }
 
   /** A request for any rows of a table. */

@@ -28,6 +28,8 @@ import java.util.Optional;
 
 /** Reads a row from a replica and decodes it for the client. */
 record LocalRowReader(RowSealer sealer) {
+  static final Refusal CORRUPT =
+      Refusal.of(RefusalCode.CORRUPT, "the stored document is corrupt; read from another replica");
 
   /**
    * The decoded content of a row.
@@ -71,9 +73,7 @@ record LocalRowReader(RowSealer sealer) {
     } catch (RefusedException e) {
       return Outcome.refused(e.refusal());
     } catch (FormatException e) {
-      return Outcome.refused(
-          Refusal.of(
-              RefusalCode.CORRUPT, "the stored document is corrupt; read from another replica"));
+      return Outcome.refused(CORRUPT);
     }
   }
 

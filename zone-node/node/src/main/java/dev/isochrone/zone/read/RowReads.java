@@ -4,10 +4,13 @@ import dev.isochrone.hlc.TimeLimit;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
+import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.request.Consistency;
 import dev.isochrone.model.request.ReadAnswer;
 import dev.isochrone.model.request.ReadLevel;
 import dev.isochrone.model.request.ReadRequest;
+import dev.isochrone.model.request.VersionPage;
+import dev.isochrone.model.request.VersionsRequest;
 import dev.isochrone.placement.Directory;
 import dev.isochrone.zone.health.traffic.TrafficMeter;
 import dev.isochrone.zone.partition.replica.PartitionReplica;
@@ -19,6 +22,7 @@ import dev.isochrone.zone.routing.FirstCopy;
 import dev.isochrone.zone.routing.LocalNode;
 import dev.isochrone.zone.routing.LocalReplicas;
 import dev.isochrone.zone.routing.LocatedRow;
+import dev.isochrone.zone.routing.Moments;
 import dev.isochrone.zone.routing.RegionColumnDefaults;
 import dev.isochrone.zone.routing.ReplicaStaleness;
 import dev.isochrone.zone.routing.RowRouter;
@@ -28,6 +32,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 
 /**
  * Reads rows: from a local replica if the level of consistency allows it, otherwise from a leader.
@@ -45,6 +50,8 @@ public final class RowReads {
   private final LocalRowReader rows;
   private final FollowerReads followerReads;
   private final RegionReads regionReads;
+  private final Moments moments;
+  private final PastReads pastReads;
 
   public RowReads(
       LocalNode localNode,
@@ -53,7 +60,8 @@ public final class RowReads {
       ReplicaStaleness replicaStaleness,
       Answers answers,
       TrafficMeter traffic,
-      ResponseBatch responseBatch) {
+      ResponseBatch responseBatch,
+      Executor historyReads) {
     this.router = router;
     this.replicas = replicas;
     this.replicaStaleness = replicaStaleness;
@@ -65,6 +73,10 @@ public final class RowReads {
     this.rows = new LocalRowReader(localNode.sealer());
     this.followerReads = new FollowerReads(router, replicas, replicaStaleness);
     this.regionReads = new RegionReads(router, this::read);
+    this.moments = new Moments(router, replicaStaleness, answers.clock());
+    this.pastReads =
+        new PastReads(
+            replicas, replicaStaleness, moments, localNode.sealer(), answers, historyReads);
   }
 
   /** Reads one row with the requested consistency. */
@@ -73,6 +85,40 @@ public final class RowReads {
     readAll(
         List.of(new PendingRead(request, deadline)), (index, outcome) -> answer.complete(outcome));
     return answer;
+  }
+
+  /**
+   * Lists the versions of a row, if this node leads its home partition. A strong read comes first,
+   * so the list has every acknowledged write.
+   */
+  public CompletableFuture<Outcome<VersionPage>> listVersions(
+      VersionsRequest request, TimeLimit deadline) {
+    ReadRequest strong =
+        withCompleteKey(router.directory(), new PendingRead(request.asStrongRead(), deadline))
+            .request();
+    try {
+      LocatedRow row =
+          router.locate(strong.table(), strong.key(), strong.header().routedBy()).orThrow();
+      Optional<Refusal> refusal = Moments.check(row.table());
+      if (refusal.isPresent()) {
+        return refused(refusal.get());
+      }
+      return read(strong, deadline)
+          .thenCompose(
+              read ->
+                  read.fold(
+                      answer -> pastReads.list(row, request, answer.header()), RowReads::refused));
+    } catch (RefusedException e) {
+      return refused(e.refusal());
+    }
+  }
+
+  private static <T> CompletableFuture<Outcome<T>> refused(Refusal refusal) {
+    return CompletableFuture.completedFuture(Outcome.refused(refusal));
+  }
+
+  public Moments moments() {
+    return moments;
   }
 
   /**
@@ -211,6 +257,10 @@ public final class RowReads {
       case BOUNDED_STALENESS, SESSION -> {
         return startFollowerRead(index, row, pendingRead, callback);
       }
+      case SNAPSHOT, AS_OF -> {
+        var unused = readPast(row, pendingRead).thenAccept(past -> callback.onResult(index, past));
+        return Optional.empty();
+      }
       case REGIONS -> {
         var unused =
             regionReads
@@ -235,17 +285,61 @@ public final class RowReads {
     Optional<Outcome<ReadAnswer>> localAnswer =
         followerReads.tryRead(
             row, request, replica -> read(row, request, replica, /* confirmed= */ false));
-    // A caller that routes by a former home gets NOT_HOME, which makes it fetch the directory.
-    boolean cannotForward =
-        request.header().noForward()
-            && !row.home().region().equals(router.localRegion())
-            && !row.hasMovedSince(request.header());
-    if (localAnswer.isEmpty() && row.isHomed() && !cannotForward) {
+    if (localAnswer.isEmpty() && row.isHomed() && mayGoHome(row, request)) {
       return startLeaderRead(row.home().region(), index, row, pendingRead, callback);
     }
     callback.onResult(
         index, localAnswer.orElseGet(() -> Outcome.refused(followerReads.notCaughtUp(row))));
     return Optional.empty();
+  }
+
+  /** A caller that routes by a former home gets NOT_HOME, which makes it fetch the directory. */
+  private boolean mayGoHome(LocatedRow row, ReadRequest request) {
+    return !request.header().noForward()
+        || router.isLocal(row.home().region())
+        || row.hasMovedSince(request.header());
+  }
+
+  /**
+   * Reads the past from this region's copy, otherwise from the leader in the home region. Each
+   * replica has its own history, so only that leader's refusal is final.
+   */
+  private CompletableFuture<Outcome<ReadAnswer>> readPast(LocatedRow row, PendingRead read) {
+    ReadRequest request = read.request();
+    Optional<Refusal> refusal = moments.check(row.table(), request.levelFor(row.table()).moment());
+    if (refusal.isPresent()) {
+      return refused(refusal.get());
+    }
+    Region home = row.home().region();
+    return readPastNearby(row, read)
+        .thenCompose(
+            near -> {
+              if (near instanceof Outcome.Done || router.localLeader(row, home).isPresent()) {
+                return CompletableFuture.completedFuture(near);
+              }
+              return mayGoHome(row, request)
+                  ? passOn(home, row, read)
+                  : refused(followerReads.notCaughtUp(row));
+            });
+  }
+
+  private CompletableFuture<Outcome<ReadAnswer>> readPastNearby(LocatedRow row, PendingRead read) {
+    Region region = router.localRegion();
+    if (!row.directory().holds(row.table(), row.home().region(), region)) {
+      return refused(followerReads.notCaughtUp(row));
+    } else if (needsNeighbour(row, read.request())) {
+      return passOn(region, row, read);
+    }
+    Optional<PartitionReplica> replica = replicas.findReadable(row.partition().id());
+    if (replica.isEmpty()) {
+      return refused(followerReads.notCaughtUp(row));
+    }
+    Optional<Refusal> incomplete = firstCopy.checkRead(row, replica.get());
+    if (incomplete.isPresent()) {
+      return refused(incomplete.get());
+    }
+    traffic.onRead(row.place());
+    return pastReads.read(row, read.request(), replica.get());
   }
 
   /** Whether this region's copy of the row is on other nodes, and the read may go there. */
@@ -263,16 +357,18 @@ public final class RowReads {
     if (replica.isPresent()) {
       return Optional.of(new LeaderRead(index, row, request, replica.get()));
     }
-    Optional<Refusal> redirect = router.redirect(row, region, request.header());
-    if (redirect.isPresent()) {
-      callback.onResult(index, Outcome.refused(redirect.get()));
-    } else {
-      var unused =
-          router
-              .forward(row, region, request, pendingRead.deadline())
-              .thenAccept(outcome -> callback.onResult(index, outcome));
-    }
+    var unused =
+        passOn(region, row, pendingRead).thenAccept(outcome -> callback.onResult(index, outcome));
     return Optional.empty();
+  }
+
+  /** Forwards a read to the leader in a region, or redirects its caller there. */
+  private CompletableFuture<Outcome<ReadAnswer>> passOn(
+      Region region, LocatedRow row, PendingRead read) {
+    Optional<Refusal> redirect = router.redirect(row, region, read.request().header());
+    return redirect.isPresent()
+        ? refused(redirect.get())
+        : router.forward(row, region, read.request(), read.deadline());
   }
 
   private Outcome<ReadAnswer> readLocal(LocatedRow row, ReadRequest request) {

@@ -85,7 +85,7 @@ public final class ReplicaStaleness {
   }
 
   /** The regions of which a replica in this state may lack writes to the row. */
-  private Collection<Region> writersOf(LocatedRow row, PartitionMetadata metadata) {
+  public Collection<Region> writersOf(LocatedRow row, PartitionMetadata metadata) {
     return row.isHomed()
         ? writersOf(new Ownership(localRegion, row.directory(), metadata), row.home())
         : writersOf(row.table());
@@ -258,7 +258,7 @@ public final class ReplicaStaleness {
   }
 
   /** Removed regions whose last changes the replica may lack, because it lags behind its log. */
-  private List<Origin> removedHomes(PartitionMetadata metadata) {
+  List<Origin> removedHomes(PartitionMetadata metadata) {
     List<Departure> departures = directory.get().departures();
     return departures.isEmpty()
         ? List.of()

@@ -82,7 +82,7 @@ public record RowSealer(SubjectKeys keys) {
   }
 
   /** A row that was written before its subject is plain, but is hidden like the sealed ones. */
-  private boolean isErased(StoredKey row) throws FormatException {
+  public boolean isErased(StoredKey row) throws FormatException {
     return keys.subjects().ofRow(row).filter(Subject::isErased).isPresent();
   }
 

@@ -1,5 +1,6 @@
 package dev.isochrone.zone.scan;
 
+import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.key.Slot;
 import dev.isochrone.model.request.Consistency;
 import dev.isochrone.model.request.ReadLevel;
@@ -42,6 +43,17 @@ record LocatedScan(
   LocatedScan atSlot(Layout layout, Slot slot) {
     return new LocatedScan(
         directory, request, table, place, ScanSegment.at(layout, place.keys(), slot));
+  }
+
+  /** The same scan as of this moment. */
+  LocatedScan asOf(HlcTimestamp moment) {
+    return new LocatedScan(
+        directory, request.withLevel(ReadLevel.asOf(moment)), table, place, segment);
+  }
+
+  /** The time as of which the scan reads; empty for a scan of the present. */
+  Optional<HlcTimestamp> moment() {
+    return request.moment();
   }
 
   /** The requested consistency, or the table's default. */

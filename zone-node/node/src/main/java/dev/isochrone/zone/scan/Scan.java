@@ -1,5 +1,6 @@
 package dev.isochrone.zone.scan;
 
+import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.hlc.TimeLimit;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.bytes.FormatException;
@@ -22,10 +23,12 @@ import dev.isochrone.model.scan.ScanRange;
 import dev.isochrone.placement.RangeLocation;
 import dev.isochrone.zone.read.ContextTokenCodec;
 import dev.isochrone.zone.routing.RowSealer;
+import dev.isochrone.zone.store.history.RowHistory;
 import dev.isochrone.zone.store.kv.StoreException;
 import dev.isochrone.zone.store.memory.Memtable;
 import dev.isochrone.zone.store.memory.StoreSnapshot;
 import dev.isochrone.zone.store.record.KeyedRow;
+import dev.isochrone.zone.store.record.StoredRow;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -63,6 +66,7 @@ public final class Scan implements AutoCloseable {
       ScanSegment segment,
       ScanHeader header,
       StoreSnapshot snapshot,
+      RowHistory history,
       Optional<TimeLimit> freshUntil) {}
 
   /** Opens the next segment of a scan. */
@@ -79,6 +83,7 @@ public final class Scan implements AutoCloseable {
    * What to read.
    *
    * @param isHomed whether each row has a single version
+   * @param moment the time as of which to read; empty for the present
    * @param rowsMax maximum number of rows; {@link Long#MAX_VALUE} for all
    * @param pageLimits limits the size of pages
    */
@@ -87,6 +92,7 @@ public final class Scan implements AutoCloseable {
       boolean isHomed,
       ScanRange range,
       RangeLocation place,
+      Optional<HlcTimestamp> moment,
       long rowsMax,
       ScanLimits pageLimits,
       RowSealer sealer) {}
@@ -214,15 +220,15 @@ public final class Scan implements AutoCloseable {
   }
 
   private Optional<ResumeToken> nextSegmentToken() {
-    return segment
-        .segment()
-        .next()
-        .map(first -> new ResumeToken(params.tableId(), params.range(), first));
+    return segment.segment().next().map(first -> token(new ResumeToken.AtSlot(first)));
   }
 
   private Optional<ResumeToken> tokenAfter(@Nullable StoredKey last) {
-    return Optional.ofNullable(last)
-        .map(row -> new ResumeToken(params.tableId(), params.range(), row));
+    return Optional.ofNullable(last).map(row -> token(new ResumeToken.AfterRow(row)));
+  }
+
+  private ResumeToken token(ResumeToken.Position position) {
+    return new ResumeToken(params.tableId(), params.range(), position, params.moment());
   }
 
   private @Nullable KeyedRow peek() {
@@ -237,10 +243,16 @@ public final class Scan implements AutoCloseable {
       throws FormatException, RefusedException {
     if (!params.place().contains(row.key())) {
       return Optional.empty();
+    } else if (!params.isHomed()) {
+      return encode(row.key(), SiblingCodec.decode(row.key(), row.row().record()));
     }
-    return params.isHomed()
-        ? encode(row.key(), RecordCodec.decode(row.key(), row.row().record()))
-        : encode(row.key(), SiblingCodec.decode(row.key(), row.row().record()));
+    Optional<StoredRow> stored = Optional.of(row.row());
+    if (params.moment().isPresent()) {
+      stored = segment.history().asOf(row.key(), stored, params.moment().get()).orThrow();
+    }
+    return stored.isEmpty()
+        ? Optional.empty()
+        : encode(row.key(), RecordCodec.decode(row.key(), stored.get().record()));
   }
 
   private Optional<EncodedRow> encode(StoredKey key, SiblingSet set)

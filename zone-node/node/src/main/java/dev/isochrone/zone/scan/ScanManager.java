@@ -99,7 +99,7 @@ public final class ScanManager implements AutoCloseable {
    * @return the scan, which the caller must close; never completes exceptionally
    */
   public CompletableFuture<Outcome<Scan>> open(ScanRequest request, Consumer<Refusal> onEnd) {
-    Outcome<LocatedScan> located = router.locate(request);
+    Outcome<LocatedScan> located = router.locate(request).flatMap(router.moments()::fix);
     if (located instanceof Outcome.Refused<LocatedScan> refused) {
       return CompletableFuture.completedFuture(refused.as());
     }
@@ -132,7 +132,7 @@ public final class ScanManager implements AutoCloseable {
                             ? CompletableFuture.completedFuture(refusal)
                             : awaitDecided(scan, serving.replica()))
                 .thenApply(refusal -> refusal.or(() -> fence.check(homeVersion)))
-            : CompletableFuture.completedFuture(Optional.empty());
+            : router.moments().await(scan, serving.replica()).thenApply(any -> Optional.empty());
     CompletableFuture<Outcome<Scan>> opened = new CompletableFuture<>();
     var unused =
         confirmation.whenComplete(
@@ -195,8 +195,8 @@ public final class ScanManager implements AutoCloseable {
   }
 
   /**
-   * Opens the next segment. Scans do not wait for another leadership confirmation: a scan that
-   * needs one ends, and the client continues in a new stream.
+   * Opens the next segment. Scans do not wait for another leadership confirmation or safe time: a
+   * scan that needs one ends, and the client continues in a new stream.
    */
   private Outcome<Scan.OpenSegment> openNext(LocatedScan located) {
     Outcome<ServingReplica> serving = router.chooseReplica(located);
@@ -204,7 +204,7 @@ public final class ScanManager implements AutoCloseable {
       return refused.as();
     }
     ServingReplica next = ((Outcome.Done<ServingReplica>) serving).value();
-    return next.isConfirmationRequired()
+    return next.isConfirmationRequired() || router.moments().isAhead(located, next.replica())
         ? Outcome.refused(Scan.tooStale())
         : router.open(located, next);
   }
@@ -216,6 +216,7 @@ public final class ScanManager implements AutoCloseable {
         located.table().placement().locality().isHomed(),
         request.range(),
         located.place(),
+        located.moment(),
         request.limits().rows() == 0 ? Long.MAX_VALUE : request.limits().rows(),
         limits.withPageRows(request.limits().pageRows()),
         context.localNode().sealer());

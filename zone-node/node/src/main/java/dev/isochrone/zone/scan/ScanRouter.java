@@ -36,10 +36,16 @@ import java.util.Optional;
 final class ScanRouter {
   private final ScanManager.Context context;
   private final ScanStaleness scanStaleness;
+  private final ScanMoments moments;
 
   ScanRouter(ScanManager.Context context) {
     this.context = context;
     this.scanStaleness = new ScanStaleness(context);
+    this.moments = new ScanMoments(context, scanStaleness);
+  }
+
+  ScanMoments moments() {
+    return moments;
   }
 
   /**
@@ -115,7 +121,7 @@ final class ScanRouter {
         && replica.filter(local -> !scanStaleness.hasCopy(scan, local)).isPresent()) {
       return Outcome.refused(scanStaleness.notCaughtUp(scan));
     }
-    return replica.isPresent() && scan.level().isNearElseHome()
+    return replica.isPresent() && scan.level().isNearElseHome() && !scan.level().isPast()
         ? chooseByStaleness(scan, replica.get())
         : serve(scan, replica, scan.isLeaderRequired());
   }
@@ -231,7 +237,7 @@ final class ScanRouter {
   private static Optional<Refusal> checkConsistency(LocatedScan scan) {
     Consistency level = scan.level().consistency();
     return switch (level) {
-      case EVENTUAL, BOUNDED_STALENESS, SESSION -> Optional.empty();
+      case EVENTUAL, BOUNDED_STALENESS, SESSION, SNAPSHOT, AS_OF -> Optional.empty();
       case STRONG, LEASED, REGION_STRONG -> {
         if (isHomeRequired(level) && !scan.table().placement().locality().isHomed()) {
           yield Optional.of(TableLookup.noSingleHome(scan.table(), level));
@@ -313,9 +319,11 @@ final class ScanRouter {
    * @throws StoreException the partition's store can't be read at the moment
    */
   Outcome<Scan.OpenSegment> open(LocatedScan scan, ServingReplica serving) {
-    Optional<Refusal> notOwned = checkOwned(scan, serving.replica().metadata());
-    if (notOwned.isPresent()) {
-      return Outcome.refused(notOwned.get());
+    Optional<Refusal> refusal =
+        checkOwned(scan, serving.replica().metadata())
+            .or(() -> moments.check(scan, serving.replica()));
+    if (refusal.isPresent()) {
+      return Outcome.refused(refusal.get());
     }
     // Computed before the snapshot: changes that arrive in between only make the rows fresher than
     // reported.
@@ -343,13 +351,19 @@ final class ScanRouter {
                 () ->
                     checkOwned(
                         scan, snapshot.metadata())); // The next home's rows may just have arrived.
+    // The floor may just have risen past a tombstone that the snapshot lacks.
+    overtaken = overtaken.or(() -> moments.check(scan, serving.replica()));
     if (overtaken.isPresent()) {
       snapshot.close();
       return Outcome.refused(overtaken.get());
     }
     return Outcome.done(
         new Scan.OpenSegment(
-            scan.segment(), header(scan, snapshot.metadata(), staleness), snapshot, freshUntil));
+            scan.segment(),
+            header(scan, snapshot.metadata(), staleness),
+            snapshot,
+            serving.replica().store().history(),
+            freshUntil));
   }
 
   private Optional<Refusal> checkOwned(LocatedScan scan, PartitionMetadata metadata) {
@@ -362,7 +376,7 @@ final class ScanRouter {
   private ScanHeader header(
       LocatedScan scan, PartitionMetadata metadata, Optional<Duration> staleness) {
     return new ScanHeader(
-        metadata.time().last(),
+        scan.moment().orElse(metadata.time().last()),
         new AnswerHeader.Served(localRegion(), context.localNode().node()),
         scan.home().map(home -> new AnswerHeader.HomeOf(home.region(), home.epoch())),
         staleness,

@@ -45,6 +45,9 @@ record ScanStaleness(ScanManager.Context context) {
    * @param confirmed a majority confirmed that the replica leads
    */
   Optional<Duration> staleness(LocatedScan scan, PartitionReplica replica, boolean confirmed) {
+    if (scan.moment().isPresent()) {
+      return scan.moment().map(context.gateway().moments()::age);
+    }
     PartitionMetadata metadata = replica.metadata();
     return replicaStaleness().staleness(writers(scan, metadata, confirmed), metadata, confirmed);
   }
@@ -181,8 +184,7 @@ record ScanStaleness(ScanManager.Context context) {
   }
 
   /** The regions of which a replica in this state may lack writes to the scanned rows. */
-  private Collection<Region> writers(
-      LocatedScan scan, PartitionMetadata metadata, boolean confirmed) {
+  Collection<Region> writers(LocatedScan scan, PartitionMetadata metadata, boolean confirmed) {
     Directory directory = directoryOf(scan);
     if (!isHomed(scan)) {
       return replicaStaleness().writersOf(scan.table());

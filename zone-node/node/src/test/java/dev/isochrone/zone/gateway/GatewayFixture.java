@@ -7,6 +7,7 @@ import dev.isochrone.hlc.HybridClock;
 import dev.isochrone.hlc.TimeLimit;
 import dev.isochrone.model.Origin;
 import dev.isochrone.model.Region;
+import dev.isochrone.model.access.Target;
 import dev.isochrone.model.document.Document;
 import dev.isochrone.model.document.Value;
 import dev.isochrone.model.document.ValueType;
@@ -57,6 +58,9 @@ import dev.isochrone.zone.scan.grpc.ScanForwarder;
 import dev.isochrone.zone.store.PartitionStore;
 import dev.isochrone.zone.store.RecoveryPoints;
 import dev.isochrone.zone.store.StoreConfig;
+import dev.isochrone.zone.store.history.HistoryConfig;
+import dev.isochrone.zone.store.history.MemoryHistoryFiles;
+import dev.isochrone.zone.store.history.TableWindows;
 import dev.isochrone.zone.store.kv.MemoryEngine;
 import java.io.IOException;
 import java.time.Duration;
@@ -68,6 +72,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -91,7 +96,8 @@ public final class GatewayFixture implements AutoCloseable {
   public final Gateway gateway;
   boolean isDiskFull;
   HomeFence fence = HomeFence.NONE;
-  long wallMillis = 1_000_000;
+  Executor historyReads = Runnable::run;
+  volatile long wallMillis = 1_000_000;
   final ResponseBatch responseBatch = new ResponseBatch();
   private Directory directory =
       TwoRegions.directory(TwoRegions.cities("FR", "BE"), visits(), notes());
@@ -110,7 +116,8 @@ public final class GatewayFixture implements AutoCloseable {
             partition -> partition == 0 ? Optional.of(replica) : Optional.empty(),
             forwarder,
             new AtomicLong()::getAndIncrement,
-            BUDGET);
+            BUDGET,
+            task -> historyReads.execute(task));
   }
 
   /** Lets the node's region be one that joined after Asia. */
@@ -294,6 +301,12 @@ public final class GatewayFixture implements AutoCloseable {
     PartitionStore store =
         PartitionStore.open(
             new MemoryEngine(),
+            new HistoryConfig(
+                new MemoryHistoryFiles(),
+                Keyring.of(),
+                new TableWindows(() -> directory),
+                /* indexBytesMax= */ 1 << 20,
+                HistoryConfig.BLOCK_BYTES),
             StoreConfig.DEFAULT,
             () -> 0,
             RecoveryPoints.NONE,

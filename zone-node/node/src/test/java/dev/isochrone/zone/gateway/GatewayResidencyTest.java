@@ -58,7 +58,8 @@ class GatewayResidencyTest {
             partition -> Optional.of(node.replica),
             node.forwarder,
             () -> 1,
-            MemoryBudget.DEFAULT);
+            MemoryBudget.DEFAULT,
+            Runnable::run);
   }
 
   @AfterEach

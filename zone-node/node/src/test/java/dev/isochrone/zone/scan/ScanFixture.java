@@ -11,6 +11,7 @@ import dev.isochrone.model.Origin;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.Stamp;
 import dev.isochrone.model.Version;
+import dev.isochrone.model.access.Target;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.model.document.Document;
@@ -119,7 +120,8 @@ final class ScanFixture implements AutoCloseable {
             replicaLookup,
             new NoForwarder(),
             () -> 1,
-            MemoryBudget.DEFAULT);
+            MemoryBudget.DEFAULT,
+            Runnable::run);
     scans =
         new ScanManager(new ScanManager.Context(self, gateway, replicaLookup, nanos::get), limits);
 

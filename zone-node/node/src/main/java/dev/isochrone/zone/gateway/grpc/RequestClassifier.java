@@ -37,7 +37,7 @@ final class RequestClassifier {
       case REGION_STRONG -> RequestKind.GET_REGION_STRONG;
       case BOUNDED_STALENESS -> RequestKind.GET_BOUNDED_STALENESS;
       case SESSION -> RequestKind.GET_SESSION;
-      case REGIONS, UNRECOGNIZED -> RequestKind.GET_OTHER;
+      case REGIONS, SNAPSHOT, AS_OF, UNRECOGNIZED -> RequestKind.GET_OTHER;
     };
   }
 

@@ -91,7 +91,7 @@ record AccessService(
   }
 
   private ListLossesAnswer losses() {
-    RowDemands rows = new RowDemands(directory.get());
+    RowDemands rows = new RowDemands(directory.get(), control.clock());
     return AccessWire.toProto(
         control
             .usage()

@@ -67,7 +67,7 @@ final class GuardedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
       boolean isRescue,
       Supplier<Directory> directory) {
     RowDemands rows() {
-      return new RowDemands(directory.get());
+      return new RowDemands(directory.get(), caller.clock());
     }
   }
 

@@ -22,7 +22,7 @@ public record OperationGuard(Caller caller, Supplier<Directory> directory) {
 
   /** Empty if the operation may be executed. */
   public Optional<Refusal> admit(Operation operation) {
-    RowDemands rows = new RowDemands(directory.get());
+    RowDemands rows = new RowDemands(directory.get(), caller.clock());
     return switch (operation.getOperationCase()) {
       case GET -> caller.admit("Data/Get", rows.get(operation.getGet()));
       case PUT -> caller.admit("Data/Put", rows.put(operation.getPut()));

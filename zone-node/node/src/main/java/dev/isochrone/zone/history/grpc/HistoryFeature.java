@@ -1,0 +1,104 @@
+package dev.isochrone.zone.history.grpc;
+
+import dev.isochrone.api.v1.HistoryGrpc;
+import dev.isochrone.api.v1.ListVersionsAnswer;
+import dev.isochrone.api.v1.ListVersionsRequest;
+import dev.isochrone.api.v1.PurgeAnswer;
+import dev.isochrone.api.v1.PurgeRequest;
+import dev.isochrone.model.NodeId;
+import dev.isochrone.model.access.Action;
+import dev.isochrone.model.refusal.Outcome;
+import dev.isochrone.model.refusal.Refusal;
+import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.model.request.VersionsRequest;
+import dev.isochrone.model.table.TableName;
+import dev.isochrone.server.Services;
+import dev.isochrone.server.Threads;
+import dev.isochrone.server.access.Demand;
+import dev.isochrone.wire.RequestWire;
+import dev.isochrone.wire.VersionsWire;
+import dev.isochrone.zone.feature.NodeFeature;
+import dev.isochrone.zone.gateway.Gateway;
+import dev.isochrone.zone.grpc.CallDeadlines;
+import dev.isochrone.zone.grpc.Permissions;
+import dev.isochrone.zone.grpc.RowDemands;
+import dev.isochrone.zone.partition.replica.PartitionReplica;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Supplier;
+
+/**
+ * {@code isochrone.v1.History}: lists the versions of rows, and purges this node's history.
+ *
+ * @param threads from {@link #newThreads}; the gateway uses them, too
+ */
+public record HistoryFeature(
+    Gateway gateway,
+    Supplier<? extends Collection<PartitionReplica>> replicas,
+    ExecutorService threads,
+    Supplier<String> requestIds)
+    implements NodeFeature {
+  private static final int THREADS = 4;
+  private static final int WAITING_MAX = 4_096;
+  private static final Duration CLOSE_WAIT = Duration.ofSeconds(5);
+
+  /** The threads that read and purge history, so that no event loop waits for the disk. */
+  public static ExecutorService newThreads(NodeId node) {
+    return Threads.workers("history-reads-" + node, THREADS, WAITING_MAX);
+  }
+
+  @Override
+  public void declare(Permissions permissions) {
+    permissions.declare(HistoryGrpc.getListVersionsMethod(), RowDemands::versions);
+    permissions.declare(
+        HistoryGrpc.getPurgeMethod(),
+        (rows, q) ->
+            Demand.toChange(Action.SCHEMA).on(rows.tableIfCurrent(q.getTable(), q.getTableId())));
+  }
+
+  @Override
+  public void serve(Services clients, Services servers) {
+    clients.add(HistoryGrpc.getListVersionsMethod(), this::list, answer -> answer);
+    clients.add(HistoryGrpc.getPurgeMethod(), this::purge, answer -> answer);
+  }
+
+  private CompletableFuture<Outcome<ListVersionsAnswer>> list(ListVersionsRequest message)
+      throws RefusedException {
+    VersionsRequest request = VersionsWire.fromProto(message, requestIds).orThrow();
+    return gateway
+        .listVersions(request, CallDeadlines.of(gateway.ticker()))
+        .thenApply(outcome -> gateway.redirects().complete(outcome, request.asStrongRead()))
+        .thenApply(outcome -> outcome.map(page -> VersionsWire.toProto(page, message.getPacked())));
+  }
+
+  private CompletableFuture<Outcome<PurgeAnswer>> purge(PurgeRequest request)
+      throws RefusedException {
+    TableName name = RequestWire.table(request.getTable());
+    int id = request.getTableId();
+    if (gateway.directory().table(name).filter(table -> table.id() == id).isEmpty()) {
+      throw Refusal.of(RefusalCode.NO_SUCH_TABLE, "there is no table " + name + " with id " + id)
+          .asException();
+    }
+    try {
+      return CompletableFuture.supplyAsync(
+          () -> {
+            replicas.get().forEach(replica -> replica.store().history().purge(id));
+            return Outcome.done(PurgeAnswer.getDefaultInstance());
+          },
+          threads);
+    } catch (RejectedExecutionException e) {
+      throw Refusal.later(RefusalCode.OVERLOADED, "the node is busy or stopping", Duration.ZERO)
+          .asException();
+    }
+  }
+
+  @Override
+  public void closeReaders() {
+    threads.shutdown();
+    Threads.awaitEnd(threads, CLOSE_WAIT, () -> {});
+  }
+}

@@ -1,0 +1,177 @@
+package dev.isochrone.zone.routing;
+
+import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.hlc.HybridClock;
+import dev.isochrone.model.Region;
+import dev.isochrone.model.refusal.Refusal;
+import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.zone.partition.replica.PartitionReplica;
+import dev.isochrone.zone.store.record.PartitionMetadata;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collection;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/**
+ * Decides which moments of the past this node's replicas can serve. Thread-safe; never blocks.
+ *
+ * <pre>
+ *   HISTORY_GONE  |  served  |  waits briefly, then STALE  |  CLOCK_BEHIND
+ *               floor    safe time                  now + offset-max
+ * </pre>
+ */
+public final class Moments {
+  private static final Duration POLL = Duration.ofMillis(10);
+  private static final int POLLS_MAX = 25;
+  private static final Executor AFTER_POLL =
+      CompletableFuture.delayedExecutor(POLL.toMillis(), TimeUnit.MILLISECONDS, Runnable::run);
+
+  private final HybridClock clock;
+  private final SafeTime safeTime;
+
+  public Moments(RowRouter router, ReplicaStaleness staleness, HybridClock clock) {
+    this.clock = clock;
+    this.safeTime = new SafeTime(router, staleness);
+  }
+
+  /** The moments that a replica can serve for some rows; none if floor is after safe. */
+  public record Span(HlcTimestamp floor, HlcTimestamp safe) {
+    /** The moments that two replicas can both serve. */
+    public Span intersect(Span other) {
+      return new Span(floor.max(other.floor), safe.min(other.safe));
+    }
+
+    /** Refuses a moment outside the span. */
+    public Optional<Refusal> check(HlcTimestamp moment) {
+      if (floor.isAfter(moment)) {
+        return Optional.of(gone(floor));
+      }
+      return moment.isAfter(safe) ? Optional.of(notYetSafe(moment)) : Optional.empty();
+    }
+  }
+
+  /** Refuses a table whose past no replica can serve. */
+  public static Optional<Refusal> check(TableSpec table) {
+    if (!table.placement().locality().isHomed()) {
+      return Optional.of(
+          Refusal.of(
+              RefusalCode.NO_SINGLE_HOME,
+              "all regions write "
+                  + table.name()
+                  + ", so its rows have no single past; read the"
+                  + " present, and see 'isochrone conflicts list' for versions that were lost"));
+    }
+    return table.attributes().hasHistory()
+        ? Optional.empty()
+        : Optional.of(
+            Refusal.of(
+                RefusalCode.HISTORY_GONE,
+                "%s keeps no history; begin one with 'isochrone table alter %s --history 1d'"
+                    .formatted(table.name(), table.name())));
+  }
+
+  /**
+   * Refuses a read that no replica can serve.
+   *
+   * @param moment empty for a snapshot
+   */
+  public Optional<Refusal> check(TableSpec table, Optional<HlcTimestamp> moment) {
+    return check(table).or(() -> moment.flatMap(at -> checkRange(table, at)));
+  }
+
+  private Optional<Refusal> checkRange(TableSpec table, HlcTimestamp moment) {
+    Duration ahead = Duration.ofMillis(moment.millis() - clock.now().millis());
+    if (ahead.compareTo(clock.offsetMax()) > 0) {
+      return Optional.of(
+          Refusal.later(
+              RefusalCode.CLOCK_BEHIND,
+              text(moment) + " is in the future; this node's time is " + text(clock.now()),
+              ahead));
+    }
+    HlcTimestamp start = windowStart(table);
+    return start.isAfter(moment) ? Optional.of(gone(start)) : Optional.empty();
+  }
+
+  /** The earliest moment of a table that a replica serves, even if its disk has earlier ones. */
+  public HlcTimestamp floor(TableSpec table, PartitionReplica replica) {
+    return replica.store().history().floor(table.id()).max(windowStart(table));
+  }
+
+  private HlcTimestamp windowStart(TableSpec table) {
+    long millis = clock.now().millis() - table.attributes().history().toMillis();
+    return HlcTimestamp.of(Math.max(0, millis), 0);
+  }
+
+  /**
+   * The moments that a replica can serve now. Call it before reading the rows.
+   *
+   * @param writers the regions of which a replica in a state may lack writes to the rows
+   */
+  public Span span(
+      TableSpec table,
+      PartitionReplica replica,
+      Function<PartitionMetadata, Collection<Region>> writers) {
+    return new Span(floor(table, replica), safeTime.of(replica, writers));
+  }
+
+  /**
+   * The moment of a snapshot: the latest of the span. If the span is empty, as when a history has
+   * just begun, it is the present, for which the reader then waits.
+   */
+  public HlcTimestamp snapshot(Span span) {
+    boolean isEmpty = span.safe().equals(HlcTimestamp.MIN) || span.floor().isAfter(span.safe());
+    return isEmpty ? clock.now().max(span.floor()) : span.safe();
+  }
+
+  /**
+   * Completes when the replica's safe time has reached the moment, or after a quarter of a second.
+   * An idle leader closes the time at once instead of at its next interval.
+   */
+  public CompletableFuture<Void> await(
+      HlcTimestamp moment, PartitionReplica replica, Supplier<Span> span) {
+    return await(moment, replica, span, POLLS_MAX);
+  }
+
+  private CompletableFuture<Void> await(
+      HlcTimestamp moment, PartitionReplica replica, Supplier<Span> span, int polls) {
+    if (polls == 0 || !moment.isAfter(span.get().safe())) {
+      return CompletableFuture.completedFuture(null);
+    }
+    if (moment.isAfter(replica.metadata().time().closed()) && !moment.isAfter(clock.now())) {
+      replica.closeTimestamp();
+    }
+    return CompletableFuture.runAsync(() -> {}, AFTER_POLL)
+        .thenCompose(waited -> await(moment, replica, span, polls - 1));
+  }
+
+  /** How long ago a moment was. */
+  public Duration age(HlcTimestamp moment) {
+    return Duration.ofMillis(Math.max(0, clock.now().millis() - moment.millis()));
+  }
+
+  private static Refusal gone(HlcTimestamp floor) {
+    return Refusal.of(
+        RefusalCode.HISTORY_GONE,
+        "the table's history begins at " + text(floor) + "; read as of a later time");
+  }
+
+  private static Refusal notYetSafe(HlcTimestamp moment) {
+    return Refusal.later(
+        RefusalCode.STALE,
+        "this replica may still get versions up to "
+            + text(moment)
+            + ", because a link lags or a transaction is undecided; retry later, or read as of an"
+            + " earlier time",
+        POLL.multipliedBy(5));
+  }
+
+  private static String text(HlcTimestamp time) {
+    return Instant.ofEpochMilli(time.millis()).toString();
+  }
+}

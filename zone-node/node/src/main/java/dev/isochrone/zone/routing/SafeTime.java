@@ -1,0 +1,49 @@
+package dev.isochrone.zone.routing;
+
+import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.Region;
+import dev.isochrone.zone.partition.OriginFrontier;
+import dev.isochrone.zone.partition.replica.PartitionReplica;
+import dev.isochrone.zone.store.record.PartitionMetadata;
+import java.util.Collection;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/**
+ * Computes the safe time of a replica: it has every version of some rows up to that time, and no
+ * other can follow. It is the least resolved time of the regions that may write the rows.
+ *
+ * <p>Closed timestamps, frontiers and idle notices don't count, because a prepared transaction
+ * commits below them. Thread-safe; never blocks.
+ */
+record SafeTime(RowRouter router, ReplicaStaleness staleness) {
+
+  /**
+   * The safe time; MIN if there is none. Call it before reading the rows.
+   *
+   * @param writers the regions of which a replica in a state may lack writes to the rows
+   */
+  HlcTimestamp of(
+      PartitionReplica replica, Function<PartitionMetadata, Collection<Region>> writers) {
+    PartitionMetadata metadata = replica.metadata();
+    if (replica.isInDoubt()) {
+      return HlcTimestamp.MIN; // Its disks may be older ones, and lack writes of its own region.
+    }
+    return Stream.concat(
+            writers.apply(metadata).stream().map(writer -> resolved(writer, metadata)),
+            staleness.removedHomes(metadata).stream()
+                .map(origin -> OriginFrontier.resolved(metadata, origin)))
+        .reduce(HlcTimestamp::min)
+        .orElse(HlcTimestamp.MIN);
+  }
+
+  private HlcTimestamp resolved(Region writer, PartitionMetadata metadata) {
+    return router.isLocal(writer)
+        ? metadata.time().resolved()
+        : router
+            .directory()
+            .region(writer)
+            .map(region -> OriginFrontier.resolved(metadata, region.origin()))
+            .orElse(HlcTimestamp.MIN);
+  }
+}

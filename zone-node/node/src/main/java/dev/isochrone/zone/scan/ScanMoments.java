@@ -1,0 +1,91 @@
+package dev.isochrone.zone.scan;
+
+import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.refusal.Outcome;
+import dev.isochrone.model.refusal.Refusal;
+import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.placement.PartitionEntry;
+import dev.isochrone.zone.partition.replica.PartitionReplica;
+import dev.isochrone.zone.routing.Moments;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+
+/**
+ * Gives a scan of the past its moment, and tells whether a replica can serve it. Resume tokens
+ * carry the moment to the next partition, stream and node. Thread-safe; never blocks.
+ */
+record ScanMoments(ScanManager.Context context, ScanStaleness staleness) {
+
+  /** Returns a scan of the past with the level as-of and its moment, and any other one as it is. */
+  Outcome<LocatedScan> fix(LocatedScan scan) {
+    Optional<HlcTimestamp> known = scan.request().moment();
+    if (!scan.level().isPast()) {
+      return known.isEmpty()
+          ? Outcome.done(scan)
+          : Outcome.refused(
+              Refusal.of(
+                  RefusalCode.INVALID_REQUEST,
+                  "resume_token: belongs to a scan of the past; continue with its consistency"));
+    }
+    Optional<Refusal> refusal = moments().check(scan.table(), known);
+    return refusal.isPresent()
+        ? Outcome.refused(refusal.get())
+        : Outcome.done(scan.asOf(known.orElseGet(() -> snapshot(scan))));
+  }
+
+  /** The latest moment that all local replicas of the rows can serve. Other nodes wait for it. */
+  private HlcTimestamp snapshot(LocatedScan scan) {
+    Stream<Integer> partitions =
+        scan.home().isPresent()
+            ? Stream.of(scan.partition())
+            : context.localNode().region().layout().entries().stream()
+                .filter(partition -> !partition.slots().isEmpty())
+                .map(PartitionEntry::id);
+    return moments()
+        .snapshot(
+            partitions
+                .flatMap(partition -> context.replicas().findReadable(partition).stream())
+                .map(replica -> span(scan, replica))
+                .reduce(Moments.Span::intersect)
+                .orElse(new Moments.Span(HlcTimestamp.MIN, HlcTimestamp.MIN)));
+  }
+
+  /** Waits briefly until the replica can serve the scan's moment, if it has one. */
+  CompletableFuture<Void> await(LocatedScan scan, PartitionReplica replica) {
+    return scan.moment()
+        .map(moment -> moments().await(moment, replica, () -> span(scan, replica)))
+        .orElseGet(() -> CompletableFuture.completedFuture(null));
+  }
+
+  /** Whether the scan has a moment for which the replica must wait. */
+  boolean isAhead(LocatedScan scan, PartitionReplica replica) {
+    return scan.moment().filter(moment -> moment.isAfter(span(scan, replica).safe())).isPresent();
+  }
+
+  /**
+   * Refuses a moment that the replica can't serve. Each replica has its own history, so the caller
+   * is sent on to the home region or the leader, if there is one.
+   */
+  Optional<Refusal> check(LocatedScan scan, PartitionReplica replica) {
+    return scan.moment()
+        .flatMap(moment -> span(scan, replica).check(moment))
+        .map(own -> staleness.redirectHome(scan).or(() -> toLeader(scan, replica)).orElse(own));
+  }
+
+  private Optional<Refusal> toLeader(LocatedScan scan, PartitionReplica replica) {
+    return replica.isLeader()
+        ? Optional.empty()
+        : Optional.of(context.gateway().notLeader(scan.partition()));
+  }
+
+  private Moments.Span span(LocatedScan scan, PartitionReplica replica) {
+    return moments()
+        .span(
+            scan.table(), replica, state -> staleness.writers(scan, state, /* confirmed= */ false));
+  }
+
+  private Moments moments() {
+    return context.gateway().moments();
+  }
+}
