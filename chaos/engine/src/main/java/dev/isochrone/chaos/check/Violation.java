@@ -105,6 +105,23 @@ public enum Violation {
   /** A read is staler than its answer reports. */
   OLDER_THAN_STATED,
 
+  /** Transactions depend on each other in a cycle. */
+  NOT_SERIALIZABLE,
+  /** Every serial order puts a transaction before one that was acknowledged before it began. */
+  NOT_STRICTLY_SERIALIZABLE,
+  /** Some writes of a transaction took effect, and others did not. */
+  TRANSACTION_TORN,
+  /** A read shows only some of a transaction's appends to one list. */
+  INTERMEDIATE_READ,
+  /** A list that was read is no prefix of the final one. */
+  LISTS_DIVERGE,
+  /** The accounts of a bank don't add up to its total. */
+  TOTAL_WRONG,
+  /** An account has a negative balance. */
+  OVERDRAWN,
+  /** A range has more rows than the scans before its inserts allowed. */
+  PHANTOM,
+
   /** No operation was answered for too long. */
   UNAVAILABLE,
   /** An operation took too long. */

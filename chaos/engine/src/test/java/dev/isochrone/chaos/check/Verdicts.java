@@ -7,11 +7,11 @@ import java.util.Arrays;
 import java.util.List;
 
 /** Helpers for assertions on verdicts. */
-final class Verdicts {
+public final class Verdicts {
   private Verdicts() {}
 
   /** Returns the kinds of violations found, each once, in the order of their declaration. */
-  static List<Violation> violations(Verdict verdict) {
+  public static List<Violation> violations(Verdict verdict) {
     return verdict instanceof Verdict.Failed failed
         ? failed.findings().stream().map(Finding::violation).distinct().sorted().toList()
         : List.of();
@@ -25,11 +25,11 @@ final class Verdicts {
   }
 
   /** Parses a list such as {@code STALE_READ, WRITE_TWICE}. */
-  static List<Violation> violations(String names) {
+  public static List<Violation> violations(String names) {
     return Arrays.stream(names.split(", ")).map(Violation::valueOf).sorted().toList();
   }
 
-  static void assertPassed(Verdict verdict) {
+  public static void assertPassed(Verdict verdict) {
     assertThat(verdict).isInstanceOf(Verdict.Passed.class);
   }
 }
