@@ -1,9 +1,9 @@
 package dev.isochrone.chaos.sim.operator;
 
 import dev.isochrone.chaos.sim.SimulationScheduler;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
-import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
@@ -12,7 +12,7 @@ import java.util.stream.Stream;
  * method of {@link Operator}.
  */
 enum Action {
-  MOVE(4, run -> run.operator().move(run.anySite())),
+  MOVE(4, run -> run.operator().move(run.plainRows(), run.anySite())),
   FAIL_OVER(3, run -> run.operator().failOver(run.site(), run.heir())),
   FAIL_BACK(3, run -> run.operator().failBack(run.site())),
   LEASES(1, run -> run.operator().setLeases()),
@@ -34,7 +34,10 @@ enum Action {
   CUT_LINK(2, run -> run.faults().cutLink(run.site(), run.anySite())),
   EMPTY_DISK(1, run -> run.faults().emptyDisk(run.site())),
   OLDER_DISKS(3, run -> run.faults().olderDisks(run.site())),
-  DESTROY(1, run -> run.faults().destroy(run.site()));
+  DESTROY(1, run -> run.faults().destroy(run.site())),
+
+  MOVE_TRANSACTIONAL(6, run -> run.operator().move(run.transactionalRows(), run.anySite())),
+  WRONG_CLOCK(3, run -> run.faults().wrongClock(run.site()));
 
   private final int weight;
 
@@ -46,21 +49,32 @@ enum Action {
     this.begin = begin;
   }
 
-  /**
-   * The actions of one seed, each as often as its weight says. Leaving some out lets the others
-   * meet more often.
-   */
-  static List<Action> choose(SimulationScheduler scheduler, Set<Action> allowed) {
+  /** The actions that a seed may have. Half of the seeds with transactions lose no writes. */
+  static List<Action> of(long seed) {
     return Stream.of(values())
-        .filter(allowed::contains)
         .filter(
-            action -> action == MOVE || allowed.size() < values().length || scheduler.chance(60))
+            action ->
+                OperatorRun.hasTransactions(seed)
+                    ? action != FINALIZE && (seed % 2 == 1 || !action.canLoseWrites())
+                    : action != MOVE_TRANSACTIONAL && action != WRONG_CLOCK)
+        .toList();
+  }
+
+  /** Some of these actions. Leaving some out lets the others meet more often. */
+  static List<Action> some(List<Action> actions, SimulationScheduler scheduler) {
+    return actions.stream().filter(action -> action == MOVE || scheduler.chance(60)).toList();
+  }
+
+  /** Each action as often as its weight says. */
+  static List<Action> weighted(Collection<Action> actions) {
+    return actions.stream()
+        .sorted()
         .flatMap(action -> Collections.nCopies(action.weight, action).stream())
         .toList();
   }
 
   /** Before an upgrade has ended, the product can't keep all promises in these. */
-  boolean needsNewestFormats() {
+  boolean canLoseWrites() {
     return this == FAIL_OVER || this == FORGET || this == OLDER_DISKS || this == DESTROY;
   }
 

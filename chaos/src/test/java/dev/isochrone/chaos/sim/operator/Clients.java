@@ -101,7 +101,7 @@ final class Clients extends Server {
   }
 
   Row addRow(int group) {
-    rows.add(new Row(group, rows.size()));
+    rows.add(new Row(Row.TABLE, group, rows.size()));
     return rows.get(rows.size() - 1);
   }
 
@@ -170,14 +170,15 @@ final class Clients extends Server {
         });
   }
 
-  private <T> void send(
+  /** Sends a request to the leader of a row's partition. */
+  <T> void send(
       Directory directory,
       Row row,
       BiFunction<Gateway, RequestHeader, CompletableFuture<Outcome<T>>> request,
       Function<T, AnswerHeader> headerOf,
       BiConsumer<T, History.Answer> onAnswer,
       Consumer<Outcome<T>> onOutcome) {
-    if (directory.table(Row.TABLE).isEmpty()) {
+    if (directory.table(row.table()).isEmpty()) {
       return;
     }
     RowPlace place = row.place(directory);
@@ -235,7 +236,7 @@ final class Clients extends Server {
             Math::max);
   }
 
-  private TimeLimit deadline() {
+  TimeLimit deadline() {
     return TimeLimit.in(REQUEST_MAX, scheduler::nanos);
   }
 }

@@ -83,6 +83,20 @@ final class Faults {
         });
   }
 
+  /** Most errors are within the bound that the product tolerates. */
+  void wrongClock(Site site) {
+    long errorMax = scheduler.chance(75) ? 400 : 3_000;
+    long error = scheduler.between(-errorMax, errorMax);
+    for (Server server : victims(site)) {
+      if (server instanceof Node node) {
+        scheduler.trace("the clock of " + node + " jumps by " + error + " ms");
+        scheduler.count("wrong clocks");
+        node.wallClock().jump(error);
+        repairLater(() -> node.wallClock().jump(-error));
+      }
+    }
+  }
+
   /** A node starts again with an empty disk. Each log keeps a majority of its disks. */
   void emptyDisk(Site site) {
     boolean isRedundant =
@@ -204,6 +218,7 @@ final class Faults {
     scheduler.trace("faults end");
     repairs.forEach(Runnable::run);
     repairs.clear();
+    world.network().setLoss(0);
     for (Site site : world.members()) {
       if (site.nodes().size() > 2 && scheduler.chance(30)) {
         site.nodes().forEach(Node::start);

@@ -162,6 +162,7 @@ final class HistoryChecker {
     List<History.Preview> previews =
         history.previews().stream()
             .filter(preview -> preview.region().equals(failover.region()))
+            .filter(preview -> preview.table().table().equals(Row.TABLE))
             .filter(
                 preview ->
                     Math.max(HomeVersions.FIRST, preview.homeVersion() + 1) == failover.version())

@@ -23,6 +23,8 @@ final class Network implements SimulatedScheduler {
   private final SortedMap<MemberId, Server> servers = new TreeMap<>();
   private final List<BiPredicate<Server, Server>> cuts = new ArrayList<>();
 
+  private int lossPercent;
+
   Network(SimulationScheduler scheduler) {
     this.scheduler = scheduler;
     this.lan = raft(LAN_MILLIS_MAX);
@@ -80,6 +82,15 @@ final class Network implements SimulatedScheduler {
         && from.location().isPresent()
         && to.location().isPresent()
         && cuts.stream().anyMatch(cut -> cut.test(from, to));
+  }
+
+  /** Sets the share of the transactions' messages that get lost, and that come seconds late. */
+  void setLoss(int percent) {
+    lossPercent = percent;
+  }
+
+  int lossPercent() {
+    return lossPercent;
   }
 
   long delay(Server from, Server to) {

@@ -4,7 +4,6 @@ import dev.isochrone.chaos.sim.SimulatedClock;
 import dev.isochrone.hlc.ClockBound;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.hlc.HybridClock;
-import dev.isochrone.hlc.PhysicalClock;
 import dev.isochrone.hlc.TimeLimit;
 import dev.isochrone.model.FormatLevel;
 import dev.isochrone.model.NodeId;
@@ -44,7 +43,7 @@ import dev.isochrone.zone.partition.replica.ResponseBatch;
 import dev.isochrone.zone.routing.LocalNode;
 import dev.isochrone.zone.routing.RequestForwarder;
 import dev.isochrone.zone.routing.RowSealer;
-import dev.isochrone.zone.store.kv.MemoryEngine;
+import dev.isochrone.zone.transaction.Transactions;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -76,16 +75,17 @@ final class Node extends Server implements RequestForwarder, ClockBound.Store {
       RegionLease lease,
       Replicas replicas,
       Gateway gateway,
+      Transactions transactions,
       ClusterView view,
       LinkPauseHandler links) {}
 
   private final Site site;
   private final Zone zone;
   private final InstanceId instance;
-  private final PhysicalClock wallClock;
+  private final SimulatedClock wallClock;
 
   // The disk.
-  private final SortedMap<Integer, MemoryEngine> stores = new TreeMap<>();
+  private final SortedMap<Integer, Replicas.Disk> stores = new TreeMap<>();
   private HlcTimestamp clockBound = HlcTimestamp.MIN;
   private @Nullable DirectoryView view;
 
@@ -128,6 +128,7 @@ final class Node extends Server implements RequestForwarder, ClockBound.Store {
       extendClockBound();
       renewLease();
       replicas().tick();
+      transactions().tick();
     } else if (view != null
         && (isRegistered || scheduler.millis() >= startedMillis + START_ALONE_MILLIS)) {
       open();
@@ -273,6 +274,14 @@ final class Node extends Server implements RequestForwarder, ClockBound.Store {
             lease,
             replicas,
             gateway,
+            new Transactions(
+                local,
+                gateway,
+                replicas,
+                bound.clock(),
+                new TransactionNetwork(this),
+                scheduler.random()::nextLong,
+                MemoryBudget.DEFAULT.writeBytes()),
             new ClusterView(
                 local, entry(), gateway, bound.clock(), replicas, disk, monitoring(replicas)),
             new LinkPauseHandler(local, gateway, replicas, () -> {}, this::formatLevel));
@@ -360,7 +369,7 @@ final class Node extends Server implements RequestForwarder, ClockBound.Store {
 
   /** Copies the disk of the stopped node. The result restores it. */
   Runnable backUp() {
-    SortedMap<Integer, MemoryEngine> copies = new TreeMap<>(stores);
+    SortedMap<Integer, Replicas.Disk> copies = new TreeMap<>(stores);
     copies.replaceAll((partition, store) -> store.reopened());
     DirectoryView copiedView = view;
     List<Runnable> logs = site.logs().stream().map(log -> log.group().backUp(member())).toList();
@@ -440,6 +449,10 @@ final class Node extends Server implements RequestForwarder, ClockBound.Store {
     return parts().gateway();
   }
 
+  Transactions transactions() {
+    return parts().transactions();
+  }
+
   LinkPauseHandler links() {
     return parts().links();
   }
@@ -448,7 +461,7 @@ final class Node extends Server implements RequestForwarder, ClockBound.Store {
     return parts().bound().clock();
   }
 
-  PhysicalClock wallClock() {
+  SimulatedClock wallClock() {
     return wallClock;
   }
 

@@ -66,17 +66,18 @@ final class Operator extends Server {
 
   // Homes
 
-  void move(Site to) {
+  /** Moves one of these rows, or its group. */
+  void move(List<Row> rows, Site to) {
     Directory directory = world.global().directory();
-    Row row = scheduler.oneOf(world.history().rows());
+    Row row = scheduler.oneOf(rows);
     HomeScope scope =
         scheduler.chance(80) ? HomeScope.value(row.key().parts().get(0)) : HomeScope.key(row.key());
-    TableSpec table = directory.table(Row.TABLE).orElseThrow();
+    TableSpec table = directory.table(row.table()).orElseThrow();
     ScopePath path = ((Outcome.Done<ScopePath>) ScopePaths.of(directory, table, scope)).value();
     ScopeMove move =
         new ScopeMove(
             "move-" + ++requests,
-            Row.TABLE,
+            row.table(),
             table.id(),
             path,
             to.region(),
@@ -85,7 +86,7 @@ final class Operator extends Server {
             /* isDryRun= */ false);
     order(
         "move",
-        (scope instanceof HomeScope.Value ? path.scope() : row) + " to " + to,
+        (scope instanceof HomeScope.Value ? row.table() + "/" + path.scope() : row) + " to " + to,
         parts -> parts.homes().move(World.CLUSTER, move));
   }
 

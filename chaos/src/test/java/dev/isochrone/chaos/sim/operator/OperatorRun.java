@@ -4,6 +4,8 @@ import dev.isochrone.chaos.sim.SimulationScheduler;
 import dev.isochrone.model.FormatLevel;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.table.LeasePolicy;
+import dev.isochrone.model.table.TableAttributes;
+import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.Directory;
 import dev.isochrone.region.directory.GlobalDirectoryCommand;
 import dev.isochrone.region.directory.GlobalDirectoryState;
@@ -11,15 +13,19 @@ import dev.isochrone.region.directory.RegionSpec;
 import dev.isochrone.region.homes.LeaseCommand;
 import dev.isochrone.region.tables.TableCommand;
 import java.time.Duration;
-import java.util.EnumSet;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 
 /** One seed of the random operator. */
 final class OperatorRun {
+  /** From this seed on, clients also run transactions. */
+  static final long TRANSACTIONS_FROM = 1_000_000;
+
   private static final long SETUP_MILLIS_MAX = 30_000;
   private static final long ACTION_MILLIS = 20_000;
   private static final long PAUSE_MILLIS_MAX = 1_200;
@@ -28,16 +34,18 @@ final class OperatorRun {
   private final World world;
   private final Operator operator;
   private final Clients clients;
+  private final TransactionClients transactions;
   private final Faults faults;
 
   /** Half of all actions concern this region, so that they meet. */
   private Site suspect;
 
-  private OperatorRun(SimulationScheduler scheduler) {
+  private OperatorRun(SimulationScheduler scheduler, boolean hasTransactions) {
     this.scheduler = scheduler;
-    this.world = new World(scheduler);
+    this.world = new World(scheduler, hasTransactions);
     this.operator = new Operator(world);
     this.clients = new Clients(world);
+    this.transactions = new TransactionClients(world, clients);
     this.faults = new Faults(world);
     this.suspect = scheduler.oneOf(world.sites());
   }
@@ -47,14 +55,24 @@ final class OperatorRun {
    * violation.
    */
   static SimulationScheduler run(long seed) {
-    return run(seed, EnumSet.allOf(Action.class));
+    return run(seed, scheduler -> Action.some(Action.of(seed), scheduler));
   }
 
   /** The same with just these actions. */
   static SimulationScheduler run(long seed, Set<Action> actions) {
+    return run(seed, scheduler -> actions);
+  }
+
+  static boolean hasTransactions(long seed) {
+    return seed >= TRANSACTIONS_FROM;
+  }
+
+  private static SimulationScheduler run(
+      long seed, Function<SimulationScheduler, Collection<Action>> actions) {
     SimulationScheduler scheduler = new SimulationScheduler(seed);
     try {
-      new OperatorRun(scheduler).run(actions);
+      OperatorRun run = new OperatorRun(scheduler, hasTransactions(seed));
+      run.run(Action.weighted(actions.apply(scheduler)));
     } catch (RuntimeException | Error e) {
       throw new AssertionError(
           "seed %s: %s%n%s".formatted(seed, e.getMessage(), scheduler.traceTail()), e);
@@ -62,10 +80,12 @@ final class OperatorRun {
     return scheduler;
   }
 
-  private void run(Set<Action> allowed) {
-    List<Action> actions = Action.choose(scheduler, allowed);
+  private void run(List<Action> actions) {
     createCluster(actions.contains(Action.FINALIZE) && scheduler.chance(25));
     clients.start();
+    if (world.hasTransactions()) {
+      transactions.start();
+    }
     long end = scheduler.millis() + ACTION_MILLIS;
     scheduler.runUntil(scheduler.millis() + 1_000);
     while (scheduler.millis() < end) {
@@ -73,7 +93,7 @@ final class OperatorRun {
         suspect = anySite();
       }
       Action action = scheduler.oneOf(actions);
-      if (!action.needsNewestFormats() || world.isUpgraded()) {
+      if (!action.canLoseWrites() || world.isUpgraded()) {
         action.begin(this);
       }
       scheduler.runUntil(scheduler.millis() + scheduler.between(1, PAUSE_MILLIS_MAX));
@@ -81,8 +101,12 @@ final class OperatorRun {
     faults.stop();
     scheduler.runUntil(scheduler.millis() + 1_000);
     clients.stop();
-    new Recovery(world, operator, clients).run();
+    transactions.stop();
+    new Recovery(world, operator, clients, transactions).run();
     new HistoryChecker(world).check();
+    if (world.hasTransactions()) {
+      new TransactionChecker(world, transactions).check();
+    }
   }
 
   private void createCluster(boolean isUpgrading) {
@@ -94,7 +118,11 @@ final class OperatorRun {
             isUpgrading ? FormatLevel.NEWEST - 1 : FormatLevel.NEWEST));
     commit(
         new GlobalDirectoryCommand.Init(new Directory.Cluster(World.CLUSTER, World.NAME), regions));
-    commit(new TableCommand.CreateTable("table", Row.table(world.sites())));
+    create(
+        Row.define(Row.TABLE, /* partitionKeyColumns= */ 2, TableAttributes.NONE, world.sites()));
+    if (world.hasTransactions()) {
+      transactions.tables().forEach(this::create);
+    }
     if (scheduler.chance(30)) {
       commit(
           new LeaseCommand.SetLeases(
@@ -102,6 +130,10 @@ final class OperatorRun {
                   Duration.ofSeconds(scheduler.between(3, 8)), Duration.ZERO)));
     }
     await(() -> world.sites().stream().allMatch(site -> site.findLeader(0).isPresent()));
+  }
+
+  private void create(TableSpec table) {
+    commit(new TableCommand.CreateTable(table.name().toString(), table));
   }
 
   private void commit(GlobalDirectoryCommand command) {
@@ -133,6 +165,14 @@ final class OperatorRun {
 
   Optional<Site> heir() {
     return scheduler.chance(50) ? Optional.of(anySite()) : Optional.empty();
+  }
+
+  List<Row> plainRows() {
+    return world.history().rows();
+  }
+
+  List<Row> transactionalRows() {
+    return transactions.presentRows();
   }
 
   Operator operator() {

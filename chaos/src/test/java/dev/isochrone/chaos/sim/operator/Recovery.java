@@ -1,5 +1,6 @@
 package dev.isochrone.chaos.sim.operator;
 
+import com.google.common.collect.Iterables;
 import dev.isochrone.chaos.sim.SimulationScheduler;
 import dev.isochrone.diagnosis.Diagnosis;
 import dev.isochrone.diagnosis.OpenFailovers;
@@ -43,11 +44,13 @@ final class Recovery {
   private final SimulationScheduler scheduler;
   private final Operator operator;
   private final Clients clients;
+  private final TransactionClients transactions;
 
   /** The regions whose failback the status has named. */
   private final Set<Site> failedOver = new LinkedHashSet<>();
 
-  Recovery(World world, Operator operator, Clients clients) {
+  Recovery(World world, Operator operator, Clients clients, TransactionClients transactions) {
+    this.transactions = transactions;
     this.world = world;
     this.scheduler = world.scheduler();
     this.operator = operator;
@@ -230,12 +233,12 @@ final class Recovery {
         return Optional.of(site + " still moves " + site.directory().moves());
       }
     }
-    for (Row row : world.history().rows()) {
+    for (Row row : Iterables.concat(world.history().rows(), transactions.rows())) {
       List<Copy> copies = Copy.all(world, row);
       if (!copies.stream().allMatch(copies.get(0)::matches)) {
         return Optional.of(row + " has different copies: " + copies);
       }
     }
-    return status().stream().map(Problem::says).findFirst();
+    return transactions.findUnfinished().or(() -> status().stream().map(Problem::says).findFirst());
   }
 }

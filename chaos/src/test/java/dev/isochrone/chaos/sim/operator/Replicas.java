@@ -36,6 +36,9 @@ import dev.isochrone.zone.replicas.SplitRunner;
 import dev.isochrone.zone.routing.LocalReplicas;
 import dev.isochrone.zone.store.PartitionStore;
 import dev.isochrone.zone.store.StoreConfig;
+import dev.isochrone.zone.store.history.HistoryConfig;
+import dev.isochrone.zone.store.history.MemoryHistoryFiles;
+import dev.isochrone.zone.store.history.TableWindows;
 import dev.isochrone.zone.store.kv.MemoryEngine;
 import java.io.IOException;
 import java.time.Duration;
@@ -64,10 +67,18 @@ final class Replicas implements LocalReplicas {
           ReplicaStatus.Overdue.NONE,
           ReplicaStatus.Content.EMPTY);
 
+  /** The files of one partition. */
+  record Disk(MemoryEngine engine, MemoryHistoryFiles history) {
+    /** A copy without what was not synced. */
+    Disk reopened() {
+      return new Disk(engine.reopened(), history.reopened());
+    }
+  }
+
   private record Open(PartitionReplica replica, Links links, RaftLog log, MemberMover mover) {}
 
   private final Node node;
-  private final SortedMap<Integer, MemoryEngine> stores;
+  private final SortedMap<Integer, Disk> stores;
   private final PartitionReplica.Context context;
   private final Preambles preambles;
   private final SplitRunner splits;
@@ -80,7 +91,7 @@ final class Replicas implements LocalReplicas {
   private boolean isSplitting;
 
   /** Opens nothing yet. The stores are those on the node's disk, by partition. */
-  Replicas(Node node, SortedMap<Integer, MemoryEngine> stores, PartitionReplica.Context context) {
+  Replicas(Node node, SortedMap<Integer, Disk> stores, PartitionReplica.Context context) {
     this.node = node;
     this.stores = stores;
     this.context = context;
@@ -239,11 +250,15 @@ final class Replicas implements LocalReplicas {
 
   private void open(int partition, RaftLog log, PartitionReplica.GroupFactory factory)
       throws IOException {
-    MemoryEngine disk = stores.getOrDefault(partition, new MemoryEngine()).reopened();
+    Disk disk =
+        stores
+            .getOrDefault(partition, new Disk(new MemoryEngine(), new MemoryHistoryFiles()))
+            .reopened();
     stores.put(partition, disk);
     PartitionStore store =
         PartitionStore.openWithoutThread(
-            disk,
+            disk.engine(),
+            HistoryConfig.inMemory(disk.history(), new TableWindows(node::directory)),
             STORE,
             context.ticker(),
             new FlushedRecoveryPoints(),

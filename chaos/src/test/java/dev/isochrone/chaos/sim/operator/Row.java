@@ -13,6 +13,7 @@ import dev.isochrone.model.table.HomeRule;
 import dev.isochrone.model.table.KeyColumn;
 import dev.isochrone.model.table.KeyType;
 import dev.isochrone.model.table.Partitioning;
+import dev.isochrone.model.table.TableAttributes;
 import dev.isochrone.model.table.TableLocality;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
@@ -27,7 +28,7 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /** A key, with its writes and strong reads. A deleted row is not written again. */
-record Row(Key key, List<Write> writes, List<Row.Read> reads) {
+record Row(TableName table, Key key, List<Write> writes, List<Row.Read> reads) {
   static final TableName TABLE = TableName.parse("users");
 
   /** Rows move in groups. */
@@ -36,35 +37,38 @@ record Row(Key key, List<Write> writes, List<Row.Read> reads) {
   /** A strong read, and the writes that it has returned or that these have superseded. */
   record Read(History.Answer answer, List<Write> lineage) {}
 
-  Row(int group, int id) {
+  Row(TableName table, int group, long id) {
     this(
+        table,
         Key.of(new KeyPart.Text("g" + group), new KeyPart.Int64(id)),
         new ArrayList<>(),
         new ArrayList<>());
   }
 
-  /** The table, in which each of these regions is the first home of some groups of rows. */
-  static TableSpec table(List<Site> homes) {
+  /** A table in which each of these regions is the first home of some groups of rows. */
+  static TableSpec define(
+      TableName name, int partitionKeyColumns, TableAttributes attributes, List<Site> homes) {
     SortedMap<String, Region> byGroup = new TreeMap<>();
     for (int group = 0; group < GROUPS; group++) {
       byGroup.put("g" + group, homes.get(group % homes.size()).region());
     }
     return new TableSpec(
         1,
-        TABLE,
+        name,
         List.of(new KeyColumn("team", KeyType.STRING), new KeyColumn("id", KeyType.INT64)),
-        /* partitionKeyColumns= */ 2,
+        partitionKeyColumns,
         List.of(),
         new TableSpec.Placement(
             TableLocality.REGIONAL_BY_ROW,
             new HomeRule.ByValue("team", byGroup),
             Partitioning.HASH),
-        TableSpec.Versions.FIRST);
+        TableSpec.Versions.FIRST,
+        attributes);
   }
 
   RowPlace place(Directory directory) {
     return ((Outcome.Done<RowPlace>)
-            Placement.place(directory, directory.table(TABLE).orElseThrow(), key))
+            Placement.place(directory, directory.table(table).orElseThrow(), key))
         .value();
   }
 
@@ -111,6 +115,6 @@ record Row(Key key, List<Write> writes, List<Row.Read> reads) {
 
   @Override
   public String toString() {
-    return "row " + KeyText.format(key);
+    return table + "/" + KeyText.format(key);
   }
 }

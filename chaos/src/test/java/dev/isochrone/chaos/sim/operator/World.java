@@ -27,13 +27,17 @@ final class World {
   private final List<Site> sites = new ArrayList<>();
   private final RaftLog globalLog;
   private final History history;
+  private final Losses losses;
+  private final boolean hasTransactions;
   private GlobalDirectoryState global = GlobalDirectoryState.EMPTY;
   private int disks;
 
-  World(SimulationScheduler scheduler) {
+  World(SimulationScheduler scheduler, boolean hasTransactions) {
+    this.hasTransactions = hasTransactions;
     this.scheduler = scheduler;
     this.network = new Network(scheduler);
     this.history = new History(scheduler);
+    this.losses = new Losses(scheduler, history);
     for (int i = 0; i < FIRST_REGIONS; i++) {
       addSite();
     }
@@ -51,7 +55,8 @@ final class World {
         new Site(
             this,
             new Region(REGIONS.get(sites.size())),
-            new RegionTopology(scheduler.chance(25) ? 2 : 1, replicas, replicas));
+            new RegionTopology(
+                scheduler.chance(hasTransactions ? 60 : 25) ? 2 : 1, replicas, replicas));
     sites.add(site);
     scheduler.trace("region " + site + " has " + site.spec().topology());
     return site;
@@ -61,6 +66,7 @@ final class World {
   void onApplied(GlobalDirectoryState state) {
     if (state.version() > global.version()) {
       history.onChange(global, state);
+      losses.onChange(state);
       global = state;
     }
   }
@@ -133,6 +139,14 @@ final class World {
 
   RaftLog globalLog() {
     return globalLog;
+  }
+
+  boolean hasTransactions() {
+    return hasTransactions;
+  }
+
+  Losses losses() {
+    return losses;
   }
 
   History history() {

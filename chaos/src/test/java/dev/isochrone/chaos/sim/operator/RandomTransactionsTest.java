@@ -1,0 +1,64 @@
+package dev.isochrone.chaos.sim.operator;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertAll;
+
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs the random operator with transactions. {@code -Dtransactions.seeds=N -Dtransactions.from=S}
+ * selects other seeds, from 1000000 on.
+ */
+class RandomTransactionsTest {
+  private static final Logger LOG = LoggerFactory.getLogger(RandomTransactionsTest.class);
+
+  @Test
+  void run_transactionsAmidOperationsAndFaults_areSerializableAndAllEnd() {
+    long from = Long.getLong("transactions.from", OperatorRun.TRANSACTIONS_FROM);
+    long seeds = Long.getLong("transactions.seeds", 4);
+    SortedMap<String, Integer> counts = new TreeMap<>();
+
+    try {
+      assertAll(LongStream.range(from, from + seeds).mapToObj(seed -> () -> run(seed, counts)));
+    } finally {
+      LOG.info("{} seeds: {}", seeds, counts);
+    }
+
+    assertThat(counts.get("transactions ACKNOWLEDGED")).isGreaterThan(20 * (int) seeds);
+    if (seeds >= 50) {
+      assertThat(counts)
+          .as("what must occur, or the seeds prove little")
+          .containsKeys(
+              "transactions UNCONFIRMED",
+              "transactions UNKNOWN",
+              "statements refused with DEADLOCK",
+              "vanished clients",
+              "plain appends",
+              "audits in transactions",
+              "audits of local copies",
+              "wrong clocks",
+              "steps Begin",
+              "steps Take",
+              "removed regions",
+              "seeds with losses");
+    }
+  }
+
+  @Test
+  void run_sameSeed_hasSameTrace() {
+    long seed = OperatorRun.TRANSACTIONS_FROM;
+
+    assertThat(OperatorRun.run(seed).traceHash()).isEqualTo(OperatorRun.run(seed).traceHash());
+  }
+
+  private static void run(long seed, SortedMap<String, Integer> counts) {
+    OperatorRun.run(seed)
+        .counts()
+        .forEach((event, times) -> counts.merge(event, times, Integer::sum));
+  }
+}

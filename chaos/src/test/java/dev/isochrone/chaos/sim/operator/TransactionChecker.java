@@ -1,0 +1,79 @@
+package dev.isochrone.chaos.sim.operator;
+
+import dev.isochrone.chaos.check.Verdict;
+import dev.isochrone.chaos.check.transaction.BankChecker;
+import dev.isochrone.chaos.check.transaction.ListAppendChecker;
+import dev.isochrone.chaos.check.transaction.ListTransaction;
+import dev.isochrone.chaos.check.transaction.PhantomChecker;
+import dev.isochrone.model.document.Document;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/** Judges all transactions, after {@link Recovery} has made the copies of each row equal. */
+record TransactionChecker(World world, TransactionClients clients) {
+  private static final int FINDINGS_SHOWN = 3;
+
+  void check() {
+    Losses losses = world.losses();
+    world.scheduler().count(losses.isEmpty() ? "seeds with all checks" : "seeds with losses");
+    Map<String, List<Long>> finalLists = new TreeMap<>();
+    List<Row> lists = clients.appends().rows();
+    lists.forEach(row -> finalLists.put(row.toString(), Appends.elements(finalContent(row))));
+    Losses.Lists spared =
+        losses.spared(new Losses.Lists(clients.appends().history(), finalLists), lists);
+    require(ListAppendChecker.check(spared.history(), spared.finalLists()));
+    checkStoredElements(lists, losses.areRecorded());
+
+    clients.bank().note("the final copies", this::finalContent);
+    require(BankChecker.check(Bank.TOTAL, losses.before(clients.bank().audits())));
+    clients.rooms().note("the final copies", seat -> finalContent(seat).isPresent());
+    require(PhantomChecker.check(Rooms.SEATS, losses.before(clients.rooms().scans())));
+  }
+
+  /**
+   * Also after a loss, rows and conflict records have no aborted append, and all acknowledged ones.
+   */
+  private void checkStoredElements(List<Row> lists, boolean areLossesRecorded) {
+    Set<Long> stored = new HashSet<>();
+    for (Row row : lists) {
+      Copy.all(world, row)
+          .get(0)
+          .versions()
+          .forEach(version -> stored.addAll(Appends.elements(Row.content(version))));
+    }
+    for (ListTransaction each : clients.appends().history()) {
+      for (ListTransaction.Append append : each.appends()) {
+        boolean isStored = stored.contains(append.element());
+        if (isStored && each.outcome() == ListTransaction.Outcome.ABORTED) {
+          throw new AssertionError("an aborted append took effect: " + append + " of " + each);
+        } else if (!isStored
+            && areLossesRecorded
+            && each.acknowledgedNanos() != ListTransaction.NEVER) {
+          throw new AssertionError("an acknowledged append vanished: " + append + " of " + each);
+        }
+      }
+    }
+  }
+
+  private Optional<Document> finalContent(Row row) {
+    return Copy.all(world, row).get(0).version().flatMap(Row::content);
+  }
+
+  /** A seed may have too little to check, but the counts show how many have. */
+  private void require(Verdict verdict) {
+    if (verdict instanceof Verdict.Failed failed) {
+      throw new AssertionError(
+          failed.findings().stream()
+              .limit(FINDINGS_SHOWN)
+              .map(each -> each.violation() + " in " + each.subject() + ": " + each.description())
+              .collect(Collectors.joining("\n")));
+    } else if (verdict instanceof Verdict.Inconclusive open) {
+      world.scheduler().count("checks where " + open.reason());
+    }
+  }
+}
