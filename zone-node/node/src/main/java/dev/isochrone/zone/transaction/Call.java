@@ -16,7 +16,7 @@ import java.util.List;
 public sealed interface Call {
   /** Whether the call can change a log, so that a lost answer leaves its outcome unknown. */
   default boolean isLogged() {
-    return this instanceof Write || this instanceof Prepare || this instanceof Settle;
+    return this instanceof Write || this instanceof Prepare || this instanceof Conclude;
   }
 
   /**
@@ -30,9 +30,9 @@ public sealed interface Call {
   /**
    * The rows of a range that have their home in the leader's region.
    *
-   * @param homes see {@link Routes#homes}; the leader's directory must have the same
+   * @param homes the leader's directory must have the same
    */
-  record Range(StoredKeyRange keys, long homes) {}
+  record Range(StoredKeyRange keys, HomesVersion homes) {}
 
   /** A range, with the digest of the keys and versions that a scan found there. */
   record RangeRead(Range range, Digest digest) {}
@@ -78,7 +78,7 @@ public sealed interface Call {
    * transaction's writes, {@link Reply.Aborted} if it has dropped them, and else with {@link
    * Reply.Unknown}.
    */
-  record Settle(TransactionCommand command) implements Call {}
+  record Conclude(TransactionCommand command) implements Call {}
 
   /** Waits until a version that the partition has written meets a write concern. */
   record Replicate(StoredKey key, Version version, WriteConcern concern) implements Call {}

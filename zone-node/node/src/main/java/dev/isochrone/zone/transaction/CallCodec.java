@@ -41,8 +41,8 @@ public final class CallCodec {
       write.id().write(out.u8(6)).raw(write.command().encode()).u8(write.isRepeated() ? 1 : 0);
     } else if (call instanceof Call.Prepare prepare) {
       rangeReads(out.u8(7).raw(prepare.command().encode()), prepare.ranges());
-    } else if (call instanceof Call.Settle settle) {
-      out.u8(8).raw(settle.command().encode());
+    } else if (call instanceof Call.Conclude conclude) {
+      out.u8(8).raw(conclude.command().encode());
     } else if (call instanceof Call.Replicate replicate) {
       write(out.u8(9).bytes(replicate.key().bytes()), replicate.version())
           .u32(replicate.concern().count());
@@ -71,7 +71,7 @@ public final class CallCodec {
           case 7 ->
               new Call.Prepare(
                   command(in, TransactionCommand.Prepare.class), in.list(1, CallCodec::rangeRead));
-          case 8 -> new Call.Settle(command(in, TransactionCommand.class));
+          case 8 -> new Call.Conclude(command(in, TransactionCommand.class));
           case 9 ->
               new Call.Replicate(key(in), version(in), new WriteConcern(Math.max(1, in.u32())));
           case 10 -> new Call.Inquire(TransactionId.read(in));
@@ -87,7 +87,7 @@ public final class CallCodec {
   public static Bytes encode(Reply reply) {
     ByteWriter out = new ByteWriter(256);
     if (reply instanceof Reply.Rows rows) {
-      out.u8(1).hlc(rows.at()).varint(rows.confirmed().size());
+      out.u8(1).hlc(rows.at()).hlc(rows.since()).varint(rows.confirmed().size());
       rows.confirmed().forEach(out::u16);
       out.varint(rows.rows().size());
       rows.rows()
@@ -114,6 +114,7 @@ public final class CallCodec {
         switch (kind) {
           case 1 ->
               new Reply.Rows(
+                  in.hlc(),
                   in.hlc(),
                   in.list(2, ByteReader::u16),
                   in.list(
@@ -161,7 +162,7 @@ public final class CallCodec {
   }
 
   private static ByteWriter write(ByteWriter out, Call.Range range) {
-    return out.bytes(range.keys().from()).bytes(range.keys().to()).u64(range.homes());
+    return range.homes().write(out.bytes(range.keys().from()).bytes(range.keys().to()));
   }
 
   private static ByteWriter write(ByteWriter out, Version version) {
@@ -173,7 +174,7 @@ public final class CallCodec {
   }
 
   private static Call.Range range(ByteReader in) throws FormatException {
-    return new Call.Range(new StoredKeyRange(in.bytes(), in.bytes()), in.u64());
+    return new Call.Range(new StoredKeyRange(in.bytes(), in.bytes()), HomesVersion.read(in));
   }
 
   private static Version version(ByteReader in) throws FormatException {

@@ -51,7 +51,10 @@ record Commit(
     Locks locks,
     WriteSessions sessions,
     TimeLimit deadline) {
-  /** A prepare waits no longer while others of its transaction hold locks, or hold up a split. */
+  /**
+   * How long a refused prepare is repeated. The other prepares hold locks meanwhile, and may hold
+   * up a split.
+   */
   private static final Duration PREPARE_WAIT = Duration.ofMillis(300);
 
   private static final Refusal ABORTED =
@@ -63,23 +66,23 @@ record Commit(
       CommitPlan plan, HlcTimestamp time, Map<OriginPartition, HlcTimestamp> stamps) {}
 
   Step<Transaction.Committed> run(Reads reads, WriteBuffer writes, WriteConcern concern) {
-    // Only a first step that had no effect ends with a transient refusal.
     return calls
-        .repeat(
-            Refusals::isTransient,
-            deadline,
-            () -> {
-              Routes routes = calls.routes();
-              CommitPlan plan = CommitPlan.of(routes, reads, writes, calls::isLocal);
-              checkConcern(routes, plan, concern);
-              plan.shares().keySet().forEach(locks::add);
-              return plan.isOnePhase() ? inOnePhase(plan) : inTwoPhases(plan);
-            })
+        .repeat(Refusals::isTransient, deadline, () -> attempt(reads, writes, concern))
         .orElse(
             refusal ->
                 Step.refused(
                     refusal.code() == RefusalCode.CONDITION_FAILED ? Refusals.CHANGED : refusal))
         .then(applied -> replicate(applied, concern));
+  }
+
+  /** Ends with a transient refusal only if its first call had no effect. */
+  private Step<Applied> attempt(Reads reads, WriteBuffer writes, WriteConcern concern)
+      throws RefusedException {
+    Routes routes = calls.routes();
+    CommitPlan plan = CommitPlan.of(routes, reads, writes, calls::isLocal);
+    checkConcern(routes, plan, concern);
+    plan.shares().keySet().forEach(locks::add);
+    return plan.isOnePhase() ? inOnePhase(plan) : inTwoPhases(plan);
   }
 
   private static void checkConcern(Routes routes, CommitPlan plan, WriteConcern concern)
@@ -142,34 +145,26 @@ record Commit(
   }
 
   private Step<Applied> inTwoPhases(CommitPlan plan) {
-    List<Call.Prepare> atPrimary = plan.prepares(id, plan.primary());
+    List<Call.Prepare> parts = plan.prepares(id, plan.primary());
     return trips
-        .send(plan.primary(), atPrimary.get(0), deadline)
+        .send(plan.primary(), parts.get(0), deadline)
         .orElse(
             refusal ->
                 Refusals.isTransient(refusal)
                     ? Step.refused(refusal)
                     : abort(List.of(plan.primary()), refusal))
-        .then(
-            first -> {
-              Stream<Step<HlcTimestamp>> rest =
-                  plan.shares().keySet().stream()
-                      .map(
-                          partition ->
-                              prepare(
-                                  partition,
-                                  partition.equals(plan.primary())
-                                      ? atPrimary.subList(1, atPrimary.size())
-                                      : plan.prepares(id, partition)));
-              return Step.all(rest)
-                  .orElse(refusal -> abort(plan.shares().keySet(), refusal))
-                  .then(
-                      times ->
-                          commit(
-                              plan,
-                              atPrimary.size(),
-                              times.stream().reduce(timeOf(first), HlcTimestamp::max)));
-            });
+        .then(first -> prepareRest(plan, parts.subList(1, parts.size()), timeOf(first)))
+        .then(prepared -> commit(plan, parts.size(), prepared));
+  }
+
+  /** Returns the latest time of all prepares. */
+  private Step<HlcTimestamp> prepareRest(
+      CommitPlan plan, List<Call.Prepare> ofPrimary, HlcTimestamp first) {
+    Stream<Step<HlcTimestamp>> others =
+        plan.others().stream().map(other -> prepare(other, plan.prepares(id, other)));
+    return Step.all(Stream.concat(Stream.of(prepare(plan.primary(), ofPrimary)), others))
+        .orElse(refusal -> abort(plan.shares().keySet(), refusal))
+        .map(times -> times.stream().reduce(first, HlcTimestamp::max));
   }
 
   /** Sends the parts of a participant one after another, and returns the time of the last. */
@@ -177,22 +172,20 @@ record Commit(
     Step<HlcTimestamp> previous = Step.done(HlcTimestamp.MIN);
     for (Call.Prepare part : parts) {
       previous =
-          previous
-              .then(
-                  any ->
-                      calls.repeat(
-                          Refusals::isTransient,
-                          calls.in(PREPARE_WAIT),
-                          () -> trips.send(partition, part, deadline)))
-              .map(Commit::timeOf);
+          previous.then(any -> send(partition, part, calls.in(PREPARE_WAIT))).map(Commit::timeOf);
     }
     return previous;
+  }
+
+  /** Repeats a call only while it certainly had no effect. */
+  private Step<Reply> send(OriginPartition to, Call call, TimeLimit lastAttempt) {
+    return calls.repeat(Refusals::isTransient, lastAttempt, () -> trips.send(to, call, deadline));
   }
 
   /** No COMMIT was sent, so the transaction certainly has no effect. */
   private <T> Step<T> abort(Collection<OriginPartition> participants, Refusal cause) {
     participants.forEach(
-        partition -> calls.tell(partition, new Call.Settle(TransactionCommand.Decide.abort(id))));
+        partition -> calls.tell(partition, new Call.Conclude(TransactionCommand.Decide.abort(id))));
     return Step.refused(
         Refusals.isTransientOrUnknown(cause)
             ? Refusals.conflict("a partition did not prepare the commit: " + cause.message())
@@ -200,7 +193,8 @@ record Commit(
   }
 
   private Step<Applied> commit(CommitPlan plan, int parts, HlcTimestamp prepared) {
-    return settle(plan.primary(), new TransactionCommand.Commit(id, parts, prepared, plan.others()))
+    return conclude(
+            plan.primary(), new TransactionCommand.Commit(id, parts, prepared, plan.others()))
         .orElse(refusal -> Step.refused(unknown(refusal.message())))
         .then(
             verdict -> {
@@ -214,82 +208,59 @@ record Commit(
   }
 
   private Step<Applied> decide(CommitPlan plan, HlcTimestamp time) {
-    List<OriginPartition> others = plan.others();
-    return Step.all(
-            others.stream()
-                .map(
-                    partition ->
-                        settle(partition, new TransactionCommand.Decide(id, Optional.of(time)))))
-        .orElse(refusal -> Step.refused(notApplied(refusal.message())))
-        .then(
-            replies -> {
-              if (!others.isEmpty()) {
-                calls.tell(plan.primary(), new Call.Settle(new TransactionCommand.Forget(id)));
-              }
-              Map<OriginPartition, HlcTimestamp> stamps =
-                  new TreeMap<>(Map.of(plan.primary(), time));
-              for (int i = 0; i < others.size(); i++) {
-                if (!(replies.get(i) instanceof Reply.Done done)) {
-                  throw notApplied(
-                          calls.routes().describe(others.get(i))
-                              + " has restarted, or met a failover")
-                      .asException();
-                }
-                stamps.put(others.get(i), done.at());
-              }
-              stamps.keySet().forEach(locks::remove);
-              return Step.done(new Applied(plan, time, stamps));
-            });
+    TransactionCommand decide = new TransactionCommand.Decide(id, Optional.of(time));
+    return Step.all(plan.others().stream().map(other -> conclude(other, decide)))
+        .handle(
+            replies -> finish(plan, time, replies),
+            refusal -> Step.refused(notApplied(refusal.message())));
   }
 
-  private Step<Reply> settle(OriginPartition partition, TransactionCommand command) {
+  private Step<Applied> finish(CommitPlan plan, HlcTimestamp time, List<Reply> decisions) {
+    List<OriginPartition> others = plan.others();
+    if (!others.isEmpty()) {
+      calls.tell(plan.primary(), new Call.Conclude(new TransactionCommand.Forget(id)));
+    }
+    Map<OriginPartition, HlcTimestamp> stamps = new TreeMap<>(Map.of(plan.primary(), time));
+    for (int i = 0; i < others.size(); i++) {
+      if (!(decisions.get(i) instanceof Reply.Done done)) {
+        String other = calls.routes().describe(others.get(i));
+        return Step.refused(notApplied(other + " has restarted, or met a failover"));
+      }
+      stamps.put(others.get(i), done.at());
+    }
+    stamps.keySet().forEach(locks::remove);
+    return Step.done(new Applied(plan, time, stamps));
+  }
+
+  private Step<Reply> conclude(OriginPartition to, TransactionCommand command) {
     return calls.repeat(
         Refusals::isTransientOrUnknown,
         deadline,
-        () -> trips.send(partition, new Call.Settle(command), calls.attempt(deadline)));
+        () -> trips.send(to, new Call.Conclude(command), calls.attempt(deadline)));
   }
 
   private Step<Transaction.Committed> replicate(Applied applied, WriteConcern concern) {
     List<Version> versions = new ArrayList<>();
     List<Step<Reply>> waits = new ArrayList<>();
-    applied
-        .stamps()
-        .forEach(
-            (partition, at) -> {
-              CommitPlan.Share share = applied.plan().share(partition);
-              int epoch =
-                  share.mutations().stream()
-                      .mapToInt(each -> each.routedBy().homeEpoch())
-                      .max()
-                      .orElse(0);
-              Version version = new Version(epoch, new Stamp(at, partition.origin()));
-              versions.add(version);
-              if (!concern.equals(WriteConcern.HOME)) {
-                share
-                    .samples()
-                    .forEach(
-                        sample ->
-                            waits.add(
-                                calls.repeat(
-                                    Refusals::isTransient,
-                                    deadline,
-                                    () ->
-                                        trips.send(
-                                            partition,
-                                            new Call.Replicate(sample.key(), version, concern),
-                                            deadline))));
-              }
-            });
+    for (Map.Entry<OriginPartition, HlcTimestamp> written : applied.stamps().entrySet()) {
+      CommitPlan.Share share = applied.plan().share(written.getKey());
+      Version version =
+          new Version(share.homeEpoch(), new Stamp(written.getValue(), written.getKey().origin()));
+      versions.add(version);
+      if (!concern.equals(WriteConcern.HOME)) {
+        for (Mutation sample : share.samples()) {
+          waits.add(
+              send(written.getKey(), new Call.Replicate(sample.key(), version, concern), deadline));
+        }
+      }
+    }
     return Step.all(waits.stream())
         .orElse(
             refusal ->
                 Step.refused(
                     refusal.kind() == RefusalKind.UNKNOWN
                         ? refusal
-                        : Refusal.of(
-                            RefusalCode.TOO_FEW_REGIONS,
-                            "the transaction is committed, but its write concern is not confirmed: "
-                                + refusal.message())))
+                        : unconfirmed(refusal.message())))
         .map(any -> new Transaction.Committed(applied.time(), versions));
   }
 
@@ -300,6 +271,12 @@ record Commit(
   private static Refusal unknown(String cause) {
     return Refusal.of(
         RefusalCode.OUTCOME_UNKNOWN, "the primary partition did not confirm the commit: " + cause);
+  }
+
+  private static Refusal unconfirmed(String cause) {
+    return Refusal.of(
+        RefusalCode.TOO_FEW_REGIONS,
+        "the transaction is committed, but its write concern is not confirmed: " + cause);
   }
 
   private static Refusal notApplied(String cause) {

@@ -32,6 +32,10 @@ import java.util.function.ToIntFunction;
 record CommitPlan(SortedMap<OriginPartition, Share> shares, OriginPartition primary) {
   /** The rows and ranges of one participant. */
   record Share(List<Mutation> mutations, List<Call.RangeRead> ranges) {
+    int homeEpoch() {
+      return mutations.stream().mapToInt(each -> each.routedBy().homeEpoch()).max().orElse(0);
+    }
+
     /** One written row of each table. */
     Collection<Mutation> samples() {
       Map<Integer, Mutation> byTable = new TreeMap<>();
@@ -114,7 +118,7 @@ record CommitPlan(SortedMap<OriginPartition, Share> shares, OriginPartition prim
     for (List<Call.RangeRead> some : ranges) {
       List<LockedRange> locked =
           some.stream()
-              .map(read -> new LockedRange(read.range().keys(), (int) read.range().homes()))
+              .map(read -> new LockedRange(read.range().keys(), read.range().homes().homeVersion()))
               .toList();
       parts.add(
           new Call.Prepare(

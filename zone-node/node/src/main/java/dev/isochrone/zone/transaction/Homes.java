@@ -50,14 +50,14 @@ record Homes(LocalNode self, Gateway gateway) {
   /** The same for a range. Returns the routes by which its rows have their homes. */
   Routes admit(Call.Range range, PartitionReplica leader) throws RefusedException {
     Routes routes = routes();
-    if (routes.homes() != range.homes()) {
+    if (!routes.homes().equals(range.homes())) {
       throw Refusals.OTHER_DIRECTORY.asException();
     }
     Step.require(OwnSlots.checkBegun(leader));
     TableSpec table = routes.table(range.keys().tableId());
     for (Home home : TableHomes.of(routes.directory(), table)) {
       if (home.region().equals(gateway.localRegion())) {
-        // One row stands for all, since only its table and its home count.
+        // The checks look only at the table and the home of a row, so any key will do.
         RowPlace any = new RowPlace(home, Slot.FIRST, new StoredKey(range.keys().from()));
         PartitionEntry partition =
             self.region()

@@ -1,21 +1,20 @@
 package dev.isochrone.zone.transaction;
 
-import com.google.common.collect.Lists;
 import dev.isochrone.hlc.TimeLimit;
 import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.row.OriginPartition;
 import dev.isochrone.model.row.TransactionId;
-import dev.isochrone.zone.store.record.KeyedRow;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * The row locks of one transaction. It takes them in one order, and looks for deadlocks while it
@@ -23,8 +22,6 @@ import java.util.concurrent.ConcurrentSkipListSet;
  * youngest transaction of a cycle gives up. Thread-safe.
  */
 final class Locks {
-  /** So many of the longest keys fit into a message. */
-  private static final int KEYS_PER_CALL = 512;
 
   /** The members of a longer cycle wait until one of their statements is out of time. */
   private static final int CYCLE_MAX = 64;
@@ -43,6 +40,7 @@ final class Locks {
   private final Set<OriginPartition> asked = new ConcurrentSkipListSet<>();
   private volatile Optional<TransactionId> awaited = Optional.empty();
   private volatile boolean isReleased;
+  private final AtomicLong count = new AtomicLong();
 
   Locks(TransactionId id, Calls calls, RoundTrips trips) {
     this.id = id;
@@ -50,9 +48,14 @@ final class Locks {
     this.trips = trips;
   }
 
-  /** The holder of the lock that the transaction has been waiting for since a moment. */
+  /** The holder of the lock that the transaction waits for. A short wait does not show. */
   Optional<TransactionId> awaited() {
     return awaited;
+  }
+
+  /** The rows that were asked for, also by statements that failed. */
+  long count() {
+    return count.get();
   }
 
   boolean isEmpty() {
@@ -79,52 +82,45 @@ final class Locks {
   }
 
   /** Locks rows, and returns their newest versions. */
-  Step<List<KeyedRow>> lock(SortedSet<StoredKey> keys, TimeLimit deadline) {
-    Step<List<KeyedRow>> locked =
-        calls.repeat(
-            Refusals::isTransient,
-            deadline,
-            () -> {
-              List<KeyedRow> rows = new ArrayList<>();
-              Step<?> previous = Step.OK;
-              for (Map.Entry<OriginPartition, List<StoredKey>> group :
-                  calls.routes().group(keys).entrySet()) {
-                for (List<StoredKey> some : Lists.partition(group.getValue(), KEYS_PER_CALL)) {
-                  previous =
-                      previous.then(any -> lock(group.getKey(), some, deadline).map(rows::addAll));
-                }
-              }
-              return previous.map(any -> rows);
-            });
-    return new Step<>(
-        locked.future().whenComplete((outcome, failure) -> awaited = Optional.empty()));
+  Step<List<Reply.Rows>> lock(SortedSet<StoredKey> keys, TimeLimit deadline) {
+    count.addAndGet(keys.size());
+    return calls.repeat(Refusals::isTransient, deadline, () -> lockInOrder(keys, deadline));
   }
 
-  private Step<List<KeyedRow>> lock(
-      OriginPartition partition, List<StoredKey> keys, TimeLimit deadline) {
+  private Step<List<Reply.Rows>> lockInOrder(SortedSet<StoredKey> keys, TimeLimit deadline)
+      throws RefusedException {
+    List<Reply.Rows> replies = new ArrayList<>();
+    Step<?> previous = Step.OK;
+    for (Routes.Batch batch : calls.routes().batches(keys)) {
+      previous = previous.then(any -> lock(batch, deadline)).map(replies::add);
+    }
+    return previous.map(any -> replies);
+  }
+
+  private Step<Reply.Rows> lock(Routes.Batch batch, TimeLimit deadline) {
     if (isReleased) {
       return Step.refused(Refusals.ENDED);
     }
-    asked.add(partition);
+    asked.add(batch.partition());
     return trips
-        .send(partition, new Call.Lock(id, keys), calls.attempt(deadline))
+        .send(batch.partition(), new Call.Lock(id, batch.keys()), calls.attempt(deadline))
         .then(
-            reply -> {
-              if (reply instanceof Reply.Rows rows) {
-                awaited = Optional.empty();
-                return Step.done(rows.rows());
-              }
-              awaited = ((Reply.Waiting) reply).holder().filter(holder -> !holder.equals(id));
-              if (deadline.remainingNanos() < TIME_LEFT_MIN.toNanos()) {
-                throw Refusal.of(
-                        RefusalCode.LOCKED,
-                        "the row is locked"
-                            + awaited.map(holder -> " by transaction " + holder).orElse(""))
-                    .asException();
-              }
-              return checkDeadlock(awaited, 1, deadline)
-                  .then(any -> lock(partition, keys, deadline));
-            });
+            reply ->
+                reply instanceof Reply.Waiting waiting
+                    ? keepWaiting(batch, waiting.holder(), deadline)
+                    : Step.done((Reply.Rows) reply));
+  }
+
+  private Step<Reply.Rows> keepWaiting(
+      Routes.Batch batch, Optional<TransactionId> holder, TimeLimit deadline) {
+    if (deadline.remainingNanos() < TIME_LEFT_MIN.toNanos()) {
+      String by = holder.map(other -> " by transaction " + other).orElse("");
+      return Step.refused(Refusal.of(RefusalCode.LOCKED, "the row is locked" + by));
+    }
+    awaited = holder.filter(other -> !other.equals(id));
+    return checkDeadlock(awaited, 1, deadline)
+        .then(any -> lock(batch, deadline))
+        .always(() -> awaited = Optional.empty());
   }
 
   /** A cycle with a younger transaction is left to that one. */

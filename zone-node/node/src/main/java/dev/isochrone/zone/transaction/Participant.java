@@ -76,8 +76,8 @@ final class Participant {
       return write(leader, write, deadline);
     } else if (call instanceof Call.Prepare prepare) {
       return prepare(leader, prepare, deadline);
-    } else if (call instanceof Call.Settle settle) {
-      return settle(leader, settle.command());
+    } else if (call instanceof Call.Conclude conclude) {
+      return conclude(leader, conclude.command());
     } else if (call instanceof Call.Replicate replicate) {
       LocatedRow row = homes.routes().locate(replicate.key());
       ReplicatedWrites writes = homes.gateway().writes().replicated();
@@ -116,7 +116,7 @@ final class Participant {
         lock.keys().stream().flatMap(key -> leader.transactions().locking(key).stream()).toList();
     Step<Step.Ok> decided =
         prepares.isEmpty() ? Step.OK : Step.unless(leader.awaitDecided(prepares));
-    return decided.then(any -> Step.done(reads.newest(leader, lock.keys())));
+    return decided.then(any -> reads.newest(leader, lock.keys()));
   }
 
   private Step<Reply> write(PartitionReplica leader, Call.Write write, TimeLimit deadline)
@@ -167,24 +167,24 @@ final class Participant {
     }
   }
 
-  private Step<Reply> settle(PartitionReplica leader, TransactionCommand command) {
+  private Step<Reply> conclude(PartitionReplica leader, TransactionCommand command) {
     if (command instanceof TransactionCommand.Commit commit) {
-      return settle(leader, command, commit.id(), commit.after())
+      return conclude(leader, command, commit.id(), commit.after())
           .then(
               reply ->
                   reply instanceof Reply.Done && isFenced()
                       ? Step.refused(FENCED)
                       : Step.done(reply));
     } else if (command instanceof TransactionCommand.Decide decide) {
-      return settle(leader, command, decide.id(), decide.committedAt().orElse(HlcTimestamp.MIN))
+      return conclude(leader, command, decide.id(), decide.committedAt().orElse(HlcTimestamp.MIN))
           .map(reply -> reply instanceof Reply.Done && isFenced() ? new Reply.Unknown() : reply);
     }
-    return logged(leader.settle(command, HlcTimestamp.MIN)).map(any -> DONE);
+    return logged(leader.log(command, HlcTimestamp.MIN)).map(any -> DONE);
   }
 
-  private Step<Reply> settle(
+  private Step<Reply> conclude(
       PartitionReplica leader, TransactionCommand command, TransactionId id, HlcTimestamp after) {
-    return logged(leader.settle(command, after))
+    return logged(leader.log(command, after))
         .map(
             at -> {
               locks.release(id);
@@ -206,7 +206,7 @@ final class Participant {
   }
 
   private static Step<Reply> inquire(PartitionReplica primary, TransactionId id) {
-    // A partition departs only without transactions, and then confirms nothing.
+    // A departing partition confirms no reads, but it has no transactions left.
     Step<Step.Ok> confirmed =
         primary.metadata().isDeparting()
             ? Step.OK

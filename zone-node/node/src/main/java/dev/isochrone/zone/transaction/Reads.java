@@ -1,13 +1,11 @@
 package dev.isochrone.zone.transaction;
 
 import com.google.common.collect.Lists;
-import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.hlc.TimeLimit;
 import dev.isochrone.model.Origin;
 import dev.isochrone.model.Version;
 import dev.isochrone.model.bytes.Bytes;
-import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.model.key.Slot;
 import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.model.key.StoredKeyRange;
@@ -16,16 +14,12 @@ import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.request.Condition;
 import dev.isochrone.model.row.OriginPartition;
-import dev.isochrone.model.row.RecordCodec;
 import dev.isochrone.model.row.RowKey;
-import dev.isochrone.model.row.RowVersion;
 import dev.isochrone.zone.partition.rows.Mutation;
-import dev.isochrone.zone.scan.Scan;
 import dev.isochrone.zone.store.record.Digest;
 import dev.isochrone.zone.store.record.KeyedRow;
 import dev.isochrone.zone.store.record.StoredRow;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -42,17 +36,19 @@ import java.util.TreeSet;
  * <p>All reads show the rows at one time, the <b>snapshot</b>. On first use, each partition names a
  * time that covers its acknowledged writes, and is read at that time or later. If a read finds a
  * version above the snapshot, the snapshot moves forward, unless earlier reads have changed by
- * then. So a transaction never sees a state that has not existed, and trusts no clock.
+ * then. That trusts no clock. Locked rows are not checked again before the commit, which fails if a
+ * lock was lost.
  */
 final class Reads {
   static final Refusal TOO_MUCH =
       Refusal.of(RefusalCode.TOO_LARGE, "the rows have more than 2 MiB; get fewer at once");
 
+  private static final Refusal UNCHECKED =
+      Refusals.conflict(
+          "the transaction found a newer row after it had read too many to check them again");
+
   /** The size of the objects that remember a row. */
   static final int ROW_BYTES = 256;
-
-  /** So many of the longest keys fit into a message. */
-  private static final int KEYS_PER_CALL = 512;
 
   /**
    * A range that was scanned in a region.
@@ -97,7 +93,7 @@ final class Reads {
     return snapshot;
   }
 
-  /** The time of the latest version that was read. */
+  /** The time from which on all rows were as they were read. */
   HlcTimestamp latest() {
     return latest;
   }
@@ -116,49 +112,16 @@ final class Reads {
 
   /** Reads rows at the snapshot. */
   Step<Map<StoredKey, StoredRow>> get(SortedSet<StoredKey> keys, TimeLimit deadline) {
-    Step<List<Reply>> replies =
-        calls.repeat(
-            Refusals::isTransient,
-            deadline,
-            () -> {
-              SortedMap<OriginPartition, List<StoredKey>> groups = calls.routes().group(keys);
-              return survey(groups.keySet(), deadline)
-                  .then(
-                      at ->
-                          Step.all(
-                                  groups.entrySet().stream()
-                                      .flatMap(
-                                          group ->
-                                              Lists.partition(group.getValue(), KEYS_PER_CALL)
-                                                  .stream()
-                                                  .map(
-                                                      some ->
-                                                          trips.send(
-                                                              group.getKey(),
-                                                              new Call.Get(
-                                                                  some, moment(group.getKey(), at)),
-                                                              calls.attempt(deadline)))))
-                              .map(
-                                  all ->
-                                      noteFirstTimes(
-                                          groups.firstKey().origin(), groups.size() == 1, all)));
-            });
-    return replies.then(
-        all -> {
-          List<Reply.Rows> found = all.stream().map(Reply.Rows.class::cast).toList();
-          adopt(found.stream().map(Reply.Rows::at).reduce(HlcTimestamp.MAX, HlcTimestamp::min));
-          return remember(
-              keys,
-              found.stream().flatMap(each -> each.rows().stream()).toList(),
-              /* isLocked= */ false,
-              deadline);
-        });
+    return calls
+        .repeat(Refusals::isTransient, deadline, () -> ask(calls.routes().batches(keys), deadline))
+        .then(replies -> remember(keys, replies, /* isLocked= */ false, deadline));
   }
 
   /** Takes the newest versions of rows that the transaction has locked. */
   Step<Map<StoredKey, StoredRow>> locked(
-      List<StoredKey> keys, List<KeyedRow> found, TimeLimit deadline) throws RefusedException {
-    return remember(keys, found, /* isLocked= */ true, deadline);
+      SortedSet<StoredKey> keys, List<Reply.Rows> replies, TimeLimit deadline)
+      throws RefusedException {
+    return remember(keys, replies, /* isLocked= */ true, deadline);
   }
 
   /** Reads the first rows of a range within one partition. */
@@ -169,79 +132,62 @@ final class Reads {
       int rowsMax,
       HlcTimestamp at,
       TimeLimit deadline) {
-    return trips
-        .send(
-            partition,
-            new Call.Scan(range, rowsMax, moment(partition, at)),
-            calls.attempt(deadline))
-        .then(
-            reply -> {
-              Reply.Rows page = noteFirstTimes(partition.origin(), (Reply.Rows) reply);
-              StoredKeyRange covered =
-                  page.cutAfter()
-                      .map(last -> range.keys().below(range.keys().after(last).from()))
-                      .orElse(range.keys());
-              adopt(page.at());
-              if (hasRoomFor(Math.max(1, page.rows().size()))) {
-                ranges.add(
-                    new ScannedRange(
-                        partition.origin(),
-                        first,
-                        new Call.RangeRead(
-                            new Call.Range(covered, range.homes()), digest(page.rows()))));
-                bytes += ROW_BYTES + covered.from().length() + covered.to().length();
-              }
-              return cover(page.rows(), deadline)
-                  .map(any -> new Scanned(page.rows(), covered, page.cutAfter()));
-            });
+    Call scan = new Call.Scan(range, rowsMax, moment(partition, at));
+    return read(List.of(new RoundTrips.Request(partition, scan)), deadline)
+        .then(replies -> remember(partition.origin(), first, range, replies.get(0), deadline));
   }
 
   /**
-   * The time at which to read these partitions. If they are several, it asks one partition of each
-   * log first, so that no answer is above the snapshot.
+   * The time at which to read these partitions. If they are several, it first asks one partition of
+   * each log, so that no answer is above the snapshot.
    */
   Step<HlcTimestamp> survey(Set<OriginPartition> partitions, TimeLimit deadline) {
-    Map<OriginPartition, OriginPartition> byLog = new TreeMap<>();
+    Routes routes = calls.routes();
+    Map<OriginPartition, RoundTrips.Request> byLog = new TreeMap<>();
     for (OriginPartition partition : partitions) {
       if (partitions.size() > 1 && !firstTimes.containsKey(partition)) {
-        byLog.putIfAbsent(calls.routes().log(partition), partition);
+        Call nothing = new Call.Get(List.of(), moment(partition, HlcTimestamp.MIN));
+        byLog.putIfAbsent(routes.log(partition), new RoundTrips.Request(partition, nothing));
       }
     }
-    List<OriginPartition> asked = List.copyOf(byLog.values());
-    Call first = new Call.Get(List.of(), new Call.Moment(HlcTimestamp.MIN, /* isFirst= */ true));
-    return Step.all(
-            asked.stream().map(partition -> trips.send(partition, first, calls.attempt(deadline))))
-        .map(
-            replies -> {
-              for (int i = 0; i < asked.size(); i++) {
-                Reply.Rows unused =
-                    noteFirstTimes(asked.get(i).origin(), (Reply.Rows) replies.get(i));
-              }
-              return partitions.stream()
-                  .map(each -> firstTimes.getOrDefault(each, snapshot))
-                  .reduce(snapshot, HlcTimestamp::max);
-            });
+    return read(List.copyOf(byLog.values()), deadline).map(any -> timeFor(partitions));
+  }
+
+  private HlcTimestamp timeFor(Set<OriginPartition> partitions) {
+    return partitions.stream()
+        .map(partition -> firstTimes.getOrDefault(partition, snapshot))
+        .reduce(snapshot, HlcTimestamp::max);
+  }
+
+  private Step<List<Reply.Rows>> ask(List<Routes.Batch> batches, TimeLimit deadline) {
+    Set<OriginPartition> partitions =
+        new TreeSet<>(Lists.transform(batches, Routes.Batch::partition));
+    return survey(partitions, deadline)
+        .then(at -> read(batches.stream().map(batch -> request(batch, at)).toList(), deadline));
+  }
+
+  private RoundTrips.Request request(Routes.Batch batch, HlcTimestamp at) {
+    return new RoundTrips.Request(
+        batch.partition(), new Call.Get(batch.keys(), moment(batch.partition(), at)));
   }
 
   private Call.Moment moment(OriginPartition partition, HlcTimestamp at) {
-    return new Call.Moment(at, !firstTimes.containsKey(partition));
+    return new Call.Moment(at, /* isFirst= */ !firstTimes.containsKey(partition));
   }
 
-  private List<Reply> noteFirstTimes(Origin region, boolean isOnePartition, List<Reply> replies) {
-    if (isOnePartition) {
-      replies.forEach(reply -> noteFirstTimes(region, (Reply.Rows) reply));
+  private Step<List<Reply.Rows>> read(List<RoundTrips.Request> requests, TimeLimit deadline) {
+    return trips.sendAll(requests, deadline).map(replies -> noteFirstTimes(requests, replies));
+  }
+
+  private List<Reply.Rows> noteFirstTimes(List<RoundTrips.Request> requests, List<Reply> replies) {
+    List<Reply.Rows> all = replies.stream().map(Reply.Rows.class::cast).toList();
+    for (int i = 0; i < all.size(); i++) {
+      for (int confirmed : all.get(i).confirmed()) {
+        firstTimes.putIfAbsent(
+            new OriginPartition(requests.get(i).to().origin(), confirmed), all.get(i).at());
+      }
     }
-    return replies;
-  }
-
-  @CanIgnoreReturnValue
-  private Reply.Rows noteFirstTimes(Origin region, Reply.Rows reply) {
-    reply
-        .confirmed()
-        .forEach(
-            partition ->
-                firstTimes.putIfAbsent(new OriginPartition(region, partition), reply.at()));
-    return reply;
+    return all;
   }
 
   /** The first read without a lock fixes the snapshot. */
@@ -259,12 +205,15 @@ final class Reads {
   }
 
   private Step<Map<StoredKey, StoredRow>> remember(
-      Collection<StoredKey> keys, List<KeyedRow> found, boolean isLocked, TimeLimit deadline)
+      SortedSet<StoredKey> keys, List<Reply.Rows> replies, boolean isLocked, TimeLimit deadline)
       throws RefusedException {
-    Map<StoredKey, StoredRow> byKey = new HashMap<>();
-    found.forEach(row -> byKey.put(row.key(), row.row()));
+    if (!isLocked) {
+      adopt(replies.stream().map(Reply.Rows::at).reduce(HlcTimestamp.MAX, HlcTimestamp::min));
+    }
+    Map<StoredKey, StoredRow> found = new HashMap<>();
+    replies.forEach(reply -> reply.rows().forEach(row -> found.put(row.key(), row.row())));
     for (StoredKey key : keys) {
-      Optional<Version> version = Optional.ofNullable(byKey.get(key)).map(StoredRow::version);
+      Optional<Version> version = Optional.ofNullable(found.get(key)).map(StoredRow::version);
       if (rows.containsKey(key) && !rows.get(key).equals(version)) {
         throw Refusals.CHANGED.asException();
       } else if (!rows.containsKey(key) && hasRoomFor(1)) {
@@ -275,53 +224,65 @@ final class Reads {
         }
       }
     }
-    return cover(found, deadline).map(any -> byKey);
+    return cover(replies, deadline).map(any -> found);
   }
 
-  /** Moves the snapshot to the latest of these versions, if that is above it. */
-  private Step<Step.Ok> cover(List<KeyedRow> found, TimeLimit deadline) throws RefusedException {
-    for (KeyedRow row : found) {
-      latest = latest.max(decode(row.key(), row.row()).time());
+  private Step<Scanned> remember(
+      Origin region, Slot first, Call.Range range, Reply.Rows page, TimeLimit deadline) {
+    adopt(page.at());
+    StoredKeyRange all = range.keys();
+    StoredKeyRange covered =
+        page.cutAfter().map(last -> all.below(all.after(last).from())).orElse(all);
+    if (hasRoomFor(Math.max(1, page.rows().size()))) {
+      Call.Range read = new Call.Range(covered, range.homes());
+      ranges.add(new ScannedRange(region, first, new Call.RangeRead(read, digest(page.rows()))));
+      bytes += ROW_BYTES + covered.from().length() + covered.to().length();
     }
-    if (!latest.isAfter(snapshot) || !isFixed()) {
-      snapshot = snapshot.max(latest);
+    return cover(List.of(page), deadline)
+        .map(any -> new Scanned(page.rows(), covered, page.cutAfter()));
+  }
+
+  /**
+   * Moves the snapshot to a time at which these replies hold, too. Otherwise the transaction ends.
+   */
+  private Step<?> cover(List<Reply.Rows> replies, TimeLimit deadline) {
+    latest = replies.stream().map(Reply.Rows::since).reduce(latest, HlcTimestamp::max);
+    boolean isCovered = !latest.isAfter(snapshot) || !isFixed();
+    snapshot = snapshot.max(latest);
+    if (isCovered) {
       return Step.OK;
     } else if (count > Transaction.ROWS_MAX) {
-      throw Refusals.conflict(
-              "the transaction found a newer row after it had read too many to check them again")
-          .asException();
+      return Step.refused(UNCHECKED);
     }
     return calls
-        .repeat(Refusals::isTransient, deadline, () -> recheck(deadline))
-        // The reads are remembered already, so the transaction can't go on without this check.
-        .orElse(refusal -> Step.refused(Refusals.conflict(refusal.message())))
-        .map(
-            any -> {
-              snapshot = latest;
-              return Step.Ok.OK;
-            });
+        .repeat(Refusals::isTransient, deadline, () -> trips.sendAll(rechecks(), deadline))
+        .orElse(refusal -> Step.refused(Refusals.conflict(refusal.message())));
   }
 
-  private Step<List<Reply>> recheck(TimeLimit deadline) throws RefusedException {
+  private List<RoundTrips.Request> rechecks() throws RefusedException {
     Routes routes = calls.routes();
-    List<Map.Entry<OriginPartition, Call>> rechecks = new ArrayList<>();
-    for (Map.Entry<OriginPartition, List<StoredKey>> group : routes.group(unlocked).entrySet()) {
-      for (List<StoredKey> some : Lists.partition(group.getValue(), KEYS_PER_CALL)) {
-        List<Mutation> checks = new ArrayList<>();
-        for (StoredKey key : some) {
-          checks.add(Mutation.check(key, condition(key), Routes.routedBy(routes.locate(key))));
-        }
-        rechecks.add(Map.entry(group.getKey(), new Call.Recheck(checks, List.of(), latest)));
+    List<RoundTrips.Request> rechecks = new ArrayList<>();
+    for (Routes.Batch batch : routes.batches(unlocked)) {
+      List<Mutation> checks = new ArrayList<>();
+      for (StoredKey key : batch.keys()) {
+        checks.add(Mutation.check(key, condition(key), Routes.routedBy(routes.locate(key))));
+      }
+      rechecks.add(
+          new RoundTrips.Request(batch.partition(), new Call.Recheck(checks, List.of(), snapshot)));
+    }
+    SortedMap<OriginPartition, List<Call.RangeRead>> byPartition = new TreeMap<>();
+    for (ScannedRange range : ranges) {
+      byPartition
+          .computeIfAbsent(routes.partition(range), any -> new ArrayList<>())
+          .add(range.read());
+    }
+    for (Map.Entry<OriginPartition, List<Call.RangeRead>> all : byPartition.entrySet()) {
+      for (List<Call.RangeRead> some : Lists.partition(all.getValue(), Routes.KEYS_PER_CALL / 2)) {
+        rechecks.add(
+            new RoundTrips.Request(all.getKey(), new Call.Recheck(List.of(), some, snapshot)));
       }
     }
-    for (ScannedRange range : ranges) {
-      rechecks.add(
-          Map.entry(
-              routes.partition(range), new Call.Recheck(List.of(), List.of(range.read()), latest)));
-    }
-    return Step.all(
-        rechecks.stream()
-            .map(each -> trips.send(each.getKey(), each.getValue(), calls.attempt(deadline))));
+    return rechecks;
   }
 
   /** The condition that a row is as it was read; none if it was not read. */
@@ -337,13 +298,5 @@ final class Reads {
           digest.plus(Digest.of(new RowKey(row.key(), row.row().version()).encode(), Bytes.EMPTY));
     }
     return digest;
-  }
-
-  static RowVersion decode(StoredKey key, StoredRow row) throws RefusedException {
-    try {
-      return RecordCodec.decode(key, row.record());
-    } catch (FormatException e) {
-      throw Scan.corrupt().asException();
-    }
   }
 }

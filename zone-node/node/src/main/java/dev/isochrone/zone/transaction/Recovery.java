@@ -24,8 +24,8 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * Ends the transactions that their coordinators have left on this node. It looks into whatever
- * lasts half a second:
+ * Ends the transactions that their coordinators have left on this node. Every half second, it
+ * checks each lock, prepare and verdict that has lasted so long:
  *
  * <pre>
  *   what                       asks             then
@@ -186,7 +186,7 @@ final class Recovery {
                         isAbandoned || watch.preparedLimit.isExpired()
                             ? new Reply.Aborted()
                             : new Reply.Waiting(Optional.empty()))
-            : inquire(prepare.primary(), id);
+            : sendUnlessLost(prepare.primary(), new Call.Inquire(id));
     return verdict.then(
         reply -> {
           if (reply instanceof Reply.Waiting) {
@@ -194,7 +194,7 @@ final class Recovery {
           }
           Optional<HlcTimestamp> committedAt =
               reply instanceof Reply.Done done ? Optional.of(done.at()) : Optional.empty();
-          return send(own, new Call.Settle(new TransactionCommand.Decide(id, committedAt)))
+          return send(own, new Call.Conclude(new TransactionCommand.Decide(id, committedAt)))
               .map(
                   any -> {
                     settled.increment();
@@ -203,26 +203,24 @@ final class Recovery {
         });
   }
 
-  /** The verdict of a region that was failed over or lost is lost with it. */
-  private Step<Reply> inquire(OriginPartition primary, TransactionId id) {
-    return calls.routes().isGone(primary)
-        ? Step.done(new Reply.Aborted())
-        : send(primary, new Call.Inquire(id))
-            .orElse(
-                refusal ->
-                    calls.routes().isFailedOver(primary.origin())
-                        ? Step.done(new Reply.Aborted())
-                        : Step.refused(refusal));
-  }
-
   private Step<?> spread(OriginPartition own, OpenTransactions.Verdict verdict) {
     TransactionId id = verdict.command().id();
-    Call decide = new Call.Settle(new TransactionCommand.Decide(id, Optional.of(verdict.at())));
-    return Step.all(
-            verdict.command().others().stream()
-                .filter(other -> !calls.routes().isGone(other))
-                .map(other -> send(other, decide)))
-        .then(any -> send(own, new Call.Settle(new TransactionCommand.Forget(id))));
+    Call decide = new Call.Conclude(new TransactionCommand.Decide(id, Optional.of(verdict.at())));
+    return Step.all(verdict.command().others().stream().map(other -> sendUnlessLost(other, decide)))
+        .then(any -> send(own, new Call.Conclude(new TransactionCommand.Forget(id))));
+  }
+
+  /**
+   * A region that is failed over and away has lost its part of a transaction, like its other
+   * writes.
+   */
+  private Step<Reply> sendUnlessLost(OriginPartition to, Call call) {
+    Step<Reply> lost = Step.done(new Reply.Aborted());
+    return calls.routes().isGone(to)
+        ? lost
+        : send(to, call)
+            .orElse(
+                refusal -> calls.routes().isFailedOver(to.origin()) ? lost : Step.refused(refusal));
   }
 
   private Step<Reply> send(OriginPartition to, Call call) {

@@ -12,11 +12,16 @@ public sealed interface Reply {
   /**
    * The versions that rows had at a time, with deletions.
    *
+   * @param since the rows were the same from this time on
    * @param confirmed the partitions whose acknowledged writes are all up to that time
    * @param cutAfter the last key that was read, if the answer had no room for all
    */
   record Rows(
-      HlcTimestamp at, List<Integer> confirmed, List<KeyedRow> rows, Optional<StoredKey> cutAfter)
+      HlcTimestamp at,
+      HlcTimestamp since,
+      List<Integer> confirmed,
+      List<KeyedRow> rows,
+      Optional<StoredKey> cutAfter)
       implements Reply {}
 
   /** The call took effect at this time. */

@@ -2,6 +2,7 @@ package dev.isochrone.zone.transaction;
 
 import dev.isochrone.hlc.TimeLimit;
 import dev.isochrone.model.row.OriginPartition;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
@@ -9,6 +10,8 @@ import java.util.concurrent.atomic.AtomicInteger;
  * another. Calls that are sent together count once. Thread-safe.
  */
 final class RoundTrips {
+  record Request(OriginPartition to, Call call) {}
+
   private final Calls calls;
   private final AtomicInteger count = new AtomicInteger();
 
@@ -21,14 +24,21 @@ final class RoundTrips {
   }
 
   Step<Reply> send(OriginPartition to, Call call, TimeLimit deadline) {
-    if (calls.isLocal(to.origin())) {
-      return calls.toLeader(to, call, deadline);
-    }
-    int next = count.get() + 1;
-    return new Step<>(
-        calls
-            .toLeader(to, call, deadline)
-            .future()
-            .whenComplete((reply, failure) -> count.accumulateAndGet(next, Math::max)));
+    return send(to, call, deadline, count.get() + 1);
+  }
+
+  /** Sends calls that may be repeated together, and returns their replies in this order. */
+  Step<List<Reply>> sendAll(List<Request> requests, TimeLimit deadline) {
+    int trip = count.get() + 1;
+    return Step.all(
+        requests.stream()
+            .map(request -> send(request.to(), request.call(), calls.attempt(deadline), trip)));
+  }
+
+  private Step<Reply> send(OriginPartition to, Call call, TimeLimit deadline, int trip) {
+    Step<Reply> reply = calls.toLeader(to, call, deadline);
+    return calls.isLocal(to.origin())
+        ? reply
+        : reply.always(() -> count.accumulateAndGet(trip, Math::max));
   }
 }

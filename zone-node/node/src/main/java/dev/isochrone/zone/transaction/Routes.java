@@ -1,5 +1,6 @@
 package dev.isochrone.zone.transaction;
 
+import com.google.common.collect.Lists;
 import dev.isochrone.model.Origin;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.bytes.FormatException;
@@ -29,6 +30,11 @@ import java.util.TreeMap;
 
 /** Finds the partitions of a transaction's rows and ranges in one directory. Pure. */
 record Routes(Directory directory) {
+  /** So many of the longest keys fit into a message. */
+  static final int KEYS_PER_CALL = 512;
+
+  record Batch(OriginPartition partition, List<StoredKey> keys) {}
+
   /** The row, with its partition in its home region. */
   LocatedRow locate(StoredKey key) throws RefusedException {
     TableSpec table = table(key.tableId());
@@ -66,14 +72,20 @@ record Routes(Directory directory) {
     return new Mutation.RoutedBy(row.home().ruleVersion(), row.home().epoch(), row.homeVersion());
   }
 
-  /** Groups rows by partition. All transactions lock in the order of the result. */
-  SortedMap<OriginPartition, List<StoredKey>> group(SortedSet<StoredKey> keys)
-      throws RefusedException {
+  /**
+   * Groups rows by partition, in batches that fit into a call. All transactions lock in this order.
+   */
+  List<Batch> batches(SortedSet<StoredKey> keys) throws RefusedException {
     SortedMap<OriginPartition, List<StoredKey>> groups = new TreeMap<>();
     for (StoredKey key : keys) {
       groups.computeIfAbsent(partition(locate(key)), any -> new ArrayList<>()).add(key);
     }
-    return groups;
+    List<Batch> batches = new ArrayList<>();
+    groups.forEach(
+        (partition, all) ->
+            Lists.partition(all, KEYS_PER_CALL)
+                .forEach(some -> batches.add(new Batch(partition, some))));
+    return batches;
   }
 
   /** The partition that has a range which was read, unless homes or slots have moved since. */
@@ -83,7 +95,7 @@ record Routes(Directory directory) {
         directory
             .origin(scanned.region())
             .map(region -> ScanSegment.at(region.layout(), range.keys(), scanned.first()));
-    if (range.homes() != homes()
+    if (!range.homes().equals(homes())
         || segment.filter(whole -> whole.keys().equals(range.keys())).isEmpty()) {
       throw Refusals.RANGE_MOVED.asException();
     }
@@ -105,10 +117,9 @@ record Routes(Directory directory) {
     return directory.overrides().versions().current();
   }
 
-  /** A number that changes whenever any row gets another home: by a move, or by a removal. */
-  long homes() {
+  HomesVersion homes() {
     long removals = directory.departures().stream().filter(each -> !each.isPending()).count();
-    return removals << Integer.SIZE | homeVersion();
+    return new HomesVersion(homeVersion(), (int) removals);
   }
 
   /**

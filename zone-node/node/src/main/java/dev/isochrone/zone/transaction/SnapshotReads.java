@@ -2,6 +2,8 @@ package dev.isochrone.zone.transaction;
 
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.key.StoredKey;
+import dev.isochrone.model.key.StoredKeyRange;
+import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.refusal.RefusalKind;
@@ -16,7 +18,6 @@ import dev.isochrone.zone.partition.rows.Mutation;
 import dev.isochrone.zone.partition.transaction.OpenTransactions;
 import dev.isochrone.zone.partition.transaction.TransactionCommand;
 import dev.isochrone.zone.routing.LocalReplicas;
-import dev.isochrone.zone.routing.LocatedRow;
 import dev.isochrone.zone.scan.TableHomes;
 import dev.isochrone.zone.store.memory.StoreSnapshot;
 import dev.isochrone.zone.store.record.Digest;
@@ -24,12 +25,13 @@ import dev.isochrone.zone.store.record.KeyedRow;
 import dev.isochrone.zone.store.record.StoredRow;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.stream.Stream;
 
 /**
  * Reads the rows of a partition as of a time, on its leader. Thread-safe; never blocks.
@@ -43,95 +45,69 @@ record SnapshotReads(Homes homes, LocalReplicas replicas, Transactions.Environme
   /** An answer ends after the row that exceeds this size. */
   static final int BYTES_MAX = 2 << 20;
 
+  /** More rows are read on the disk thread, because the apply thread may be the caller. */
+  private static final int KEYS_AT_ONCE_MAX = 16;
+
   /** A scan passes rows of other homes, so this bounds its time. */
   private static final int EXAMINED_MAX = 10_000;
 
-  /** A time to read at, and the partitions that have no later acknowledged write. */
-  private record Start(HlcTimestamp at, List<Integer> confirmed) {}
+  /**
+   * A time to read at.
+   *
+   * @param floor the least time for which history can answer
+   * @param confirmed the partitions that have no later acknowledged write
+   */
+  private record View(HlcTimestamp at, HlcTimestamp floor, List<Integer> confirmed) {
+    static final View NEWEST = new View(HlcTimestamp.MAX, HlcTimestamp.MIN, List.of());
+
+    Reply reply(List<KeyedRow> rows, Optional<StoredKey> cutAfter) {
+      HlcTimestamp since =
+          rows.stream().map(each -> each.row().time()).reduce(floor, HlcTimestamp::max);
+      return new Reply.Rows(at, since, confirmed, rows, cutAfter);
+    }
+  }
 
   Step<Reply> get(PartitionReplica leader, Call.Get get) {
-    return start(leader, get.moment())
-        .then(
-            start ->
-                prepare(leader, get.keys(), List.of(), start.at())
-                    .then(
-                        at -> {
-                          boolean isPast = false;
-                          for (StoredKey key : get.keys()) {
-                            isPast |= isAfter(key, leader.store().newest(key), at);
-                          }
-                          Step.Start<Reply> read =
-                              () ->
-                                  Step.done(
-                                      rows(leader, get.keys(), new Start(at, start.confirmed())));
-                          return isPast ? onDiskThread(read) : read.run();
-                        }));
+    return open(leader, get.moment(), get.keys(), List.of())
+        .then(view -> get(leader, get.keys(), view));
   }
 
   /** The newest versions of rows that no prepare has locked. */
-  Reply newest(PartitionReplica leader, List<StoredKey> keys) throws RefusedException {
-    return rows(leader, keys, new Start(HlcTimestamp.MAX, List.of()));
+  Step<Reply> newest(PartitionReplica leader, List<StoredKey> keys) throws RefusedException {
+    return get(leader, keys, View.NEWEST);
   }
 
   Step<Reply> scan(PartitionReplica leader, Call.Scan scan) {
-    return start(leader, scan.moment())
-        .then(
-            start ->
-                prepare(leader, List.of(), List.of(scan.range()), start.at())
-                    .then(
-                        at ->
-                            onDiskThread(
-                                () -> {
-                                  List<KeyedRow> rows = new ArrayList<>();
-                                  Optional<StoredKey> cut =
-                                      read(leader, scan.range(), at, scan.rowsMax(), rows);
-                                  return Step.<Reply>done(
-                                      new Reply.Rows(at, start.confirmed(), rows, cut));
-                                })));
+    return open(leader, scan.moment(), List.of(), List.of(scan.range()))
+        .then(view -> onDiskThread(() -> page(leader, scan, view)));
   }
 
   Step<Reply> recheck(PartitionReplica leader, Call.Recheck recheck) {
     List<StoredKey> keys = recheck.rows().stream().map(Mutation::key).toList();
     List<Call.Range> ranges = recheck.ranges().stream().map(Call.RangeRead::range).toList();
-    return close(leader, recheck.at())
-        .then(closed -> prepare(leader, keys, ranges, recheck.at()))
-        .then(
-            at ->
-                onDiskThread(
-                    () -> {
-                      for (Mutation check : recheck.rows()) {
-                        if (!Condition.on(asOf(leader, check.key(), at).map(StoredRow::version))
-                            .equals(check.condition())) {
-                          throw Refusals.CHANGED.asException();
-                        }
-                      }
-                      requireUnchanged(leader, recheck.ranges(), at);
-                      return Step.<Reply>done(new Reply.Done(at));
-                    }));
+    return open(leader, new Call.Moment(recheck.at(), /* isFirst= */ false), keys, ranges)
+        .then(view -> onDiskThread(() -> compare(leader, recheck, view.at())));
   }
 
   /** Confirms that locked ranges still have the rows that were read. */
-  Step<Step.Ok> validate(PartitionReplica leader, List<Call.RangeRead> locked) {
-    return locked.isEmpty()
-        ? Step.OK
-        : onDiskThread(
-            () -> {
-              requireUnchanged(leader, locked, HlcTimestamp.MAX);
-              return Step.OK;
-            });
+  Step<?> validate(PartitionReplica leader, List<Call.RangeRead> locked) {
+    Call.Recheck newest = new Call.Recheck(List.of(), locked, HlcTimestamp.MAX);
+    return locked.isEmpty() ? Step.OK : onDiskThread(() -> compare(leader, newest, newest.at()));
   }
 
-  private Step<Start> start(PartitionReplica leader, Call.Moment moment) {
-    Step<Start> start =
+  private Step<View> open(
+      PartitionReplica leader, Call.Moment moment, List<StoredKey> keys, List<Call.Range> ranges) {
+    Step<View> first =
         moment.isFirst()
             ? Step.unless(leader.confirmLeadership(Consistency.STRONG))
                 .map(any -> lastWriteOfLog(leader, moment.at()))
-            : Step.done(new Start(moment.at(), List.of()));
-    return start.then(found -> close(leader, found.at()).map(any -> found));
+            : Step.done(new View(moment.at(), HlcTimestamp.MIN, List.of()));
+    return first.then(
+        view -> close(leader, view.at()).then(any -> awaitReadable(leader, view, keys, ranges)));
   }
 
   /** One confirmation holds for all partitions that share the log. */
-  private Start lastWriteOfLog(PartitionReplica leader, HlcTimestamp atLeast) {
+  private View lastWriteOfLog(PartitionReplica leader, HlcTimestamp atLeast) {
     HlcTimestamp at = atLeast.max(leader.lastChange());
     List<Integer> confirmed = new ArrayList<>();
     for (PartitionEntry partition : homes.self().region().layout().partitions()) {
@@ -146,14 +122,14 @@ record SnapshotReads(Homes homes, LocalReplicas replicas, Transactions.Environme
         confirmed.add(partition.id());
       }
     }
-    return new Start(at, confirmed);
+    return new View(at, HlcTimestamp.MIN, confirmed);
   }
 
   /** A promise in the leader's memory would not bind the next leader. */
   private static Step<Step.Ok> close(PartitionReplica leader, HlcTimestamp at) {
     return !at.isAfter(leader.metadata().time().closed())
         ? Step.OK
-        : Participant.logged(leader.settle(new TransactionCommand.Mark(), at))
+        : Participant.logged(leader.log(new TransactionCommand.Mark(), at))
             .handle(
                 any -> Step.OK,
                 refusal ->
@@ -163,29 +139,51 @@ record SnapshotReads(Homes homes, LocalReplicas replicas, Transactions.Environme
                             : refusal));
   }
 
-  /** Makes rows readable at a closed time, or at the later time at which they arrived. */
-  private Step<HlcTimestamp> prepare(
-      PartitionReplica leader, List<StoredKey> keys, List<Call.Range> ranges, HlcTimestamp closed)
+  /**
+   * Makes rows readable at a closed time, or at the later time from which the leader knows them.
+   */
+  private Step<View> awaitReadable(
+      PartitionReplica leader, View closed, List<StoredKey> keys, List<Call.Range> ranges)
       throws RefusedException {
+    Set<Integer> tables = new HashSet<>();
     for (StoredKey key : keys) {
-      LocatedRow unused = homes.admit(key, leader);
+      tables.add(homes.admit(key, leader).table().id());
     }
     for (Call.Range range : ranges) {
       Routes unused = homes.admit(range, leader);
+      tables.add(range.keys().tableId());
     }
-    HlcTimestamp at = closed.max(leader.lastArrival());
+    HlcTimestamp floor =
+        tables.stream()
+            .map(leader.store().history()::floor)
+            .reduce(HlcTimestamp.MIN, HlcTimestamp::max)
+            .min(leader.metadata().time().closed());
+    View view =
+        new View(closed.at().max(floor).max(leader.lastArrival()), floor, closed.confirmed());
     OpenTransactions open = leader.transactions();
-    List<OpenTransactions.Prepared> writers =
-        Stream.concat(
-                keys.stream().map(open::writing),
-                ranges.stream().map(range -> open.writing(range.keys())))
-            .flatMap(List::stream)
-            .filter(writer -> !writer.at().isAfter(at))
-            .toList();
-    return Step.unless(leader.awaitDecided(writers)).map(any -> at);
+    List<OpenTransactions.Prepared> writers = new ArrayList<>();
+    keys.forEach(key -> writers.addAll(open.writing(key)));
+    ranges.forEach(range -> writers.addAll(open.writing(range.keys())));
+    writers.removeIf(writer -> writer.at().isAfter(view.at()));
+    return Step.unless(leader.awaitDecided(writers)).map(any -> view);
   }
 
-  private Reply.Rows rows(PartitionReplica leader, List<StoredKey> keys, Start start)
+  /**
+   * Most rows have not changed since the snapshot, so their newest versions need no other thread.
+   */
+  private Step<Reply> get(PartitionReplica leader, List<StoredKey> keys, View view)
+      throws RefusedException {
+    if (keys.size() <= KEYS_AT_ONCE_MAX) {
+      List<KeyedRow> newest = rows(leader, keys, HlcTimestamp.MAX);
+      if (newest.stream().noneMatch(each -> each.row().time().isAfter(view.at()))) {
+        return Step.done(view.reply(newest, Optional.empty()));
+      }
+    }
+    return onDiskThread(
+        () -> Step.done(view.reply(rows(leader, keys, view.at()), Optional.empty())));
+  }
+
+  private List<KeyedRow> rows(PartitionReplica leader, List<StoredKey> keys, HlcTimestamp at)
       throws RefusedException {
     Routes routes = homes.routes();
     List<KeyedRow> rows = new ArrayList<>(keys.size());
@@ -194,27 +192,55 @@ record SnapshotReads(Homes homes, LocalReplicas replicas, Transactions.Environme
       if (bytes > BYTES_MAX) {
         throw Reads.TOO_MUCH.asException();
       }
-      Optional<StoredRow> row = asOf(leader, key, start.at());
+      Optional<StoredRow> row = asOf(leader, key, at);
       row.ifPresent(found -> rows.add(new KeyedRow(key, found)));
       bytes += row.map(found -> sizeOf(key, found)).orElse(0);
     }
     Step.require(homes.checkFence(routes));
-    return new Reply.Rows(start.at(), start.confirmed(), rows, Optional.empty());
+    return rows;
+  }
+
+  private Step<Reply> page(PartitionReplica leader, Call.Scan scan, View view)
+      throws RefusedException {
+    List<KeyedRow> rows = new ArrayList<>();
+    Optional<StoredKey> cutAfter = read(leader, scan.range(), view.at(), scan.rowsMax(), rows);
+    return Step.done(view.reply(rows, cutAfter));
+  }
+
+  private Step<Reply> compare(PartitionReplica leader, Call.Recheck recheck, HlcTimestamp at)
+      throws RefusedException {
+    for (Mutation check : recheck.rows()) {
+      if (!Condition.on(asOf(leader, check.key(), at).map(StoredRow::version))
+          .equals(check.condition())) {
+        throw Refusals.CHANGED.asException();
+      }
+    }
+    for (Call.RangeRead read : recheck.ranges()) {
+      if (!digest(leader, read.range(), at).equals(read.digest())) {
+        throw Refusals.CHANGED.asException();
+      }
+    }
+    return Step.done(new Reply.Done(at));
   }
 
   private static Optional<StoredRow> asOf(PartitionReplica leader, StoredKey key, HlcTimestamp at)
       throws RefusedException {
-    Optional<StoredRow> row =
-        leader.store().history().asOf(key, leader.store().newest(key), at).orThrow();
+    Optional<StoredRow> row = asOf(leader, key, leader.store().newest(key), at);
     Step.require(OwnSlots.check(leader.metadata(), key));
     return row;
   }
 
-  private static boolean isAfter(StoredKey key, Optional<StoredRow> row, HlcTimestamp at)
+  /** A new transaction has a later snapshot, so missing history is only a conflict. */
+  private static Optional<StoredRow> asOf(
+      PartitionReplica leader, StoredKey key, Optional<StoredRow> newest, HlcTimestamp at)
       throws RefusedException {
-    return row.isPresent()
-        && row.get().version().stamp().at().isAfter(at)
-        && Reads.decode(key, row.get()).time().isAfter(at);
+    Outcome<Optional<StoredRow>> row = leader.store().history().asOf(key, newest, at);
+    if (row instanceof Outcome.Refused<?> refused
+        && refused.refusal().code() == RefusalCode.HISTORY_GONE) {
+      throw Refusals.conflict("the history of a row does not reach back to the snapshot")
+          .asException();
+    }
+    return row.orThrow();
   }
 
   /**
@@ -241,7 +267,7 @@ record SnapshotReads(Homes homes, LocalReplicas replicas, Transactions.Environme
             hasOtherHomes
                     && !routes.locate(key).home().region().equals(homes.gateway().localRegion())
                 ? Optional.empty()
-                : leader.store().history().asOf(key, Optional.of(newest.row()), at).orThrow();
+                : asOf(leader, key, Optional.of(newest.row()), at);
         if (row.isPresent()) {
           rows.add(new KeyedRow(key, row.get()));
           live += RecordCodec.isTombstone(row.get().record()) ? 0 : 1;
@@ -253,24 +279,18 @@ record SnapshotReads(Homes homes, LocalReplicas replicas, Transactions.Environme
     }
   }
 
-  private void requireUnchanged(
-      PartitionReplica leader, List<Call.RangeRead> reads, HlcTimestamp at)
+  private Digest digest(PartitionReplica leader, Call.Range whole, HlcTimestamp at)
       throws RefusedException {
-    for (Call.RangeRead read : reads) {
-      Digest digest = Digest.ZERO;
-      Optional<Call.Range> rest = Optional.of(read.range());
-      while (rest.isPresent()) {
-        List<KeyedRow> rows = new ArrayList<>();
-        Call.Range range = rest.get();
-        rest =
-            read(leader, range, at, Integer.MAX_VALUE, rows)
-                .map(last -> new Call.Range(range.keys().after(last), range.homes()));
-        digest = digest.plus(Reads.digest(rows));
-      }
-      if (!digest.equals(read.digest())) {
-        throw Refusals.CHANGED.asException();
-      }
+    Digest digest = Digest.ZERO;
+    Optional<StoredKeyRange> rest = Optional.of(whole.keys());
+    while (rest.isPresent()) {
+      List<KeyedRow> rows = new ArrayList<>();
+      rest =
+          read(leader, new Call.Range(rest.get(), whole.homes()), at, Integer.MAX_VALUE, rows)
+              .map(whole.keys()::after);
+      digest = digest.plus(Reads.digest(rows));
     }
+    return digest;
   }
 
   private static int sizeOf(StoredKey key, StoredRow row) {

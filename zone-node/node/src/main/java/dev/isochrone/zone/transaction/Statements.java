@@ -11,21 +11,18 @@ import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.refusal.RefusedException;
-import dev.isochrone.model.row.OriginPartition;
+import dev.isochrone.model.row.RecordCodec;
 import dev.isochrone.model.row.RowVersion;
 import dev.isochrone.model.scan.ScanRange;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.Placement;
-import dev.isochrone.placement.RangeLocation;
-import dev.isochrone.placement.RangePlacement;
 import dev.isochrone.placement.RegionEntry;
 import dev.isochrone.zone.gateway.Gateway;
 import dev.isochrone.zone.routing.RowSealer;
 import dev.isochrone.zone.routing.TableLookup;
 import dev.isochrone.zone.scan.Scan;
-import dev.isochrone.zone.scan.ScanSegment;
 import dev.isochrone.zone.store.record.StoredRow;
 import dev.isochrone.zone.write.WriteCommandBuilder;
 import java.util.ArrayList;
@@ -33,11 +30,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
-import java.util.function.Function;
-import java.util.function.Predicate;
 
 /**
  * Turns the names and documents of a transaction's statements into stored keys and records, and
@@ -109,100 +103,46 @@ record Statements(
 
   /** Reads a page of a scan, from one partition. It can be empty although others follow. */
   Step<Transaction.Page> scan(
-      TableName name, ScanRange scanRange, Bytes resume, int rowsMax, TimeLimit deadline)
+      TableName name, ScanRange range, Bytes resume, int rowsMax, TimeLimit deadline)
       throws RefusedException {
-    TableSpec table = table(name);
-    Routes routes = calls.routes();
-    RangeLocation range = RangePlacement.place(routes.directory(), table, scanRange).orThrow();
-    List<RegionEntry> regions = ScanPosition.regions(routes, table, range);
-    ScanPosition position =
-        resume.isEmpty()
-            ? ScanPosition.start(routes, regions.get(0), range)
-            : ScanPosition.decode(resume);
-    RegionEntry region =
-        regions.stream()
-            .filter(
-                home ->
-                    home.origin().equals(position.region()) && position.homes() == routes.homes())
-            .findAny()
-            .orElseThrow(Refusals.RANGE_MOVED::asException);
-    ScanSegment segment = position.segment(region, range);
-    if (segment.keys().isEmpty()) {
-      return Step.done(
-          new Transaction.Page(List.of(), token(position.after(segment, regions, range))));
+    ScanCursor cursor = ScanCursor.of(calls.routes(), table(name), range, resume);
+    if (cursor.range().keys().isEmpty()) {
+      return Step.done(new Transaction.Page(List.of(), cursor.afterSegment()));
     }
-    OriginPartition partition = new OriginPartition(region.origin(), segment.partition());
-    Set<OriginPartition> all = new TreeSet<>(Set.of(partition));
-    if (range.partitionKey().isEmpty()) {
-      regions.forEach(
-          home ->
-              home.layout()
-                  .partitions()
-                  .forEach(each -> all.add(new OriginPartition(home.origin(), each.id()))));
-    }
-    // Bounds that span slots filter the rows here, so a small page would take many calls.
-    int readMax =
-        range.tupleBounds().isPresent() && !scanRange.equals(ScanRange.ALL)
-            ? Transaction.ROWS_PER_STATEMENT_MAX
-            : rowsMax;
+    // Bounds that span slots filter the rows only here, so a small page would take many calls.
+    boolean isFiltered = cursor.location().partitionKey().isEmpty() && !range.equals(ScanRange.ALL);
+    int readMax = isFiltered ? Transaction.ROWS_PER_STATEMENT_MAX : rowsMax;
     return reads
-        .survey(all, deadline)
+        .survey(cursor.allPartitions(), deadline)
         .then(
             at ->
                 reads.scan(
-                    partition,
-                    position.slot(),
-                    new Call.Range(segment.keys(), routes.homes()),
-                    readMax,
-                    at,
-                    deadline))
-        .then(
-            scanned -> {
-              Optional<ScanPosition> next =
-                  scanned
-                      .cutAfter()
-                      .map(last -> position.after(last, range))
-                      .or(() -> position.after(segment, regions, range));
-              return Step.done(
-                  page(
-                      scanned,
-                      range::contains,
-                      region.region(),
-                      rowsMax,
-                      last -> position.after(last, range),
-                      next));
-            });
+                    cursor.partition(), cursor.slot(), cursor.range(), readMax, at, deadline))
+        .then(scanned -> Step.done(page(cursor, scanned, rowsMax)));
   }
 
-  private Transaction.Page page(
-      Reads.Scanned scanned,
-      Predicate<StoredKey> isInRange,
-      Region home,
-      int rowsMax,
-      Function<StoredKey, ScanPosition> after,
-      Optional<ScanPosition> next)
+  private Transaction.Page page(ScanCursor cursor, Reads.Scanned scanned, int rowsMax)
       throws RefusedException {
     Map<StoredKey, StoredRow> found = new HashMap<>();
     scanned.rows().forEach(row -> found.put(row.key(), row.row()));
     SortedSet<StoredKey> keys = new TreeSet<>(found.keySet());
-    keys.addAll(writes.within(scanned.covered()).keySet());
+    for (StoredKey own : writes.within(scanned.covered()).keySet()) {
+      if (calls.routes().locate(own).home().region().equals(cursor.home().region())) {
+        keys.add(own);
+      }
+    }
+    keys.removeIf(key -> !cursor.location().contains(key));
     List<Transaction.Row> rows = new ArrayList<>();
     long bytes = 0;
     for (StoredKey key : keys) {
-      if (isInRange.test(key)
-          && (found.containsKey(key) || calls.routes().locate(key).home().region().equals(home))) {
-        Optional.of(row(key, found)).filter(row -> row.document().isPresent()).ifPresent(rows::add);
-        bytes += sizeOf(key, found);
-      }
+      Optional.of(row(key, found)).filter(row -> row.document().isPresent()).ifPresent(rows::add);
+      bytes += sizeOf(key, found);
       if ((rows.size() == rowsMax || bytes > SnapshotReads.BYTES_MAX) && !key.equals(keys.last())) {
-        return new Transaction.Page(rows, after.apply(key).encode());
+        return new Transaction.Page(rows, cursor.afterRow(key));
       }
     }
-    return new Transaction.Page(rows, token(next));
-  }
-
-  private static Bytes token(Optional<ScanPosition> position) {
-    return position.map(ScanPosition::encode).orElse(Bytes.EMPTY);
+    return new Transaction.Page(
+        rows, scanned.cutAfter().map(cursor::afterRow).orElseGet(cursor::afterSegment));
   }
 
   private Transaction.Row row(StoredKey key, Map<StoredKey, StoredRow> found)
@@ -214,7 +154,7 @@ record Statements(
       if (own != null && own.payload().isPresent()) {
         document = sealer.document(key, own.payload().get());
       } else if (stored != null) {
-        document = sealer.document(key, Reads.decode(key, stored));
+        document = sealer.document(key, RecordCodec.decode(key, stored.record()));
       }
       return new Transaction.Row(
           Routes.keyOf(key), document, Optional.ofNullable(stored).map(StoredRow::version));

@@ -97,6 +97,10 @@ record Step<T>(CompletableFuture<Outcome<T>> future) {
     return new Step<>(future.thenApply(outcome -> outcome.map(change)));
   }
 
+  Step<T> always(Runnable action) {
+    return new Step<>(future.whenComplete((outcome, failure) -> action.run()));
+  }
+
   Step<T> orElse(Next<Refusal, T> onRefusal) {
     return handle(Step::done, onRefusal);
   }

@@ -1,5 +1,6 @@
 package dev.isochrone.zone.transaction;
 
+import com.google.common.primitives.Longs;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.hlc.TimeLimit;
 import dev.isochrone.model.Region;
@@ -171,7 +172,7 @@ public final class Transaction {
                   : isLocking
                       ? locks
                           .lock(distinct, deadline)
-                          .then(newest -> reads.locked(List.copyOf(distinct), newest, deadline))
+                          .then(newest -> reads.locked(distinct, newest, deadline))
                       : reads.get(distinct, deadline);
           return found.then(byKey -> Step.done(statements.rows(keys, byKey)));
         });
@@ -301,7 +302,10 @@ public final class Transaction {
             (outcome, failure) -> {
               expiry = isReadOnly() ? node.calls().in(AGE_MAX) : ageLimit;
               node.onSeen(reads.latest());
-              count(reads.bytes() + writes.bytes() + (long) Reads.ROW_BYTES * writes.count());
+              count(
+                  reads.bytes()
+                      + writes.bytes()
+                      + (long) Reads.ROW_BYTES * (writes.count() + locks.count()));
               if (outcome instanceof Outcome.Refused<T> refused
                   && refused.refusal().kind() == RefusalKind.READ_AGAIN) {
                 end(State.OPEN, Transactions.Ending.of(refused.refusal()));
@@ -322,7 +326,7 @@ public final class Transaction {
   }
 
   private void requireLimits(int moreRows, long moreBytes) throws RefusedException {
-    if (Math.max(reads.count(), writes.count()) + moreRows > ROWS_MAX) {
+    if (Longs.max(reads.count(), writes.count(), locks.count()) + moreRows > ROWS_MAX) {
       throw Refusals.tooLarge(ROWS_MAX + " rows that it reads, and as many that it writes")
           .asException();
     } else if (writes.bytes() + moreBytes > BYTES_MAX) {

@@ -8,15 +8,20 @@ import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.row.TransactionId;
 import dev.isochrone.zone.partition.rows.Mutation;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The row locks of a node's leaders, granted in the order of arrival. They make the writers of a
@@ -38,6 +43,19 @@ public final class LockQueue {
   @GuardedBy("this") private final Map<StoredKey, LinkedHashMap<TransactionId, Turn>> queues = new HashMap<>();
 
   @GuardedBy("this") private final Map<TransactionId, List<Turn>> byOwner = new LinkedHashMap<>();
+
+  @GuardedBy("this") private final Set<TransactionId> plainWrites = new HashSet<>();
+
+  @GuardedBy("this") private final Queue<Runnable> wakeUps = new ArrayDeque<>();
+
+  @GuardedBy("this") private boolean isWaking;
+
+  private final Supplier<TransactionId> newOwner;
+
+  /** Creates a queue whose plain writes get their names from {@code newOwner}. */
+  LockQueue(Supplier<TransactionId> newOwner) {
+    this.newOwner = newOwner;
+  }
 
   /**
    * Locks rows in this order, up to the first that another owner holds, and returns the place in
@@ -69,50 +87,72 @@ public final class LockQueue {
     return List.copyOf(byOwner.keySet());
   }
 
-  /** Gives up all locks and places of an owner. The next owners continue on this thread. */
+  /** Gives up all locks and places of an owner. */
   public void release(TransactionId owner) {
-    List<Turn> own;
-    List<Turn> first = new ArrayList<>();
     synchronized (this) {
-      own = Objects.requireNonNullElse(byOwner.remove(owner), List.of());
-      for (Turn turn : own) {
+      plainWrites.remove(owner);
+      for (Turn turn : Objects.requireNonNullElse(byOwner.remove(owner), List.<Turn>of())) {
         Map<TransactionId, Turn> queue = Objects.requireNonNull(queues.get(turn.key()));
         queue.remove(owner);
+        wakeUps.add(() -> turn.isGranted().complete(false));
         if (queue.isEmpty()) {
           queues.remove(turn.key());
         } else {
-          first.add(queue.values().iterator().next());
+          Turn next = queue.values().iterator().next();
+          wakeUps.add(() -> next.isGranted().complete(true));
         }
       }
+      if (isWaking) {
+        return;
+      }
+      isWaking = true;
     }
-    own.forEach(turn -> turn.isGranted().complete(false));
-    first.forEach(turn -> turn.isGranted().complete(true));
+    // In a loop, because an owner that wakes up may release its locks at once.
+    for (Runnable next = nextWakeUp(); next != null; next = nextWakeUp()) {
+      next.run();
+    }
+  }
+
+  private synchronized @Nullable Runnable nextWakeUp() {
+    isWaking = !wakeUps.isEmpty();
+    return wakeUps.poll();
   }
 
   /**
-   * Runs a write that is no transaction after the owners of its first locked row. It holds at most
-   * one lock, so it is in no deadlock. Its owner is not open, so a long wait ends like that of a
-   * dead transaction.
+   * Runs a plain write after the transactions that wait for one of its rows. It holds at most one
+   * lock, so it is in no deadlock. No coordinator knows it, so recovery ends its wait within a
+   * second, and its client repeats it.
    */
   <T> CompletableFuture<Outcome<T>> inTurn(
-      List<Mutation> mutations,
-      Supplier<TransactionId> newOwner,
-      Supplier<CompletableFuture<Outcome<T>>> write) {
+      List<Mutation> mutations, Supplier<CompletableFuture<Outcome<T>>> write) {
     Optional<StoredKey> locked =
-        mutations.stream().map(Mutation::key).filter(key -> holder(key).isPresent()).findFirst();
+        mutations.stream().map(Mutation::key).filter(this::hasTransaction).findFirst();
     if (locked.isEmpty()) {
       return write.get();
     }
     TransactionId owner = newOwner.get();
-    return acquire(owner, List.of(locked.get()))
-        .map(Turn::isGranted)
-        .orElseGet(() -> CompletableFuture.completedFuture(true))
+    return acquireForPlainWrite(owner, locked.get())
         .thenCompose(
             isGranted ->
                 isGranted
                     ? write.get()
                     : CompletableFuture.completedFuture(Outcome.<T>refused(LOCKED)))
         .whenComplete((outcome, failure) -> release(owner));
+  }
+
+  /**
+   * Plain writes don't queue behind each other, or a busy row would never return to group commit.
+   */
+  private synchronized boolean hasTransaction(StoredKey key) {
+    return queues.containsKey(key) && !plainWrites.containsAll(queues.get(key).keySet());
+  }
+
+  private synchronized CompletableFuture<Boolean> acquireForPlainWrite(
+      TransactionId owner, StoredKey key) {
+    plainWrites.add(owner);
+    return acquire(owner, List.of(key))
+        .map(Turn::isGranted)
+        .orElseGet(() -> CompletableFuture.completedFuture(true));
   }
 
   private synchronized Turn enqueue(TransactionId owner, StoredKey key) {

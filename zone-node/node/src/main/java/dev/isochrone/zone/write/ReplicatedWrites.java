@@ -35,6 +35,7 @@ public final class ReplicatedWrites {
   private final Region region;
   private final Supplier<Directory> directory;
 
+  private final LockQueue locks;
   private final Allowance queued;
 
   /** Separate, so that a region that is away does not hold up writes that don't need it. */
@@ -45,9 +46,10 @@ public final class ReplicatedWrites {
    *
    * @param bytesMax of unanswered writes with the concern {@code home}, and again of all others
    */
-  public ReplicatedWrites(Region region, Supplier<Directory> directory, long bytesMax) {
+  ReplicatedWrites(Region region, Supplier<Directory> directory, LockQueue locks, long bytesMax) {
     this.region = region;
     this.directory = directory;
+    this.locks = locks;
     this.queued = new Allowance(bytesMax, "too many writes wait for the logs of this node");
     this.waiting = new Allowance(bytesMax, "too many writes wait for other regions");
   }
@@ -65,7 +67,7 @@ public final class ReplicatedWrites {
       RowCommand.Write write,
       TimeLimit deadline) {
     if (concern.equals(WriteConcern.HOME)) {
-      return queued.run(bytesOf(write), () -> replica.write(write, deadline));
+      return queued.run(bytesOf(write), () -> inTurn(replica, row, write, deadline));
     }
     Optional<Refusal> neverMet = checkConcern(directory.get(), row.table(), region, concern);
     if (neverMet.isPresent()) {
@@ -75,9 +77,15 @@ public final class ReplicatedWrites {
     return waiting.run(
         bytesOf(write),
         () ->
-            replica
-                .write(write, deadline)
+            inTurn(replica, row, write, deadline)
                 .thenCompose(ifDone(version -> await(replica, row, concern, version, answerBy))));
+  }
+
+  private CompletableFuture<Outcome<Version>> inTurn(
+      PartitionReplica replica, LocatedRow row, RowCommand.Write write, TimeLimit deadline) {
+    return row.table().attributes().isTransactional()
+        ? locks.inTurn(write.mutations(), () -> replica.write(write, deadline))
+        : replica.write(write, deadline);
   }
 
   /** Refuses a concern of more regions than hold the rows that this region writes. */

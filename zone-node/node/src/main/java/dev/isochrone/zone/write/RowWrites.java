@@ -9,14 +9,12 @@ import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.request.RequestHeader;
 import dev.isochrone.model.request.RowWrite;
 import dev.isochrone.model.request.WriteAnswer;
-import dev.isochrone.model.request.WriteConcern;
 import dev.isochrone.model.request.WriteRequest;
 import dev.isochrone.model.row.TransactionId;
 import dev.isochrone.placement.RowPlace;
 import dev.isochrone.zone.budget.MemoryBudget;
 import dev.isochrone.zone.health.traffic.TrafficMeter;
 import dev.isochrone.zone.partition.replica.PartitionReplica;
-import dev.isochrone.zone.partition.rows.RowCommand;
 import dev.isochrone.zone.routing.Answers;
 import dev.isochrone.zone.routing.FencedAnswers;
 import dev.isochrone.zone.routing.LocalNode;
@@ -29,7 +27,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Supplier;
 
 /**
  * Writes rows: on the local replica if it leads their partition, otherwise by forwarding the
@@ -45,8 +42,7 @@ public final class RowWrites {
   private final RowSealer sealer;
   private final FencedAnswers fenced;
   private final ReplicatedWrites replicated;
-  private final LockQueue locks = new LockQueue();
-  private final Supplier<TransactionId> newLockOwner;
+  private final LockQueue locks;
 
   public RowWrites(
       LocalNode localNode,
@@ -61,14 +57,15 @@ public final class RowWrites {
     this.traffic = traffic;
     this.sealer = localNode.sealer();
     this.fenced = new FencedAnswers(router.localRegion(), localNode.fence());
+    this.locks =
+        new LockQueue(
+            () ->
+                new TransactionId(
+                    answers.clock().issueAfter(HlcTimestamp.MIN, 1),
+                    localNode.region().origin(),
+                    localNode.node()));
     this.replicated =
-        new ReplicatedWrites(router.localRegion(), router::directory, budget.writeBytes());
-    this.newLockOwner =
-        () ->
-            new TransactionId(
-                answers.clock().issueAfter(HlcTimestamp.MIN, 1),
-                localNode.region().origin(),
-                localNode.node());
+        new ReplicatedWrites(router.localRegion(), router::directory, locks, budget.writeBytes());
   }
 
   public WriteAdmission admission() {
@@ -146,23 +143,9 @@ public final class RowWrites {
     int homeVersion = isAtFormerHome ? FormerHomeWrites.HOME_VERSION : row.homeVersion();
     return WriteCommandBuilder.build(row.table(), places, homeVersion, request, sealer)
         .fold(
-            write -> writeInTurn(leader.get(), row, request.concern(), write, deadline),
+            write -> replicated.write(leader.get(), row, request.concern(), write, deadline),
             RowWrites::<Version>refused)
         .thenApply(written -> answer(row, header, written, isAtFormerHome));
-  }
-
-  private CompletableFuture<Outcome<Version>> writeInTurn(
-      PartitionReplica leader,
-      LocatedRow row,
-      WriteConcern concern,
-      RowCommand.Write write,
-      TimeLimit deadline) {
-    return row.table().attributes().isTransactional()
-        ? locks.inTurn(
-            write.mutations(),
-            newLockOwner,
-            () -> replicated.write(leader, row, concern, write, deadline))
-        : replicated.write(leader, row, concern, write, deadline);
   }
 
   private Outcome<WriteAnswer> answer(

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.isochrone.consensus.LogPosition;
 import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.NodeId;
 import dev.isochrone.model.Origin;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.Stamp;
@@ -11,6 +12,7 @@ import dev.isochrone.model.Version;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.key.Slot;
 import dev.isochrone.model.key.StoredKey;
+import dev.isochrone.model.key.StoredKeyRange;
 import dev.isochrone.model.request.Condition;
 import dev.isochrone.model.request.SessionSequence;
 import dev.isochrone.model.row.CausalContext;
@@ -24,6 +26,7 @@ import dev.isochrone.model.row.RecordCodec;
 import dev.isochrone.model.row.RowKey;
 import dev.isochrone.model.row.RowVersion;
 import dev.isochrone.model.row.Settlement;
+import dev.isochrone.model.row.TransactionId;
 import dev.isochrone.model.table.ConflictPolicy;
 import dev.isochrone.model.table.Partitioning;
 import dev.isochrone.model.table.TableLocality;
@@ -41,6 +44,8 @@ import dev.isochrone.zone.partition.rows.RowCommand;
 import dev.isochrone.zone.partition.split.SlotCommand;
 import dev.isochrone.zone.partition.split.SplitStep;
 import dev.isochrone.zone.partition.state.LogEntry;
+import dev.isochrone.zone.partition.transaction.LockedRange;
+import dev.isochrone.zone.partition.transaction.TransactionCommand;
 import dev.isochrone.zone.store.Samples;
 import dev.isochrone.zone.store.kv.ColumnFamily;
 import dev.isochrone.zone.store.kv.KvChange;
@@ -290,6 +295,30 @@ enum GoldenEntry {
     @Override
     LogEntry entry() {
       return new LogEntry(at(42), at(42), List.of(new LossCommand.Started(at(2))));
+    }
+  },
+  TRANSACTION("transaction", "4b540f7370f638741c988751a062524e89332f80be1676884f75a460980b9a9c") {
+    @Override
+    LogEntry entry() {
+      TransactionId id = new TransactionId(at(7), new Origin(2), new NodeId("a"));
+      Mutation check =
+          Mutation.check(Entries.key(9), Condition.Absent.ABSENT, new Mutation.RoutedBy(2, 3, 0));
+      return new LogEntry(
+          at(42),
+          at(45),
+          List.of(
+              new TransactionCommand.Prepare(
+                  id,
+                  1,
+                  new OriginPartition(new Origin(2), 5),
+                  List.of(put(Condition.None.NONE), check),
+                  List.of(new LockedRange(StoredKeyRange.ofTable(7), 4))),
+              new TransactionCommand.Commit(
+                  id, 2, at(40), List.of(new OriginPartition(new Origin(3), 0))),
+              new TransactionCommand.Decide(id, Optional.of(at(41))),
+              TransactionCommand.Decide.abort(id),
+              new TransactionCommand.Forget(id),
+              new TransactionCommand.Mark()));
     }
   },
   UNVERIFIED("unverified", "5a1aa69feb72e96da0495b7e3af2017465ce3644e0529513c79fd2ca24e02547") {

@@ -3,6 +3,7 @@ package dev.isochrone.zone.partition;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.common.collect.Sets;
 import dev.isochrone.consensus.StateSource;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.key.Slot;
@@ -42,6 +43,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -54,7 +56,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Takes each keyspace through the life of a store. Of the rows 1, 100 and 101, a split gives the
- * last two away.
+ * last two away. Locks never move; {@link TransactionStateTest} has them.
  */
 class KeyspacesTest {
   /** A record for a row. Each keyspace of records needs an entry here. */
@@ -69,6 +71,7 @@ class KeyspacesTest {
 
   static Stream<Named<Keyspace>> keyspaces() {
     return Keyspaces.ALL.stream()
+        .filter(keyspace -> !keyspace.equals(Keyspaces.LOCKS))
         .map(keyspace -> Named.of(keyspace.family().storeName(), keyspace));
   }
 
@@ -76,7 +79,8 @@ class KeyspacesTest {
   @BeforeEach
   void fill() {
     List<KvChange.Put> records = new ArrayList<>();
-    for (RecordKeyspace keyspace : Keyspaces.OF_RECORDS) {
+    for (RecordKeyspace keyspace :
+        Sets.difference(Set.copyOf(Keyspaces.OF_RECORDS), Set.of(Keyspaces.LOCKS))) {
       var sample = Objects.requireNonNull(SAMPLES.get(keyspace), "a keyspace has no sample");
       ROWS.forEach(id -> records.add((KvChange.Put) sample.apply(Entries.key(id)).change()));
     }

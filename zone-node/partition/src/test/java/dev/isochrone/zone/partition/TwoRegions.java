@@ -191,7 +191,7 @@ public final class TwoRegions {
         Optional.of(endpoint(id, port + 2)));
   }
 
-  private static final class IgnoringListener implements PartitionReplica.Listener {
+  public static final class IgnoringListener implements PartitionReplica.Listener {
     @Override
     public void onAnnounced() {
       // Not needed here.

@@ -457,7 +457,7 @@ public final class PartitionReplica implements Replica, AutoCloseable {
    *
    * @param after the command gets a later time
    */
-  public CompletableFuture<ApplyResult> settle(TransactionCommand command, HlcTimestamp after) {
+  public CompletableFuture<ApplyResult> log(TransactionCommand command, HlcTimestamp after) {
     Optional<Refusal> refusal = checkLoss().or(this::checkStart).or(this::checkClock);
     if (refusal.isEmpty()
         && context.clock().observe(new ClockReading(after)) instanceof ObserveResult.TooFarAhead) {

@@ -159,8 +159,9 @@ public record RowApplier(PartitionRows rows, OutboxAppender outbox, RowLocks loc
   }
 
   /**
-   * Writes the rows of mutations that were validated and locked. It leaves out a row that has got a
-   * version since: locks don't stop an heir's writes, nor the restore of older disks.
+   * Writes the rows of mutations that were validated and locked. Locks don't stop other regions, so
+   * a row can have got a version since. The write loses against an heir's version, and is recorded.
+   * It is dropped if a restore has brought the row as it was after this very write.
    */
   public void writeValidated(
       List<Mutation> mutations,
@@ -175,13 +176,23 @@ public record RowApplier(PartitionRows rows, OutboxAppender outbox, RowLocks loc
         continue;
       }
       Optional<StoredRow> newest = rows.newest(key);
-      if (newest.isEmpty()
-          || newest.get().version().compareTo(rules.versionAt(mutation, validatedAt)) < 0) {
-        changes.putLocalVersion(
-            key, newRow(mutation, rules.versionAt(mutation, at), cause, newest, rules), newest);
+      StoredRow row = newRow(mutation, rules.versionAt(mutation, at), cause, newest, rules);
+      if (newest.isPresent() && newest.get().version().homeEpoch() > row.version().homeEpoch()) {
+        changes.shareConflict(
+            ConflictRecord.late(
+                key, RepeatedVersions.decode(key, row), newest.get().version(), at));
+      } else if (newest.isEmpty()
+          || isUnchanged(key, newest.get(), rules.versionAt(mutation, validatedAt))) {
+        changes.putLocalVersion(key, row, newest);
       }
     }
     changes.apply();
+  }
+
+  /** An heir rewrites a row with the same content when a late change arrives. */
+  private static boolean isUnchanged(StoredKey key, StoredRow newest, Version since) {
+    return newest.version().compareTo(since) < 0
+        || RepeatedVersions.isRewrite(RepeatedVersions.decode(key, newest));
   }
 
   private static Refusal newerVersionRefusal(Version newest, Version version) {

@@ -69,8 +69,8 @@ public final class PartitionState {
   }
 
   /**
-   * A closed timestamp that covers the rows that other homes or partitions have handed over, as of
-   * the metadata or later. Thread-safe.
+   * A closed timestamp that covers the rows that other homes or partitions have handed over. Read
+   * it after {@link #metadata}. Thread-safe.
    */
   public HlcTimestamp lastArrival() {
     return lastArrival;

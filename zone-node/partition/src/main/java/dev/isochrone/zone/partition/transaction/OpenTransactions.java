@@ -1,5 +1,9 @@
 package dev.isochrone.zone.partition.transaction;
 
+import com.google.common.collect.ImmutableRangeSet;
+import com.google.common.collect.Lists;
+import com.google.common.collect.Range;
+import com.google.common.collect.RangeSet;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.bytes.Bytes;
@@ -46,11 +50,13 @@ public final class OpenTransactions {
   /** How this partition ended a prepare, and the time of that command. */
   public record Decision(boolean isCommitted, HlcTimestamp at) {}
 
+  private record Scanner(Prepared prepared, RangeSet<Bytes> keys) {}
+
   private final NavigableMap<HlcTimestamp, Prepared> byTime = new ConcurrentSkipListMap<>();
   private final Map<TransactionId, List<Prepared>> byId = new ConcurrentHashMap<>();
   private final NavigableMap<Bytes, Prepared> writers = new ConcurrentSkipListMap<>();
   private final Map<StoredKey, List<Prepared>> readers = new ConcurrentHashMap<>();
-  private final NavigableMap<HlcTimestamp, Prepared> scanners = new ConcurrentSkipListMap<>();
+  private final NavigableMap<HlcTimestamp, Scanner> scanners = new ConcurrentSkipListMap<>();
   private final Map<TransactionId, Verdict> verdicts = new ConcurrentSkipListMap<>();
 
   @GuardedBy("decisions") private final Map<TransactionId, Decision> decisions = new LinkedHashMap<>();
@@ -132,9 +138,9 @@ public final class OpenTransactions {
     }
     List<Prepared> locking = new ArrayList<>(writing(key));
     locking.addAll(readers.getOrDefault(key, List.of()));
-    for (Prepared scanner : scanners.values()) {
-      if (scanner.command().ranges().stream().anyMatch(range -> range.keys().contains(key))) {
-        locking.add(scanner);
+    for (Scanner scanner : scanners.values()) {
+      if (scanner.keys().contains(key.bytes())) {
+        locking.add(scanner.prepared());
       }
     }
     return locking;
@@ -162,7 +168,11 @@ public final class OpenTransactions {
       }
     }
     if (!prepared.command().ranges().isEmpty()) {
-      scanners.put(prepared.at(), prepared);
+      List<Range<Bytes>> ranges =
+          Lists.transform(
+              prepared.command().ranges(),
+              range -> Range.closedOpen(range.keys().from(), range.keys().to()));
+      scanners.put(prepared.at(), new Scanner(prepared, ImmutableRangeSet.unionOf(ranges)));
     }
   }
 

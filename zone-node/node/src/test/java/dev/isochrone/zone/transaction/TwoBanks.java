@@ -1,0 +1,366 @@
+package dev.isochrone.zone.transaction;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.isochrone.consensus.Group;
+import dev.isochrone.consensus.MemberId;
+import dev.isochrone.consensus.Proposal;
+import dev.isochrone.consensus.ReplicatedStateMachine;
+import dev.isochrone.hlc.HybridClock;
+import dev.isochrone.hlc.Ticker;
+import dev.isochrone.hlc.TimeLimit;
+import dev.isochrone.model.NodeId;
+import dev.isochrone.model.Region;
+import dev.isochrone.model.access.Target;
+import dev.isochrone.model.bytes.FormatException;
+import dev.isochrone.model.key.Key;
+import dev.isochrone.model.key.Slot;
+import dev.isochrone.model.refusal.Outcome;
+import dev.isochrone.model.refusal.Refusal;
+import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.model.request.ReadAnswer;
+import dev.isochrone.model.request.ReadRequest;
+import dev.isochrone.model.request.WriteAnswer;
+import dev.isochrone.model.request.WriteRequest;
+import dev.isochrone.model.table.HomeRule;
+import dev.isochrone.model.table.KeyColumn;
+import dev.isochrone.model.table.KeyType;
+import dev.isochrone.model.table.Partitioning;
+import dev.isochrone.model.table.TableAttributes;
+import dev.isochrone.model.table.TableLocality;
+import dev.isochrone.model.table.TableName;
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.placement.Directory;
+import dev.isochrone.placement.Layout;
+import dev.isochrone.placement.NodeEntry;
+import dev.isochrone.placement.PartitionEntry;
+import dev.isochrone.placement.Placement;
+import dev.isochrone.placement.RegionEntry;
+import dev.isochrone.placement.SlotRange;
+import dev.isochrone.server.encryption.Keyring;
+import dev.isochrone.zone.budget.MemoryBudget;
+import dev.isochrone.zone.gateway.Gateway;
+import dev.isochrone.zone.partition.SingleMemberGroup;
+import dev.isochrone.zone.partition.TwoRegions;
+import dev.isochrone.zone.partition.loss.TimeGaps;
+import dev.isochrone.zone.partition.preamble.LogPreamble;
+import dev.isochrone.zone.partition.replica.PartitionReplica;
+import dev.isochrone.zone.partition.replica.ResponseBatch;
+import dev.isochrone.zone.replicas.Preambles;
+import dev.isochrone.zone.routing.HomeFence;
+import dev.isochrone.zone.routing.LocalNode;
+import dev.isochrone.zone.routing.LocalReplicas;
+import dev.isochrone.zone.routing.RequestForwarder;
+import dev.isochrone.zone.routing.RowSealer;
+import dev.isochrone.zone.store.PartitionStore;
+import dev.isochrone.zone.store.RecoveryPoints;
+import dev.isochrone.zone.store.StoreConfig;
+import dev.isochrone.zone.store.history.HistoryConfig;
+import dev.isochrone.zone.store.history.MemoryHistoryFiles;
+import dev.isochrone.zone.store.kv.MemoryEngine;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+
+/**
+ * Two regions of one node with two partitions each, in one thread and without a clock of their own.
+ * Nothing is replicated between them. A test can drop or hold the calls between the nodes.
+ */
+final class TwoBanks implements AutoCloseable {
+  static final TableName ACCOUNTS = TableName.parse("accounts");
+  static final TableName PLAIN = TableName.parse("plain");
+  private static final Duration TICK = Duration.ofMillis(50);
+  private static final Refusal UNREACHABLE =
+      Refusal.later(RefusalCode.HOME_UNREACHABLE, "no answer", TICK);
+  private static final Refusal UNANSWERED = Refusal.of(RefusalCode.OUTCOME_UNKNOWN, "no answer");
+
+  /** What the network does with a call. */
+  enum Fate {
+    DELIVER,
+    REFUSE,
+    LOSE_REPLY,
+    HOLD
+  }
+
+  private record Timer(long dueMillis, CompletableFuture<Boolean> over) {}
+
+  Function<Call, Fate> network = call -> Fate.DELIVER;
+  final List<Call> sent = new ArrayList<>();
+  Directory directory = directory();
+  private long millis = 1_000_000;
+  private final List<Timer> timers = new ArrayList<>();
+  private final List<Runnable> held = new ArrayList<>();
+  final Node eu = new Node(TwoRegions.EU);
+  final Node asia = new Node(TwoRegions.ASIA);
+
+  /** A node, which leads both partitions of its region. */
+  final class Node implements Transactions.Environment {
+    final List<PartitionReplica> replicas = new ArrayList<>();
+    final HybridClock clock;
+    final Gateway gateway;
+    final Transactions transactions;
+    long offsetMillis;
+
+    /** A dead node coordinates nothing; its replicas stand for their next leaders. */
+    boolean isDead;
+
+    Node(Region name) {
+      RegionEntry region = directory.region(name).orElseThrow();
+      clock = HybridClock.unbounded(() -> millis + offsetMillis, HybridClock.OFFSET_MAX);
+      PartitionReplica.Context context =
+          new PartitionReplica.Context(
+              clock, ticker(), new ResponseBatch(), Keyring.of(), TimeGaps.now(clock));
+      LocalNode self =
+          new LocalNode(region.nodes().firstKey(), () -> region, HomeFence.NONE, RowSealer.NONE);
+      for (int partition = 0; partition < 2; partition++) {
+        replicas.add(
+            open(
+                context,
+                new Preambles(region, () -> region, Optional.empty()).of(partition, directory)));
+      }
+      replicas.forEach(PartitionReplica::tick);
+      LocalReplicas local = partition -> Optional.of(replicas.get(partition));
+      AtomicLong ids = new AtomicLong(region.origin().number() * 1_000_000L);
+      gateway =
+          new Gateway(
+              self,
+              () -> directory,
+              new Gateway.Clocks(clock, ticker(), context.responseBatch()),
+              local,
+              new NoForwarding(),
+              ids::incrementAndGet,
+              new MemoryBudget(256L << 20, 32L << 20),
+              Runnable::run);
+      transactions =
+          new Transactions(self, gateway, local, clock, this, () -> ids.addAndGet(2), 40L << 20);
+    }
+
+    Transaction begin() {
+      return transactions
+          .begin(new Transaction.Options(Optional.empty(), /* locksAll= */ false))
+          .toOptional()
+          .orElseThrow();
+    }
+
+    boolean isClean() {
+      return replicas.stream().allMatch(replica -> replica.transactions().isEmpty())
+          && gateway.writes().locks().owners().isEmpty();
+    }
+
+    @Override
+    public CompletableFuture<Outcome<Reply>> toLeader(
+        RegionEntry region, int partition, Call call, TimeLimit deadline) {
+      Node to = region.region().equals(TwoRegions.EU) ? eu : asia;
+      sent.add(call);
+      CompletableFuture<Outcome<Reply>> reply = new CompletableFuture<>();
+      Runnable deliver =
+          () -> {
+            var unused = to.serve(partition, call, deadline).thenAccept(reply::complete);
+          };
+      switch (network.apply(call)) {
+        case DELIVER -> deliver.run();
+        case REFUSE -> reply.complete(Outcome.refused(UNREACHABLE));
+        case HOLD -> held.add(deliver);
+        case LOSE_REPLY -> {
+          reply.complete(Outcome.refused(call.isLogged() ? UNANSWERED : UNREACHABLE));
+          deliver.run();
+        }
+      }
+      return reply;
+    }
+
+    @Override
+    public CompletableFuture<Outcome<Reply>> toNode(
+        RegionEntry region, NodeEntry node, Call call, TimeLimit deadline) {
+      return toLeader(region, 0, call, deadline);
+    }
+
+    private CompletableFuture<Outcome<Reply>> serve(int partition, Call call, TimeLimit deadline) {
+      try {
+        return isDead && call instanceof Call.Status
+            ? CompletableFuture.completedFuture(Outcome.refused(UNREACHABLE))
+            : transactions
+                .serve(partition, CallCodec.decodeCall(CallCodec.encode(call)), deadline)
+                .thenApply(outcome -> outcome.map(TwoBanks::overTheWire));
+      } catch (FormatException e) {
+        throw new AssertionError(e);
+      }
+    }
+
+    @Override
+    public CompletableFuture<?> after(Duration pause) {
+      Timer timer = new Timer(millis + pause.toMillis(), new CompletableFuture<>());
+      timers.add(timer);
+      return timer.over();
+    }
+
+    @Override
+    public Executor disk() {
+      return Runnable::run;
+    }
+  }
+
+  Ticker ticker() {
+    return () -> Duration.ofMillis(millis).toNanos();
+  }
+
+  TimeLimit deadline() {
+    return TimeLimit.in(Duration.ofSeconds(10), ticker());
+  }
+
+  /** Lets time pass, with the timers and ticks of both nodes. */
+  void pass(Duration time) {
+    for (long end = millis + time.toMillis(); millis < end; ) {
+      millis += TICK.toMillis();
+      List<Timer> due = timers.stream().filter(timer -> timer.dueMillis() <= millis).toList();
+      timers.removeAll(due);
+      due.forEach(timer -> timer.over().complete(true));
+      for (Node node : List.of(eu, asia)) {
+        node.replicas.forEach(PartitionReplica::tick);
+        node.transactions.tick();
+      }
+    }
+  }
+
+  /** Delivers the held calls, and all later ones. */
+  void heal() {
+    network = call -> Fate.DELIVER;
+    List<Runnable> late = List.copyOf(held);
+    held.clear();
+    late.forEach(Runnable::run);
+  }
+
+  /** Lets time pass until there is an outcome. */
+  <T> Outcome<T> await(CompletableFuture<Outcome<T>> outcome) {
+    for (int ticks = 0; !outcome.isDone() && ticks < 400; ticks++) {
+      pass(TICK);
+    }
+    assertThat(outcome).isDone();
+    return outcome.join();
+  }
+
+  /** The key of the n-th account in a partition of a region. */
+  String account(Region home, int partition, int n) {
+    Layout layout = directory.region(home).orElseThrow().layout();
+    TableSpec table = directory.table(ACCOUNTS).orElseThrow();
+    return LongStream.range(0, Long.MAX_VALUE)
+        .filter(
+            id ->
+                layout
+                        .owner(
+                            Placement.place(directory, table, Key.of(home.name(), id))
+                                .toOptional()
+                                .orElseThrow()
+                                .slot())
+                        .id()
+                    == partition)
+        .skip(n)
+        .mapToObj(id -> home + "/" + id)
+        .findFirst()
+        .orElseThrow();
+  }
+
+  @Override
+  public void close() {
+    Stream.of(eu, asia).flatMap(node -> node.replicas.stream()).forEach(PartitionReplica::close);
+  }
+
+  private static Reply overTheWire(Reply reply) {
+    try {
+      return CallCodec.decodeReply(CallCodec.encode(reply));
+    } catch (FormatException e) {
+      throw new AssertionError(e);
+    }
+  }
+
+  private PartitionReplica open(PartitionReplica.Context context, LogPreamble preamble) {
+    HistoryConfig history =
+        HistoryConfig.inMemory(new MemoryHistoryFiles(), table -> Duration.ofDays(1));
+    PartitionStore store =
+        PartitionStore.open(
+            new MemoryEngine(),
+            history,
+            StoreConfig.DEFAULT,
+            () -> 0,
+            RecoveryPoints.NONE,
+            "bank",
+            failure -> {
+              throw new AssertionError(failure);
+            });
+    PartitionReplica.GroupFactory group =
+        new PartitionReplica.GroupFactory() {
+          @Override
+          public <P extends Proposal> Group<P> join(ReplicatedStateMachine<P> state) {
+            return new SingleMemberGroup<>(
+                state, new MemberId("only"), new SingleMemberGroup.Settings());
+          }
+        };
+    try {
+      return PartitionReplica.open(
+          store,
+          context,
+          preamble,
+          group,
+          () -> false,
+          opened -> new TwoRegions.IgnoringListener());
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private static Directory directory() {
+    TableSpec.Placement placement =
+        new TableSpec.Placement(
+            TableLocality.REGIONAL_BY_ROW,
+            new HomeRule.ByRegionColumn("region"),
+            Partitioning.HASH);
+    List<KeyColumn> key =
+        List.of(new KeyColumn("region", KeyType.STRING), new KeyColumn("id", KeyType.INT64));
+    Directory one =
+        TwoRegions.directory(
+            new TableSpec(1, ACCOUNTS, key, 2, List.of(), placement, TableSpec.Versions.FIRST)
+                .with(TableAttributes.DEFAULT.transactional()),
+            new TableSpec(2, PLAIN, key, 2, List.of(), placement, TableSpec.Versions.FIRST));
+    SortedMap<Region, RegionEntry> regions = new TreeMap<>(one.regions());
+    regions.replaceAll(
+        (name, region) -> {
+          List<NodeId> first = List.of(region.nodes().firstKey());
+          return new RegionEntry(
+              name,
+              region.origin(),
+              new Layout(
+                  1,
+                  List.of(
+                      new PartitionEntry(0, List.of(new SlotRange(0, 8_191)), first),
+                      new PartitionEntry(
+                          1, List.of(new SlotRange(8_192, Slot.COUNT - 1)), first, 0))),
+              region.nodes());
+        });
+    return new Directory(1, one.cluster(), regions, one.tables());
+  }
+
+  private static final class NoForwarding implements RequestForwarder {
+    @Override
+    public CompletableFuture<Outcome<WriteAnswer>> write(
+        Target target, WriteRequest request, TimeLimit deadline) {
+      throw new AssertionError("a write left its node");
+    }
+
+    @Override
+    public CompletableFuture<Outcome<ReadAnswer>> read(
+        Target target, ReadRequest request, TimeLimit deadline) {
+      throw new AssertionError("a read left its node");
+    }
+  }
+}
