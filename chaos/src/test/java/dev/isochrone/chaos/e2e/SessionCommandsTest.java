@@ -153,7 +153,7 @@ class SessionCommandsTest {
         .contains("--max-staleness");
     assertThat(run(2, "get", "cities", LYON, "--max-staleness", "soon")).contains("'soon'");
     assertThat(run(2, "get", "cities", LYON, "-c", "strict"))
-        .contains("bounded-staleness, session or eventual");
+        .contains("bounded-staleness, session, snapshot or eventual");
   }
 
   @Test

@@ -38,7 +38,7 @@ class RightsTest {
               "operator", List.of("monitor", "operate"),
               "admin",
                   List.of(
-                      "read", "write", "delete", "schema", "monitor", "operate", "audit",
+                      "read", "write", "delete", "schema", "monitor", "operate", "history", "audit",
                       "admin")));
 
   private record Request(String action, String table, String home, String caller) {}

@@ -27,6 +27,7 @@ import dev.isochrone.model.table.KeyColumn;
 import dev.isochrone.model.table.KeyType;
 import dev.isochrone.model.table.LeasePolicy;
 import dev.isochrone.model.table.Partitioning;
+import dev.isochrone.model.table.TableAttributes;
 import dev.isochrone.model.table.TableLocality;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
@@ -148,6 +149,13 @@ class DirectoryGoldenTest {
     requireGlobal(
         "set-placement",
         new TableCommand.SetPlacement(ORDERS, 7, pinned.withResidency(new DomainName("eu"))));
+    requireGlobal(
+        "create-table-attributes",
+        new TableCommand.CreateTable("wish-1", orders().with(TableAttributes.DEFAULT)));
+    requireGlobal(
+        "set-attributes",
+        new TableCommand.SetAttributes(
+            ORDERS, 7, TableAttributes.NONE.withHistory(Duration.ofMinutes(10)).transactional()));
     requireGlobal("drop-table", new TableCommand.DropTable(ORDERS, 7));
     requireGlobal("create-domain", new TableCommand.CreateDomain(domain(EU, SA)));
     requireGlobal("drop-domain", new TableCommand.DropDomain(new DomainName("eu")));

@@ -1,5 +1,6 @@
 package dev.isochrone.zone.routing;
 
+import com.google.common.collect.Comparators;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.hlc.HybridClock;
 import dev.isochrone.model.Region;
@@ -29,6 +30,7 @@ import java.util.function.Supplier;
 public final class Moments {
   private static final Duration POLL = Duration.ofMillis(10);
   private static final int POLLS_MAX = 25;
+  private static final Duration RETRY_AFTER_MAX = Duration.ofHours(1);
   private static final Executor AFTER_POLL =
       CompletableFuture.delayedExecutor(POLL.toMillis(), TimeUnit.MILLISECONDS, Runnable::run);
 
@@ -92,7 +94,7 @@ public final class Moments {
           Refusal.later(
               RefusalCode.CLOCK_BEHIND,
               text(moment) + " is in the future; this node's time is " + text(clock.now()),
-              ahead));
+              Comparators.min(ahead, RETRY_AFTER_MAX)));
     }
     HlcTimestamp start = windowStart(table);
     return start.isAfter(moment) ? Optional.of(gone(start)) : Optional.empty();
