@@ -1,12 +1,15 @@
 package dev.isochrone.wire.cluster;
 
+import com.google.protobuf.InvalidProtocolBufferException;
+import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.table.TableAttributes;
 import dev.isochrone.wire.FieldPath;
 import java.time.Duration;
 import java.util.Optional;
 
-/** Converts the attributes of tables to and from protobuf. The directory stores this form, too. */
+/** Converts the attributes of tables to and from protobuf. */
 public final class TableAttributesWire {
   private TableAttributesWire() {}
 
@@ -23,6 +26,23 @@ public final class TableAttributesWire {
     change.history().map(Duration::toSeconds).ifPresent(proto::setHistorySeconds);
     change.isTransactional().ifPresent(proto::setTransactional);
     return proto.build();
+  }
+
+  /** The form in the directory. It is the message, so that a new attribute needs no codec. */
+  public static Bytes encode(TableAttributes attributes) {
+    return Bytes.wrap(toProto(attributes).toByteArray());
+  }
+
+  public static TableAttributes decode(Bytes stored) throws FormatException {
+    try {
+      var proto = dev.isochrone.api.v1.TableAttributes.parseFrom(stored.shared());
+      if (!proto.getUnknownFields().asMap().isEmpty()) {
+        throw new FormatException(FormatException.Problem.NEWER_FORMAT, "an attribute of a table");
+      }
+      return read(proto, TableAttributes.NONE, FieldPath.of("attributes"));
+    } catch (InvalidProtocolBufferException | RefusedException e) {
+      throw FormatException.malformed("the attributes of a table");
+    }
   }
 
   /** Reads the attributes that the message names, and takes the others from {@code before}. */

@@ -34,7 +34,7 @@ public record TableAttributes(Duration history, boolean isTransactional) {
   }
 
   private static void checkWindow(Duration window) {
-    if (window.isNegative() || window.getNano() != 0 || window.compareTo(HISTORY_MAX) > 0) {
+    if (window.isNegative() || window.toNanosPart() != 0 || window.compareTo(HISTORY_MAX) > 0) {
       throw new IllegalArgumentException(
           "the history must be whole seconds, and at most " + HISTORY_MAX.toDays() + "d");
     }

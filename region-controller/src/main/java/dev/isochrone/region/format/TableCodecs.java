@@ -1,12 +1,9 @@
 package dev.isochrone.region.format;
 
-import com.google.protobuf.InvalidProtocolBufferException;
 import dev.isochrone.model.bytes.ByteReader;
 import dev.isochrone.model.bytes.ByteWriter;
-import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.model.document.ValueType;
-import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.request.Consistency;
 import dev.isochrone.model.request.ReadLevel;
 import dev.isochrone.model.table.Column;
@@ -23,7 +20,6 @@ import dev.isochrone.model.table.TableLocality;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.ResidencyDomain;
-import dev.isochrone.wire.FieldPath;
 import dev.isochrone.wire.cluster.TableAttributesWire;
 import java.time.Duration;
 import java.util.List;
@@ -82,21 +78,12 @@ final class TableCodecs {
         in.string(), CodecSupport.enumConstant(in, KeyType.values(), KeyType::number, "key type"));
   }
 
-  /** Attributes are a protobuf message, so that a new one needs no new code here. */
   static void attributes(ByteWriter out, TableAttributes attributes) {
-    out.bytes(Bytes.wrap(TableAttributesWire.toProto(attributes).toByteArray()));
+    out.bytes(TableAttributesWire.encode(attributes));
   }
 
   static TableAttributes attributes(ByteReader in) throws FormatException {
-    try {
-      var proto = dev.isochrone.api.v1.TableAttributes.parseFrom(in.bytes().shared());
-      if (!proto.getUnknownFields().asMap().isEmpty()) {
-        throw new FormatException(FormatException.Problem.NEWER_FORMAT, "an attribute of a table");
-      }
-      return TableAttributesWire.read(proto, TableAttributes.NONE, FieldPath.of("attributes"));
-    } catch (InvalidProtocolBufferException | RefusedException e) {
-      throw FormatException.malformed("the attributes of a table");
-    }
+    return TableAttributesWire.decode(in.bytes());
   }
 
   static void name(ByteWriter out, TableName name) {
