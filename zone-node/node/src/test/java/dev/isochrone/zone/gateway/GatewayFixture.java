@@ -97,7 +97,7 @@ public final class GatewayFixture implements AutoCloseable {
   boolean isDiskFull;
   HomeFence fence = HomeFence.NONE;
   Executor historyReads = Runnable::run;
-  volatile long wallMillis = 1_000_000;
+  long wallMillis = 1_000_000;
   final ResponseBatch responseBatch = new ResponseBatch();
   private Directory directory =
       TwoRegions.directory(TwoRegions.cities("FR", "BE"), visits(), notes());
