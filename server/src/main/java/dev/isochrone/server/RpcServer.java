@@ -38,6 +38,12 @@ public final class RpcServer implements AutoCloseable {
    */
   private static final long HANDSHAKE_MAX_SECONDS = 10;
 
+  /**
+   * A silent connection is pinged after this time, and closed if the same time passes without an
+   * answer. That ends the calls of a caller whose machine has vanished, and frees their locks.
+   */
+  private static final long PING_SECONDS = 15;
+
   private final ListenConfig config;
   private final Server server;
   private final int port;
@@ -191,6 +197,8 @@ public final class RpcServer implements AutoCloseable {
         .maxInboundMessageSize(limits.messageBytesMax())
         .maxInboundMetadataSize(limits.metadataBytesMax())
         .maxConcurrentCallsPerConnection(limits.callsPerConnectionMax())
+        .keepAliveTime(PING_SECONDS, TimeUnit.SECONDS)
+        .keepAliveTimeout(PING_SECONDS, TimeUnit.SECONDS)
         .permitKeepAliveTime(limits.pingPermitted().toMillis(), TimeUnit.MILLISECONDS)
         .permitKeepAliveWithoutCalls(true);
   }
