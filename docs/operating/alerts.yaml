@@ -112,6 +112,12 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "partition {{ $labels.partition }} of {{ $labels.region }} lost changes that another region has: it serves neither writes nor strong reads"
+      - alert: IsochroneTransactionInDoubt
+        expr: isochrone_transactions_in_doubt > 0
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $labels.instance }} can't learn the outcome of transactions: their rows stay locked"
       - alert: IsochroneWrongCopies
         expr: max by (src, dst) (isochrone_wrong_copies) > 0
         labels: { severity: warning }

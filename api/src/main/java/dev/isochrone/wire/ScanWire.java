@@ -75,7 +75,7 @@ public final class ScanWire {
                 resume(scan.getResumeToken())));
   }
 
-  private static KeyComponents components(Key bound) {
+  static KeyComponents components(Key bound) {
     return KeyWire.toComponents(bound).getComponents();
   }
 

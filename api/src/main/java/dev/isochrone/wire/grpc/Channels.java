@@ -100,7 +100,7 @@ public final class Channels implements AutoCloseable {
   }
 
   /** The caller's current token; empty text if it has none. */
-  String token() {
+  public String token() {
     return token.get();
   }
 

@@ -37,6 +37,8 @@ tests:
       - { series: 'isochrone_rpo_seconds{partition="0",src="us-east",dst="eu-west",instance="d"}', values: '0.5x90' }
       - { series: 'isochrone_changes_lost{region="eu-west",partition="0",instance="a"}', values: '1x90' }
       - { series: 'isochrone_changes_lost{region="us-east",partition="0",instance="d"}', values: '0x90' }
+      - { series: 'isochrone_transactions_in_doubt{instance="a"}', values: '2x90' }
+      - { series: 'isochrone_transactions_in_doubt{instance="b"}', values: '0x90' }
       - { series: 'isochrone_wrong_copies{partition="0",src="eu-west",dst="us-east",instance="a"}', values: '3x90' }
       - { series: 'isochrone_wrong_copies{partition="0",src="us-east",dst="eu-west",instance="d"}', values: '0x90' }
       - { series: 'isochrone_link_state{partition="0",src="eu-west",dst="us-east",state="parked",instance="a"}', values: '1x90' }
@@ -137,6 +139,11 @@ tests:
         exp_alerts:
           - exp_labels: { severity: critical, region: eu-west, partition: "0" }
             exp_annotations: { summary: "partition 0 of eu-west lost changes that another region has: it serves neither writes nor strong reads" }
+      - alertname: IsochroneTransactionInDoubt
+        eval_time: 88m
+        exp_alerts:
+          - exp_labels: { severity: critical, instance: a }
+            exp_annotations: { summary: "a can't learn the outcome of transactions: their rows stay locked" }
       - alertname: IsochroneWrongCopies
         eval_time: 88m
         exp_alerts:

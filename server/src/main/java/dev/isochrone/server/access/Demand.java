@@ -76,6 +76,11 @@ public record Demand(
     return new Demand(actions, target, level, others, detail, session);
   }
 
+  /** The same with another detail for the audit log. */
+  public Demand withDetail(String other) {
+    return new Demand(actions, target, level, keys, other, session);
+  }
+
   /** The same in a write session; 0 for none. */
   public Demand inSession(long id) {
     return new Demand(actions, target, level, keys, detail, id);

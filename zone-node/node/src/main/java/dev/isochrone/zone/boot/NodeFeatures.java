@@ -52,7 +52,9 @@ import dev.isochrone.zone.scan.ScanLimits;
 import dev.isochrone.zone.scan.ScanManager;
 import dev.isochrone.zone.security.grpc.AccessInterceptor;
 import dev.isochrone.zone.security.grpc.SecurityFeature;
+import dev.isochrone.zone.transaction.TransactionMeters;
 import dev.isochrone.zone.transaction.grpc.TransactionsFeature;
+import dev.isochrone.zone.transaction.grpc.TransactionsService;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -106,11 +108,14 @@ final class NodeFeatures {
             monitors(replicas, watchdog, comparisons.rounds()));
     this.metrics =
         new NodeMetrics(view::status, node.directory(), node.stats(), counts(links, replicas));
+    var transactions = new TransactionsFeature(node, localNode, gateway, replicas);
+    TransactionMeters.bind(metrics.registry(), transactions.transactions());
     this.features =
         List.of(
             security,
             data,
-            new TransactionsFeature(node, localNode, gateway, replicas),
+            transactions,
+            new TransactionsService(node, gateway, transactions.transactions()),
             new ClocksFeature(node),
             new ReplicasFeature(node, replicas),
             new IdleFeature(node, replicas::all, gateway.replicaStaleness()::onIdleNotice),

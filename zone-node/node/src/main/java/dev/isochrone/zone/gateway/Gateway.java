@@ -168,6 +168,15 @@ public final class Gateway {
         .fold(row -> OptionalInt.of(row.partition().id()), refusal -> OptionalInt.empty());
   }
 
+  /** The leader of the row's partition; empty if it is unknown, or the home is another region. */
+  public Optional<NodeEntry> findHomeLeader(TableName table, KeyForm key) {
+    return router
+        .locate(table, key, Optional.empty())
+        .toOptional()
+        .filter(row -> router.isLocal(row.home().region()))
+        .flatMap(row -> leader(row.partition().id()));
+  }
+
   /** See {@link RowRouter#leader}. */
   public Optional<NodeEntry> leader(int partition) {
     return router.leader(partition);

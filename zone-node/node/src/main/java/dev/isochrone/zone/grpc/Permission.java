@@ -15,9 +15,7 @@ public sealed interface Permission {
    */
   record KnownCaller() implements Permission {}
 
-  /**
-   * A stream of a known caller, whose operations are checked one by one, by {@code OperationGuard}.
-   */
+  /** A stream of a known caller, whose operations are checked one by one as they arrive. */
   record EachOperation() implements Permission {}
 
   /**

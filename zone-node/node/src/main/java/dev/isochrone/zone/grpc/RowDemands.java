@@ -9,6 +9,7 @@ import dev.isochrone.api.v1.ListVersionsRequest;
 import dev.isochrone.api.v1.PutRequest;
 import dev.isochrone.api.v1.RowWrite;
 import dev.isochrone.api.v1.ScanRequest;
+import dev.isochrone.api.v1.Statement;
 import dev.isochrone.api.v1.Table;
 import dev.isochrone.api.v1.WriteRequest;
 import dev.isochrone.hlc.HlcTimestamp;
@@ -120,6 +121,19 @@ public record RowDemands(Directory directory, PhysicalClock clock) {
     }
     return rows(actions.isEmpty() ? WRITE : actions, AuditLevel.WRITES, write.getTable(), keys)
         .inSession(write.getHeader().getSession());
+  }
+
+  /** A statement of a transaction needs what the same request needs outside one. */
+  public Demand get(Statement.Get get) {
+    return rows(READ, AuditLevel.ALL, get.getTable(), get.getKeyList());
+  }
+
+  public Demand put(Statement.Put put) {
+    return rows(WRITE, AuditLevel.WRITES, put.getTable(), List.of(put.getKey()));
+  }
+
+  public Demand delete(Statement.Delete delete) {
+    return rows(DELETE, AuditLevel.WRITES, delete.getTable(), List.of(delete.getKey()));
   }
 
   /** A failed condition returns the row. */
