@@ -38,12 +38,13 @@ import java.util.function.Supplier;
 
 /**
  * Executes requests and holds what they share: connections, directory, write session and timer.
- * Thread-safe; only {@link #admit(TimeLimit)} blocks.
+ * Thread-safe; only {@link #admit(TimeLimit)} and {@link #pause} block.
  */
 final class Dispatcher implements AutoCloseable {
   private final ClientConfig config;
   private final Channels channels;
   private final OperationClients<Operations> operationClients;
+  private final IdleStreams idleStreams;
   private final ClientDirectoryCache directories;
   private final Ticker ticker;
   private final WriteSessionManager sessions;
@@ -69,6 +70,7 @@ final class Dispatcher implements AutoCloseable {
         OperationClients.forClientPorts(
             channels,
             new StreamHeader(config.region(), /* noForward= */ true, requestIds.name()).toProto());
+    this.idleStreams = new IdleStreams(channels);
     this.directories = directories;
     this.ticker = ticker;
     this.inFlight = new Semaphore(config.inFlightMax());
@@ -107,6 +109,10 @@ final class Dispatcher implements AutoCloseable {
 
   OperationClient<Operations> operationClient(Endpoint server) {
     return operationClients.to(server);
+  }
+
+  IdleStreams idleStreams() {
+    return idleStreams;
   }
 
   ClientDirectoryCache directories() {
@@ -172,6 +178,28 @@ final class Dispatcher implements AutoCloseable {
       var unused = timer.schedule(task, delay.toNanos(), TimeUnit.NANOSECONDS);
       return true;
     } catch (RejectedExecutionException e) {
+      return false;
+    }
+  }
+
+  /** Returns a random duration up to this one. */
+  Duration jitter(Duration max) {
+    return Duration.ofNanos(ThreadLocalRandom.current().nextLong(max.toNanos() + 1));
+  }
+
+  /**
+   * Waits between two attempts. Returns false if there must be no other attempt: the deadline would
+   * pass, the thread is interrupted, or the client is closed.
+   */
+  boolean pause(Duration delay, TimeLimit deadline) {
+    if (delay.compareTo(deadline.remaining()) >= 0) {
+      return false;
+    }
+    try {
+      IsochroneClient.pause(delay.toMillis());
+      return !closed;
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
       return false;
     }
   }

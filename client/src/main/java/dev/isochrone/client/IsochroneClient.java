@@ -1,8 +1,11 @@
 package dev.isochrone.client;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import dev.isochrone.api.v1.ClusterGrpc;
 import dev.isochrone.api.v1.LinksGrpc;
+import dev.isochrone.api.v1.ListTransactionsRequest;
 import dev.isochrone.api.v1.StatusRequest;
+import dev.isochrone.api.v1.TransactionsGrpc;
 import dev.isochrone.client.routing.Route;
 import dev.isochrone.client.routing.RoutingTable;
 import dev.isochrone.hlc.Ticker;
@@ -23,6 +26,8 @@ import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.NodeEntry;
 import dev.isochrone.placement.RegionEntry;
+import dev.isochrone.wire.TransactionStatus;
+import dev.isochrone.wire.TransactionWire;
 import dev.isochrone.wire.cluster.ClusterDescription;
 import dev.isochrone.wire.cluster.ClusterWire;
 import dev.isochrone.wire.cluster.LinkOrder;
@@ -175,6 +180,66 @@ public final class IsochroneClient implements AutoCloseable {
       throw refusal.get().asException();
     }
     return new Session(this, sessionToken);
+  }
+
+  /**
+   * Runs a transaction and commits it. After a conflict, a deadlock or a lost node, the body runs
+   * again, until the client's timeout has passed. Repetitions lock every row that they get or
+   * write, so they wait for other writers instead of failing again. Any exception of the body rolls
+   * the transaction back.
+   *
+   * @throws RefusedException of kind {@code UNKNOWN} if the transaction has or may have committed;
+   *     it is then never repeated. After any other kind, it has written nothing
+   */
+  @CanIgnoreReturnValue
+  public Transaction.Committed transact(Transaction.Body body) throws RefusedException {
+    return repeat(
+        transaction -> {
+          body.run(transaction);
+          return transaction.commit();
+        });
+  }
+
+  /** Like {@link #transact}, but returns the result of the attempt that committed. */
+  public <T> T transactAndGet(Transaction.Query<T> query) throws RefusedException {
+    return repeat(
+        transaction -> {
+          T result = query.run(transaction);
+          transaction.commit();
+          return result;
+        });
+  }
+
+  private <T> T repeat(Transaction.Query<T> attempt) throws RefusedException {
+    TimeLimit deadline = newDeadline();
+    Transaction next = begin();
+    while (true) {
+      try (Transaction transaction = next) {
+        return attempt.run(transaction);
+      } catch (RefusedException failure) {
+        next = next.repeatAfter(failure, dispatcher, deadline);
+      }
+    }
+  }
+
+  /**
+   * Returns a transaction that the caller commits, closes, and repeats after a conflict. It begins
+   * at a node with its first request.
+   */
+  public Transaction begin() {
+    return new Transaction(this, new GatewayConnection(dispatcher, /* locksAll= */ false), 1);
+  }
+
+  /**
+   * Asks nodes, in parallel, for the transactions that they coordinate and the prepares at their
+   * leaders. A node that did not answer has a refusal instead.
+   */
+  public SortedMap<NodeId, Outcome<List<TransactionStatus>>> transactions(Predicate<NodeId> asked) {
+    return askEach(
+        nodes().stream().filter(node -> asked.test(node.id())).toList(),
+        TransactionsGrpc.getListMethod(),
+        ListTransactionsRequest.getDefaultInstance(),
+        TransactionWire::fromProto);
   }
 
   /** Returns the table. Fetches a newer directory first if the current one lacks it. */
@@ -550,7 +615,11 @@ public final class IsochroneClient implements AutoCloseable {
   }
 
   RowScan scan(RowScan.Scanned scanned, ScanOptions options) {
-    return new RowScan(dispatcher, scanned, options, config.timeout());
+    return new RowScan(dispatcher, scanned, options, config.timeout(), Optional.empty());
+  }
+
+  RowScan scan(RowScan.Scanned scanned, ScanOptions options, RowScan.Pages pages) {
+    return new RowScan(dispatcher, scanned, options, config.timeout(), Optional.of(pages));
   }
 
   /** Executes a request; it is refused at once if too many are in flight. */

@@ -56,6 +56,7 @@ public final class RowScan implements AutoCloseable {
   private final Scanned scanned;
   private final ScanOptions options;
   private final Duration timeout;
+  private final Optional<Pages> transaction;
   private final String requestId;
   private final CountDownLatch sleeper = new CountDownLatch(1);
 
@@ -78,16 +79,31 @@ public final class RowScan implements AutoCloseable {
    */
   record Scanned(TableName table, ScanRange range, Optional<Session> session) {}
 
+  /** The pages of a scan in a transaction, which never continues at another server. */
+  interface Pages {
+    /** Reads the page after a token. The server may return fewer rows. */
+    ScanPage<ScannedRow> fetch(Bytes resume, int rowsMax) throws RefusedException;
+
+    /** Called when the scan needs no more pages, possibly several times. */
+    void close();
+  }
+
   /**
    * Creates a scan. It sends nothing before the first call of {@link #next}.
    *
    * @param timeout for each page
    */
-  RowScan(Dispatcher dispatcher, Scanned scanned, ScanOptions options, Duration timeout) {
+  RowScan(
+      Dispatcher dispatcher,
+      Scanned scanned,
+      ScanOptions options,
+      Duration timeout,
+      Optional<Pages> transaction) {
     this.dispatcher = dispatcher;
     this.scanned = scanned;
     this.options = options;
     this.timeout = timeout;
+    this.transaction = transaction;
     this.requestId = dispatcher.requestIds().get();
     this.token = options.resume();
   }
@@ -106,7 +122,7 @@ public final class RowScan implements AutoCloseable {
       if (isEnded) {
         return Optional.empty();
       }
-      page = fetch();
+      page = transaction.isPresent() ? accept(transaction.get().fetch(token, pageRows())) : fetch();
       nextRow = 0;
     }
     return Optional.of(page.rows().get(nextRow++));
@@ -138,7 +154,15 @@ public final class RowScan implements AutoCloseable {
     closeStream();
   }
 
+  /** The most rows that the options allow in the next page. */
+  private int pageRows() {
+    long remaining = options.limit() == 0 ? Integer.MAX_VALUE : options.limit() - receivedRows;
+    return (int)
+        Math.min(remaining, options.pageRows() == 0 ? Integer.MAX_VALUE : options.pageRows());
+  }
+
   private void closeStream() {
+    transaction.ifPresent(Pages::close);
     if (stream != null) {
       stream.cancel();
       stream = null;

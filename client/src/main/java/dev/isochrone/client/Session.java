@@ -95,7 +95,7 @@ public final class Session {
     page.rows().forEach(row -> observe(row.version()));
   }
 
-  private synchronized void observe(SessionToken sessionToken) {
+  synchronized void observe(SessionToken sessionToken) {
     seen = seen.join(sessionToken);
   }
 

@@ -23,6 +23,8 @@ import dev.isochrone.model.request.WriteRequest;
 import dev.isochrone.model.row.Settlement;
 import dev.isochrone.model.scan.ScanRange;
 import dev.isochrone.model.table.TableName;
+import dev.isochrone.placement.Directory;
+import dev.isochrone.placement.RangePlacement;
 import dev.isochrone.wire.cluster.Whereabouts;
 import dev.isochrone.wire.conflict.Conflict;
 import dev.isochrone.wire.conflict.ConflictPage;
@@ -95,6 +97,14 @@ public final class Table {
 
   public TableName name() {
     return name;
+  }
+
+  Optional<Session> session() {
+    return session;
+  }
+
+  WriteConcern concern() {
+    return concern;
   }
 
   /** Writes a row if the condition holds in its home region. */
@@ -462,11 +472,30 @@ public final class Table {
     return scan(range, ScanOptions.DEFAULT);
   }
 
+  /**
+   * Scans with options. A strong scan of several partition keys needs a transactional table, and
+   * runs in a read-only transaction.
+   */
   public RowScan scan(ScanRange range, ScanOptions options) {
+    if (options.level().equals(Optional.of(ReadLevel.of(Consistency.STRONG)))
+        && needsTransaction(range)) {
+      Transaction transaction = client.begin();
+      return transaction.scan(this, range, options, transaction::close);
+    }
     boolean hasLevel = options.level().isPresent() || session.isEmpty();
     return client.scan(
         new RowScan.Scanned(name, range, session),
         hasLevel ? options : options.withConsistency(Consistency.SESSION));
+  }
+
+  private boolean needsTransaction(ScanRange range) {
+    Directory directory = client.directory();
+    return directory
+        .table(name)
+        .filter(spec -> spec.attributes().isTransactional())
+        .flatMap(spec -> RangePlacement.place(directory, spec, range).toOptional())
+        .filter(location -> location.partitionKey().isEmpty())
+        .isPresent();
   }
 
   /**

@@ -148,8 +148,13 @@ public final class TypedTable<T> {
 
   /** Like {@link #list(ScanRange)}, with a limit or another consistency. */
   public List<T> list(ScanRange range, ScanOptions options) throws RefusedException {
+    return toRows(table.scan(range, options));
+  }
+
+  /** Reads a scan to its end, and closes it. */
+  List<T> toRows(RowScan scan) throws RefusedException {
     List<T> rows = new ArrayList<>();
-    try (RowScan scan = table.scan(range, options)) {
+    try (scan) {
       for (Optional<ScannedRow> next = scan.next(); next.isPresent(); next = scan.next()) {
         onlyRow(next.get().key(), next.get().documents()).ifPresent(rows::add);
       }

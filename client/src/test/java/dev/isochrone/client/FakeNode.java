@@ -73,6 +73,7 @@ final class FakeNode implements AutoCloseable {
   private final List<ReceivedRequest> requests = new CopyOnWriteArrayList<>();
   private final FakeScans scans = new FakeScans();
   private final FakeConflicts conflicts = new FakeConflicts();
+  private final FakeTransactions transactions;
   private final AtomicInteger descriptionCount = new AtomicInteger();
   private volatile int port;
   private volatile Consumer<ReceivedRequest> defaultReaction = ReceivedRequest::answer;
@@ -84,6 +85,7 @@ final class FakeNode implements AutoCloseable {
     this.region = region;
     this.directory = directory;
     this.sessionSource = () -> Outcome.done(SESSION);
+    this.transactions = new FakeTransactions(directory);
     this.server =
         NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
             .directExecutor()
@@ -91,6 +93,7 @@ final class FakeNode implements AutoCloseable {
             .addService(new Rows())
             .addService(new Describing())
             .addService(conflicts)
+            .addService(transactions)
             .build();
   }
 
@@ -138,6 +141,10 @@ final class FakeNode implements AutoCloseable {
   /** The conflict records of this node. */
   FakeConflicts conflicts() {
     return conflicts;
+  }
+
+  FakeTransactions transactions() {
+    return transactions;
   }
 
   Endpoint endpoint() {

@@ -45,6 +45,7 @@ public record Problem(Kind kind, String where, String says, Optional<Instant> si
     LINK_DOWN,
     LAG_HIGH,
     MOVES_WAIT,
+    TRANSACTION_IN_DOUBT,
     FEW_VOTES,
     UPGRADE_NOT_FINAL,
     RESIDENCY;
