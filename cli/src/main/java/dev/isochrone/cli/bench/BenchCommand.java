@@ -4,6 +4,7 @@ import dev.isochrone.cli.command.EndpointOptions;
 import dev.isochrone.cli.command.ExitCode;
 import dev.isochrone.cli.command.InputException;
 import dev.isochrone.cli.command.PrintingCommand;
+import dev.isochrone.cli.output.CommandOutput;
 import dev.isochrone.client.ClientConfig;
 import dev.isochrone.client.IsochroneClient;
 import dev.isochrone.client.Table;
@@ -36,6 +37,7 @@ import picocli.CommandLine.Option;
     footer = {
       "  isochrone bench --quick",
       "  isochrone bench --local-processes --workload put,get --concurrency 1,64,256",
+      "  isochrone bench --local-processes --workload put,transfer --concurrency 64",
       "  isochrone bench --rate 5000 --lag-to us-east",
       "  isochrone bench --endpoints 127.0.0.1:7400 --workload conditional-put --warm 10s -o json"
     })
@@ -125,15 +127,20 @@ public final class BenchCommand extends PrintingCommand {
 
   @Option(
       names = "--workload",
-      paramLabel = "put|get|mix|conditional-put|scan",
+      paramLabel = "put|get|mix|conditional-put|scan|transfer",
       split = ",",
       defaultValue = "put",
       description = {
         "The workloads, measured one after another (default: ${DEFAULT-VALUE}).",
         "scan reads the rows after a random row, in the table's order, with eventual"
-            + " consistency. A node runs at most 64 scans at a time; more of them wait."
+            + " consistency. A node runs at most 64 scans at a time; more of them wait.",
+        "transfer moves money between two accounts in a transaction, in the table "
+            + BenchTable.ACCOUNTS
+            + ", which it creates. Exit code 1: their total has changed."
       })
   private List<Workload> workloads = List.of();
+
+  @Mixin private TransferOptions transferOptions = new TransferOptions();
 
   @Option(
       names = "--consistency",
@@ -257,6 +264,7 @@ public final class BenchCommand extends PrintingCommand {
       throw new InputException(
           "--partitions must be from 1 to " + LayoutPlanner.PARTITIONS_MAX + ", not " + partitions);
     }
+    transferOptions.check();
     BenchPlan plan;
     BenchRunner.RequestOptions requestOptions;
     try {
@@ -282,12 +290,10 @@ public final class BenchCommand extends PrintingCommand {
     }
     if (localProcesses) {
       try (BenchCluster cluster = BenchCluster.start(dir, partitions, nodeJvm, encrypt)) {
-        measure(plan, requestOptions, cluster.client());
+        return measure(plan, requestOptions, cluster.client());
       }
-    } else {
-      measure(plan, requestOptions, endpoints.clientConfig());
     }
-    return ExitCode.DONE;
+    return measure(plan, requestOptions, endpoints.clientConfig());
   }
 
   private ExitCode measureQuickly() throws Exception {
@@ -303,7 +309,7 @@ public final class BenchCommand extends PrintingCommand {
     return ExitCode.DONE;
   }
 
-  private void measure(
+  private ExitCode measure(
       BenchPlan plan, BenchRunner.RequestOptions requestOptions, ClientConfig config)
       throws Exception {
     ClientConfig sized =
@@ -312,25 +318,48 @@ public final class BenchCommand extends PrintingCommand {
             .withMaxInFlight(Math.max(plan.maxConcurrency(), BenchRunner.PRELOAD_OUTSTANDING));
     if (lagTo.isPresent()) {
       measureLag(plan, requestOptions, sized, lagTo.get());
-      return;
+      return ExitCode.DONE;
     }
-    try (IsochroneClient client = EndpointOptions.connect(sized);
-        BenchRunner runner =
-            BenchRunner.of(client, table, requestOptions, timeout, plan.maxConcurrency())) {
+    try (IsochroneClient client = EndpointOptions.connect(sized)) {
+      if (!workloads.contains(Workload.TRANSFER)) {
+        output.print(measure(plan, requestOptions, client, /* transfers= */ Optional.empty()));
+        return ExitCode.DONE;
+      }
+      try (TransferWorkload transfers =
+          TransferWorkload.start(client, transferOptions.accounts(client), plan.maxConcurrency())) {
+        CommandOutput report = measure(plan, requestOptions, client, Optional.of(transfers));
+        boolean isTotalKept = transfers.report(report);
+        output.print(report);
+        return isTotalKept ? ExitCode.DONE : ExitCode.NEGATIVE;
+      }
+    }
+  }
+
+  private CommandOutput measure(
+      BenchPlan plan,
+      BenchRunner.RequestOptions requestOptions,
+      IsochroneClient client,
+      Optional<TransferWorkload> transfers)
+      throws Exception {
+    boolean usesTable = workloads.stream().anyMatch(workload -> workload != Workload.TRANSFER);
+    String name = usesTable ? table : BenchTable.ACCOUNTS;
+    // The last attempt of a transfer can begin just before the timeout, and has two requests.
+    Duration answerMax = timeout.multipliedBy(transfers.isPresent() ? 3 : 1);
+    try (BenchRunner runner =
+        BenchRunner.of(client, name, requestOptions, answerMax, plan.maxConcurrency())) {
       if (moveTo.isPresent()) {
         MoveProbe probe = MoveProbe.of(client, table, region(client, "--move-to", moveTo.get()));
-        output.print(MoveProbe.toOutput(runner.runMoves(plan, probe)));
-        return;
+        return MoveProbe.toOutput(runner.runMoves(plan, probe));
       }
       err().println(plan);
-      if (!skipPreload) {
+      if (usesTable && !skipPreload) {
         runner.preload();
       }
-      List<WorkloadResult> results = runner.run(plan);
+      List<WorkloadResult> results = runner.run(plan, transfers);
       if (showEach) {
         results = results.stream().flatMap(result -> result.eachRun().stream()).toList();
       }
-      BenchReport.print(output, plan, requestOptions, results);
+      return BenchReport.toOutput(plan, requestOptions, results);
     }
   }
 
@@ -351,8 +380,7 @@ public final class BenchCommand extends PrintingCommand {
     }
   }
 
-  private static Region region(IsochroneClient client, String option, String name)
-      throws InputException {
+  static Region region(IsochroneClient client, String option, String name) throws InputException {
     Set<Region> regions = client.directory().regions().keySet();
     if (!Region.isName(name) || !regions.contains(new Region(name))) {
       throw new InputException(option + " " + name + ": the cluster's regions are " + regions);

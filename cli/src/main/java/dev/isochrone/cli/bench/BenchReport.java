@@ -1,7 +1,6 @@
 package dev.isochrone.cli.bench;
 
 import dev.isochrone.cli.output.CommandOutput;
-import dev.isochrone.cli.output.OutputOptions;
 import dev.isochrone.cli.output.OutputValue;
 import dev.isochrone.cli.output.TableColumns;
 import dev.isochrone.model.refusal.RefusalCode;
@@ -47,22 +46,18 @@ final class BenchReport {
 
   private BenchReport() {}
 
-  static void print(
-      OutputOptions output,
-      BenchPlan plan,
-      BenchRunner.RequestOptions requests,
-      List<WorkloadResult> results) {
-    output.print(
-        new CommandOutput()
-            .json("warm_seconds", plan.warmUp().toSeconds())
-            .json("seconds", plan.runDuration().toSeconds())
-            .json("repeat", plan.repeat())
-            .json("rate_due", plan.rate().perSecond())
-            .json("keys", requests.keys())
-            .json("value_bytes", requests.valueBytes())
-            .json("scan_rows", requests.scanRows())
-            .json("consistency", requests.consistency().name().toLowerCase(Locale.ROOT))
-            .table("figures", COLUMNS, results));
+  static CommandOutput toOutput(
+      BenchPlan plan, BenchRunner.RequestOptions requests, List<WorkloadResult> results) {
+    return new CommandOutput()
+        .json("warm_seconds", plan.warmUp().toSeconds())
+        .json("seconds", plan.runDuration().toSeconds())
+        .json("repeat", plan.repeat())
+        .json("rate_due", plan.rate().perSecond())
+        .json("keys", requests.keys())
+        .json("value_bytes", requests.valueBytes())
+        .json("scan_rows", requests.scanRows())
+        .json("consistency", requests.consistency().name().toLowerCase(Locale.ROOT))
+        .table("figures", COLUMNS, results);
   }
 
   private static Function<WorkloadResult, Double> median(ToDoubleFunction<RunResult> field) {

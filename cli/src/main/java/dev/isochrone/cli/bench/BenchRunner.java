@@ -13,6 +13,7 @@ import dev.isochrone.model.request.Consistency;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
@@ -58,7 +59,7 @@ final class BenchRunner implements AutoCloseable {
       int outstandingMax)
       throws RefusedException {
     Table measured = client.table(table);
-    RandomGenerator random = RandomGeneratorFactory.of("L64X128MixRandom").create(SEED);
+    RandomGenerator random = newRandom();
     BenchRows rows = new BenchRows(requestOptions.keys(), requestOptions.valueBytes(), random);
     ScanWorkload scans =
         ScanWorkload.start(measured, client.directory(), requestOptions.scanRows(), outstandingMax);
@@ -68,6 +69,10 @@ final class BenchRunner implements AutoCloseable {
         new ClosedLoop(
             Ticker.system(), random, rows.count(), answerMax.plus(Duration.ofSeconds(5))),
         scans);
+  }
+
+  static RandomGenerator newRandom() {
+    return RandomGeneratorFactory.of("L64X128MixRandom").create(SEED);
   }
 
   /**
@@ -104,12 +109,17 @@ final class BenchRunner implements AutoCloseable {
     }
   }
 
-  /** Measures every workload of the plan at every concurrency level. */
-  List<WorkloadResult> run(BenchPlan plan) throws InterruptedException {
+  /**
+   * Measures every workload of the plan at every concurrency level.
+   *
+   * @param transfers needed if the plan has that workload
+   */
+  List<WorkloadResult> run(BenchPlan plan, Optional<TransferWorkload> transfers)
+      throws InterruptedException {
     List<WorkloadResult> results = new ArrayList<>();
     try (ProgressBar bar = Terminal.progressBar("measure", plan.seconds()).build()) {
       for (Workload workload : plan.workloads()) {
-        RequestFactory.Sending sending = requests.of(workload);
+        RequestFactory.Sending sending = requests.of(workload, transfers);
         run(
             bar,
             workload + " warm-up",

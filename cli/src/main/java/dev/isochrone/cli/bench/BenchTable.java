@@ -9,6 +9,7 @@ import dev.isochrone.model.table.HomeRule;
 import dev.isochrone.model.table.KeyColumn;
 import dev.isochrone.model.table.KeyType;
 import dev.isochrone.model.table.Partitioning;
+import dev.isochrone.model.table.TableAttributes;
 import dev.isochrone.model.table.TableLocality;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
@@ -23,6 +24,8 @@ import java.util.TreeMap;
 public final class BenchTable {
   public static final Region HOME = new Region("eu-west");
   public static final String NAME = "bench";
+
+  static final String ACCOUNTS = "bench_accounts";
 
   private BenchTable() {}
 
@@ -44,7 +47,23 @@ public final class BenchTable {
         TableSpec.Versions.FIRST);
   }
 
-  /** Returns a cluster with this region and table, on free ports. */
+  /** Returns the transactional table {@code bench_accounts(region, id)}. */
+  public static TableSpec accounts() {
+    return new TableSpec(
+            2,
+            TableName.parse(ACCOUNTS),
+            List.of(new KeyColumn("region", KeyType.STRING), new KeyColumn("id", KeyType.INT64)),
+            /* partitionKeyColumns= */ 2,
+            List.of(),
+            new TableSpec.Placement(
+                TableLocality.REGIONAL_BY_ROW,
+                new HomeRule.ByRegionColumn("region"),
+                Partitioning.HASH),
+            TableSpec.Versions.FIRST)
+        .with(TableAttributes.DEFAULT.transactional());
+  }
+
+  /** Returns a cluster with this region and these tables, on free ports. */
   static InProcessClusterConfig cluster(Path dir, int partitions) throws IOException {
     int nodes = regions().values().stream().mapToInt(List::size).sum();
     return new InProcessClusterConfig(
@@ -52,7 +71,7 @@ public final class BenchTable {
         dir,
         FreePorts.baseFor(nodes),
         regions(),
-        List.of(table()),
+        List.of(table(), accounts()),
         RegionSettings.partitioned(HOME, partitions),
         /* tls= */ false);
   }

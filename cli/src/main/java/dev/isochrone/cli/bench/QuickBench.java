@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 
 /** {@code isochrone bench --quick}: a fixed benchmark of a minute, compared with a baseline. */
 final class QuickBench {
@@ -44,7 +45,7 @@ final class QuickBench {
             BenchRunner.of(client, BenchTable.NAME, REQUESTS, TIMEOUT, OUTSTANDING_MAX)) {
       runner.preload();
       for (BenchPlan plan : PLANS) {
-        results.addAll(runner.run(plan));
+        results.addAll(runner.run(plan, /* transfers= */ Optional.empty()));
       }
     }
     return results;

@@ -5,6 +5,7 @@ import dev.isochrone.model.Version;
 import dev.isochrone.model.request.Condition;
 import dev.isochrone.model.request.Consistency;
 import dev.isochrone.model.request.WriteAnswer;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.random.RandomGenerator;
@@ -43,13 +44,14 @@ final class RequestFactory {
     this.versions = new AtomicReferenceArray<>(rows.count());
   }
 
-  Sending of(Workload workload) {
+  Sending of(Workload workload, Optional<TransferWorkload> transfers) {
     return switch (workload) {
       case PUT -> this::put;
       case GET -> this::get;
       case MIX -> row -> random.nextBoolean() ? put(row) : get(row);
       case CONDITIONAL_PUT -> this::putIfUnchanged;
       case SCAN -> row -> scans.scanAfter(rows.key(row).key());
+      case TRANSFER -> row -> transfers.orElseThrow().send();
     };
   }
 

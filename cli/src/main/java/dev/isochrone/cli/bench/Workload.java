@@ -13,7 +13,9 @@ public enum Workload {
   /** Puts that expect the version written by the previous put of the row. */
   CONDITIONAL_PUT,
   /** Eventual scans of the rows after an existing row. */
-  SCAN;
+  SCAN,
+  /** Transactions that move money between two accounts. */
+  TRANSFER;
 
   /** Returns the name in options and output, such as {@code conditional-put}. */
   @Override
