@@ -47,6 +47,11 @@ record DemoCluster(
 
   /** Creates the tables that are missing, and waits until all nodes know them. */
   void createTables(IsochroneClient client) throws RefusedException, InterruptedException {
+    createMissing(client, tables);
+  }
+
+  static void createMissing(IsochroneClient client, List<TableSpec> tables)
+      throws RefusedException, InterruptedException {
     for (TableSpec table : tables) {
       if (!client.directory().tables().containsKey(table.name())) {
         TableSpec unused = client.schema().createTable(table);

@@ -34,7 +34,7 @@ import picocli.CommandLine.Option;
     description = {
       "Starts a cluster of three regions with three nodes each in this process, loads"
           + " cities of the world, and shows where rows are stored, how stale nearby reads"
-          + " are, a row that follows its user, and the failover of a region.",
+          + " are, a transfer between two regions, a row that follows its user, and the failover of a region.",
       "The cluster runs until Ctrl-C, so that you can try other commands in a second" + " terminal."
     },
     footer = {
@@ -50,7 +50,7 @@ public final class DemoCommand extends Subcommand {
   @Option(names = "--exit", description = "Stop after the guided tour.")
   private boolean exit;
 
-  @Option(names = "--short", description = "Leave out the chapters in which homes move.")
+  @Option(names = "--short", description = "Leave out the chapters in which money and homes move.")
   private boolean isShort;
 
   @Option(

@@ -10,6 +10,7 @@ import dev.isochrone.model.table.HomeRule;
 import dev.isochrone.model.table.KeyColumn;
 import dev.isochrone.model.table.KeyType;
 import dev.isochrone.model.table.Partitioning;
+import dev.isochrone.model.table.TableAttributes;
 import dev.isochrone.model.table.TableLocality;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
@@ -89,6 +90,23 @@ public final class DemoTable {
                 TableLocality.REGIONAL_BY_TABLE, new HomeRule.Pinned(EU_WEST), Partitioning.HASH)
             .with(quickly),
         TableSpec.Versions.FIRST);
+  }
+
+  /** Returns the transactional table {@code accounts(region, owner)}. */
+  static TableSpec accounts() {
+    return new TableSpec(
+            4,
+            TableName.parse("accounts"),
+            List.of(
+                new KeyColumn("region", KeyType.STRING), new KeyColumn("owner", KeyType.STRING)),
+            /* partitionKeyColumns= */ 2,
+            List.of(),
+            new TableSpec.Placement(
+                TableLocality.REGIONAL_BY_ROW,
+                new HomeRule.ByRegionColumn("region"),
+                Partitioning.HASH),
+            TableSpec.Versions.FIRST)
+        .with(TableAttributes.DEFAULT.transactional());
   }
 
   private static SortedMap<String, Region> homes() {
