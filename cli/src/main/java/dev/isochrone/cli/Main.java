@@ -49,6 +49,7 @@ import dev.isochrone.cli.server.InitCommand;
 import dev.isochrone.cli.server.NodeCommand;
 import dev.isochrone.cli.shell.ShellCommand;
 import dev.isochrone.cli.status.StatusCommand;
+import dev.isochrone.cli.status.TransactionsCommand;
 import dev.isochrone.cli.subject.SubjectCommand;
 import dev.isochrone.cli.table.OptionValues;
 import dev.isochrone.cli.table.ResidencyCommand;
@@ -100,6 +101,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
       RegionCommand.class,
       HomeCommand.class,
       StatusCommand.class,
+      TransactionsCommand.class,
       HotCommand.class,
       LeaderCommand.class,
       PartitionCommand.class,
@@ -138,7 +140,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
     exitCodeListHeading = "%nExit codes:%n",
     exitCodeList = {
       "0:success",
-      "1:get, conflicts: the row or record does not exist; verify: regions have different rows; audit: a log is damaged",
+      "1:get, conflicts: the row or record does not exist; verify: regions have different rows; audit: a log is damaged; bench: transfers changed the total",
       "2:the command line or the input is invalid, or the output can't be written; do not retry",
       "3:temporarily refused, or a part of the cluster did not respond; retry",
       "4:refused because the row has changed; read it again before retrying",
@@ -190,14 +192,24 @@ public final class Main extends CommandGroup implements Program {
     SLF4JBridgeHandler.removeHandlersForRootLogger();
     SLF4JBridgeHandler.install();
     Optional<CommandLine> single = args.length == 0 ? Optional.empty() : createCommand(args[0]);
-    CommandLine command = settings.apply(single.orElseGet(this::commands));
+    return run(
+        settings.apply(single.orElseGet(this::commands)),
+        single.isPresent() ? Arrays.copyOfRange(args, 1, args.length) : args);
+  }
+
+  @Override
+  public int executeOwn(Object command, UnaryOperator<CommandLine> settings, String... args) {
+    return run(settings.apply(commandLine(command)), args);
+  }
+
+  private static int run(CommandLine command, String... args) {
     return command
         .setOut(new EscapingWriter(command.getOut()))
         .setErr(new EscapingWriter(command.getErr()))
         .setParameterExceptionHandler(Main::handleInvalidArguments)
         .setExecutionStrategy(Main::runAndFlush)
         .setExecutionExceptionHandler(Main::handleFailure)
-        .execute(single.isPresent() ? Arrays.copyOfRange(args, 1, args.length) : args);
+        .execute(args);
   }
 
   /** Runs a command or prints its help. Lost output is a failure of either. */

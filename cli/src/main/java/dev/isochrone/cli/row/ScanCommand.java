@@ -3,7 +3,6 @@ package dev.isochrone.cli.row;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.isochrone.cli.command.ClientCommand;
 import dev.isochrone.cli.command.ExitCode;
-import dev.isochrone.cli.command.InputException;
 import dev.isochrone.cli.command.TokenFormat;
 import dev.isochrone.cli.output.CommandOutput;
 import dev.isochrone.cli.output.DocumentJson;
@@ -14,9 +13,7 @@ import dev.isochrone.client.Session;
 import dev.isochrone.client.Table;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.bytes.Bytes;
-import dev.isochrone.model.key.Key;
 import dev.isochrone.model.key.KeyText;
-import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.request.ReadLevel;
 import dev.isochrone.model.scan.ScanHeader;
@@ -25,11 +22,9 @@ import dev.isochrone.model.scan.ScannedRow;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.RangePlacement;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 
 /** {@code isochrone scan}. */
 @Command(
@@ -50,38 +45,7 @@ import picocli.CommandLine.Parameters;
       "  isochrone scan cities --region ap-south --max-staleness 5s"
     })
 public final class ScanCommand extends ClientCommand {
-  @Parameters(
-      index = "0",
-      paramLabel = "TABLE",
-      description = "The table, such as cities or shop.orders.")
-  private String table = "";
-
-  @Parameters(
-      index = "1",
-      arity = "0..1",
-      paramLabel = "PREFIX",
-      description = "The first components of the keys, such as FR (default: all rows).")
-  private @Nullable String prefix;
-
-  @Option(
-      names = "--from",
-      paramLabel = "KEY",
-      description =
-          "Only keys at or after this one; its first components are enough. With PREFIX, give the rest of the key, or a longer key that begins with PREFIX.")
-  private @Nullable String from;
-
-  @Option(
-      names = "--to",
-      paramLabel = "KEY",
-      description = "Only keys before this one, written as for --from.")
-  private @Nullable String to;
-
-  @Option(
-      names = "--limit",
-      paramLabel = "ROWS",
-      defaultValue = "0",
-      description = "Maximum number of rows (default: all).")
-  private long limit;
+  @Mixin private RangeParameters rows = new RangeParameters();
 
   @Option(
       names = "--count",
@@ -100,17 +64,14 @@ public final class ScanCommand extends ClientCommand {
 
   @Override
   protected ExitCode run() throws Exception {
-    if (limit < 0) {
-      throw new InputException("--limit " + limit + ": must be 0 (all rows) or more");
-    }
+    long limit = rows.limit();
     Bytes resumeToken = TokenFormat.parse("--resume", resume);
     IsochroneClient client = connect();
     Optional<Session> openSession = session.open(client);
     Optional<ReadLevel> readLevel = level.readLevel(openSession);
-    Table source = SessionOption.table(client, openSession, table);
+    Table source = SessionOption.table(client, openSession, rows.table());
     TableSpec spec = client.directory().table(source.name()).orElseThrow();
-    ScanRange range =
-        new ScanRange(key(spec, prefix), bound(spec, prefix, from), bound(spec, prefix, to));
+    ScanRange range = rows.in(spec);
     RowPrinter.ReadDetails readDetails =
         new RowPrinter.ReadDetails(
             readLevel.isPresent() ? readLevel.get() : defaultReadLevel(client, spec, range),
@@ -197,31 +158,5 @@ public final class ScanCommand extends ClientCommand {
     CommandOutput end = new CommandOutput().line(line.toString()).json(json);
     readDetails.session().ifPresent(open -> end.add("session", "session", open.token()));
     output.print(end);
-  }
-
-  /**
-   * Parses a bound as the rest of a key after the prefix, unless it repeats the prefix and goes on.
-   * So a bound never lies outside the prefix, where it would select all rows or none.
-   */
-  static Optional<Key> bound(TableSpec table, @Nullable String prefix, @Nullable String text)
-      throws RefusedException {
-    if (prefix == null || text == null) {
-      return key(table, text);
-    }
-    Key first = KeyText.parsePrefix(table, prefix).orThrow();
-    int length = first.parts().size();
-    Outcome<Key> asRest = KeyText.parsePrefix(table, prefix + "/" + text);
-    Optional<Key> asWhole =
-        KeyText.parsePrefix(table, text)
-            .toOptional()
-            .filter(key -> key.parts().size() >= length && key.prefix(length).equals(first))
-            .filter(key -> !key.equals(first) || asRest.toOptional().isEmpty());
-    return asWhole.isPresent() ? asWhole : Optional.of(asRest.orThrow());
-  }
-
-  private static Optional<Key> key(TableSpec table, @Nullable String text) throws RefusedException {
-    return text == null
-        ? Optional.empty()
-        : Optional.of(KeyText.parsePrefix(table, text).orThrow());
   }
 }

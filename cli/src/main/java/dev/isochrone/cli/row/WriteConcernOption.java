@@ -23,6 +23,10 @@ public final class WriteConcernOption {
       })
   private WriteConcern concern = WriteConcern.HOME;
 
+  WriteConcern concern() {
+    return concern;
+  }
+
   /** Returns the table, whose writes then have this concern. */
   public Table applyTo(Table table) {
     return table.with(concern);

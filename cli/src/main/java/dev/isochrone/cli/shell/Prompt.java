@@ -59,9 +59,9 @@ final class Prompt {
   }
 
   /** The next line; empty after Ctrl-D. Ctrl-C discards what was typed. */
-  Optional<String> next() {
+  Optional<String> next(boolean isInTransaction) {
     try {
-      return Optional.of(reader.readLine("isochrone> "));
+      return Optional.of(reader.readLine(isInTransaction ? "isochrone*> " : "isochrone> "));
     } catch (UserInterruptException e) {
       return Optional.of("");
     } catch (EndOfFileException e) {

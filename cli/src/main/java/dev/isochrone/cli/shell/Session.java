@@ -3,6 +3,7 @@ package dev.isochrone.cli.shell;
 import dev.isochrone.cli.command.ExitCode;
 import dev.isochrone.cli.command.InputException;
 import dev.isochrone.cli.command.Program;
+import dev.isochrone.cli.row.TransactionCommands;
 import java.io.PrintWriter;
 import java.util.List;
 import java.util.Map;
@@ -15,13 +16,33 @@ import picocli.CommandLine.Model.OptionSpec;
  * Runs the lines of one shell.
  *
  * @param defaults by name, the values of options that a line may omit
+ * @param transaction has the state that outlasts a line
  */
-record Session(Program program, Map<String, String> defaults, PrintWriter out, PrintWriter err) {
+record Session(
+    Program program,
+    Map<String, String> defaults,
+    PrintWriter out,
+    PrintWriter err,
+    TransactionCommands transaction) {
   /** These run until their process ends, or handle Ctrl-C for it. */
   private static final Set<String> NEED_OWN_PROCESS =
       Set.of("shell", "controller", "demo", "chaos");
 
   private static final Set<String> ENDS = Set.of("exit", "quit");
+
+  Session(Program program, Map<String, String> defaults, PrintWriter out, PrintWriter err) {
+    this(program, defaults, out, err, new TransactionCommands());
+  }
+
+  /** Rolls back an unfinished transaction, and returns the exit code of a shell that ends now. */
+  int end(int code) {
+    if (!transaction.isActive()) {
+      return code;
+    }
+    transaction.close();
+    err.println("isochrone: the transaction was not committed, so it is rolled back");
+    return code == ExitCode.DONE.number() ? ExitCode.INPUT.number() : code;
+  }
 
   /** Runs a line, and returns its exit code; empty if it ends the shell. */
   OptionalInt run(String line) {
@@ -48,7 +69,10 @@ record Session(Program program, Map<String, String> defaults, PrintWriter out, P
       throw new InputException(
           "'" + words.get(0) + "' needs a process of its own; run it outside the shell");
     }
-    return program.execute(this::configure, words.toArray(String[]::new));
+    String[] args = words.toArray(String[]::new);
+    return transaction.takes(words.get(0))
+        ? program.executeOwn(transaction, this::configure, args)
+        : program.execute(this::configure, args);
   }
 
   /** {@code node} starts a server, unless a subcommand follows. */

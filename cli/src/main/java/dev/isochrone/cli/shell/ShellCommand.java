@@ -34,7 +34,9 @@ import picocli.CommandLine.Option;
       "Runs many commands in one process, so that each answers quickly.",
       "The options for endpoints and TLS apply to all of them. Tab completes commands and options;"
           + " 'exit' or Ctrl-D ends the shell. Commands from a file or pipe end at the first that"
-          + " fails, with its exit code."
+          + " fails, with its exit code.",
+      "From 'begin' to 'commit' or 'rollback', the commands get [--for-update], scan, put, delete,"
+          + " 'savepoint NAME', 'rollback to NAME' and 'release NAME' are one transaction."
     },
     footerHeading = "%nExamples:%n",
     footer = {"  isochrone shell --endpoints 127.0.0.1:7400", "  isochrone shell < commands.txt"})
@@ -81,11 +83,14 @@ public final class ShellCommand extends Subcommand {
             .map(home -> home.resolve(".isochrone_history"));
     try (Terminal terminal = TerminalBuilder.builder().dumb(true).build()) {
       Prompt prompt = new Prompt(terminal, program.commands().getCommandSpec(), history);
-      while (prompt.next().filter(line -> session.run(line).isPresent()).isPresent()) {
+      while (prompt
+          .next(session.transaction().isActive())
+          .filter(line -> session.run(line).isPresent())
+          .isPresent()) {
         // A failed command has said why, and the person goes on.
       }
     }
-    return ExitCode.DONE.number();
+    return session.end(ExitCode.DONE.number());
   }
 
   /** Runs lines of UTF-8 until one fails, and returns its exit code. */
@@ -100,10 +105,10 @@ public final class ShellCommand extends Subcommand {
           break;
         } else if (code.getAsInt() != ExitCode.DONE.number()) {
           session.err().println("isochrone: stopped at line " + number);
-          return code.getAsInt();
+          return session.end(code.getAsInt());
         }
       }
-      return ExitCode.DONE.number();
+      return session.end(ExitCode.DONE.number());
     } catch (CharacterCodingException e) {
       throw new InputException(
           "the commands are not in UTF-8; convert them, for example with iconv");

@@ -11,6 +11,7 @@ import dev.isochrone.diagnosis.PendingDepartures;
 import dev.isochrone.diagnosis.Problem;
 import dev.isochrone.diagnosis.StatusResponses;
 import dev.isochrone.diagnosis.StatusResponses.ReplicaReport;
+import dev.isochrone.diagnosis.TransactionsInDoubt;
 import dev.isochrone.model.NodeId;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.refusal.RefusedException;
@@ -100,6 +101,7 @@ public final class StatusCommand extends ClientCommand {
     List<Problem> problems = new ArrayList<>(PendingDepartures.request(client));
     problems.addAll(OpenFailovers.of(client.directory()));
     problems.addAll(Diagnosis.of(responses));
+    problems.addAll(TransactionsInDoubt.request(client, responses));
     CommandOutput result =
         new CommandOutput()
             .table(REPLICAS.headers(), rows(responses))

@@ -44,12 +44,12 @@ class ScanCommandTest {
   })
   void bound_restOrWholeKey_liesWithinThePrefix(@Nullable String prefix, String text, String key)
       throws Exception {
-    assertThat(ScanCommand.bound(LINES, prefix, text).map(KeyText::format)).contains(key);
+    assertThat(RangeParameters.bound(LINES, prefix, text).map(KeyText::format)).contains(key);
   }
 
   @Test
   void bound_keyOfAnotherPrefix_isRefused() {
-    assertThatThrownBy(() -> ScanCommand.bound(LINES, "ann", "bob/3"))
+    assertThatThrownBy(() -> RangeParameters.bound(LINES, "ann", "bob/3"))
         .isInstanceOf(RefusedException.class);
   }
 }

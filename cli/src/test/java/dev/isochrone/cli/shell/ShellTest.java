@@ -106,7 +106,7 @@ class ShellTest {
     try (Terminal terminal =
         new DumbTerminal("test", "xterm", typed, OutputStream.nullOutputStream(), UTF_8)) {
       return new Prompt(terminal, new Main().commands().getCommandSpec(), Optional.of(history))
-          .next();
+          .next(/* isInTransaction= */ false);
     }
   }
 
