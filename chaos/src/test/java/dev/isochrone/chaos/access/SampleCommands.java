@@ -53,6 +53,7 @@ final class SampleCommands {
       home candidates:
       status:
       hot:
+      transactions:
       leader transfer: --region eu-west --partition 0 --to eu-west-a
       partition list: eu-west
       partition split: eu-west 0 --dry-run
