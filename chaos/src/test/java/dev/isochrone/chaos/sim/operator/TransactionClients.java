@@ -144,8 +144,9 @@ final class TransactionClients extends Server {
     return world.anyOf(nodes()).map(Node::directory).orElseGet(world.global()::directory);
   }
 
+  /** Now and then also those of regions that have left. */
   private List<Node> nodes() {
-    return world.sites().stream().flatMap(site -> site.openNodes().stream()).toList();
+    return (scheduler.chance(20) ? world.sites() : world.members()).stream().flatMap(site -> site.openNodes().stream()).toList();
   }
 
   long nextId() {
