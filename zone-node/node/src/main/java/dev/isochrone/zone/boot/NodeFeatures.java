@@ -43,6 +43,7 @@ import dev.isochrone.zone.health.watchdog.Watchdog;
 import dev.isochrone.zone.history.grpc.HistoryFeature;
 import dev.isochrone.zone.idle.grpc.IdleFeature;
 import dev.isochrone.zone.links.grpc.LinksFeature;
+import dev.isochrone.zone.replicas.HistoryUpkeep;
 import dev.isochrone.zone.replicas.ReplicaManager;
 import dev.isochrone.zone.replicas.ReplicasFeature;
 import dev.isochrone.zone.routing.LocalNode;
@@ -72,6 +73,7 @@ final class NodeFeatures {
   private final SecurityFeature security;
   private final ClusterView view;
   private final NodeMetrics metrics;
+  private final HistoryUpkeep historyUpkeep;
 
   /** The port for clients comes first. */
   private final Deque<RpcServer> ports = new ArrayDeque<>();
@@ -110,6 +112,7 @@ final class NodeFeatures {
         new NodeMetrics(view::status, node.directory(), node.stats(), counts(links, replicas));
     var transactions = new TransactionsFeature(node, localNode, gateway, replicas);
     TransactionMeters.bind(metrics.registry(), transactions.transactions());
+    this.historyUpkeep = new HistoryUpkeep(node, replicas);
     this.features =
         List.of(
             security,
@@ -118,6 +121,7 @@ final class NodeFeatures {
             new TransactionsService(node, gateway, transactions.transactions()),
             new ClocksFeature(node),
             new ReplicasFeature(node, replicas),
+            historyUpkeep,
             new IdleFeature(node, replicas::all, gateway.replicaStaleness()::onIdleNotice),
             links,
             comparisons,
@@ -192,6 +196,7 @@ final class NodeFeatures {
     node.tls().ifPresent(tls -> CertificateMeter.bind(metrics.registry(), tls));
     connections.bind(metrics.registry());
     security.audit().bind(metrics.registry());
+    historyUpkeep.bind(metrics.registry());
     Services clients = new Services();
     Services servers = new Services();
     features.forEach(feature -> feature.declare(permissions));

@@ -16,8 +16,10 @@ import dev.isochrone.placement.RegionEntry;
 import dev.isochrone.server.Threads;
 import dev.isochrone.zone.feature.NodeParts;
 import dev.isochrone.zone.partition.replica.PartitionReplica;
+import dev.isochrone.zone.replicas.grpc.HistoryCalls;
 import dev.isochrone.zone.replicas.grpc.MoveCalls;
 import dev.isochrone.zone.replicas.grpc.TermsService;
+import dev.isochrone.zone.store.history.Gap;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
@@ -53,6 +55,7 @@ public final class LogMover implements AutoCloseable {
   private final NodeId self;
   private final ReplicaManager replicas;
   private final MoveCalls calls;
+  private final HistoryCalls histories;
   private final Ticker ticker;
   private final ScheduledExecutorService scheduler;
 
@@ -75,6 +78,7 @@ public final class LogMover implements AutoCloseable {
     this.self = node.self().id();
     this.replicas = replicas;
     this.calls = new MoveCalls(node.cluster(), node.controllers(), node.channels());
+    this.histories = new HistoryCalls(node.cluster(), self, node.channels());
     this.ticker = node.ticker();
     this.scheduler = Threads.scheduler("moves-" + self);
     this.division = new LogDivision(replicas.logs(), node.data().logNotes(), replicas::find);
@@ -291,12 +295,33 @@ public final class LogMover implements AutoCloseable {
       log(log, "stays on this node until its other members confirm that they have it");
       return;
     }
-    if (!replicas.tryClose(log)) {
+    if (isHistoryNeeded(region, log)) {
+      log(log, why + "; its history is still being copied");
+    } else if (!replicas.tryClose(log)) {
       log(log, why + "; its replica is still being read");
     } else if (isRemoved(region, log)) { // Again: it could join once more before it was closed.
       replicas.delete(log);
       log(log, why + "; its files are deleted");
     }
+  }
+
+  /** Whether a replica that has taken over from one with this log has a gap in its history. */
+  private boolean isHistoryNeeded(RegionEntry region, int log) {
+    if (region.layout().partition(log).isMerged()) {
+      return replicas.histories().values().stream()
+          .flatMap(history -> history.gap().flatMap(Gap::transfer).stream())
+          .anyMatch(transfer -> transfer.from() == log);
+    }
+    List<NodeEntry> hosts = region.target(log).stream().map(region.nodes()::get).toList();
+    for (PartitionEntry partition : replicas.logs().sharing(log)) {
+      Optional<PartitionReplica> own = replicas.find(partition.id());
+      if (own.isPresent()
+          && histories.ask(partition.id(), own.get().groupId(), hosts).stream()
+              .anyMatch(other -> other.status().hasGap())) {
+        return true;
+      }
+    }
+    return false;
   }
 
   private boolean isRemoved(RegionEntry region, int log) {

@@ -1,5 +1,6 @@
 package dev.isochrone.zone.replicas;
 
+import com.google.common.collect.Maps;
 import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;
 import dev.isochrone.consensus.LogPosition;
@@ -34,6 +35,7 @@ import dev.isochrone.zone.partition.retention.RetentionThread;
 import dev.isochrone.zone.routing.LocalReplicas;
 import dev.isochrone.zone.store.PartitionStore;
 import dev.isochrone.zone.store.checkpoint.CheckpointManager;
+import dev.isochrone.zone.store.history.HistoryLog;
 import dev.isochrone.zone.store.transfer.StateArrival;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -137,6 +139,12 @@ public final class ReplicaManager implements LocalReplicas {
 
   public List<PartitionReplica> all() {
     return openReplicas.values().stream().map(OpenReplica::replica).toList();
+  }
+
+  /** The histories of this node's replicas, by partition. */
+  SortedMap<Integer, HistoryLog> histories() {
+    return new TreeMap<>(
+        Maps.transformValues(openReplicas, open -> open.replica().store().historyLog()));
   }
 
   /** This node's region as the newest directory has it. Its origin never changes. */

@@ -17,6 +17,8 @@ import dev.isochrone.zone.store.checkpoint.ReplicaFiles;
 import dev.isochrone.zone.store.checkpoint.StoreRewrite;
 import dev.isochrone.zone.store.history.DiskHistoryFiles;
 import dev.isochrone.zone.store.history.HistoryConfig;
+import dev.isochrone.zone.store.history.HistoryCopy;
+import dev.isochrone.zone.store.history.IndexCache;
 import dev.isochrone.zone.store.history.TableWindows;
 import dev.isochrone.zone.store.kv.EncryptedEngine;
 import dev.isochrone.zone.store.record.PartitionMetadata;
@@ -29,9 +31,21 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 
 /** Opens the stores of a node's replicas. */
-public record ReplicaStores(NodeParts context) {
+public final class ReplicaStores {
+  private final NodeParts context;
+  private final TableWindows windows;
+  private final IndexCache historyIndexes;
+  private final AtomicLong historyFailures = new AtomicLong();
+
+  ReplicaStores(NodeParts context) {
+    this.context = context;
+    this.windows = new TableWindows(context.directory());
+    this.historyIndexes = new IndexCache(context.config().memory().historyIndexBytes());
+  }
+
   /**
    * Opens the replica's store. If the previous run was interrupted while it installed a fetched
    * state, the installation is completed first.
@@ -54,12 +68,14 @@ public record ReplicaStores(NodeParts context) {
     return openStore(partition, replicaDirectory);
   }
 
-  /** Encrypts all stores and logs with the primary key. No replica may be open. */
+  /** Encrypts all stores, histories and logs with the primary key. No replica may be open. */
   public void rewrite() throws IOException {
     DataKey key = keys().primary().orElseThrow();
     for (int partition : context.data().partitions()) {
       Path directory = context.data().partition(partition);
-      open(partition, directory).close(); // Installs or deletes fetched states.
+      try (PartitionStore store = open(partition, directory)) { // Installs fetched states.
+        HistoryCopy.rewrite(store.historyLog());
+      }
       StateArrival.deletePieces(directory);
       StoreRewrite.run(files(directory), BootId.ofThisMachine());
     }
@@ -90,6 +106,21 @@ public record ReplicaStores(NodeParts context) {
             keys()));
   }
 
+  private HistoryConfig history(Path replicaDirectory) {
+    return new HistoryConfig(
+        new DiskHistoryFiles(replicaDirectory.resolve("history"), FileOperations.ofThisMachine()),
+        keys(),
+        windows,
+        historyIndexes,
+        historyFailures::incrementAndGet,
+        HistoryConfig.BLOCK_BYTES);
+  }
+
+  /** How often the history of any replica has failed since the node's start. */
+  long historyFailures() {
+    return historyFailures.get();
+  }
+
   private PartitionStore openStore(int partition, Path replicaDirectory) throws IOException {
     ZoneNodeConfig config = context.config();
     CheckpointManager checkpoints =
@@ -101,13 +132,7 @@ public record ReplicaStores(NodeParts context) {
     try {
       return PartitionStore.open(
           checkpoints.engine(),
-          new HistoryConfig(
-              new DiskHistoryFiles(
-                  replicaDirectory.resolve("history"), FileOperations.ofThisMachine()),
-              keys(),
-              new TableWindows(context.directory()),
-              config.memory().historyIndexBytes(),
-              HistoryConfig.BLOCK_BYTES),
+          history(replicaDirectory),
           config.store(),
           context.ticker(),
           checkpoints,

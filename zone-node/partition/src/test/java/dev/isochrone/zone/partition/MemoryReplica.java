@@ -12,9 +12,12 @@ import dev.isochrone.zone.store.PartitionStore;
 import dev.isochrone.zone.store.RecoveryPoints;
 import dev.isochrone.zone.store.StoreConfig;
 import dev.isochrone.zone.store.StoreVerifier;
+import dev.isochrone.zone.store.history.HistoryConfig;
+import dev.isochrone.zone.store.history.MemoryHistoryFiles;
 import dev.isochrone.zone.store.kv.KvSnapshot;
 import dev.isochrone.zone.store.kv.MemoryEngine;
 import dev.isochrone.zone.store.record.PartitionMetadata;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
@@ -22,18 +25,28 @@ import java.util.function.Function;
 /** The state of a partition on a store in memory. */
 final class MemoryReplica {
   private final AtomicLong now;
+  private final HistoryConfig history;
   MemoryEngine engine = new MemoryEngine();
-  PartitionStore store = open();
-  PartitionState state = new PartitionState(store);
+  PartitionStore store;
+  PartitionState state;
 
   /** Creates an empty replica. Each entry advances the time, which replicas can share. */
   MemoryReplica(AtomicLong now) {
+    this(now, Duration.ZERO);
+  }
+
+  /** The same with a history window for all tables. */
+  MemoryReplica(AtomicLong now, Duration window) {
     this.now = now;
+    this.history = HistoryConfig.inMemory(new MemoryHistoryFiles(), table -> window);
+    this.store = open();
+    this.state = new PartitionState(store);
   }
 
   private PartitionStore open() {
     return PartitionStore.open(
         engine,
+        history,
         StoreConfig.DEFAULT,
         Ticker.system(),
         RecoveryPoints.NONE,

@@ -76,7 +76,8 @@ public final class PartitionRows {
     }
   }
 
-  HistoryLog history() {
+  /** Takes the versions that changes replace. */
+  public HistoryLog history() {
     return store.historyLog();
   }
 

@@ -87,6 +87,7 @@ record MergeApplier(
         || !entryAt.isAfter(child.time().last())) {
       return Optional.empty();
     }
+    rows.history().onSlotsTaken(transfer, before.time().last());
     sessions.endOldExcept(Set.copyOf(take.sessions()), child.time().last());
     PartitionMetadata.Parts own = before.parts();
     if (own.freeze().hasFailovers()

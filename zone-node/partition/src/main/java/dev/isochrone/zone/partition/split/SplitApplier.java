@@ -148,6 +148,7 @@ record SplitApplier(
   }
 
   private Result begin(SplitProgress.SlotTransfer transfer) {
+    rows.history().onSlotsTaken(transfer, before.time().last());
     PartitionMetadata parent = transfer.giver();
     SortedMap<Origin, PeerProgress> peers = new TreeMap<>(parent.parts().peers());
     peers.replaceAll((peer, progress) -> inherit(progress));

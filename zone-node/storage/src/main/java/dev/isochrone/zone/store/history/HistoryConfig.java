@@ -9,14 +9,15 @@ import java.util.function.IntFunction;
  *
  * @param windows returns how long the history of the table with an id stays; ZERO if it has none.
  *     Called for each change, so it must be quick
- * @param indexBytesMax bounds the cached indexes of segments
+ * @param onFailure counts a damaged segment or a failure of the disk, which history survives
  * @param blockBytes a table's entries are written once they have this size
  */
 public record HistoryConfig(
     HistoryFiles files,
     Keyring keys,
     IntFunction<Duration> windows,
-    long indexBytesMax,
+    IndexCache indexes,
+    Runnable onFailure,
     int blockBytes) {
   /** One write for about 180 puts of 100 bytes. A read of an old version decodes a whole block. */
   public static final int BLOCK_BYTES = 32 << 10;
@@ -28,7 +29,7 @@ public record HistoryConfig(
 
   /** For simulations and tests. Blocks are small, so that a few writes fill them. */
   public static HistoryConfig inMemory(HistoryFiles files, IntFunction<Duration> windows) {
-    return new HistoryConfig(files, Keyring.of(), windows, 1 << 20, 512);
+    return new HistoryConfig(files, Keyring.of(), windows, new IndexCache(1 << 20), () -> {}, 512);
   }
 
   /** A segment takes no more blocks from this size on. */

@@ -1,6 +1,7 @@
 package dev.isochrone.zone.store.history;
 
 import com.google.common.collect.Iterables;
+import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.isochrone.consensus.LogPosition;
@@ -16,6 +17,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
@@ -41,8 +43,13 @@ public final class HistoryLog {
   /** A segment spans this part of its table's window, and so outlives the window by no more. */
   private static final int SEGMENTS_PER_WINDOW = 8;
 
-  /** What a reader searches: a table's segments, and those buffered entries that concern it. */
-  record View(Series series, List<OldVersion> buffered) {}
+  /**
+   * What a reader searches.
+   *
+   * @param floor that of the series, or the end of a gap
+   * @param buffered the unwritten entries that concern the reader
+   */
+  record View(Series series, HlcTimestamp floor, List<OldVersion> buffered) {}
 
   private static final class Table {
     Series series = Series.EMPTY;
@@ -59,7 +66,7 @@ public final class HistoryLog {
   /** Orders syncs, deletions and the close. Taken before this object's lock. */
   private final Object diskLock = new Object();
 
-  @GuardedBy("diskLock") private boolean isClosed;
+  private volatile boolean isClosed;
 
   @GuardedBy("this") private final Map<Integer, Table> tables = new HashMap<>();
 
@@ -69,6 +76,8 @@ public final class HistoryLog {
   @GuardedBy("this") private final List<Segment> dropped = new ArrayList<>();
 
   @GuardedBy("this") private int bufferedBytes;
+
+  @GuardedBy("this") private Optional<Gap> gap = Optional.empty();
 
   @GuardedBy("this") private PartitionMetadata applied;
 
@@ -98,167 +107,167 @@ public final class HistoryLog {
       return;
     }
     Table table = table(tableId);
-    if (!entry.changedAt().isAfter(table.series.floor())) {
-      return;
-    }
-    if (entry.isOutOfOrder()) {
-      table.series = table.series.withDisorder(entry.changedAt());
-    }
+    noteDisorder(table, entry);
     table.buffer.add(entry);
     table.bufferBytes += entry.bytes();
     bufferedBytes += entry.bytes();
     if (table.bufferBytes >= config.blockBytes()) {
-      writeBuffer(tableId, table);
+      writeBuffer(table);
     } else if (bufferedBytes >= config.bufferedBytesMax()) {
-      writeBuffers();
+      tables.values().forEach(this::writeBuffer);
     }
   }
 
   /** Refuses reads of the table before this time from now on, and drops what only they need. */
   public synchronized void raiseFloor(int tableId, HlcTimestamp to) {
     Table table = table(tableId);
-    if (to.isAfter(table.series.floor())) {
-      for (Segment segment : table.series.segments()) {
-        if (!segment.span().endsAfter(to)) {
-          dropped.add(segment);
-        }
-      }
-      table.series = table.series.withFloor(to);
-    }
+    table.series.endingBy(to).forEach(dropped::add);
+    table.series = table.series.withFloor(to);
   }
 
   /** Apply thread: ends a log entry, after which the partition has this metadata. */
   public synchronized void endEntry(PartitionMetadata next) {
     PartitionMetadata before = applied;
+    boolean wasReplaying = isReplaying();
     applied = next;
-    if (seen.isAfter(next.applied()) || seen.equals(next.applied())) {
-      return; // A replay.
+    if (isReplaying() || seen.equals(next.applied())) {
+      return;
     }
-    boolean hasDiverged = seen.isAfter(before.applied());
     seen = next.applied();
-    if (hasDiverged) {
-      LOG.warn("history begins anew, because the log has lost entries that history has");
+    if (wasReplaying) {
+      LOG.warn("history begins anew, because it has entries that the log has lost");
       tableIds().forEach(id -> raiseFloor(id, latest(id).max(next.time().last())));
-    } else if (hasTakenSlots(before.parts().split(), next.parts().split())) {
-      openGaps();
-    } else if (lostRegions(next) > lostRegions(before)) {
-      // Some of a lost region's versions have reached only other regions.
+    } else if (removedRegions(next) > removedRegions(before)) {
+      // This region may hold rows now whose earlier versions have reached only other regions.
       tableIds().forEach(id -> raiseFloor(id, next.time().last()));
     }
   }
 
-  private static boolean hasTakenSlots(SplitProgress before, SplitProgress after) {
-    return after.transfer().isEmpty() && !after.since().equals(before.since());
+  @GuardedBy("this") private boolean isReplaying() {
+    return seen.contains(applied.applied()) && seen.isAfter(applied.applied());
   }
 
-  private static int lostRegions(PartitionMetadata metadata) {
-    int lost = 0;
+  private static int removedRegions(PartitionMetadata metadata) {
+    int removed = 0;
     for (Departure departure : metadata.parts().departures().byOrigin().values()) {
-      lost += departure.wasLost() && !departure.isPending() ? 1 : 0;
+      removed += departure.isPending() ? 0 : 1;
     }
-    return lost;
+    return removed;
   }
+
+  // Gaps
 
   /** Apply thread: the store has another replica's content now, with this metadata. */
   public synchronized void onInstalled(PartitionMetadata installed) {
     applied = installed;
     seen = installed.applied();
-    for (Table table : tables.values()) {
-      dropped.addAll(table.series.segments());
-      clearBuffer(table);
-      table.series = Series.EMPTY;
-      table.active = null;
+    dropped.addAll(allSegments());
+    tables.clear();
+    bufferedBytes = 0;
+    gap = Optional.of(new Gap(installed.time().last(), installed.time().last(), Optional.empty()));
+  }
+
+  /** Apply thread: from this time on, the partition has the rows of a split or merge. */
+  public synchronized void onSlotsTaken(SplitProgress.SlotTransfer transfer, HlcTimestamp at) {
+    if (!isReplaying()) {
+      gap.ifPresent(this::abandonGap);
+      gap = Optional.of(new Gap(at, transfer.giver().time().last(), Optional.of(transfer)));
     }
-    openGaps();
   }
 
-  @GuardedBy("this") private void openGaps() {
-    for (int id : tableIds()) {
-      table(id).series = table(id).series.withGap(applied.time().last());
+  /** The gap that a copy shall close. Empty also if no table has a window. */
+  public synchronized Optional<Gap> gap() {
+    return gap.filter(any -> keepsAnyHistory());
+  }
+
+  /** Ends a gap, unless a later one has replaced it. The source of its copy had these floors. */
+  synchronized void closeGap(Gap closed, Map<Integer, HlcTimestamp> floors) {
+    if (gap.equals(Optional.of(closed))) {
+      floors.forEach((id, floor) -> raiseFloor(id, floor.min(closed.upTo())));
+      gap = Optional.empty();
     }
   }
 
-  @GuardedBy("this") private void writeBuffers() {
-    tables.forEach(this::writeBuffer);
+  /** Turns a gap into floors, because no replica has its history. */
+  public synchronized void abandonGap(Gap abandoned) {
+    closeGap(abandoned, Maps.toMap(tableIds(), id -> abandoned.upTo()));
   }
 
-  private synchronized void writeBuffer(int tableId, Table table) {
-    table.buffer.removeIf(entry -> !entry.changedAt().isAfter(table.series.floor()));
-    if (!table.buffer.isEmpty()) {
-      Span span = Span.of(table.buffer);
-      Segment active = table.active;
-      Segment segment =
-          active != null && hasRoom(active, table.series, span) ? active : segments.create(tableId);
-      try {
-        Segment longer = segments.append(segment, table.buffer);
-        table.active = longer;
-        table.series = table.series.with(longer);
-        unsynced.put(longer.number(), longer);
-      } catch (IOException | UncheckedIOException e) {
-        table.active = null;
-        dropped.add(segment);
-        onLost(tableId, segment.span().join(span), e);
-      }
-    }
-    clearBuffer(table);
-  }
+  // Writing
 
-  private boolean hasRoom(Segment active, Series series, Span block) {
-    Duration spanMax = config.windows().apply(active.tableId()).dividedBy(SEGMENTS_PER_WINDOW);
-    return active.span().endsAfter(series.floor())
-        && active.bytes() < config.segmentBytesMax()
-        && active.span().join(block).duration().compareTo(spanMax) <= 0;
-  }
-
-  @GuardedBy("this") private void clearBuffer(Table table) {
+  private synchronized void writeBuffer(Table table) {
+    table.active = write(table.active, table.buffer);
     bufferedBytes -= table.bufferBytes;
     table.bufferBytes = 0;
     table.buffer.clear();
   }
 
-  /** Raises the floor past a segment that a reader could not read, unless it was dropped anyway. */
-  synchronized void onDamaged(Segments.DamagedException damage) {
-    int tableId = damage.segment.tableId();
-    series(tableId).segments().stream()
-        .filter(segment -> segment.number() == damage.segment.number())
-        .findAny()
-        .ifPresent(segment -> onLost(tableId, segment.span(), damage));
-  }
-
-  private synchronized void onLost(int tableId, Span lost, Exception cause) {
-    raiseFloor(tableId, lost.latest());
-    onFailure("has lost entries of table " + tableId + " up to " + lost.latest(), cause);
-  }
-
-  /** A disk that stays broken fails for every block, so ever fewer failures are logged. */
-  private synchronized void onFailure(String what, Exception cause) {
-    if (Long.bitCount(++failures) == 1) {
-      LOG.warn("history {} (failure {}): {}", what, failures, cause.toString());
+  /**
+   * Writes entries of one table as a block.
+   *
+   * @param last the result of the caller's previous call; the block continues it if there is room
+   */
+  synchronized @Nullable Segment write(@Nullable Segment last, List<OldVersion> entries) {
+    if (entries.isEmpty() || isClosed) {
+      return last;
+    }
+    int tableId = entries.get(0).key().tableId();
+    Table table = table(tableId);
+    List<OldVersion> block =
+        entries.stream().filter(entry -> entry.changedAt().isAfter(table.series.floor())).toList();
+    if (block.isEmpty()) {
+      return last;
+    }
+    block.forEach(entry -> noteDisorder(table, entry));
+    Span span = Span.of(block);
+    Segment segment =
+        last != null && table.series.segments().contains(last) && hasRoom(last, span)
+            ? last
+            : segments.create(tableId);
+    try {
+      Segment longer = segments.append(segment, block);
+      table.series = table.series.with(longer);
+      unsynced.put(longer.number(), longer);
+      return longer;
+    } catch (IOException | UncheckedIOException e) {
+      dropped.add(segment);
+      onLost(tableId, segment.span().join(span), e);
+      return null;
     }
   }
 
-  // Durability and expiry
+  private static void noteDisorder(Table table, OldVersion entry) {
+    if (entry.isOutOfOrder()) {
+      table.series = table.series.withDisorder(entry.changedAt());
+    }
+  }
+
+  private boolean hasRoom(Segment segment, Span block) {
+    Duration spanMax = config.windows().apply(segment.tableId()).dividedBy(SEGMENTS_PER_WINDOW);
+    return segment.bytes() < config.segmentBytesMax()
+        && segment.span().join(block).duration().compareTo(spanMax) <= 0;
+  }
 
   /** Makes all entries and floors durable. Blocks on the disk. */
   public void sync() {
     synchronized (diskLock) {
-      if (isClosed) {
-        return;
-      }
       List<Segment> written;
-      Manifest manifest;
+      Optional<Manifest> manifest;
       synchronized (this) {
-        writeBuffers();
+        if (isClosed) {
+          return;
+        }
+        tables.values().forEach(this::writeBuffer);
         written = List.copyOf(unsynced.values());
         unsynced.clear();
-        manifest = manifest();
+        manifest = keepsAnyHistory() ? Optional.of(manifest()) : Optional.empty();
       }
       written.forEach(this::sync);
       try {
-        if (manifest.tables().keySet().stream().anyMatch(this::keepsHistory)) {
-          config.files().replace(Manifest.FILE_NAME, manifest.encode());
+        if (manifest.isPresent()) {
+          config.files().replace(Manifest.FILE_NAME, manifest.get().encode());
         }
-      } catch (IOException e) { // A start finds an older manifest than the store.
+      } catch (IOException e) { // A start then finds that history is behind the store.
         onFailure("could not write its manifest", e);
       }
       deleteDropped();
@@ -274,24 +283,62 @@ public final class HistoryLog {
     }
   }
 
+  /** A gap is stored as floors: after a restart nothing closes it. */
   @GuardedBy("this") private Manifest manifest() {
     SortedMap<Integer, Series> all = new TreeMap<>();
-    tableIds().forEach(id -> all.put(id, table(id).series));
+    floors().forEach((id, floor) -> all.put(id, table(id).series.withFloor(floor)));
     return new Manifest(seen, all);
   }
+
+  /** Waits for a running sync. Afterwards only readers use the files. */
+  public void close() {
+    synchronized (diskLock) {
+      synchronized (this) {
+        isClosed = true;
+      }
+    }
+  }
+
+  // Failures
+
+  /** Raises the floor past a segment that could not be read, unless it was dropped anyway. */
+  synchronized void onDamaged(Segments.DamagedException damage) {
+    int tableId = damage.segment.tableId();
+    table(tableId).series.segments().stream()
+        .filter(segment -> segment.number() == damage.segment.number())
+        .findAny()
+        .ifPresent(segment -> onLost(tableId, segment.span(), damage));
+  }
+
+  private synchronized void onLost(int tableId, Span lost, Exception cause) {
+    raiseFloor(tableId, lost.latest());
+    onFailure("has lost entries of table " + tableId + " up to " + lost.latest(), cause);
+  }
+
+  /** A disk that stays broken fails for every block, so ever fewer failures are logged. */
+  private synchronized void onFailure(String what, Exception cause) {
+    config.onFailure().run();
+    if (Long.bitCount(++failures) == 1) {
+      LOG.warn("history {} (failure {}): {}", what, failures, cause.toString());
+    }
+  }
+
+  // Deleting
 
   /** Deletes the segments that have left their tables' windows. Blocks on the disk. */
   public void expire(HlcTimestamp now) {
     synchronized (this) {
+      if (!keepsAnyHistory()) {
+        gap.ifPresent(this::abandonGap);
+      }
       for (int id : tableIds()) {
         long windowMillis = config.windows().apply(id).toMillis();
+        HlcTimestamp begin = HlcTimestamp.of(Math.max(0, now.millis() - windowMillis), 0);
+        List<Segment> expired = table(id).series.endingBy(begin);
         if (windowMillis == 0) {
           raiseFloor(id, latest(id));
-        }
-        for (Segment segment : table(id).series.segments()) {
-          if (segment.span().latest().millis() < now.millis() - windowMillis) {
-            raiseFloor(id, segment.span().latest());
-          }
+        } else if (!expired.isEmpty()) {
+          raiseFloor(id, Iterables.getLast(expired).span().latest());
         }
       }
     }
@@ -306,14 +353,14 @@ public final class HistoryLog {
     sync();
   }
 
-  /** The bytes that {@link #evict} can free, by table. */
-  public synchronized Map<Integer, Long> evictableBytes() {
-    Map<Integer, Long> sizes = new TreeMap<>();
+  /** The size of each table's history that {@link #evict} can shorten. */
+  public synchronized SortedMap<Integer, Long> evictable() {
+    SortedMap<Integer, Long> sizes = new TreeMap<>();
     tables.forEach(
         (id, table) -> {
           List<Segment> all = table.series.segments();
-          if (all.size() > 1) {
-            sizes.put(id, table.series.bytes() - Iterables.getLast(all).bytes());
+          if (!all.isEmpty() && table.series.latest().isAfter(all.get(0).span().latest())) {
+            sizes.put(id, table.series.bytes());
           }
         });
     return sizes;
@@ -322,15 +369,27 @@ public final class HistoryLog {
   /**
    * Deletes a table's oldest segment before its time. The newest one stays, because running
    * transactions need it. Blocks on the disk.
+   *
+   * @return the bytes that this has freed
    */
-  public void evict(int tableId) {
+  public long evict(int tableId) {
+    long freed = 0;
     synchronized (this) {
-      List<Segment> all = table(tableId).series.segments();
-      if (all.size() > 1) {
-        raiseFloor(tableId, all.get(0).span().latest());
+      if (evictable().containsKey(tableId)) {
+        Series before = table(tableId).series;
+        raiseFloor(tableId, before.segments().get(0).span().latest());
+        freed = before.bytes() - table(tableId).series.bytes();
       }
     }
     deleteDropped();
+    return freed;
+  }
+
+  /** Drops a segment whose entries were written again. */
+  synchronized void dropCopied(Segment segment) {
+    Table table = table(segment.tableId());
+    table.series = table.series.without(segment);
+    dropped.add(segment);
   }
 
   private void deleteDropped() {
@@ -351,67 +410,63 @@ public final class HistoryLog {
     }
   }
 
-  /** Waits for a running sync. Afterwards only readers use the files. */
-  public void close() {
-    synchronized (diskLock) {
-      isClosed = true;
-    }
-  }
-
   // Reading
 
   synchronized View view(int tableId, Predicate<OldVersion> isWanted) {
     Table table = table(tableId);
-    return new View(table.series, table.buffer.stream().filter(isWanted).toList());
+    return new View(table.series, floor(tableId), table.buffer.stream().filter(isWanted).toList());
   }
 
-  synchronized Series series(int tableId) {
-    return table(tableId).series;
+  synchronized HlcTimestamp floor(int tableId) {
+    return table(tableId).series.floor().max(gap.map(Gap::upTo).orElse(HlcTimestamp.MIN));
+  }
+
+  /** Whether only a gap keeps the table from being read as of this time. */
+  synchronized boolean isInGap(int tableId, HlcTimestamp at) {
+    return gap.isPresent() && keepsHistory(tableId) && !table(tableId).series.floor().isAfter(at);
+  }
+
+  synchronized SortedMap<Integer, HlcTimestamp> floors() {
+    return new TreeMap<>(Maps.toMap(tableIds(), this::floor));
+  }
+
+  synchronized List<Segment> allSegments() {
+    return tables.values().stream().flatMap(table -> table.series.segments().stream()).toList();
+  }
+
+  /** The size of all segments. */
+  public long bytes() {
+    return allSegments().stream().mapToLong(Segment::bytes).sum();
+  }
+
+  /** The metadata after the last log entry that apply has passed to history. */
+  public synchronized PartitionMetadata applied() {
+    return applied;
   }
 
   Segments segments() {
     return segments;
   }
 
-  synchronized PartitionMetadata applied() {
-    return applied;
-  }
-
   boolean keepsHistory(int tableId) {
     return !config.windows().apply(tableId).isZero();
   }
 
-  /** The size of all segments. */
-  public synchronized long bytes() {
-    return tables.values().stream().mapToLong(table -> table.series.bytes()).sum();
-  }
-
-  /** How often a segment was damaged, or the disk has failed, since the store was opened. */
-  public synchronized long failures() {
-    return failures;
-  }
-
-  /** The memory of the cached indexes. */
-  public long indexBytes() {
-    return segments.indexBytes();
-  }
-
-  /** Sets this replica's share of the node's memory for indexes. */
-  public void limitIndexes(long bytes) {
-    segments.limitIndexes(bytes);
+  private synchronized boolean keepsAnyHistory() {
+    return tableIds().stream().anyMatch(this::keepsHistory);
   }
 
   /** The greatest time of a change that the table's history has or has missed. */
   private synchronized HlcTimestamp latest(int tableId) {
     Table table = table(tableId);
-    return table.series.latest().max(Span.of(table.buffer).latest());
+    return floor(tableId).max(table.series.latest()).max(Span.of(table.buffer).latest());
   }
 
   private synchronized Table table(int id) {
     return tables.computeIfAbsent(id, any -> new Table());
   }
 
-  @GuardedBy("this") private List<Integer> tableIds() {
+  private synchronized List<Integer> tableIds() {
     return List.copyOf(Sets.union(applied.parts().rules().keySet(), tables.keySet()));
   }
 }

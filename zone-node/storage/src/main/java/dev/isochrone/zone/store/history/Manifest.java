@@ -34,14 +34,13 @@ record Manifest(LogPosition position, SortedMap<Integer, Series> tables) {
   private static final ChecksummedFormat FORMAT = new ChecksummedFormat("manifest of history", 1);
   private static final int SEGMENT_BYTES = 28;
 
-  /** A gap is stored as a floor: after a restart nothing closes it. */
   Bytes encode() {
     return FORMAT.encode(
         out -> {
           out.u64(position.term()).u64(position.index() + 1).varint(tables.size());
           tables.forEach(
               (id, series) -> {
-                out.u32(id).hlc(series.completeFrom()).hlc(series.disorderedUpTo());
+                out.u32(id).hlc(series.floor()).hlc(series.disorderedUpTo());
                 out.varint(series.segments().size());
                 for (Segment segment : series.segments()) {
                   out.u64(segment.number()).u32(segment.bytes());
@@ -61,8 +60,7 @@ record Manifest(LogPosition position, SortedMap<Integer, Series> tables) {
       HlcTimestamp floor = in.hlc();
       HlcTimestamp disorderedUpTo = in.hlc();
       List<Segment> segments = in.list(SEGMENT_BYTES, each -> decodeSegment(id, each));
-      tables.put(
-          id, new Series(floor, HlcTimestamp.MIN, disorderedUpTo, segments).withFloor(floor));
+      tables.put(id, new Series(floor, disorderedUpTo, segments));
     }
     in.checkEnd(FORMAT.name());
     return new Manifest(position, tables);

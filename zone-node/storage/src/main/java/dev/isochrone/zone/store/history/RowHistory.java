@@ -12,6 +12,7 @@ import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.zone.store.record.PartitionIdentity;
 import dev.isochrone.zone.store.record.StoredRow;
 import java.io.UncheckedIOException;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
@@ -28,12 +29,19 @@ import java.util.stream.Stream;
 
 /**
  * Reads the past of a replica's rows. Thread-safe. A method may block on the disk unless it says
- * otherwise, and answers {@code NOT_READY} if the disk fails in a way that may pass.
+ * otherwise, and answers {@code NOT_READY} during a {@link Gap}, or if the disk fails in a way that
+ * may pass.
  *
  * <p>A row as of a time is its greatest version with a {@linkplain StoredRow#time time} up to then.
  * That needs a time from the table's {@link #floor} on, and an entry that covers it.
  */
 public final class RowHistory {
+  private static final Refusal COPYING =
+      Refusal.later(
+          RefusalCode.NOT_READY,
+          "the rows are new on this node, which is still copying their history",
+          Duration.ofSeconds(1));
+
   private final HistoryLog log;
   private final Segments segments;
   private final Function<StoredKey, Optional<StoredRow>> newestRows;
@@ -60,7 +68,7 @@ public final class RowHistory {
       StoredKey key, Optional<StoredRow> newest, HlcTimestamp at) {
     if (newest.isEmpty()) { // Before the floor, the row may have had a tombstone that is gone.
       HlcTimestamp floor = floor(key.tableId());
-      return floor.isAfter(at) ? gone(key.tableId(), floor) : Outcome.done(newest);
+      return floor.isAfter(at) ? refuse(key.tableId(), at, floor) : Outcome.done(newest);
     }
     if (!newest.get().time().isAfter(at)) {
       return Outcome.done(newest);
@@ -72,8 +80,8 @@ public final class RowHistory {
     Predicate<OldVersion> isMatch = entry -> entry.covers(at) && entry.key().equals(key);
     HistoryLog.View view = log.view(key.tableId(), isMatch);
     Series series = view.series();
-    if (series.completeFrom().isAfter(at)) {
-      return gone(key.tableId(), series.completeFrom());
+    if (view.floor().isAfter(at)) {
+      return refuse(key.tableId(), at, view.floor());
     }
     Function<Predicate<Span>, Stream<OldVersion>> written =
         spans -> entries(series.segments(), spans, index -> index.blocksOf(key)).filter(isMatch);
@@ -97,6 +105,9 @@ public final class RowHistory {
    * @param before only lesser versions; the last one of the previous page
    */
   public Outcome<List<StoredRow>> versions(StoredKey key, Optional<Version> before, int max) {
+    if (log.isInGap(key.tableId(), HlcTimestamp.MAX)) {
+      return Outcome.refused(COPYING);
+    }
     Optional<StoredRow> newest = newestRows.apply(key);
     return newest.isEmpty() || max < 1
         ? Outcome.done(List.of())
@@ -134,7 +145,7 @@ public final class RowHistory {
                 canAdd,
                 index -> Lists.reverse(index.blocksOf(key))))
         .filter(entry -> entry.key().equals(key))
-        .filter(entry -> entry.changedAt().isAfter(series.completeFrom()))
+        .filter(entry -> entry.changedAt().isAfter(view.floor()))
         .forEachOrdered(entry -> entry.row().ifPresent(add));
     return List.copyOf(page.values());
   }
@@ -155,8 +166,8 @@ public final class RowHistory {
     return search(
         () -> {
           HistoryLog.View view = log.view(tableId, isMatch);
-          if (view.series().completeFrom().isAfter(time)) {
-            return gone(tableId, view.series().completeFrom());
+          if (view.floor().isAfter(time)) {
+            return refuse(tableId, time, view.floor());
           }
           Optional<PartitionIdentity> identity = log.applied().identity();
           NavigableSet<StoredKey> page = new TreeSet<>();
@@ -182,7 +193,7 @@ public final class RowHistory {
    * its changes. For a table without a window it follows the last change. Does not block.
    */
   public HlcTimestamp floor(int tableId) {
-    return log.series(tableId).completeFrom();
+    return log.floor(tableId);
   }
 
   /** Deletes this replica's history of the table. Later changes begin a new one. */
@@ -217,6 +228,12 @@ public final class RowHistory {
             Refusal.of(RefusalCode.NOT_READY, "history can't be read now: " + e.getCause()));
       }
     }
+  }
+
+  private <T> Outcome<T> refuse(int tableId, HlcTimestamp at, HlcTimestamp floor) {
+    return log.isInGap(tableId, at) || !log.floor(tableId).isAfter(at)
+        ? Outcome.refused(COPYING)
+        : gone(tableId, floor);
   }
 
   private <T> Outcome<T> gone(int tableId, HlcTimestamp earliest) {

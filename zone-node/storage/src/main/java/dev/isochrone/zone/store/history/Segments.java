@@ -1,7 +1,5 @@
 package dev.isochrone.zone.store.history;
 
-import com.github.benmanes.caffeine.cache.Cache;
-import com.github.benmanes.caffeine.cache.Caffeine;
 import dev.isochrone.model.bytes.ByteReader;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.bytes.FormatException;
@@ -10,13 +8,14 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.NoSuchFileException;
 import java.util.List;
-import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Writes and reads the segment files of a replica, and caches their indexes. Thread-safe, but each
- * segment has one writer. Reads throw {@link DamagedException}, or {@link UncheckedIOException} for
- * a failure that may pass.
+ * Writes and reads the segment files of a replica. Thread-safe, but each segment has one writer.
+ * Reads throw {@link DamagedException}, or {@link UncheckedIOException} for a failure that may
+ * pass.
  */
 final class Segments {
   /** A segment has lost entries, or was deleted after the reader had chosen it. */
@@ -34,26 +33,13 @@ final class Segments {
   private final HistoryFiles files;
   private final BlockCodec codec;
   private final AtomicLong lastNumber;
-  private final Cache<Long, SegmentIndex> indexes;
+  private final IndexCache indexes;
 
   Segments(HistoryConfig config, long lastNumber) {
     this.files = config.files();
     this.codec = new BlockCodec(config.keys());
     this.lastNumber = new AtomicLong(lastNumber);
-    this.indexes =
-        Caffeine.newBuilder()
-            .maximumWeight(config.indexBytesMax())
-            .weigher((Long number, SegmentIndex index) -> index.memoryBytes())
-            .executor(Runnable::run)
-            .build();
-  }
-
-  void limitIndexes(long bytes) {
-    indexes.policy().eviction().orElseThrow().setMaximum(bytes);
-  }
-
-  long indexBytes() {
-    return indexes.policy().eviction().orElseThrow().weightedSize().orElseThrow();
+    this.indexes = config.indexes();
   }
 
   /** A new segment, which has no file yet. */
@@ -74,21 +60,22 @@ final class Segments {
 
   void delete(Segment segment) throws IOException {
     files.delete(segment.fileName());
-    indexes.invalidate(segment.number());
+    indexes.remove(this, segment);
+  }
+
+  /** Fails if the directory has other segments than these. */
+  void requireOnly(List<Segment> expected) throws IOException {
+    Set<String> others = new TreeSet<>(files.list().keySet());
+    others.remove(Manifest.FILE_NAME);
+    expected.forEach(segment -> others.remove(segment.fileName()));
+    if (!others.isEmpty()) {
+      throw new IOException("could not delete the files " + others + " of history");
+    }
   }
 
   /** The index of a segment. Reads the blocks that the cached index lacks. */
   SegmentIndex index(Segment segment) {
-    SegmentIndex cached = indexes.getIfPresent(segment.number());
-    if (cached != null && cached.end() >= segment.bytes()) {
-      return cached;
-    }
-    return Objects.requireNonNull(
-        indexes
-            .asMap()
-            .compute(
-                segment.number(),
-                (number, index) -> extend(index == null ? SegmentIndex.EMPTY : index, segment)));
+    return indexes.get(this, segment, index -> extend(index, segment));
   }
 
   private SegmentIndex extend(SegmentIndex index, Segment segment) {

@@ -1,0 +1,45 @@
+package dev.isochrone.zone.replicas;
+
+import dev.isochrone.zone.store.history.HistoryLog;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Bounds the history on a node's disk: it gets at most a quarter, and gives way before a full disk
+ * refuses writes.
+ *
+ * @param diskBytes the size of the disk
+ * @param usedFractionMax history shrinks while more of the disk is used
+ */
+record HistoryDiskLimit(long diskBytes, double usedFractionMax) {
+  private static final int PARTS_OF_DISK = 4;
+
+  private record Series(HistoryLog log, int tableId, long bytes) {}
+
+  /**
+   * Deletes the oldest segment of the largest series until history fits. Blocks on the disk.
+   *
+   * @return the bytes that were deleted
+   */
+  long enforce(Collection<HistoryLog> logs, double usedFraction) {
+    long overShare = logs.stream().mapToLong(HistoryLog::bytes).sum() - diskBytes / PARTS_OF_DISK;
+    long excess = Math.max(overShare, (long) ((usedFraction - usedFractionMax) * diskBytes));
+    long freed = 0;
+    while (freed < excess) {
+      Optional<Series> largest =
+          logs.stream().flatMap(HistoryDiskLimit::series).max(Comparator.comparing(Series::bytes));
+      if (largest.isEmpty()) {
+        break;
+      }
+      freed += largest.get().log.evict(largest.get().tableId);
+    }
+    return freed;
+  }
+
+  private static Stream<Series> series(HistoryLog log) {
+    return log.evictable().entrySet().stream()
+        .map(table -> new Series(log, table.getKey(), table.getValue()));
+  }
+}

@@ -1,0 +1,154 @@
+package dev.isochrone.zone.replicas;
+
+import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.hlc.Ticker;
+import dev.isochrone.zone.store.history.Gap;
+import dev.isochrone.zone.store.history.HistoryCopy;
+import dev.isochrone.zone.store.history.HistoryLog;
+import dev.isochrone.zone.store.history.HistoryPage;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.function.IntFunction;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Closes the gaps in the history of this node's replicas. After a split or merge it copies from
+ * this node's replica of the other partition, and after an install from another node. Used by one
+ * thread.
+ */
+public final class HistoryFetch {
+  private static final Logger LOG = LoggerFactory.getLogger(HistoryFetch.class);
+
+  /** Other work of the thread waits for no longer than this and one page. */
+  private static final Duration TURN = Duration.ofSeconds(1);
+
+  /** A gap becomes a floor if it has had no source for this long. */
+  private static final Duration SOURCE_WAIT = Duration.ofMinutes(1);
+
+  /** Each copy begins anew, and so repeats the entries of those that failed. */
+  private static final int COPIES_MAX = 3;
+
+  /** The state of a replica's history. */
+  public record Status(HlcTimestamp applied, boolean hasGap, long bytes) {
+    public static Status of(HistoryLog log) {
+      return new Status(log.applied().time().last(), log.gap().isPresent(), log.bytes());
+    }
+  }
+
+  /** A replica that history can be copied from. */
+  public record Candidate(String name, Status status, HistoryCopy.Source source) {}
+
+  private static final class Attempt {
+    final Gap gap;
+    long waitingSinceNanos;
+    int copies;
+    @Nullable HistoryCopy copy;
+
+    Attempt(Gap gap, long nowNanos) {
+      this.gap = gap;
+      this.waitingSinceNanos = nowNanos;
+    }
+  }
+
+  private final IntFunction<List<Candidate>> otherNodes;
+  private final Ticker ticker;
+  private final Map<HistoryLog, Attempt> attempts = new HashMap<>();
+
+  /**
+   * Creates a fetch that has not begun.
+   *
+   * @param otherNodes returns the replicas of a partition on other nodes that answer; may block
+   */
+  public HistoryFetch(IntFunction<List<Candidate>> otherNodes, Ticker ticker) {
+    this.otherNodes = otherNodes;
+    this.ticker = ticker;
+  }
+
+  /**
+   * Copies for about a second, or until it has to wait. Blocks.
+   *
+   * @param logs the histories of this node, by partition
+   * @return whether a copy has more pages
+   */
+  public boolean run(SortedMap<Integer, HistoryLog> logs) {
+    long end = ticker.nanos() + TURN.toNanos();
+    attempts
+        .entrySet()
+        .removeIf(
+            each ->
+                !logs.containsValue(each.getKey())
+                    || !each.getKey().gap().equals(Optional.of(each.getValue().gap)));
+    boolean hasMore = false;
+    for (int partition : logs.keySet()) {
+      boolean isCopying = step(partition, logs);
+      while (isCopying && ticker.nanos() - end < 0) {
+        isCopying = step(partition, logs);
+      }
+      hasMore |= isCopying;
+    }
+    return hasMore;
+  }
+
+  private boolean step(int partition, SortedMap<Integer, HistoryLog> logs) {
+    HistoryLog log = Objects.requireNonNull(logs.get(partition));
+    Optional<Gap> gap = log.gap();
+    if (gap.isEmpty()) {
+      return false;
+    }
+    Attempt attempt = attempts.computeIfAbsent(log, any -> new Attempt(gap.get(), ticker.nanos()));
+    HistoryCopy copy = attempt.copy == null ? begin(partition, log, attempt, logs) : attempt.copy;
+    try {
+      attempt.copy = copy != null && copy.step() ? copy : null;
+    } catch (IOException e) {
+      LOG.warn("partition {}: a copy of history failed: {}", partition, e.toString());
+      attempt.copy = null;
+      attempt.waitingSinceNanos = ticker.nanos();
+    }
+    return attempt.copy != null;
+  }
+
+  private @Nullable HistoryCopy begin(
+      int partition, HistoryLog log, Attempt attempt, Map<Integer, HistoryLog> logs) {
+    Gap gap = attempt.gap;
+    if (attempt.copies == COPIES_MAX
+        || ticker.nanos() - attempt.waitingSinceNanos > SOURCE_WAIT.toNanos()) {
+      LOG.warn("partition {}: no replica has its history, which begins anew here", partition);
+      log.abandonGap(gap);
+      return null;
+    }
+    List<Candidate> candidates =
+        gap.transfer()
+            .map(transfer -> local(transfer.from(), logs))
+            .orElseGet(() -> otherNodes.apply(partition));
+    Optional<Candidate> best =
+        candidates.stream()
+            .filter(it -> !it.status.hasGap && !gap.sourceTime().isAfter(it.status.applied))
+            .max(Comparator.comparingLong(it -> it.status.bytes));
+    if (best.isEmpty()) {
+      return null;
+    }
+    LOG.info("partition {}: copies history from {}", partition, best.get().name);
+    attempt.copies++;
+    return new HistoryCopy(log, gap, best.get().source);
+  }
+
+  private static List<Candidate> local(int partition, Map<Integer, HistoryLog> logs) {
+    HistoryLog giver = logs.get(partition);
+    return giver == null
+        ? List.of()
+        : List.of(
+            new Candidate(
+                "partition " + partition,
+                Status.of(giver),
+                start -> HistoryPage.read(giver, start)));
+  }
+}

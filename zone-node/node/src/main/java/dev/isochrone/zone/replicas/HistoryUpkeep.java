@@ -1,0 +1,126 @@
+package dev.isochrone.zone.replicas;
+
+import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.server.Services;
+import dev.isochrone.server.Threads;
+import dev.isochrone.zone.disk.DiskSpace;
+import dev.isochrone.zone.feature.NodeFeature;
+import dev.isochrone.zone.feature.NodeParts;
+import dev.isochrone.zone.feature.NodeTasks;
+import dev.isochrone.zone.replicas.grpc.GroupMembers;
+import dev.isochrone.zone.replicas.grpc.HistoryCalls;
+import dev.isochrone.zone.replicas.grpc.HistoryCopiesService;
+import dev.isochrone.zone.store.history.HistoryLog;
+import io.micrometer.core.instrument.FunctionCounter;
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.MeterRegistry;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.atomic.AtomicLong;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Expires the history of this node's replicas, bounds its size, and closes its gaps. It has its own
+ * thread, because it waits for disks and other nodes.
+ */
+public final class HistoryUpkeep implements NodeFeature {
+  private static final Logger LOG = LoggerFactory.getLogger(HistoryUpkeep.class);
+  private static final Duration PAUSE = Duration.ofSeconds(1);
+
+  private final NodeParts node;
+  private final ReplicaManager replicas;
+  private final HistoryCopiesService service;
+  private final HistoryFetch fetch;
+  private final ScheduledExecutorService thread;
+  private final AtomicLong evictedBytes = new AtomicLong();
+
+  public HistoryUpkeep(NodeParts node, ReplicaManager replicas) {
+    this.node = node;
+    this.replicas = replicas;
+    this.service =
+        new HistoryCopiesService(new GroupMembers(node.cluster(), node.self().id(), replicas));
+    HistoryCalls calls = new HistoryCalls(node.cluster(), node.self().id(), node.channels());
+    // Not only the hosts: a node that the partition has left keeps its replica for this.
+    this.fetch =
+        new HistoryFetch(
+            partition ->
+                replicas
+                    .find(partition)
+                    .map(
+                        own ->
+                            calls.ask(partition, own.groupId(), replicas.region().nodes().values()))
+                    .orElse(List.of()),
+            node.ticker());
+    this.thread = Threads.scheduler("history-" + node.self().id());
+  }
+
+  @Override
+  public void serve(Services clients, Services servers) {
+    servers.add(service);
+  }
+
+  @Override
+  public void schedule(NodeTasks tasks) {
+    Threads.every(thread, PAUSE, this::run);
+  }
+
+  /** Registers the metrics of history. */
+  public void bind(MeterRegistry registry) {
+    Gauge.builder(
+            "isochrone_history_bytes",
+            this,
+            upkeep ->
+                upkeep.replicas.histories().values().stream().mapToLong(HistoryLog::bytes).sum())
+        .description("Size of the old versions of rows on disk")
+        .register(registry);
+    FunctionCounter.builder("isochrone_history_evicted_bytes", evictedBytes, AtomicLong::get)
+        .description("History that was deleted within its window, for lack of disk space")
+        .register(registry);
+    FunctionCounter.builder(
+            "isochrone_history_failures", replicas.stores(), ReplicaStores::historyFailures)
+        .description("Segments of history that were damaged, or that the disk could not take")
+        .register(registry);
+  }
+
+  private void run() {
+    try {
+      do {
+        Collection<HistoryLog> logs = replicas.histories().values();
+        HlcTimestamp now = HlcTimestamp.of(node.clockProber().clock().millis(), 0);
+        logs.forEach(log -> log.expire(now));
+        limitDisk(logs);
+      } while (fetch.run(replicas.histories()) && !thread.isShutdown());
+    } catch (IOException | RuntimeException e) { // An exception would end the schedule.
+      LOG.warn("the upkeep of history failed, and is tried again", e);
+    }
+  }
+
+  private void limitDisk(Collection<HistoryLog> logs) throws IOException {
+    if (logs.stream().anyMatch(log -> log.bytes() > 0)) {
+      Path disk = node.config().dataDir();
+      long diskBytes = Files.getFileStore(disk).getTotalSpace();
+      if (diskBytes > 0) { // A file store without a size has no known limit.
+        evictedBytes.addAndGet(
+            new HistoryDiskLimit(diskBytes, node.config().disk().resume())
+                .enforce(logs, DiskSpace.of(disk).usedFraction()));
+      }
+    }
+  }
+
+  @Override
+  public void close() {
+    thread.shutdownNow();
+    service.close();
+  }
+
+  @Override
+  public void kill() {
+    close();
+  }
+}

@@ -1,0 +1,25 @@
+package dev.isochrone.zone.store.history;
+
+import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.key.StoredKey;
+import dev.isochrone.zone.store.record.SplitProgress;
+import java.util.Optional;
+
+/**
+ * Rows came from another replica without their history. Until a {@link HistoryCopy} closes the gap,
+ * it acts like a floor of all tables.
+ *
+ * @param upTo the time of the replica's log when it had the rows
+ * @param sourceTime a replica whose log has reached this time has the missing history
+ * @param transfer the split or merge that brought the rows; empty for an installed state
+ */
+public record Gap(
+    HlcTimestamp upTo, HlcTimestamp sourceTime, Optional<SplitProgress.SlotTransfer> transfer) {
+  /**
+   * Whether the replica needs a row's history. An installed state needs all that its source has,
+   * because a child that was split off may still copy from it.
+   */
+  boolean concerns(StoredKey key) {
+    return transfer.isEmpty() || transfer.get().taker().contains(key);
+  }
+}

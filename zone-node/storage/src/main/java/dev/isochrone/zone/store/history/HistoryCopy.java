@@ -1,0 +1,76 @@
+package dev.isochrone.zone.store.history;
+
+import dev.isochrone.hlc.HlcTimestamp;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Closes a {@link Gap} with the history of a replica that has reached the gap's source time. Apply
+ * goes on meanwhile. A copy may be given up at any point, because an entry that is there twice does
+ * no harm. Used by one thread.
+ */
+public final class HistoryCopy {
+  /** The history of the other replica. */
+  @FunctionalInterface
+  public interface Source {
+    /** See {@link HistoryPage#read}. */
+    HistoryPage read(HistoryPage.Start start) throws IOException;
+  }
+
+  private final HistoryLog log;
+  private final Gap gap;
+  private final Source source;
+  private final Map<Integer, HlcTimestamp> floors = new HashMap<>();
+  private HistoryPage.Start next = HistoryPage.Start.FIRST;
+  private @Nullable Segment written;
+
+  public HistoryCopy(HistoryLog log, Gap gap, Source source) {
+    this.log = log;
+    this.gap = gap;
+    this.source = source;
+  }
+
+  /** Copies a page, and closes the gap after the last one. Returns whether more follow. Blocks. */
+  public boolean step() throws IOException {
+    HistoryPage page = source.read(next);
+    page.floors().forEach((table, floor) -> floors.merge(table, floor, HlcTimestamp::max));
+    for (List<OldVersion> block : page.blocks()) {
+      List<OldVersion> needed = block.stream().filter(old -> gap.concerns(old.key())).toList();
+      written = log.write(written, needed);
+    }
+    if (page.next().isPresent()) {
+      next = page.next().get();
+      return true;
+    }
+    log.closeGap(gap, floors);
+    log.sync();
+    return false;
+  }
+
+  /**
+   * Replaces each segment by a copy under the primary key. Nothing else may use the history.
+   *
+   * @throws IOException if an old file remains
+   */
+  public static void rewrite(HistoryLog log) throws IOException {
+    for (Segment old : log.allSegments()) {
+      try {
+        Segment copy = null;
+        for (SegmentIndex.Block block : log.segments().index(old).blocks()) {
+          copy = log.write(copy, log.segments().read(old, block));
+        }
+        log.dropCopied(old);
+      } catch (Segments.DamagedException e) {
+        log.onDamaged(e);
+      } catch (UncheckedIOException e) {
+        throw e.getCause();
+      }
+      log.sync();
+    }
+    log.segments().requireOnly(log.allSegments());
+  }
+}
