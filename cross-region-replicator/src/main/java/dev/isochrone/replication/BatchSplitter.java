@@ -46,7 +46,12 @@ public final class BatchSplitter {
     long elsewhere = (long) batch.changes().size() - changes.size();
     return new ChangeBatch(
         batch.source(),
-        new ChangeBatch.Interval(interval.from(), interval.to(), interval.heldBack(), elsewhere),
+        new ChangeBatch.Interval(
+            interval.from(),
+            interval.to(),
+            interval.heldBack(),
+            elsewhere,
+            interval.isPartOfCopy()),
         batch.endsInsideEntry(),
         batch.closed(),
         batch.resolved(),

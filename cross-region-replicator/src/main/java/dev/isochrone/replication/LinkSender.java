@@ -435,7 +435,11 @@ public final class LinkSender {
         new ChangeBatch(
             source,
             new ChangeBatch.Interval(
-                slice.from(), slice.to(), slice.to() - slice.from() - changes.size(), 0),
+                slice.from(),
+                slice.to(),
+                slice.to() - slice.from() - changes.size(),
+                0,
+                slice.isPartOfCopy()),
             slice.endsInsideEntry(),
             closed,
             hasBacklog ? slice.resolved() : slice.resolved().max(announced.resolved()),

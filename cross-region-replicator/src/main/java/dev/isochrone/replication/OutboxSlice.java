@@ -3,6 +3,7 @@ package dev.isochrone.replication;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.row.Change;
+import dev.isochrone.model.row.ChangeBatch;
 import dev.isochrone.model.row.Freeze;
 import dev.isochrone.placement.Residency;
 import java.util.ArrayList;
@@ -24,6 +25,7 @@ import java.util.OptionalInt;
  * @param resolved the resolved timestamp of the same entry
  * @param changes ascending, one for each sequence that has one
  * @param freeze the partition's last one, as of a moment after the changes were read
+ * @param isPartOfCopy see {@link ChangeBatch.Interval#isPartOfCopy}
  */
 public record OutboxSlice(
     long from,
@@ -32,11 +34,13 @@ public record OutboxSlice(
     HlcTimestamp closed,
     HlcTimestamp resolved,
     List<Change> changes,
-    Freeze freeze) {
+    Freeze freeze,
+    boolean isPartOfCopy) {
   /** A slice without prepared transactions that names no freeze. */
   public OutboxSlice(
       long from, long to, boolean endsInsideEntry, HlcTimestamp closed, List<Change> changes) {
-    this(from, to, endsInsideEntry, closed, closed, changes, Freeze.NONE);
+    this(
+        from, to, endsInsideEntry, closed, closed, changes, Freeze.NONE, /* isPartOfCopy= */ false);
   }
 
   public OutboxSlice {
@@ -63,12 +67,20 @@ public record OutboxSlice(
   }
 
   public OutboxSlice with(Freeze last) {
-    return new OutboxSlice(from, to, endsInsideEntry, closed, resolved, changes, last);
+    return new OutboxSlice(
+        from, to, endsInsideEntry, closed, resolved, changes, last, isPartOfCopy);
+  }
+
+  /** The same slice within a copy of all rows. */
+  public OutboxSlice asPartOfCopy() {
+    return new OutboxSlice(
+        from, to, endsInsideEntry, closed, resolved, changes, freeze, /* isPartOfCopy= */ true);
   }
 
   /** The same times for changes at other positions. */
   public OutboxSlice at(long otherFrom, long otherTo, List<Change> moved) {
-    return new OutboxSlice(otherFrom, otherTo, endsInsideEntry, closed, resolved, moved, freeze);
+    return new OutboxSlice(
+        otherFrom, otherTo, endsInsideEntry, closed, resolved, moved, freeze, isPartOfCopy);
   }
 
   /** Separates the changes that the region may hold from the others. */

@@ -63,6 +63,7 @@ final class OutcomeChecker {
     cluster.clients().reads().forEach(this::checkStrongRead);
     vanished.forEach(this::checkVanished);
     cluster.directory().members().forEach(region -> region.partitions().forEach(this::checkRows));
+    changesByKey.keySet().forEach(new PastChecker(cluster)::check);
     new SimulatedLossChecker(cluster, changesByKey).check();
   }
 

@@ -6,6 +6,7 @@ import dev.isochrone.consensus.ReplicatedStateMachine;
 import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.row.ChangeBatch;
+import dev.isochrone.model.table.TableAttributes;
 import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.Residency;
 import dev.isochrone.zone.partition.ApplyResult;
@@ -16,6 +17,9 @@ import dev.isochrone.zone.partition.retention.PartitionSweeper;
 import dev.isochrone.zone.partition.retention.RetentionConfig;
 import dev.isochrone.zone.store.PartitionStore;
 import dev.isochrone.zone.store.StoreConfig;
+import dev.isochrone.zone.store.history.HistoryConfig;
+import dev.isochrone.zone.store.history.HistoryLog;
+import dev.isochrone.zone.store.history.MemoryHistoryFiles;
 import dev.isochrone.zone.store.kv.MemoryEngine;
 import dev.isochrone.zone.store.record.PartitionMetadata;
 import java.io.IOException;
@@ -39,6 +43,7 @@ final class SimulatedReplica {
   private final SimulatedPartition partition;
   private final SimulatedNode node;
   private MemoryEngine disk = new MemoryEngine();
+  private MemoryHistoryFiles history = new MemoryHistoryFiles();
   private @Nullable PartitionReplica replica;
   private @Nullable SimulatedLinks links;
   private @Nullable PartitionSweeper sweeper;
@@ -54,6 +59,7 @@ final class SimulatedReplica {
     PartitionStore store =
         PartitionStore.openWithoutThread(
             disk,
+            HistoryConfig.inMemory(history, table -> TableAttributes.DEFAULT.history()),
             CONFIG,
             cluster.scheduler()::nanos,
             new FlushedRecoveryPoints(),
@@ -139,6 +145,7 @@ final class SimulatedReplica {
     links().onLeadershipChange(false);
     replica().store().abandon();
     disk = disk.reopened();
+    history = history.reopened();
   }
 
   void tick() {
@@ -160,6 +167,8 @@ final class SimulatedReplica {
 
   private void onInstalled() {
     cluster.scheduler().count("installed");
+    HistoryLog log = replica().store().historyLog();
+    log.gap().ifPresent(log::abandonGap);
     setMetadata(replica().metadata());
   }
 

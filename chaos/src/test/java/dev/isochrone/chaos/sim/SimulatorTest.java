@@ -54,6 +54,7 @@ class SimulatorTest {
       assertThat(tally.count("copied rows"))
           .as("steps of copies for regions that lacked changes")
           .isGreaterThan(100);
+      assertThat(tally.count("old versions read")).as("old versions").isGreaterThan(seeds);
       assertThat(tally.count("forgotten")).as("forgotten deletions").isGreaterThan(100);
       assertThat(tally.count("DropPending"))
           .as("streams that ended with queued batches")

@@ -66,8 +66,15 @@ public record ChangeBatch(
    *
    * @param heldBack the number of changes that the receiver must not get because of residency rules
    * @param elsewhere the number of changes that are sent to other partitions of the receiver
+   * @param isPartOfCopy whether it lies in a copy of all rows, so that the receiver may never get
+   *     the versions before its changes. Never set below format level 3
    */
-  public record Interval(long from, long to, long heldBack, long elsewhere) {
+  public record Interval(long from, long to, long heldBack, long elsewhere, boolean isPartOfCopy) {
+    /** An interval outside of a copy of all rows. */
+    public Interval(long from, long to, long heldBack, long elsewhere) {
+      this(from, to, heldBack, elsewhere, /* isPartOfCopy= */ false);
+    }
+
     public Interval {
       boolean inOrder = 0 <= from && from <= to && 0 <= heldBack && 0 <= elsewhere;
       if (!inOrder || heldBack > to - from || elsewhere > to - from - heldBack) {

@@ -18,6 +18,9 @@ public final class ChangeBatchCodec {
   private static final int HAS_FREEZE = 2;
   private static final int HAS_MERGED = 4;
   private static final int HAS_RESOLVED = 8;
+  private static final int IS_PART_OF_COPY = 16;
+  private static final int KNOWN_FLAGS =
+      ENDS_INSIDE_ENTRY | HAS_FREEZE | HAS_MERGED | HAS_RESOLVED | IS_PART_OF_COPY;
   private static final int CRC_BYTES = 4;
 
   /** The maximum size of a batch without its changes, in bytes. */
@@ -38,7 +41,8 @@ public final class ChangeBatchCodec {
         (batch.endsInsideEntry() ? ENDS_INSIDE_ENTRY : 0)
             | (hasFreeze ? HAS_FREEZE : 0)
             | (hasMerged ? HAS_MERGED : 0)
-            | (hasResolved ? HAS_RESOLVED : 0));
+            | (hasResolved ? HAS_RESOLVED : 0)
+            | (batch.interval().isPartOfCopy() ? IS_PART_OF_COPY : 0));
     source.origin().write(out);
     out.u64(source.layoutVersion()).u32(source.partitions());
     if (hasMerged) {
@@ -68,7 +72,7 @@ public final class ChangeBatchCodec {
       throw new FormatException(Problem.NEWER_FORMAT, "the change batch is encrypted");
     }
     int flags = in.u8();
-    if ((flags & ~(ENDS_INSIDE_ENTRY | HAS_FREEZE | HAS_MERGED | HAS_RESOLVED)) != 0) {
+    if ((flags & ~KNOWN_FLAGS) != 0) {
       throw new FormatException(
           Problem.NEWER_FORMAT, "the change batch has unknown flags: " + flags);
     }
@@ -86,7 +90,11 @@ public final class ChangeBatchCodec {
       long settled = in.nonNegativeLong("settled");
       ChangeBatch.Interval interval =
           new ChangeBatch.Interval(
-              from, to, in.nonNegativeLong("held back"), in.nonNegativeLong("elsewhere"));
+              from,
+              to,
+              in.nonNegativeLong("held back"),
+              in.nonNegativeLong("elsewhere"),
+              (flags & IS_PART_OF_COPY) != 0);
       Freeze freeze = (flags & HAS_FREEZE) == 0 ? Freeze.NONE : Freeze.read(in);
       HlcTimestamp resolved = (flags & HAS_RESOLVED) == 0 ? closed : in.hlc();
       List<Change> changes = changes(in);

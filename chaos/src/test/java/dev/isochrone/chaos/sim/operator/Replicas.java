@@ -31,6 +31,7 @@ import dev.isochrone.wire.cluster.ReplicaStatus;
 import dev.isochrone.zone.health.stats.ReplicaStats;
 import dev.isochrone.zone.links.LocalPartitionDelivery;
 import dev.isochrone.zone.partition.replica.PartitionReplica;
+import dev.isochrone.zone.replicas.HistoryFetch;
 import dev.isochrone.zone.replicas.Preambles;
 import dev.isochrone.zone.replicas.SplitRunner;
 import dev.isochrone.zone.routing.LocalReplicas;
@@ -82,6 +83,7 @@ final class Replicas implements LocalReplicas {
   private final PartitionReplica.Context context;
   private final Preambles preambles;
   private final SplitRunner splits;
+  private final HistoryFetch historyFetch;
   private final SortedMap<Integer, Open> open = new TreeMap<>();
   private RegionEntry region;
 
@@ -99,6 +101,7 @@ final class Replicas implements LocalReplicas {
     this.region = followed.region(node.site().region()).orElseThrow();
     this.preambles = new Preambles(region, this::region, Optional.of(node::formatLevel));
     this.splits = new SplitRunner(this::find, () -> false, context.ticker());
+    this.historyFetch = new HistoryFetch(this::otherHistories, context.ticker());
   }
 
   @Override
@@ -129,6 +132,23 @@ final class Replicas implements LocalReplicas {
       }
     }
     split();
+    boolean unused = historyFetch.run(histories());
+  }
+
+  private SortedMap<Integer, HistoryLog> histories() {
+    return Maps.transformValues(open, each -> each.replica().store().historyLog());
+  }
+
+  /** The network is left out: a copy takes no time, and never fails. */
+  private List<HistoryFetch.Candidate> otherHistories(int partition) {
+    return node.site().nodes().stream()
+        .filter(other -> !other.equals(node) && other.isOpen())
+        .flatMap(
+            other ->
+                other.replicas().find(partition).stream()
+                    .map(
+                        it -> HistoryFetch.Candidate.of(other.toString(), it.store().historyLog())))
+        .toList();
   }
 
   void closeTimestamps() {
@@ -165,6 +185,7 @@ final class Replicas implements LocalReplicas {
       if (stores.containsKey(log)
           && (first.isMerged()
               ? splits.mayDelete(region.layout(), first)
+                  && !HistoryFetch.needs(histories().values(), log)
               : !node.site().log(first).hasMember(node))) {
         delete(first);
       }

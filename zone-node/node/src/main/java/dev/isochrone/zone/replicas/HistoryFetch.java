@@ -8,6 +8,7 @@ import dev.isochrone.zone.store.history.HistoryLog;
 import dev.isochrone.zone.store.history.HistoryPage;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -45,7 +46,12 @@ public final class HistoryFetch {
   }
 
   /** A replica that history can be copied from. */
-  public record Candidate(String name, Status status, HistoryCopy.Source source) {}
+  public record Candidate(String name, Status status, HistoryCopy.Source source) {
+    /** A replica in this process. */
+    public static Candidate of(String name, HistoryLog log) {
+      return new Candidate(name, Status.of(log), start -> HistoryPage.read(log, start));
+    }
+  }
 
   private static final class Attempt {
     final Gap gap;
@@ -143,12 +149,13 @@ public final class HistoryFetch {
 
   private static List<Candidate> local(int partition, Map<Integer, HistoryLog> logs) {
     HistoryLog giver = logs.get(partition);
-    return giver == null
-        ? List.of()
-        : List.of(
-            new Candidate(
-                "partition " + partition,
-                Status.of(giver),
-                start -> HistoryPage.read(giver, start)));
+    return giver == null ? List.of() : List.of(Candidate.of("partition " + partition, giver));
+  }
+
+  /** Whether one of these histories has yet to copy that of a partition which gave it slots. */
+  public static boolean needs(Collection<HistoryLog> logs, int giver) {
+    return logs.stream()
+        .flatMap(log -> log.gap().flatMap(Gap::transfer).stream())
+        .anyMatch(transfer -> transfer.from() == giver);
   }
 }

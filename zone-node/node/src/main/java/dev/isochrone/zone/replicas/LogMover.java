@@ -19,7 +19,6 @@ import dev.isochrone.zone.partition.replica.PartitionReplica;
 import dev.isochrone.zone.replicas.grpc.HistoryCalls;
 import dev.isochrone.zone.replicas.grpc.MoveCalls;
 import dev.isochrone.zone.replicas.grpc.TermsService;
-import dev.isochrone.zone.store.history.Gap;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
@@ -308,9 +307,7 @@ public final class LogMover implements AutoCloseable {
   /** Whether a replica that has taken over from one with this log has a gap in its history. */
   private boolean isHistoryNeeded(RegionEntry region, int log) {
     if (region.layout().partition(log).isMerged()) {
-      return replicas.histories().values().stream()
-          .flatMap(history -> history.gap().flatMap(Gap::transfer).stream())
-          .anyMatch(transfer -> transfer.from() == log);
+      return HistoryFetch.needs(replicas.histories().values(), log);
     }
     List<NodeEntry> hosts = region.target(log).stream().map(region.nodes()::get).toList();
     for (PartitionEntry partition : replicas.logs().sharing(log)) {

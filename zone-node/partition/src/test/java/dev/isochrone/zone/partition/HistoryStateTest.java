@@ -21,6 +21,7 @@ import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.request.Condition;
 import dev.isochrone.model.row.Change;
+import dev.isochrone.model.row.ChangeBatch;
 import dev.isochrone.model.row.ConflictRecord;
 import dev.isochrone.model.row.OriginPartition;
 import dev.isochrone.model.row.RecordCodec;
@@ -30,6 +31,8 @@ import dev.isochrone.placement.Departure;
 import dev.isochrone.placement.SlotRange;
 import dev.isochrone.zone.partition.homes.OwnershipCommand;
 import dev.isochrone.zone.partition.preamble.PreambleCommand;
+import dev.isochrone.zone.partition.rows.LateChanges;
+import dev.isochrone.zone.partition.rows.RowCommand;
 import dev.isochrone.zone.partition.split.SlotCommand;
 import dev.isochrone.zone.partition.split.SplitStep;
 import dev.isochrone.zone.store.Samples;
@@ -108,6 +111,22 @@ class HistoryStateTest {
 
     replica.apply(Entries.from(REMOTE, 2, 700, Change.copy(3, key(1), news)));
     assertThat(floor(replica)).isEqualTo(at(700));
+  }
+
+  @Test
+  void row_inACopyOfAllRows_raisesTheFloor() {
+    ChangeBatch plain =
+        Entries.from(REMOTE, 0, 0, Entries.change(1, 1, version(500, REMOTE), 1)).batch();
+    ChangeBatch.Interval ofCopy = new ChangeBatch.Interval(0, 1, 0, 0, /* isPartOfCopy= */ true);
+
+    replica.apply(
+        new RowCommand.Remote(
+            new ChangeBatch(
+                plain.source(), ofCopy, false, plain.closed(), 0, plain.changes(), plain.freeze()),
+            LateChanges.NONE,
+            0));
+
+    assertThat(floor(replica)).isEqualTo(at(500));
   }
 
   @Test

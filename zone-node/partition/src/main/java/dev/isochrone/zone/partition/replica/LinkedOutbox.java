@@ -285,7 +285,10 @@ public final class LinkedOutbox implements PeerAckListener {
                 from,
                 hasRows ? rows : new OutboxSlice(from, from, false, HlcTimestamp.MIN, List.of()));
       }
-      return withTime(slice, lineage);
+      boolean isMarked =
+          slice.from() - lineage.offset() < endOfCopy(metadata)
+              && deletionsKept.get().isPresent(); // Format level 3.
+      return isMarked ? withTime(slice, lineage).asPartOfCopy() : withTime(slice, lineage);
     }
 
     /**

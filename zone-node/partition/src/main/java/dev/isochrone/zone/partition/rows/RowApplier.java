@@ -245,7 +245,7 @@ public record RowApplier(PartitionRows rows, OutboxAppender outbox, RowLocks loc
     Origin sender = batch.source().origin().origin();
     RowChangeSet changes = new RowChangeSet(rows, outbox, rules.hasPeers());
     for (Change change : arrived) {
-      noteSkippedVersions(changes, change, /* isPartOfCopy= */ false);
+      noteSkippedVersions(changes, change, batch.interval().isPartOfCopy());
       Optional<Refusal> refusal =
           addRemoteChange(changes, sender, batch.freeze(), change, rules, at);
       if (refusal.isPresent()) {

@@ -123,6 +123,13 @@ final class OutboxReader {
             .toList();
     return Optional.of(
         new OutboxSlice(
-            from, from + size, endsInsideEntry, closed, resolved, changes, Freeze.NONE));
+            from,
+            from + size,
+            endsInsideEntry,
+            closed,
+            resolved,
+            changes,
+            Freeze.NONE,
+            /* isPartOfCopy= */ false));
   }
 }
