@@ -74,6 +74,16 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "{{ $labels.instance }} refuses writes: its disk is {{ $value | humanizePercentage }} full"
+      - alert: IsochroneHistoryShortened
+        expr: increase(isochrone_history_evicted_bytes_total[15m]) > 0
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} lacks the disk space for its tables' history windows"
+      - alert: IsochroneHistoryFails
+        expr: increase(isochrone_history_failures_total[15m]) > 0
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} has lost history, because a file was damaged or could not be written"
       - alert: IsochroneFlushOverdue
         expr: isochrone_flush_overdue_seconds > 0
         for: 2m

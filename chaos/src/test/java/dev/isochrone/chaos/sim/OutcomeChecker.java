@@ -63,7 +63,9 @@ final class OutcomeChecker {
     cluster.clients().reads().forEach(this::checkStrongRead);
     vanished.forEach(this::checkVanished);
     cluster.directory().members().forEach(region -> region.partitions().forEach(this::checkRows));
-    changesByKey.keySet().forEach(new PastChecker(cluster)::check);
+    changesByKey.keySet().stream()
+        .filter(key -> Tables.isHomed(key.tableId()))
+        .forEach(new PastChecker(cluster)::check);
     new SimulatedLossChecker(cluster, changesByKey).check();
   }
 

@@ -6,7 +6,6 @@ import dev.isochrone.consensus.ReplicatedStateMachine;
 import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.row.ChangeBatch;
-import dev.isochrone.model.table.TableAttributes;
 import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.Residency;
 import dev.isochrone.zone.partition.ApplyResult;
@@ -59,7 +58,8 @@ final class SimulatedReplica {
     PartitionStore store =
         PartitionStore.openWithoutThread(
             disk,
-            HistoryConfig.inMemory(history, table -> TableAttributes.DEFAULT.history()),
+            HistoryConfig.inMemory(
+                history, table -> Tables.isHomed(table) ? Duration.ofDays(1) : Duration.ZERO),
             CONFIG,
             cluster.scheduler()::nanos,
             new FlushedRecoveryPoints(),

@@ -24,6 +24,10 @@ tests:
       - { series: 'isochrone_disk_used_ratio{partition="0",instance="a"}', values: '0.93x90' }
       - { series: 'isochrone_disk_used_ratio{partition="0",instance="b"}', values: '0.86x90' }
       - { series: 'isochrone_disk_used_ratio{partition="0",instance="c"}', values: '0.5x90' }
+      - { series: 'isochrone_history_evicted_bytes_total{instance="a"}', values: '0x85 8000000x5' }
+      - { series: 'isochrone_history_evicted_bytes_total{instance="b"}', values: '8000000x90' }
+      - { series: 'isochrone_history_failures_total{instance="a"}', values: '0x85 1x5' }
+      - { series: 'isochrone_history_failures_total{instance="b"}', values: '3x90' }
       - { series: 'isochrone_flush_overdue_seconds{partition="0",instance="a"}', values: '60+60x90' }
       - { series: 'isochrone_flush_overdue_seconds{partition="0",instance="b"}', values: '0x90' }
       - { series: 'isochrone_checkpoint_overdue_seconds{partition="0",instance="a"}', values: '0x60 60+60x30' }
@@ -109,6 +113,16 @@ tests:
         exp_alerts:
           - exp_labels: { severity: critical, instance: a }
             exp_annotations: { summary: "a refuses writes: its disk is 93% full" }
+      - alertname: IsochroneHistoryShortened
+        eval_time: 88m
+        exp_alerts:
+          - exp_labels: { severity: warning, instance: a }
+            exp_annotations: { summary: "a lacks the disk space for its tables' history windows" }
+      - alertname: IsochroneHistoryFails
+        eval_time: 88m
+        exp_alerts:
+          - exp_labels: { severity: warning, instance: a }
+            exp_annotations: { summary: "a has lost history, because a file was damaged or could not be written" }
       - alertname: IsochroneFlushOverdue
         eval_time: 88m
         exp_alerts:

@@ -77,7 +77,7 @@ class ChangeBatchTest {
   @CsvSource({
     "0, 2, NEWER_FORMAT",
     "1, 1, NEWER_FORMAT", // a key id
-    "5, 8, NEWER_FORMAT", // an unknown flag
+    "5, 32, NEWER_FORMAT", // an unknown flag
     "9, 0, MALFORMED", // origin 0
     "13, 4, MALFORMED", // partition 4 of 4
     "25, 0, MALFORMED", // no partitions

@@ -38,6 +38,7 @@ import dev.isochrone.zone.routing.LocalReplicas;
 import dev.isochrone.zone.store.PartitionStore;
 import dev.isochrone.zone.store.StoreConfig;
 import dev.isochrone.zone.store.history.HistoryConfig;
+import dev.isochrone.zone.store.history.HistoryLog;
 import dev.isochrone.zone.store.history.MemoryHistoryFiles;
 import dev.isochrone.zone.store.history.TableWindows;
 import dev.isochrone.zone.store.kv.MemoryEngine;

@@ -59,6 +59,7 @@ import dev.isochrone.zone.store.PartitionStore;
 import dev.isochrone.zone.store.RecoveryPoints;
 import dev.isochrone.zone.store.StoreConfig;
 import dev.isochrone.zone.store.history.HistoryConfig;
+import dev.isochrone.zone.store.history.IndexCache;
 import dev.isochrone.zone.store.history.MemoryHistoryFiles;
 import dev.isochrone.zone.store.history.TableWindows;
 import dev.isochrone.zone.store.kv.MemoryEngine;
@@ -305,7 +306,8 @@ public final class GatewayFixture implements AutoCloseable {
                 new MemoryHistoryFiles(),
                 Keyring.of(),
                 new TableWindows(() -> directory),
-                /* indexBytesMax= */ 1 << 20,
+                new IndexCache(/* indexBytesMax= */ 1 << 20),
+                () -> {},
                 HistoryConfig.BLOCK_BYTES),
             StoreConfig.DEFAULT,
             () -> 0,

@@ -10,7 +10,6 @@ import static dev.isochrone.zone.partition.Entries.write;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.isochrone.hlc.HlcTimestamp;
-import dev.isochrone.model.Origin;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.Stamp;
 import dev.isochrone.model.Version;
@@ -26,20 +25,16 @@ import dev.isochrone.model.row.ConflictRecord;
 import dev.isochrone.model.row.OriginPartition;
 import dev.isochrone.model.row.RecordCodec;
 import dev.isochrone.model.row.RowVersion;
-import dev.isochrone.model.table.ConflictPolicy;
 import dev.isochrone.placement.Departure;
 import dev.isochrone.placement.SlotRange;
 import dev.isochrone.zone.partition.homes.OwnershipCommand;
-import dev.isochrone.zone.partition.preamble.PreambleCommand;
 import dev.isochrone.zone.partition.rows.LateChanges;
 import dev.isochrone.zone.partition.rows.RowCommand;
 import dev.isochrone.zone.partition.split.SlotCommand;
 import dev.isochrone.zone.partition.split.SplitStep;
-import dev.isochrone.zone.store.Samples;
 import dev.isochrone.zone.store.history.HistoryCopy;
 import dev.isochrone.zone.store.history.HistoryLog;
 import dev.isochrone.zone.store.history.HistoryPage;
-import dev.isochrone.zone.store.history.RowHistory;
 import dev.isochrone.zone.store.record.PartitionIdentity;
 import dev.isochrone.zone.store.record.StoredRow;
 import java.io.IOException;
@@ -50,8 +45,6 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 
 /** What the commands of a log do to history. */
 class HistoryStateTest {
@@ -152,24 +145,6 @@ class HistoryStateTest {
     assertThat(floor(replica)).isEqualTo(at(now.get()));
   }
 
-  @ParameterizedTest
-  @EnumSource(ConflictPolicy.class)
-  void multiMaster_olderVersionArrivesLast_isReadAsOfItsTime(ConflictPolicy policy) {
-    StoredKey key = key(TABLE + 1, 1);
-    StoredRow newer = multiMasterRow(key, 700, REMOTE);
-    StoredRow older = multiMasterRow(key, 500, Entries.REMOTE_2);
-    replica.apply(new PreambleCommand.Rule(Samples.multiMaster(TABLE + 1, 1, 1, policy)));
-
-    replica.apply(Entries.from(REMOTE, 0, 700, new Change(1, key, newer.record())));
-    replica.apply(Entries.from(Entries.REMOTE_2, 0, 500, new Change(1, key, older.record())));
-
-    RowHistory history = replica.store.history();
-    assertThat(history.asOf(key, replica.store.newest(key), at(600)))
-        .isEqualTo(Outcome.done(Optional.of(older)));
-    assertThat(history.asOf(key, replica.store.newest(key), at(499)))
-        .isEqualTo(Outcome.done(Optional.empty()));
-  }
-
   @Test
   void splitAndMerge_historyIsCopied_eachTakerReadsAllThePast() throws Exception {
     StoredRow kept = written(replica, 1);
@@ -255,10 +230,6 @@ class HistoryStateTest {
 
   private static HlcTimestamp floor(MemoryReplica where) {
     return where.store.history().floor(TABLE);
-  }
-
-  private static StoredRow multiMasterRow(StoredKey key, long millis, Origin origin) {
-    return Samples.row(key, new Version(0, new Stamp(at(millis), origin)), 3);
   }
 
   private static PartitionIdentity identity(int partition, long layout, SlotRange... slots) {

@@ -285,9 +285,10 @@ public final class LinkedOutbox implements PeerAckListener {
                 from,
                 hasRows ? rows : new OutboxSlice(from, from, false, HlcTimestamp.MIN, List.of()));
       }
+      // Only history needs the mark, and a window shows that the format level allows it.
       boolean isMarked =
           slice.from() - lineage.offset() < endOfCopy(metadata)
-              && deletionsKept.get().isPresent(); // Format level 3.
+              && replica.store().historyLog().keepsAnyHistory();
       return isMarked ? withTime(slice, lineage).asPartOfCopy() : withTime(slice, lineage);
     }
 

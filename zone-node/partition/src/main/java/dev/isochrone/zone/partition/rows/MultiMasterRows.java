@@ -210,9 +210,6 @@ public record MultiMasterRows(
                   + key.tableId()
                   + " has no room for another sibling; write its largest rows in this region again, smaller"));
     }
-    newest
-        .filter(row -> row.version().compareTo(remote.newest().version()) > 0)
-        .ifPresent(row -> changes.addOvertaken(key, row(key, remote), row));
     if (!stored.equals(Optional.of(merged.row()))) {
       changes.replace(key, row(key, merged.row()), newest);
     }

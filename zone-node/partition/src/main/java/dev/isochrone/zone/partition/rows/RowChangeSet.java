@@ -73,10 +73,7 @@ public final class RowChangeSet {
       StoredKey key, StoredRow row, Optional<StoredRow> newest, RowObserver.Cause cause) {
     RowChange before = rowChanges.get(key);
     rowChanges.put(key, new RowChange(row, before == null ? newest : before.replaced(), cause));
-    // A row keeps its version when it gains an older sibling.
-    if (newest.isEmpty() || !newest.get().version().equals(row.version())) {
-      historyChanges.add(history -> history.append(OldVersion.replaced(key, newest, row)));
-    }
+    historyChanges.add(history -> history.append(OldVersion.replaced(key, newest, row)));
   }
 
   /** Keeps for reads of the past a version that arrives after a greater one. */

@@ -452,7 +452,8 @@ public final class HistoryLog {
     return !config.windows().apply(tableId).isZero();
   }
 
-  private synchronized boolean keepsAnyHistory() {
+  /** Whether any table of the partition has a window. */
+  public synchronized boolean keepsAnyHistory() {
     return tableIds().stream().anyMatch(this::keepsHistory);
   }
 

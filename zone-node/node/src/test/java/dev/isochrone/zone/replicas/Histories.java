@@ -1,0 +1,79 @@
+package dev.isochrone.zone.replicas;
+
+import dev.isochrone.consensus.LogPosition;
+import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.key.StoredKey;
+import dev.isochrone.model.table.Partitioning;
+import dev.isochrone.model.table.TableLocality;
+import dev.isochrone.zone.store.Samples;
+import dev.isochrone.zone.store.history.HistoryConfig;
+import dev.isochrone.zone.store.history.HistoryLog;
+import dev.isochrone.zone.store.history.MemoryHistoryFiles;
+import dev.isochrone.zone.store.history.OldVersion;
+import dev.isochrone.zone.store.record.ActiveRule;
+import dev.isochrone.zone.store.record.PartitionMetadata;
+import dev.isochrone.zone.store.record.StoredRow;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/** Creates histories of one row, which changes once a second. */
+final class Histories {
+  static final StoredKey KEY = Samples.key(0);
+
+  private static final ActiveRule RULE =
+      new ActiveRule(
+          KEY.tableId(),
+          1,
+          1,
+          TableLocality.REGIONAL_BY_ROW,
+          Partitioning.HASH,
+          1,
+          Optional.empty());
+
+  private Histories() {}
+
+  static HistoryLog withChanges(int count) {
+    HistoryLog log =
+        new HistoryLog(
+            HistoryConfig.inMemory(new MemoryHistoryFiles(), table -> Duration.ofSeconds(40)),
+            PartitionMetadata.EMPTY);
+    for (int second = 1; second <= count; second++) {
+      log.append(OldVersion.replaced(KEY, Optional.of(row(second - 1)), row(second)));
+    }
+    log.endEntry(metadata(count));
+    log.sync();
+    return log;
+  }
+
+  static StoredRow row(int second) {
+    return Samples.row(KEY, Samples.version(time(second).packed()), 100);
+  }
+
+  static HlcTimestamp time(int second) {
+    return HlcTimestamp.of(1_000L * second, 0);
+  }
+
+  static PartitionMetadata metadata(int second) {
+    PartitionMetadata none = PartitionMetadata.EMPTY;
+    PartitionMetadata.Parts parts = none.parts();
+    return new PartitionMetadata(
+        new LogPosition(1, second),
+        none.identity(),
+        new PartitionMetadata.Time(time(second), time(second), none.time().announced()),
+        none.outbox(),
+        none.lineage(),
+        none.digest(),
+        0,
+        new PartitionMetadata.Parts(
+            parts.cursors(),
+            parts.peers(),
+            new TreeMap<>(Map.of(RULE.tableId(), RULE)),
+            parts.rowCounts(),
+            parts.departures(),
+            parts.forgotten(),
+            parts.freeze(),
+            parts.split()));
+  }
+}
