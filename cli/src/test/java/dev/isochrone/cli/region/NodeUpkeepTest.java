@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.isochrone.cli.Command;
 import dev.isochrone.consensus.GroupConfig;
+import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.local.FreePorts;
 import dev.isochrone.local.InProcessCluster;
 import dev.isochrone.local.InProcessClusterConfig;
@@ -12,6 +13,7 @@ import dev.isochrone.local.InProcessClusterConfig.RegionSettings;
 import dev.isochrone.model.NodeId;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.Zone;
+import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.Layout;
 import dev.isochrone.placement.Move;
@@ -20,7 +22,10 @@ import dev.isochrone.placement.RegionEntry;
 import dev.isochrone.zone.config.ZoneNodeConfig;
 import dev.isochrone.zone.disk.DiskWatermarks;
 import dev.isochrone.zone.partition.replica.PartitionReplica;
+import dev.isochrone.zone.store.PartitionStore;
 import dev.isochrone.zone.store.StoreConfig;
+import dev.isochrone.zone.store.history.RowHistory;
+import dev.isochrone.zone.store.record.StoredRow;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -35,6 +40,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
@@ -116,6 +122,50 @@ class NodeUpkeepTest {
         .atMost(PATIENCE)
         .ignoreExceptions()
         .until(() -> replica(C, 1).metadata().digest().equals(replica(A, 1).metadata().digest()));
+  }
+
+  @Test
+  void history_afterAnInstallASplitAndAMerge_isCompleteOnEveryNode() throws Exception {
+    start(/* partitions= */ 1, "a", "b", "c");
+    cluster().kill(C);
+    writeRows();
+    restart(A, B); // Ends their log segments, so that these can be purged.
+    await().atMost(PATIENCE).until(this::isMissedPartPurged);
+    cluster().start(C);
+    awaitWholeHistory(0);
+
+    run("partition split eu-west 0");
+    awaitWholeHistory(0, 1);
+    writeRows();
+    run("partition merge eu-west 1");
+    awaitWholeHistory(0);
+  }
+
+  /** Waits until these partitions have the first version of all rows on each node. */
+  private void awaitWholeHistory(int... partitions) {
+    for (NodeId node : FIRST) {
+      await()
+          .atMost(PATIENCE)
+          .ignoreExceptions()
+          .until(
+              () -> IntStream.of(partitions).map(id -> rowsFromTheStart(replica(node, id))).sum(),
+              rows -> rows == ROWS);
+    }
+  }
+
+  private static int rowsFromTheStart(PartitionReplica replica) {
+    PartitionStore store = replica.store();
+    RowHistory history = store.history();
+    int table = 1; // The cluster's first one.
+    Outcome<Optional<StoredRow>> absent = Outcome.done(Optional.empty());
+    return (int)
+        history
+            .keysChangedAfter(table, HlcTimestamp.MIN, Optional.empty(), ROWS)
+            .toOptional()
+            .stream()
+            .flatMap(List::stream)
+            .filter(key -> history.asOf(key, store.newest(key), HlcTimestamp.MIN).equals(absent))
+            .count();
   }
 
   /** Partitions 2 and 3 have this log on these nodes; the others have log 0 on the first nodes. */

@@ -115,7 +115,7 @@ public final class HistoryUpkeep implements NodeFeature {
 
   @Override
   public void close() {
-    thread.shutdownNow();
+    thread.shutdown(); // An interrupt would fail a sync, and so raise floors.
     service.close();
   }
 

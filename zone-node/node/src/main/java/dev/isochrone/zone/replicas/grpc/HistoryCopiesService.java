@@ -83,8 +83,8 @@ public final class HistoryCopiesService extends HistoryCopiesGrpc.HistoryCopiesI
     return found.toOptional().map(replica -> replica.store().historyLog());
   }
 
-  /** Drops the calls that wait. */
+  /** Takes no further calls. */
   public void close() {
-    thread.shutdownNow();
+    thread.shutdown(); // An interrupt would fail a sync, and so raise floors.
   }
 }

@@ -299,6 +299,10 @@ public final class HistoryLog {
     }
   }
 
+  boolean isClosed() {
+    return isClosed;
+  }
+
   // Failures
 
   /** Raises the floor past a segment that could not be read, unless it was dropped anyway. */

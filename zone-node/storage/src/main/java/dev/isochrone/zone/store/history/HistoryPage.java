@@ -41,6 +41,9 @@ public record HistoryPage(
     if (start.equals(Start.FIRST)) {
       log.sync(); // From now on these entries keep their places, also through a restart.
     }
+    if (log.isClosed()) {
+      throw new IOException("the replica is closed");
+    }
     Optional<Segment> found =
         log.allSegments().stream()
             .filter(segment -> segment.number() >= start.segment)
