@@ -146,7 +146,8 @@ final class TransactionClients extends Server {
 
   /** Now and then also those of regions that have left. */
   private List<Node> nodes() {
-    return (scheduler.chance(20) ? world.sites() : world.members()).stream().flatMap(site -> site.openNodes().stream()).toList();
+    return (scheduler.chance(20) ? world.sites() : world.members())
+        .stream().flatMap(site -> site.openNodes().stream()).toList();
   }
 
   long nextId() {

@@ -68,10 +68,7 @@ record Commit(
   Step<Transaction.Committed> run(Reads reads, WriteBuffer writes, WriteConcern concern) {
     return calls
         .repeat(Refusals::isTransient, deadline, () -> attempt(reads, writes, concern))
-        .orElse(
-            refusal ->
-                Step.refused(
-                    refusal.code() == RefusalCode.CONDITION_FAILED ? Refusals.CHANGED : refusal))
+        .mapRefusal(refusal -> isOutdated(refusal) ? Refusals.CHANGED : refusal)
         .then(applied -> replicate(applied, concern));
   }
 
@@ -130,18 +127,8 @@ record Commit(
    */
   private Step<Reply> repeatWrite(
       OriginPartition partition, RowCommand.Write write, Refusal unknown) {
-    return calls
-        .repeat(
-            Refusals::isTransientOrUnknown,
-            deadline,
-            () ->
-                trips.send(
-                    partition,
-                    new Call.Write(id, write, /* isRepeated= */ true),
-                    calls.attempt(deadline)))
-        .orElse(
-            refusal ->
-                Step.refused(refusal.code() == RefusalCode.CONDITION_FAILED ? refusal : unknown));
+    return insist(partition, new Call.Write(id, write, /* isRepeated= */ true))
+        .mapRefusal(refusal -> isOutdated(refusal) ? refusal : unknown);
   }
 
   private Step<Applied> inTwoPhases(CommitPlan plan) {
@@ -193,9 +180,10 @@ record Commit(
   }
 
   private Step<Applied> commit(CommitPlan plan, int parts, HlcTimestamp prepared) {
-    return conclude(
-            plan.primary(), new TransactionCommand.Commit(id, parts, prepared, plan.others()))
-        .orElse(refusal -> Step.refused(unknown(refusal.message())))
+    Call commit =
+        new Call.Conclude(new TransactionCommand.Commit(id, parts, prepared, plan.others()));
+    return insist(plan.primary(), commit)
+        .mapRefusal(refusal -> unknown(refusal.message()))
         .then(
             verdict -> {
               if (verdict instanceof Reply.Done done) {
@@ -208,11 +196,10 @@ record Commit(
   }
 
   private Step<Applied> decide(CommitPlan plan, HlcTimestamp time) {
-    TransactionCommand decide = new TransactionCommand.Decide(id, Optional.of(time));
-    return Step.all(plan.others().stream().map(other -> conclude(other, decide)))
-        .handle(
-            replies -> finish(plan, time, replies),
-            refusal -> Step.refused(notApplied(refusal.message())));
+    Call decide = new Call.Conclude(new TransactionCommand.Decide(id, Optional.of(time)));
+    return Step.all(plan.others().stream().map(other -> insist(other, decide)))
+        .mapRefusal(refusal -> notApplied(refusal.message()))
+        .then(replies -> finish(plan, time, replies));
   }
 
   private Step<Applied> finish(CommitPlan plan, HlcTimestamp time, List<Reply> decisions) {
@@ -232,11 +219,12 @@ record Commit(
     return Step.done(new Applied(plan, time, stamps));
   }
 
-  private Step<Reply> conclude(OriginPartition to, TransactionCommand command) {
+  /** Repeats a call that takes effect once, however often it arrives. */
+  private Step<Reply> insist(OriginPartition to, Call call) {
     return calls.repeat(
         Refusals::isTransientOrUnknown,
         deadline,
-        () -> trips.send(to, new Call.Conclude(command), calls.attempt(deadline)));
+        () -> trips.send(to, call, calls.attempt(deadline)));
   }
 
   private Step<Transaction.Committed> replicate(Applied applied, WriteConcern concern) {
@@ -255,13 +243,12 @@ record Commit(
       }
     }
     return Step.all(waits.stream())
-        .orElse(
-            refusal ->
-                Step.refused(
-                    refusal.kind() == RefusalKind.UNKNOWN
-                        ? refusal
-                        : unconfirmed(refusal.message())))
+        .mapRefusal(Commit::unconfirmed)
         .map(any -> new Transaction.Committed(applied.time(), versions));
+  }
+
+  private static boolean isOutdated(Refusal refusal) {
+    return refusal.code() == RefusalCode.CONDITION_FAILED;
   }
 
   private static HlcTimestamp timeOf(Reply done) {
@@ -273,10 +260,13 @@ record Commit(
         RefusalCode.OUTCOME_UNKNOWN, "the primary partition did not confirm the commit: " + cause);
   }
 
-  private static Refusal unconfirmed(String cause) {
-    return Refusal.of(
-        RefusalCode.TOO_FEW_REGIONS,
-        "the transaction is committed, but its write concern is not confirmed: " + cause);
+  private static Refusal unconfirmed(Refusal cause) {
+    return cause.kind() == RefusalKind.UNKNOWN
+        ? cause
+        : Refusal.of(
+            RefusalCode.TOO_FEW_REGIONS,
+            "the transaction is committed, but its write concern is not confirmed: "
+                + cause.message());
   }
 
   private static Refusal notApplied(String cause) {

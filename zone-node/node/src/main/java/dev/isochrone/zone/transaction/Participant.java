@@ -3,6 +3,7 @@ package dev.isochrone.zone.transaction;
 import com.google.common.collect.Comparators;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.hlc.TimeLimit;
+import dev.isochrone.model.Version;
 import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
@@ -33,6 +34,13 @@ final class Participant {
   private static final Reply DONE = new Reply.Done(HlcTimestamp.MIN);
   private static final Refusal HELD =
       Refusals.conflict("another transaction has locked a row that this one writes");
+  private static final Refusal OUTDATED =
+      Refusal.of(RefusalCode.CONDITION_FAILED, "a read is outdated");
+  private static final Refusal FAILED_OVER =
+      Refusal.later(
+          RefusalCode.HOME_MOVING,
+          "a region that is failed over takes no part in a commit over several partitions",
+          Duration.ofMillis(100));
   private static final Refusal FENCED =
       Refusal.of(
           RefusalCode.OUTCOME_UNKNOWN,
@@ -79,16 +87,7 @@ final class Participant {
     } else if (call instanceof Call.Conclude conclude) {
       return conclude(leader, conclude.command());
     } else if (call instanceof Call.Replicate replicate) {
-      LocatedRow row = homes.routes().locate(replicate.key());
-      ReplicatedWrites writes = homes.gateway().writes().replicated();
-      return new Step<>(
-              writes.await(
-                  leader,
-                  row,
-                  replicate.concern(),
-                  replicate.version(),
-                  Answers.timeToAnswer(deadline)))
-          .map(any -> DONE);
+      return replicate(leader, replicate, Answers.timeToAnswer(deadline));
     }
     return inquire(leader, ((Call.Inquire) call).id());
   }
@@ -105,12 +104,9 @@ final class Participant {
           turn.get()
               .isGranted()
               .applyToEither(environment.after(wait).thenApply(any -> false), Outcome::done);
-      return new Step<>(isGranted)
-          .then(
-              granted ->
-                  granted
-                      ? lock(leader, lock, deadline)
-                      : Step.done(new Reply.Waiting(locks.holder(turn.get().key()))));
+      Step.Start<Reply> waiting =
+          () -> Step.done(new Reply.Waiting(locks.holder(turn.get().key())));
+      return new Step<>(isGranted).then(yes -> yes ? lock(leader, lock, deadline) : waiting.run());
     }
     List<OpenTransactions.Prepared> prepares =
         lock.keys().stream().flatMap(key -> leader.transactions().locking(key).stream()).toList();
@@ -126,19 +122,17 @@ final class Participant {
     if (!write.isRepeated()) {
       lockWrites(write.id(), write.command().mutations());
     }
+    // A failed condition would carry the row to the coordinator.
     return new Step<>(leader.write(write.command(), deadline))
-        .handle(
-            version -> {
-              locks.release(write.id());
-              return homes.checkFence(routes).isPresent()
-                  ? Step.refused(FENCED)
-                  : Step.done(new Reply.Done(version.stamp().at()));
-            },
-            refusal ->
-                Step.refused(
-                    refusal.code() == RefusalCode.CONDITION_FAILED
-                        ? Refusal.of(refusal.code(), "a read is outdated")
-                        : refusal));
+        .mapRefusal(refusal -> refusal.code() == RefusalCode.CONDITION_FAILED ? OUTDATED : refusal)
+        .then(version -> written(write.id(), version, routes));
+  }
+
+  private Step<Reply> written(TransactionId id, Version version, Routes routes) {
+    locks.release(id);
+    return homes.checkFence(routes).isPresent()
+        ? Step.refused(FENCED)
+        : Step.done(new Reply.Done(version.stamp().at()));
   }
 
   private Step<Reply> prepare(PartitionReplica leader, Call.Prepare prepare, TimeLimit deadline)
@@ -148,15 +142,31 @@ final class Participant {
     for (Call.RangeRead read : prepare.ranges()) {
       Routes unused = homes.admit(read.range(), leader);
     }
+    Routes routes = homes.routes();
+    if (routes.isFailedOver(command.primary().origin())
+        || routes.isFailedOver(homes.self().region().origin())) {
+      return Step.refused(FAILED_OVER); // Recovery would not wait for that region.
+    }
     lockWrites(command.id(), command.mutations());
     return logged(leader.prepare(command, deadline))
-        .then(
-            at ->
-                reads
-                    .validate(leader, prepare.ranges())
-                    // The part is prepared, so no refusal may invite the caller to send it again.
-                    .orElse(refusal -> Step.refused(Refusals.conflict(refusal.message())))
-                    .map(any -> new Reply.Done(at.orElseThrow())));
+        .then(at -> validate(leader, prepare.ranges(), at.orElseThrow()));
+  }
+
+  /** The part is prepared, so no refusal may invite the caller to send it again. */
+  private Step<Reply> validate(
+      PartitionReplica leader, List<Call.RangeRead> ranges, HlcTimestamp preparedAt) {
+    return reads
+        .validate(leader, ranges)
+        .mapRefusal(refusal -> Refusals.conflict(refusal.message()))
+        .map(any -> new Reply.Done(preparedAt));
+  }
+
+  private Step<Reply> replicate(PartitionReplica leader, Call.Replicate call, TimeLimit answerBy)
+      throws RefusedException {
+    LocatedRow row = homes.routes().locate(call.key());
+    ReplicatedWrites writes = homes.gateway().writes().replicated();
+    return new Step<>(writes.await(leader, row, call.concern(), call.version(), answerBy))
+        .map(any -> DONE);
   }
 
   /** A commit does not wait for a lock: its reads would be outdated by then. */
@@ -169,40 +179,35 @@ final class Participant {
 
   private Step<Reply> conclude(PartitionReplica leader, TransactionCommand command) {
     if (command instanceof TransactionCommand.Commit commit) {
-      return conclude(leader, command, commit.id(), commit.after())
-          .then(
-              reply ->
-                  reply instanceof Reply.Done && isFenced()
-                      ? Step.refused(FENCED)
-                      : Step.done(reply));
+      return logged(leader.log(commit, commit.after()))
+          .map(at -> concluded(leader, commit.id(), at))
+          .then(reply -> isTooLate(reply) ? Step.refused(FENCED) : Step.done(reply));
     } else if (command instanceof TransactionCommand.Decide decide) {
-      return conclude(leader, command, decide.id(), decide.committedAt().orElse(HlcTimestamp.MIN))
-          .map(reply -> reply instanceof Reply.Done && isFenced() ? new Reply.Unknown() : reply);
+      return logged(leader.log(decide, decide.committedAt().orElse(HlcTimestamp.MIN)))
+          .map(at -> concluded(leader, decide.id(), at))
+          .map(reply -> isTooLate(reply) ? new Reply.Unknown() : reply);
     }
     return logged(leader.log(command, HlcTimestamp.MIN)).map(any -> DONE);
   }
 
-  private Step<Reply> conclude(
-      PartitionReplica leader, TransactionCommand command, TransactionId id, HlcTimestamp after) {
-    return logged(leader.log(command, after))
-        .map(
-            at -> {
-              locks.release(id);
-              Optional<OpenTransactions.Decision> decision = leader.transactions().decision(id);
-              if (decision.filter(any -> !any.isCommitted()).isPresent()) {
-                return new Reply.Aborted();
-              }
-              return at.or(() -> decision.map(OpenTransactions.Decision::at))
-                  .<Reply>map(Reply.Done::new)
-                  .orElseGet(Reply.Unknown::new);
-            });
+  /** If the command found nothing to do, an earlier one may have ended the transaction. */
+  private Reply concluded(PartitionReplica leader, TransactionId id, Optional<HlcTimestamp> at) {
+    locks.release(id);
+    Optional<OpenTransactions.Decision> decision = leader.transactions().decision(id);
+    if (decision.isPresent()) {
+      return decision.get().isCommitted()
+          ? new Reply.Done(decision.get().at())
+          : new Reply.Aborted();
+    }
+    return at.<Reply>map(Reply.Done::new).orElseGet(Reply.Unknown::new);
   }
 
   /** Routing does not refuse a decision, so its rows can reach an heir too late. */
-  private boolean isFenced() {
+  private boolean isTooLate(Reply reply) {
     Routes routes = homes.routes();
-    return routes.isFailedOver(homes.self().region().origin())
-        || homes.checkFence(routes).isPresent();
+    return reply instanceof Reply.Done
+        && (routes.isFailedOver(homes.self().region().origin())
+            || homes.checkFence(routes).isPresent());
   }
 
   private static Step<Reply> inquire(PartitionReplica primary, TransactionId id) {
@@ -211,28 +216,28 @@ final class Participant {
         primary.metadata().isDeparting()
             ? Step.OK
             : Step.unless(primary.confirmLeadership(Consistency.STRONG));
-    return confirmed.map(
-        any -> {
-          OpenTransactions open = primary.transactions();
-          if (!open.prepares(id).isEmpty()) {
-            return new Reply.Waiting(Optional.empty());
-          }
-          return open.verdict(id)
-              .<Reply>map(verdict -> new Reply.Done(verdict.at()))
-              .orElseGet(Reply.Aborted::new);
-        });
+    return confirmed.map(any -> verdict(primary.transactions(), id));
+  }
+
+  private static Reply verdict(OpenTransactions open, TransactionId id) {
+    if (!open.prepares(id).isEmpty()) {
+      return new Reply.Waiting(Optional.empty());
+    }
+    return open.verdict(id)
+        .<Reply>map(verdict -> new Reply.Done(verdict.at()))
+        .orElseGet(Reply.Aborted::new);
   }
 
   /** The time at which a command of a transaction took effect; empty if it found nothing to do. */
   static Step<Optional<HlcTimestamp>> logged(CompletableFuture<ApplyResult> applied) {
-    return new Step<>(
-        applied.thenApply(
-            result ->
-                result instanceof ApplyResult.Refused refused
-                    ? Outcome.refused(refused.refusal())
-                    : Outcome.done(
-                        result instanceof ApplyResult.At at
-                            ? Optional.of(at.time())
-                            : Optional.<HlcTimestamp>empty())));
+    return new Step<>(applied.thenApply(Participant::timeOf));
+  }
+
+  private static Outcome<Optional<HlcTimestamp>> timeOf(ApplyResult result) {
+    if (result instanceof ApplyResult.Refused refused) {
+      return Outcome.refused(refused.refusal());
+    }
+    return Outcome.done(
+        result instanceof ApplyResult.At at ? Optional.of(at.time()) : Optional.empty());
   }
 }

@@ -256,7 +256,7 @@ final class Reads {
     }
     return calls
         .repeat(Refusals::isTransient, deadline, () -> trips.sendAll(rechecks(), deadline))
-        .orElse(refusal -> Step.refused(Refusals.conflict(refusal.message())));
+        .mapRefusal(refusal -> Refusals.conflict(refusal.message()));
   }
 
   private List<RoundTrips.Request> rechecks() throws RefusedException {

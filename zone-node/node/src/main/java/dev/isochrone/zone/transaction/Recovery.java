@@ -7,11 +7,11 @@ import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.row.OriginPartition;
 import dev.isochrone.model.row.TransactionId;
 import dev.isochrone.placement.PartitionEntry;
-import dev.isochrone.zone.partition.replica.PartitionReplica;
 import dev.isochrone.zone.partition.transaction.OpenTransactions;
 import dev.isochrone.zone.partition.transaction.TransactionCommand;
 import dev.isochrone.zone.routing.LocalNode;
 import dev.isochrone.zone.routing.LocalReplicas;
+import dev.isochrone.zone.transaction.OpenTransaction.State;
 import dev.isochrone.zone.write.LockQueue;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -22,6 +22,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Ends the transactions that their coordinators have left on this node. Every half second, it
@@ -29,7 +30,7 @@ import java.util.stream.Stream;
  *
  * <pre>
  *   what                       asks             then
- *   a lock                     the coordinator  releases it if the transaction has ended, or the coordinator is silent
+ *   a lock                     the coordinator  releases it if that is silent, or has ended it
  *   a prepare at the primary   the coordinator  aborts it in the same cases, and after a minute
  *   any other prepare          the primary      follows the verdict
  *   a verdict                  the others       forgets it once all have followed it
@@ -45,8 +46,7 @@ final class Recovery {
   private static final Duration CALL_MAX = Duration.ofSeconds(2);
 
   /** The locks of a transaction on this node, or its records in a partition. */
-  private record Subject(
-      TransactionId id, Optional<OriginPartition> partition, OpenTransaction.State state) {}
+  private record Subject(TransactionId id, OptionalInt partition, State state) {}
 
   /** What is known of a subject since this node first saw it. */
   private final class Watch {
@@ -58,8 +58,27 @@ final class Recovery {
     /** Why the last attempt failed; empty if it did not. */
     volatile String obstacle = "";
 
-    Duration age() {
-      return PREPARED_MAX.minus(preparedLimit.remaining());
+    void runIfDue(Function<Watch, Step<?>> step) {
+      if (!isAsking && next.isExpired()) {
+        isAsking = true;
+        var unused = step.apply(this).future().whenComplete((outcome, failure) -> onEnd(outcome));
+      }
+    }
+
+    private void onEnd(@Nullable Outcome<?> outcome) {
+      obstacle = outcome instanceof Outcome.Refused<?> refused ? refused.refusal().message() : "";
+      next = calls.in(PAUSE);
+      isAsking = false;
+    }
+
+    OpenTransaction describe(Subject subject) {
+      String reason = obstacle;
+      return new OpenTransaction(
+          subject.id(),
+          PREPARED_MAX.minus(preparedLimit.remaining()),
+          reason.isEmpty() ? subject.state() : State.IN_DOUBT,
+          subject.partition(),
+          reason);
     }
   }
 
@@ -86,83 +105,41 @@ final class Recovery {
   Stream<OpenTransaction> list() {
     return watches.entrySet().stream()
         .filter(entry -> entry.getKey().partition().isPresent())
-        .map(
-            entry -> {
-              Subject subject = entry.getKey();
-              String obstacle = entry.getValue().obstacle;
-              return new OpenTransaction(
-                  subject.id(),
-                  entry.getValue().age(),
-                  obstacle.isEmpty() ? subject.state() : OpenTransaction.State.IN_DOUBT,
-                  OptionalInt.of(subject.partition().orElseThrow().partition()),
-                  obstacle);
-            });
+        .map(entry -> entry.getValue().describe(entry.getKey()));
   }
 
   void tick() {
     Map<Subject, Function<Watch, Step<?>>> present = new LinkedHashMap<>();
     for (TransactionId id : locks.owners()) {
-      present.put(
-          new Subject(id, Optional.empty(), OpenTransaction.State.OPEN),
-          watch -> release(id, watch));
+      present.put(new Subject(id, OptionalInt.empty(), State.OPEN), watch -> release(id, watch));
     }
     for (PartitionEntry partition : self.region().layout().partitions()) {
-      Optional<OriginPartition> own =
-          Optional.of(new OriginPartition(self.region().origin(), partition.id()));
       replicas
           .findLeader(partition.id())
-          .map(PartitionReplica::transactions)
-          .ifPresent(
-              open -> {
-                open.prepares()
-                    .forEach(
-                        prepared ->
-                            present.put(
-                                new Subject(prepared.id(), own, OpenTransaction.State.PREPARED),
-                                watch -> settle(own.get(), prepared.command(), watch)));
-                open.verdicts()
-                    .forEach(
-                        verdict ->
-                            present.put(
-                                new Subject(
-                                    verdict.command().id(), own, OpenTransaction.State.COMMITTED),
-                                watch -> spread(own.get(), verdict)));
-              });
+          .ifPresent(leader -> addRecords(partition.id(), leader.transactions(), present));
     }
     watches.keySet().retainAll(present.keySet());
     present.forEach(
-        (subject, attempt) ->
-            runIfDue(watches.computeIfAbsent(subject, any -> new Watch()), attempt));
+        (subject, step) -> watches.computeIfAbsent(subject, any -> new Watch()).runIfDue(step));
   }
 
-  private void runIfDue(Watch watch, Function<Watch, Step<?>> attempt) {
-    if (!watch.isAsking && watch.next.isExpired()) {
-      watch.isAsking = true;
-      var unused =
-          attempt
-              .apply(watch)
-              .future()
-              .whenComplete(
-                  (outcome, failure) -> {
-                    watch.obstacle =
-                        outcome instanceof Outcome.Refused<?> refused
-                            ? refused.refusal().message()
-                            : "";
-                    watch.next = calls.in(PAUSE);
-                    watch.isAsking = false;
-                  });
+  private void addRecords(
+      int partition, OpenTransactions open, Map<Subject, Function<Watch, Step<?>>> present) {
+    OriginPartition own = new OriginPartition(self.region().origin(), partition);
+    for (OpenTransactions.Prepared prepared : open.prepares()) {
+      Subject subject = new Subject(prepared.id(), OptionalInt.of(partition), State.PREPARED);
+      present.put(subject, watch -> settle(own, prepared.command(), watch));
+    }
+    for (OpenTransactions.Verdict verdict : open.verdicts()) {
+      Subject subject =
+          new Subject(verdict.command().id(), OptionalInt.of(partition), State.COMMITTED);
+      present.put(subject, watch -> spread(own, verdict));
     }
   }
 
   private Step<?> release(TransactionId id, Watch watch) {
     return isAbandoned(id, watch)
-        .then(
-            isAbandoned -> {
-              if (isAbandoned) {
-                locks.release(id);
-              }
-              return Step.OK;
-            });
+        .then(yes -> yes ? Step.OK.always(() -> locks.release(id)) : Step.OK);
   }
 
   private Step<Boolean> isAbandoned(TransactionId id, Watch watch) {
@@ -178,29 +155,24 @@ final class Recovery {
 
   private Step<?> settle(OriginPartition own, TransactionCommand.Prepare prepare, Watch watch) {
     TransactionId id = prepare.id();
-    Step<Reply> verdict =
-        prepare.primary().equals(own)
-            ? isAbandoned(id, watch)
-                .map(
-                    isAbandoned ->
-                        isAbandoned || watch.preparedLimit.isExpired()
-                            ? new Reply.Aborted()
-                            : new Reply.Waiting(Optional.empty()))
-            : sendUnlessLost(prepare.primary(), new Call.Inquire(id));
-    return verdict.then(
-        reply -> {
-          if (reply instanceof Reply.Waiting) {
-            return Step.OK;
-          }
-          Optional<HlcTimestamp> committedAt =
-              reply instanceof Reply.Done done ? Optional.of(done.at()) : Optional.empty();
-          return send(own, new Call.Conclude(new TransactionCommand.Decide(id, committedAt)))
-              .map(
-                  any -> {
-                    settled.increment();
-                    return Step.Ok.OK;
-                  });
-        });
+    if (!prepare.primary().equals(own)) {
+      return sendUnlessLost(prepare.primary(), new Call.Inquire(id))
+          .then(verdict -> follow(own, id, verdict));
+    }
+    Reply open = new Reply.Waiting(Optional.empty());
+    return isAbandoned(id, watch)
+        .map(yes -> yes || watch.preparedLimit.isExpired() ? new Reply.Aborted() : open)
+        .then(verdict -> follow(own, id, verdict));
+  }
+
+  private Step<Reply> follow(OriginPartition own, TransactionId id, Reply verdict) {
+    if (verdict instanceof Reply.Waiting) {
+      return Step.done(verdict);
+    }
+    Optional<HlcTimestamp> committedAt =
+        verdict instanceof Reply.Done done ? Optional.of(done.at()) : Optional.empty();
+    return send(own, new Call.Conclude(new TransactionCommand.Decide(id, committedAt)))
+        .then(reply -> Step.done(reply).always(settled::increment));
   }
 
   private Step<?> spread(OriginPartition own, OpenTransactions.Verdict verdict) {
@@ -224,13 +196,9 @@ final class Recovery {
   }
 
   private Step<Reply> send(OriginPartition to, Call call) {
+    String need = "it needs " + calls.routes().describe(to) + ": ";
     return calls
         .toLeader(to, call, calls.in(CALL_MAX))
-        .orElse(
-            refusal ->
-                Step.refused(
-                    Refusal.of(
-                        refusal.code(),
-                        "it needs " + calls.routes().describe(to) + ": " + refusal.message())));
+        .mapRefusal(refusal -> Refusal.of(refusal.code(), need + refusal.message()));
   }
 }

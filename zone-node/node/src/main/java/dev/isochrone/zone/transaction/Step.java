@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /** Work that ends with a value or a refusal. A refusal skips the steps that follow. */
@@ -95,6 +96,10 @@ record Step<T>(CompletableFuture<Outcome<T>> future) {
 
   <U> Step<U> map(Function<T, U> change) {
     return new Step<>(future.thenApply(outcome -> outcome.map(change)));
+  }
+
+  Step<T> mapRefusal(UnaryOperator<Refusal> change) {
+    return orElse(refusal -> refused(change.apply(refusal)));
   }
 
   Step<T> always(Runnable action) {

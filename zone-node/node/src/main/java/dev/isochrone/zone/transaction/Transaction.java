@@ -20,6 +20,7 @@ import dev.isochrone.model.row.TransactionId;
 import dev.isochrone.model.scan.ScanRange;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.zone.store.record.StoredRow;
+import dev.isochrone.zone.transaction.Transactions.Ending;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,6 +32,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An interactive transaction, on its coordinator. It keeps its writes until the commit, which
@@ -73,11 +75,15 @@ public final class Transaction {
   public record RowName(TableName table, KeyForm key) {}
 
   /**
+   * A row that was read.
+   *
    * @param version empty if the row was never written, or is the transaction's own write
    */
   public record Row(Key key, Optional<Document> document, Optional<Version> version) {}
 
   /**
+   * A page of a scan.
+   *
    * @param resume continues the scan; empty at its end
    */
   public record Page(List<Row> rows, Bytes resume) {}
@@ -153,29 +159,29 @@ public final class Transaction {
    */
   public CompletableFuture<Outcome<List<Row>>> get(
       List<RowName> rows, boolean lock, TimeLimit deadline) {
-    return statement(
-        () -> {
-          if (rows.size() > ROWS_PER_STATEMENT_MAX) {
-            throw Refusals.tooLarge(ROWS_PER_STATEMENT_MAX + " rows in one get").asException();
-          }
-          List<StoredKey> keys = new ArrayList<>(rows.size());
-          for (RowName row : rows) {
-            keys.add(statements.key(row));
-          }
-          SortedSet<StoredKey> distinct = new TreeSet<>(keys);
-          boolean isLocking = lock || locksAll;
-          requireRoom(distinct.size(), 0, isLocking);
-          distinct.removeIf(key -> !isLocking && writes.all().containsKey(key));
-          Step<Map<StoredKey, StoredRow>> found =
-              distinct.isEmpty()
-                  ? Step.done(Map.of())
-                  : isLocking
-                      ? locks
-                          .lock(distinct, deadline)
-                          .then(newest -> reads.locked(distinct, newest, deadline))
-                      : reads.get(distinct, deadline);
-          return found.then(byKey -> Step.done(statements.rows(keys, byKey)));
-        });
+    return statement(() -> read(rows, lock || locksAll, deadline));
+  }
+
+  private Step<List<Row>> read(List<RowName> rows, boolean lock, TimeLimit deadline)
+      throws RefusedException {
+    if (rows.size() > ROWS_PER_STATEMENT_MAX) {
+      throw Refusals.tooLarge(ROWS_PER_STATEMENT_MAX + " rows in one get").asException();
+    }
+    List<StoredKey> keys = new ArrayList<>(rows.size());
+    for (RowName row : rows) {
+      keys.add(statements.key(row));
+    }
+    SortedSet<StoredKey> distinct = new TreeSet<>(keys);
+    requireRoom(distinct.size(), 0, /* willWrite= */ lock);
+    distinct.removeIf(key -> !lock && writes.all().containsKey(key));
+    Step<Map<StoredKey, StoredRow>> found = Step.done(Map.of());
+    if (lock) {
+      found =
+          locks.lock(distinct, deadline).then(replies -> reads.locked(distinct, replies, deadline));
+    } else if (!distinct.isEmpty()) {
+      found = reads.get(distinct, deadline);
+    }
+    return found.then(byKey -> Step.done(statements.rows(keys, byKey)));
   }
 
   /**
@@ -201,22 +207,19 @@ public final class Transaction {
   /** Puts a row, or deletes it if there is no document. Returns its complete key. */
   public CompletableFuture<Outcome<Key>> write(
       RowName row, Optional<Document> document, TimeLimit deadline) {
-    return statement(
-        () -> {
-          StoredKey key = statements.key(row);
-          WriteBuffer.Write write = statements.write(key, document);
-          requireRoom(
-              reads.rows().containsKey(key) || writes.all().containsKey(key) ? 0 : 1,
-              WriteBuffer.sizeOf(key, write),
-              /* willWrite= */ true);
-          boolean isLocked = reads.rows().containsKey(key) || writes.all().containsKey(key);
-          Step<?> locked =
-              locksAll && !isLocked ? locks.lock(new TreeSet<>(Set.of(key)), deadline) : Step.OK;
-          return locked.then(
-              any -> {
-                writes.put(key, write);
-                return Step.done(Routes.keyOf(key));
-              });
+    return statement(() -> buffer(statements.key(row), document, deadline));
+  }
+
+  private Step<Key> buffer(StoredKey key, Optional<Document> document, TimeLimit deadline)
+      throws RefusedException {
+    WriteBuffer.Write write = statements.write(key, document);
+    boolean isNew = !reads.rows().containsKey(key) && !writes.all().containsKey(key);
+    requireRoom(isNew ? 1 : 0, WriteBuffer.sizeOf(key, write), /* willWrite= */ true);
+    Step<?> locked = locksAll && isNew ? locks.lock(new TreeSet<>(Set.of(key)), deadline) : Step.OK;
+    return locked.then(
+        any -> {
+          writes.put(key, write);
+          return Step.done(Routes.keyOf(key));
         });
   }
 
@@ -241,42 +244,42 @@ public final class Transaction {
     if (!state.compareAndSet(State.OPEN, State.COMMITTING)) {
       return CompletableFuture.completedFuture(Outcome.refused(ended));
     }
-    Step<Committed> commit =
-        Step.run(
-            () -> {
-              if (isReadOnly() || (writes.all().isEmpty() && reads.count() == 0)) {
-                return Step.done(new Committed(reads.snapshot(), List.of()));
-              }
-              requireLimits(0, 0);
-              return new Commit(id, node.calls(), trips, locks, node.sessions(), deadline)
-                  .run(reads, writes, concern);
-            });
-    return commit
+    return Step.run(() -> startCommit(concern, deadline))
         .future()
-        .whenComplete(
-            (outcome, failure) -> {
-              if (outcome instanceof Outcome.Done<Committed> done
-                  && !done.value().versions().isEmpty()) {
-                node.onSeen(done.value().time());
-              }
-              end(
-                  State.COMMITTING,
-                  outcome == null
-                      ? Transactions.Ending.UNKNOWN
-                      : outcome.fold(
-                          any -> Transactions.Ending.COMMITTED, Transactions.Ending::of));
-            });
+        .whenComplete((outcome, failure) -> afterCommit(outcome));
+  }
+
+  private Step<Committed> startCommit(WriteConcern concern, TimeLimit deadline)
+      throws RefusedException {
+    if (isReadOnly() || (writes.all().isEmpty() && reads.count() == 0)) {
+      return Step.done(new Committed(reads.snapshot(), List.of()));
+    }
+    requireLimits(0, 0);
+    return new Commit(id, node.calls(), trips, locks, node.sessions(), deadline)
+        .run(reads, writes, concern);
+  }
+
+  /** The outcome is null after an exception. */
+  private void afterCommit(@Nullable Outcome<Committed> outcome) {
+    Ending ending = Ending.UNKNOWN;
+    if (outcome instanceof Outcome.Refused<Committed> refused) {
+      ending = Ending.of(refused.refusal());
+    } else if (outcome instanceof Outcome.Done<Committed> done) {
+      ending = Ending.COMMITTED;
+      node.onSeen(done.value().versions().isEmpty() ? reads.latest() : done.value().time());
+    }
+    end(State.COMMITTING, ending);
   }
 
   /** Ends the transaction without effect, unless it is committing or has ended. */
   public void rollBack() {
-    end(State.OPEN, Transactions.Ending.ROLLED_BACK);
+    end(State.OPEN, Ending.ROLLED_BACK);
   }
 
   void rollBackIfExpired() {
     if (isOpen() && expiry.isExpired()) {
       ended = TOO_OLD;
-      end(State.OPEN, Transactions.Ending.EXPIRED);
+      end(State.OPEN, Ending.EXPIRED);
     }
   }
 
@@ -296,26 +299,23 @@ public final class Transaction {
     if (!isOpen()) {
       return CompletableFuture.completedFuture(Outcome.refused(ended));
     }
-    return Step.run(statement)
-        .future()
-        .whenComplete(
-            (outcome, failure) -> {
-              expiry = isReadOnly() ? node.calls().in(AGE_MAX) : ageLimit;
-              node.onSeen(reads.latest());
-              count(
-                  reads.bytes()
-                      + writes.bytes()
-                      + (long) Reads.ROW_BYTES * (writes.count() + locks.count()));
-              if (outcome instanceof Outcome.Refused<T> refused
-                  && refused.refusal().kind() == RefusalKind.READ_AGAIN) {
-                end(State.OPEN, Transactions.Ending.of(refused.refusal()));
-              } else if (failure != null) {
-                rollBack();
-              }
-              if (!isOpen()) { // Another thread may have ended it during the statement.
-                letGo();
-              }
-            });
+    return Step.run(statement).future().whenComplete((outcome, failure) -> afterStatement(outcome));
+  }
+
+  /** The outcome is null after an exception. */
+  private void afterStatement(@Nullable Outcome<?> outcome) {
+    expiry = isReadOnly() ? node.calls().in(AGE_MAX) : ageLimit;
+    node.onSeen(reads.latest());
+    count(reads.bytes() + writes.bytes() + Reads.ROW_BYTES * (writes.count() + locks.count()));
+    if (outcome == null) {
+      rollBack();
+    } else if (outcome instanceof Outcome.Refused<?> refused
+        && refused.refusal().kind() == RefusalKind.READ_AGAIN) {
+      end(State.OPEN, Ending.of(refused.refusal()));
+    }
+    if (!isOpen()) { // Another thread may have ended it during the statement.
+      letGo();
+    }
   }
 
   private void requireRoom(int rows, long bytes, boolean willWrite) throws RefusedException {
@@ -334,7 +334,7 @@ public final class Transaction {
     }
   }
 
-  private void end(State from, Transactions.Ending ending) {
+  private void end(State from, Ending ending) {
     if (state.compareAndSet(from, State.ENDED)) {
       node.onEnd(id, ending);
       letGo();

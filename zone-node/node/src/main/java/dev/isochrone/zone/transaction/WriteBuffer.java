@@ -20,6 +20,8 @@ final class WriteBuffer {
   private static final int NAME_CHARACTERS_MAX = 63;
 
   /**
+   * The last write of a row.
+   *
    * @param payload the encoded and sealed document; empty deletes the row
    */
   record Write(Optional<Bytes> payload, RowVersion.WrittenBy writtenBy) {}
