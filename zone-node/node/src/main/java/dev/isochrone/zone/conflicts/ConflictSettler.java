@@ -100,16 +100,12 @@ public record ConflictSettler(
     if (!FormatFeature.SETTLED_CONFLICTS.isOn(level) && row.homeVersion() == 0) {
       throw (level == FormatLevel.UNKNOWN ? LEVEL_UNKNOWN : NOT_FINALIZED).asException();
     } else if (!row.home().region().equals(region)) {
-      Refusal notHome = Refusal.notHome(row.home().region(), row.home().epoch());
-      throw gateway
-          .redirects()
-          .complete(notHome, header, row.home().region(), row.place().slot())
-          .asException();
+      throw redirect(Refusal.notHome(row.home().region(), row.home().epoch()), row, header);
     }
     PartitionReplica leader =
         replicas
             .findLeader(partition)
-            .orElseThrow(() -> gateway.notLeader(partition).asException());
+            .orElseThrow(() -> redirect(gateway.notLeader(partition), row, header));
     Optional<Refusal> refusal =
         leader
             .checkWritable()
@@ -119,5 +115,13 @@ public record ConflictSettler(
       throw refusal.get().asException();
     }
     return leader;
+  }
+
+  /** Names the node to ask next. A settlement is never forwarded, whatever its header says. */
+  private RefusedException redirect(Refusal refusal, LocatedRow row, RequestHeader header) {
+    return gateway
+        .redirects()
+        .complete(refusal, header.withoutForwarding(), row.home().region(), row.place().slot())
+        .asException();
   }
 }

@@ -279,8 +279,11 @@ public final class RowReads {
   private Optional<LeaderRead> startFollowerRead(
       int index, LocatedRow row, PendingRead pendingRead, ReadCallback callback) {
     ReadRequest request = pendingRead.request();
-    if (!row.isHomed() && needsNeighbour(row, request)) {
-      return startLeaderRead(router.localRegion(), index, row, pendingRead, callback);
+    if (!row.isHomed()
+        && (replicas.findReadable(row.partition().id()).isEmpty()
+            || !router.isLocal(row.home().region()))) {
+      // This node has no copy that could catch up. The row's home is the region that serves it.
+      return startLeaderRead(row.home().region(), index, row, pendingRead, callback);
     }
     Optional<Outcome<ReadAnswer>> localAnswer =
         followerReads.tryRead(
