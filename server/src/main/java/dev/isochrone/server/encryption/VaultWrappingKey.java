@@ -5,8 +5,8 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import dev.isochrone.server.encryption.WrappingKeyException.Kind;
+import dev.isochrone.wire.tls.Credentials;
 import java.io.IOException;
-import java.io.InputStream;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
@@ -14,16 +14,13 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.security.KeyStore;
-import java.security.cert.Certificate;
-import java.security.cert.CertificateFactory;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import javax.net.ssl.SSLContext;
-import javax.net.ssl.TrustManagerFactory;
+import javax.net.ssl.TrustManager;
 
 /**
  * A key of Vault's transit engine, 1.13 or newer. It must be of an AEAD type, as the default is.
@@ -35,8 +32,9 @@ final class VaultWrappingKey implements WrappingKey {
   private static final ObjectMapper JSON = new ObjectMapper();
 
   /**
-   * A client has a thread until it is collected, so all keys of one server share it. It expires so
-   * that a changed file of authorities counts.
+   * A client has a thread until it is collected, so all keys of one server share it. Each handshake
+   * reads a changed file of authorities. The client expires, so that its connections and sessions
+   * don't outlive a removed authority for long.
    */
   private static final Cache<KeyServiceConfig.Vault, HttpClient> CLIENTS =
       Caffeine.newBuilder()
@@ -157,18 +155,8 @@ final class VaultWrappingKey implements WrappingKey {
   }
 
   private static SSLContext trusting(Path caFile) throws IOException, GeneralSecurityException {
-    KeyStore authorities = KeyStore.getInstance(KeyStore.getDefaultType());
-    authorities.load(null, null);
-    try (InputStream in = Files.newInputStream(caFile)) {
-      for (Certificate each : CertificateFactory.getInstance("X.509").generateCertificates(in)) {
-        authorities.setCertificateEntry("authority-" + authorities.size(), each);
-      }
-    }
-    TrustManagerFactory trust =
-        TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-    trust.init(authorities);
     SSLContext context = SSLContext.getInstance("TLS");
-    context.init(null, trust.getTrustManagers(), null);
+    context.init(null, new TrustManager[] {Credentials.trustIn(caFile)}, null);
     return context;
   }
 
