@@ -50,8 +50,10 @@ public record OpenSsl(Path dir) {
 
   /** Runs a command in the directory, which must succeed. Spaces separate the arguments. */
   public void run(String arguments) throws IOException, InterruptedException {
+    String[] command = ("openssl " + arguments).split(" ", -1);
+    command[0] = InstalledTools.find("openssl").toString();
     Process process =
-        new ProcessBuilder(("openssl " + arguments).split(" ", -1))
+        new ProcessBuilder(command)
             .directory(Files.createDirectories(dir).toFile())
             .redirectErrorStream(true)
             .start();

@@ -10,14 +10,9 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Arrays;
-import java.util.Objects;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
-import org.opentest4j.TestAbortedException;
 
 /** A real Vault in development mode: on loopback, in memory, unsealed. */
 public final class VaultServer implements AutoCloseable {
@@ -49,7 +44,11 @@ public final class VaultServer implements AutoCloseable {
     Path config = Files.writeString(directory.resolve("vault.hcl"), "disable_clustering = true\n");
     ProcessBuilder builder =
         new ProcessBuilder(
-                program().toString(), "server", "-dev", "-dev-no-store-token", "-config=" + config)
+                InstalledTools.find("vault").toString(),
+                "server",
+                "-dev",
+                "-dev-no-store-token",
+                "-config=" + config)
             .redirectErrorStream(true);
     builder.environment().clear();
     builder.environment().put("HOME", directory.toString());
@@ -82,27 +81,6 @@ public final class VaultServer implements AutoCloseable {
       output.append(e);
     }
     started.completeExceptionally(new IllegalStateException("Vault ended:\n" + output));
-  }
-
-  private static Path program() {
-    Stream<Path> path =
-        Arrays.stream(System.getenv().getOrDefault("PATH", "").split(":", -1)).map(Path::of);
-    Optional<Path> found =
-        Stream.concat(above("chaos/.tools"), path)
-            .map(directory -> directory.resolve("vault"))
-            .filter(Files::isExecutable)
-            .findFirst();
-    String reason = "vault is not installed: run chaos/install-vault.sh";
-    if (found.isEmpty() && Boolean.getBoolean("chaos.required")) {
-      throw new AssertionError(reason);
-    }
-    return found.orElseThrow(() -> new TestAbortedException(reason));
-  }
-
-  /** The path in the working directory and in each one above it. */
-  private static Stream<Path> above(String path) {
-    return Stream.iterate(Path.of("").toAbsolutePath(), Objects::nonNull, Path::getParent)
-        .map(directory -> directory.resolve(path));
   }
 
   /** Returns {@code http://127.0.0.1:PORT}. */
@@ -152,7 +130,10 @@ public final class VaultServer implements AutoCloseable {
   public void useDocumentedPolicy(String key) throws IOException, InterruptedException {
     String page =
         Files.readString(
-            above("docs/operating/encryption.md").filter(Files::exists).findFirst().orElseThrow());
+            InstalledTools.above("docs/operating/encryption.md")
+                .filter(Files::exists)
+                .findFirst()
+                .orElseThrow());
     String policy = find("(?s)```hcl\n(.*?)```", page).replace("eu-west", key);
     String quoted = policy.replace("\"", "\\\"").replace("\n", "\\n");
     call("PUT", "sys/policies/acl/node", "{\"policy\":\"" + quoted + "\"}");
