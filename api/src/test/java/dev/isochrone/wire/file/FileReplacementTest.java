@@ -8,10 +8,13 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Map;
+import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -34,6 +37,25 @@ class FileReplacementTest {
 
     assertThat(file).hasContent("new");
     assertThat(mode(file)).isEqualTo(mode);
+  }
+
+  @Test
+  void write_fileOfAnotherUser_keepsItsOwnerAndGroup() throws IOException {
+    Path file = Files.writeString(dir.resolve("file"), "old");
+    Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r-----"));
+    try {
+      Files.setAttribute(file, "unix:gid", 4322);
+      Files.setAttribute(file, "unix:uid", 4321);
+    } catch (FileSystemException e) {
+      Assumptions.abort("only root with its capabilities may give a file away");
+    }
+
+    FileReplacement.write(file, NEW);
+
+    assertThat(file).hasContent("new");
+    assertThat(Files.readAttributes(file, "unix:uid,gid"))
+        .isEqualTo(Map.of("uid", 4321, "gid", 4322));
+    assertThat(mode(file)).isEqualTo("rw-r-----");
   }
 
   @Test
