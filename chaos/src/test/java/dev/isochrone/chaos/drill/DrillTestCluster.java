@@ -71,15 +71,16 @@ record DrillTestCluster(LocalDeployment deployment) implements AutoCloseable {
 
   /** Runs a drill and writes its report to {@code target/drills}. */
   DrillRun.DrillResult run(Drill drill, String reportName) throws Exception {
+    return run(drill, reportName, RunEvents.NONE);
+  }
+
+  /** The same with a listener. */
+  DrillRun.DrillResult run(Drill drill, String reportName, RunEvents events) throws Exception {
     DrillRun.DrillResult result =
         DrillRun.run(
             drill,
             new DrillRun.Params(
-                deployment,
-                Ticker.system(),
-                RunEvents.NONE,
-                new StopSignal(),
-                /* keepsTables= */ true),
+                deployment, Ticker.system(), events, new StopSignal(), /* keepsTables= */ true),
             /* seed= */ 1,
             "this build");
     Path reports = Files.createDirectories(Path.of("target", "drills"));

@@ -2,19 +2,23 @@ package dev.isochrone.chaos.drill;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import dev.isochrone.chaos.check.PartitionLog;
 import dev.isochrone.chaos.history.History;
 import dev.isochrone.chaos.result.CheckResult;
 import dev.isochrone.chaos.run.DrillRun;
+import dev.isochrone.chaos.run.RunEvents;
 import dev.isochrone.chaos.scenario.Drill;
 import dev.isochrone.chaos.scenario.DrillCatalogue;
 import dev.isochrone.chaos.scenario.RandomDrill;
+import dev.isochrone.hlc.Ticker;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -65,19 +69,38 @@ class DrillsTest {
     }
   }
 
+  /** The cut stays until every region has written, however slow the machine is. */
   @Test
   void regionIsolation_passesAndEveryRegionWritesMeanwhile() throws Exception {
-    History history = assertPasses(DrillCatalogue.find("region-isolation").orElseThrow());
+    AtomicBoolean hasWaited = new AtomicBoolean();
+    RunEvents holdingCut =
+        new RunEvents() {
+          @Override
+          public void onFaultExpired(Supplier<History> history) {
+            awaitNewWriteInEveryRegion(history);
+            hasWaited.set(true);
+          }
+        };
 
-    long cut = history.faults().get(0).nanos();
-    long healed = history.faults().get(1).nanos();
+    assertPasses(DrillCatalogue.find("region-isolation").orElseThrow(), holdingCut);
+
+    assertThat(hasWaited).isTrue();
+  }
+
+  private static void awaitNewWriteInEveryRegion(Supplier<History> history) {
+    long since = Ticker.system().nanos();
     for (String workload : List.of("documents/", "siblings/")) {
-      assertThat(history.operations())
-          .filteredOn(write -> write.isAcknowledgedWrite() && write.key().startsWith(workload))
-          .filteredOn(write -> write.invokedNanos() > (cut + healed) / 2)
-          .filteredOn(write -> write.endedNanos().orElseThrow() < healed)
-          .extracting(write -> write.client().region())
-          .contains("ap-south", "eu-west", "us-east");
+      Awaitility.await(workload)
+          .atMost(RECOVERY_MAX)
+          .pollInterval(Duration.ofMillis(500))
+          .untilAsserted(
+              () ->
+                  assertThat(history.get().operations())
+                      .filteredOn(
+                          write -> write.isAcknowledgedWrite() && write.key().startsWith(workload))
+                      .filteredOn(write -> write.invokedNanos() > since)
+                      .extracting(write -> write.client().region())
+                      .contains("ap-south", "eu-west", "us-east"));
     }
   }
 
@@ -94,7 +117,8 @@ class DrillsTest {
             drill.calibration(),
             /* rounds= */ 1,
             drill.faults(),
-            drill.limits()));
+            drill.limits()),
+        RunEvents.NONE);
   }
 
   /** Seeds of random drills that once found a bug. */
@@ -102,18 +126,16 @@ class DrillsTest {
   @ParameterizedTest
   @ValueSource(longs = 2037)
   void randomDrill_thatOnceFailed_passes(long seed) throws Exception {
-    assertPasses(RandomDrill.generate(seed, /* regions= */ 3, /* proxies= */ true));
+    assertPasses(RandomDrill.generate(seed, /* regions= */ 3, /* proxies= */ true), RunEvents.NONE);
   }
 
-  @CanIgnoreReturnValue
-  private History assertPasses(Drill drill) throws Exception {
-    DrillRun.DrillResult result = cluster.run(withoutTimeLimits(drill), drill.name());
+  private void assertPasses(Drill drill, RunEvents events) throws Exception {
+    DrillRun.DrillResult result = cluster.run(withoutTimeLimits(drill), drill.name(), events);
 
     leaderships.addAll(result.leaderships());
     List<CheckResult> results = result.record().checkResults();
     assertThat(DrillTestCluster.failed(results)).as("%s", results).isEmpty();
     assertThat(results).hasSizeGreaterThan(5);
-    return result.history();
   }
 
   /** The calibration only serves the limits. The remaining deadlines guard against a hang. */

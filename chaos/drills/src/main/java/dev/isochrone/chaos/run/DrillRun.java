@@ -227,6 +227,11 @@ public final class DrillRun {
       if (params.stopSignal().isRequested()) {
         return;
       }
+      if (!step.begins()) {
+        long expiredNanos = params.ticker().nanos();
+        params.events().onFaultExpired(this::history);
+        startNanos += params.ticker().nanos() - expiredNanos;
+      }
       long performNanos = params.ticker().nanos();
       nemesis.perform(step);
       if (step.fault().fault().waitsForCluster()) {

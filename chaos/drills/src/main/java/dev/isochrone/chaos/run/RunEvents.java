@@ -1,9 +1,11 @@
 package dev.isochrone.chaos.run;
 
+import dev.isochrone.chaos.history.History;
 import dev.isochrone.chaos.recording.Recorder;
 import dev.isochrone.chaos.result.CheckResult;
 import dev.isochrone.chaos.result.Phase;
 import java.time.Duration;
+import java.util.function.Supplier;
 
 /**
  * Receives the events of a run. The thread that runs the drill calls all methods except {@link
@@ -30,6 +32,14 @@ public interface RunEvents {
    * @param description the fault and its target
    */
   default void onFault(String description, boolean begins) {}
+
+  /**
+   * The planned time of a fault is over. The fault stays until this method returns, and the later
+   * steps of the round are delayed by as much.
+   *
+   * @param history returns what was recorded so far; thread-safe
+   */
+  default void onFaultExpired(Supplier<History> history) {}
 
   /**
    * Reports the progress twice a second, on a separate thread.
