@@ -72,6 +72,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.slf4j.LoggerFactory;
 import org.slf4j.bridge.SLF4JBridgeHandler;
@@ -151,6 +152,12 @@ import picocli.CommandLine.UnmatchedArgumentException;
 public final class Main extends CommandGroup implements Program {
   private static final Set<Class<?>> NEED_ALL_COMMANDS =
       Set.of(CommandLine.HelpCommand.class, CompletionCommand.class);
+
+  /**
+   * Groups: the command's start, the line break with its indent, the rest, and a space after it.
+   */
+  private static final Pattern WRAPPED_COMMAND =
+      Pattern.compile(" ('isochrone[^'\\r\\n]*?) *(\\R *)([^']*'\\S*)( )?");
 
   /** Runs the command and ends the process with the command's exit code. */
   public static void main(String[] args) {
@@ -261,6 +268,7 @@ public final class Main extends CommandGroup implements Program {
   private CommandLine commandLine(Object command) {
     CommandLine line = new CommandLine(command, this::create);
     Map<String, IHelpSectionRenderer> sections = new HashMap<>(line.getHelpSectionMap());
+    sections.replaceAll((key, section) -> help -> unwrapCommands(section.render(help)));
     sections.put(UsageMessageSpec.SECTION_KEY_FOOTER, Main::examples);
     addVersion(line);
     return OptionValues.addConverters(line)
@@ -275,6 +283,13 @@ public final class Main extends CommandGroup implements Program {
     return Arrays.stream(help.commandSpec().usageMessage().footer())
         .map(example -> example + System.lineSeparator())
         .collect(Collectors.joining());
+  }
+
+  /** Moves each quoted command that picocli has wrapped to a line of its own. */
+  private static String unwrapCommands(String section) {
+    return WRAPPED_COMMAND
+        .matcher(section)
+        .replaceAll(command -> command.group(4) == null ? "$2$1 $3" : "$2$1 $3$2");
   }
 
   /** The help of every command offers {@code --version}. */

@@ -6,13 +6,14 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 
 class HelpTest {
-  private static final Pattern WORD = Pattern.compile("'([^']*)'|(\\S+)");
+  private static final Pattern QUOTED_COMMAND = Pattern.compile("'isochrone\\s[^']*'");
 
   @Test
   void help_everyCommand_printsValidExamples() {
@@ -22,14 +23,14 @@ class HelpTest {
     assertThat(commands).hasSizeGreaterThan(20);
     for (CommandLine command : commands) {
       String name = command.getCommandSpec().qualifiedName();
-      List<String> examples = printedExamples(command);
+      List<String> examples = HelpExamples.in(command.getUsageMessage());
       if (command.getSubcommands().isEmpty()) {
         assertThat(examples).as(name).isNotEmpty();
       }
       for (String example : examples) {
         assertThat(example).as(name).matches("  (source .*|(.* \\| )?isochrone .*)");
         if (example.contains("isochrone ")) {
-          String[] words = words(example.substring(example.indexOf("isochrone ")));
+          String[] words = HelpExamples.words(example.substring(example.indexOf("isochrone ")));
           assertThat(last(root.parseArgs(words)).commandSpec().qualifiedName()).startsWith(name);
           assertThat(words)
               .filteredOn(word -> word.startsWith("docs/"))
@@ -37,6 +38,20 @@ class HelpTest {
         }
       }
     }
+  }
+
+  @Test
+  void help_commandInADescription_isOnOneLine() {
+    assertThat(descendants(new Main().commands()))
+        .flatMap(
+            command ->
+                QUOTED_COMMAND
+                    .matcher(command.getUsageMessage())
+                    .results()
+                    .map(MatchResult::group)
+                    .toList())
+        .hasSizeGreaterThan(10)
+        .allSatisfy(quoted -> assertThat(quoted).doesNotContain("\n", "  "));
   }
 
   @Test
@@ -81,22 +96,6 @@ class HelpTest {
 
   private static CommandLine.ParseResult last(CommandLine.ParseResult parsed) {
     return parsed.hasSubcommand() ? last(parsed.subcommand()) : parsed;
-  }
-
-  /** Splits a line like a shell, without the command itself and up to a redirection or comment. */
-  private static String[] words(String line) {
-    return WORD.matcher(line)
-        .results()
-        .map(word -> word.group(1) == null ? word.group(2) : word.group(1))
-        .skip(1)
-        .takeWhile(word -> !List.of(">", "|", "#", "<").contains(word))
-        .toArray(String[]::new);
-  }
-
-  /** The last paragraph of the help, as a shell reads it: a backslash joins two lines. */
-  private static List<String> printedExamples(CommandLine command) {
-    String[] parts = command.getUsageMessage().split("\nExamples?:\n", -1);
-    return parts.length < 2 ? List.of() : parts[1].replace("\\\n", "").lines().toList();
   }
 
   private static List<CommandLine> descendants(CommandLine parent) {
