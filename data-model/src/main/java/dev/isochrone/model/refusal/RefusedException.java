@@ -3,7 +3,7 @@ package dev.isochrone.model.refusal;
 import java.util.Optional;
 
 /**
- * A refusal as an exception. Refusals are expected results, so the exception has no stack trace.
+ * A refusal as an exception.
  *
  * <p>Its message has the code, the reason, the next step and the request's id. It may be logged: it
  * can name tables and fields, but contains no key or value.
@@ -27,7 +27,8 @@ public final class RefusedException extends Exception {
    * @param requestId the id under which servers log the request; empty if it has none
    */
   public RefusedException(Refusal refusal, String requestId) {
-    super(describe(refusal, requestId), null, false, false);
+    // With a stack trace: without one, "java Program.java" fails and prints no reason.
+    super(describe(refusal, requestId));
     this.refusal = refusal;
     this.requestId = requestId;
   }

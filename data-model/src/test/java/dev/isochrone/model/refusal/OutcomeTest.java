@@ -32,7 +32,7 @@ class OutcomeTest {
             RefusedException.class,
             thrown -> {
               assertThat(thrown.refusal()).isEqualTo(REFUSAL);
-              assertThat(thrown.getStackTrace()).isEmpty();
+              assertThat(thrown.getStackTrace()).isNotEmpty();
             });
   }
 }
