@@ -8,6 +8,7 @@ import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.zone.partition.replica.PartitionReplica;
+import dev.isochrone.zone.store.history.RowHistory;
 import dev.isochrone.zone.store.record.PartitionMetadata;
 import java.time.Duration;
 import java.time.Instant;
@@ -42,17 +43,23 @@ public final class Moments {
     this.safeTime = new SafeTime(router, staleness);
   }
 
-  /** The moments that a replica can serve for some rows; none if floor is after safe. */
-  public record Span(HlcTimestamp floor, HlcTimestamp safe) {
+  /**
+   * The moments that a replica can serve for some rows; none if floor is after safe.
+   *
+   * @param isCopying the replica still copies history, so its floor may fall
+   */
+  public record Span(HlcTimestamp floor, HlcTimestamp safe, boolean isCopying) {
+    public static final Span NONE = new Span(HlcTimestamp.MIN, HlcTimestamp.MIN, false);
+
     /** The moments that two replicas can both serve. */
     public Span intersect(Span other) {
-      return new Span(floor.max(other.floor), safe.min(other.safe));
+      return new Span(floor.max(other.floor), safe.min(other.safe), isCopying || other.isCopying);
     }
 
     /** Refuses a moment outside the span. */
     public Optional<Refusal> check(HlcTimestamp moment) {
       if (floor.isAfter(moment)) {
-        return Optional.of(gone(floor));
+        return Optional.of(isCopying ? RowHistory.COPYING : gone(floor));
       }
       return moment.isAfter(safe) ? Optional.of(notYetSafe(moment)) : Optional.empty();
     }
@@ -119,7 +126,9 @@ public final class Moments {
       TableSpec table,
       PartitionReplica replica,
       Function<PartitionMetadata, Collection<Region>> writers) {
-    return new Span(floor(table, replica), safeTime.of(replica, writers));
+    // Before the floor: a copy that ends in between must not make a high floor look final.
+    boolean isCopying = replica.store().history().isCopying(table.id());
+    return new Span(floor(table, replica), safeTime.of(replica, writers), isCopying);
   }
 
   /**

@@ -48,7 +48,7 @@ record ScanMoments(ScanManager.Context context, ScanStaleness staleness) {
                 .flatMap(partition -> context.replicas().findReadable(partition).stream())
                 .map(replica -> span(scan, replica))
                 .reduce(Moments.Span::intersect)
-                .orElse(new Moments.Span(HlcTimestamp.MIN, HlcTimestamp.MIN)));
+                .orElse(Moments.Span.NONE));
   }
 
   /** Waits briefly until the replica can serve the scan's moment, if it has one. */

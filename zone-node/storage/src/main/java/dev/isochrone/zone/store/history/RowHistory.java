@@ -36,7 +36,7 @@ import java.util.stream.Stream;
  * That needs a time from the table's {@link #floor} on, and an entry that covers it.
  */
 public final class RowHistory {
-  private static final Refusal COPYING =
+  public static final Refusal COPYING =
       Refusal.later(
           RefusalCode.NOT_READY,
           "the rows are new on this node, which is still copying their history",
@@ -105,7 +105,7 @@ public final class RowHistory {
    * @param before only lesser versions; the last one of the previous page
    */
   public Outcome<List<StoredRow>> versions(StoredKey key, Optional<Version> before, int max) {
-    if (log.isInGap(key.tableId(), HlcTimestamp.MAX)) {
+    if (isCopying(key.tableId())) {
       return Outcome.refused(COPYING);
     }
     Optional<StoredRow> newest = newestRows.apply(key);
@@ -194,6 +194,11 @@ public final class RowHistory {
    */
   public HlcTimestamp floor(int tableId) {
     return log.floor(tableId);
+  }
+
+  /** Whether the table's floor may still fall, because history is being copied. Does not block. */
+  public boolean isCopying(int tableId) {
+    return log.isInGap(tableId, HlcTimestamp.MAX);
   }
 
   /** Deletes this replica's history of the table. Later changes begin a new one. */
