@@ -309,7 +309,10 @@ public final class LogMover implements AutoCloseable {
     if (region.layout().partition(log).isMerged()) {
       return HistoryFetch.needs(replicas.histories().values(), log);
     }
-    List<NodeEntry> hosts = region.target(log).stream().map(region.nodes()::get).toList();
+    List<NodeEntry> hosts =
+        region.nodes().values().stream()
+            .filter(node -> region.target(log).contains(node.id()))
+            .toList();
     for (PartitionEntry partition : replicas.logs().sharing(log)) {
       Optional<PartitionReplica> own = replicas.find(partition.id());
       if (own.isPresent()

@@ -306,7 +306,7 @@ public final class GatewayFixture implements AutoCloseable {
                 new MemoryHistoryFiles(),
                 Keyring.of(),
                 new TableWindows(() -> directory),
-                new IndexCache(/* indexBytesMax= */ 1 << 20),
+                new IndexCache(/* bytesMax= */ 1 << 20),
                 () -> {},
                 HistoryConfig.BLOCK_BYTES),
             StoreConfig.DEFAULT,

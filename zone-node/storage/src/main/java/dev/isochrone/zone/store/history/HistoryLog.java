@@ -1,6 +1,5 @@
 package dev.isochrone.zone.store.history;
 
-import com.google.common.collect.Iterables;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
@@ -342,7 +341,7 @@ public final class HistoryLog {
         if (windowMillis == 0) {
           raiseFloor(id, latest(id));
         } else if (!expired.isEmpty()) {
-          raiseFloor(id, Iterables.getLast(expired).span().latest());
+          raiseFloor(id, expired.get(expired.size() - 1).span().latest());
         }
       }
     }

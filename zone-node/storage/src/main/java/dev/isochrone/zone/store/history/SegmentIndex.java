@@ -1,7 +1,6 @@
 package dev.isochrone.zone.store.history;
 
 import com.dynatrace.hash4j.hashing.Hashing;
-import com.google.common.collect.Iterables;
 import com.google.common.primitives.Longs;
 import dev.isochrone.model.bytes.ByteReader;
 import dev.isochrone.model.bytes.Bytes;
@@ -34,9 +33,8 @@ final class SegmentIndex {
 
   /** The end of the last block that is indexed. */
   int end() {
-    return blocks.isEmpty()
-        ? 0
-        : Iterables.getLast(blocks).offset + Iterables.getLast(blocks).bytes;
+    Block last = blocks.isEmpty() ? null : blocks.get(blocks.size() - 1);
+    return last == null ? 0 : last.offset + last.bytes;
   }
 
   int memoryBytes() {

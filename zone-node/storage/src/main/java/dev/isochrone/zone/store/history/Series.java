@@ -1,6 +1,5 @@
 package dev.isochrone.zone.store.history;
 
-import com.google.common.collect.Iterables;
 import dev.isochrone.hlc.HlcTimestamp;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -22,7 +21,7 @@ record Series(HlcTimestamp floor, HlcTimestamp disorderedUpTo, List<Segment> seg
 
   /** The greatest time of a change that the series has or has dropped. */
   HlcTimestamp latest() {
-    return segments.isEmpty() ? floor : Iterables.getLast(segments).span().latest();
+    return segments.isEmpty() ? floor : segments.get(segments.size() - 1).span().latest();
   }
 
   /** The first segments, which a floor at this time makes useless. */
