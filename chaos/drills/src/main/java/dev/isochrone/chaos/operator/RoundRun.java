@@ -10,6 +10,7 @@ import dev.isochrone.chaos.history.Provenance;
 import dev.isochrone.chaos.operator.Recovery.Broken;
 import dev.isochrone.chaos.operator.plan.Round;
 import dev.isochrone.chaos.operator.plan.Shape;
+import dev.isochrone.chaos.operator.plan.Story;
 import dev.isochrone.chaos.recording.Recorder;
 import dev.isochrone.chaos.recording.RecorderLimits;
 import dev.isochrone.chaos.result.CheckResult;
@@ -90,6 +91,10 @@ final class RoundRun {
     List<DrillWorkload> all = new ArrayList<>(List.of(rows.toWorkload()));
     if (!round.main().endsRegion()) { // Its checker needs every region and all its writes.
       all.add(DrillWorkloads.create("documents", clients).orElseThrow());
+    }
+    if (params.upgradeTo().isEmpty()
+        && round.stories().keySet().stream().allMatch(Story::keepsWrites)) {
+      all.add(DrillWorkloads.create("bank", clients).orElseThrow());
     }
     try (WorkloadGroup workloads = new WorkloadGroup(all)) {
       workloads.prepare();

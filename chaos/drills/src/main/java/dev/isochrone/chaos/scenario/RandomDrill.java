@@ -20,7 +20,7 @@ public final class RandomDrill {
   private static final int FLAPPING_PERCENT = 25;
 
   private static final List<String> WORKLOADS =
-      List.of("registers", "inserts", "documents", "siblings");
+      List.of("registers", "inserts", "documents", "siblings", "bank");
 
   /** Never changes, so that a seed keeps its drill. */
   private static final List<Role> ROLES =

@@ -16,7 +16,8 @@ public final class DrillWorkloads {
           new Kind(
               "siblings",
               4_000,
-              context -> new MultiMasterWorkload(context, ConflictPolicy.VECTOR)));
+              context -> new MultiMasterWorkload(context, ConflictPolicy.VECTOR)),
+          new Kind("bank", 6_000, BankWorkload::new));
 
   /**
    * A kind of workload.

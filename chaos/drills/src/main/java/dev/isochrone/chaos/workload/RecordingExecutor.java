@@ -8,6 +8,7 @@ import dev.isochrone.chaos.history.Action;
 import dev.isochrone.chaos.history.Answer;
 import dev.isochrone.chaos.history.Client;
 import dev.isochrone.chaos.recording.Recorder;
+import dev.isochrone.client.Transaction;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.request.ReadAnswer;
 import dev.isochrone.model.request.WriteAnswer;
@@ -47,6 +48,12 @@ final class RecordingExecutor {
   Optional<WriteAnswer> write(
       Client client, String key, Action action, Request<WriteAnswer> request) {
     return execute(client, key, action, request, AnswerConverter::written);
+  }
+
+  /** Executes a transaction, which the history has as this one write. */
+  void commit(Client client, String key, Action action, Request<Transaction.Committed> request) {
+    var unused =
+        execute(client, key, action, request, committed -> new Answer.Written(Optional.empty()));
   }
 
   /**

@@ -2,6 +2,7 @@ package dev.isochrone.chaos.workload;
 
 import dev.isochrone.chaos.history.Action;
 import dev.isochrone.chaos.history.Client;
+import dev.isochrone.client.Transaction;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.document.Document;
 import dev.isochrone.model.refusal.RefusedException;
@@ -64,6 +65,11 @@ final class WorkerContext {
   Optional<WriteAnswer> write(
       String key, Action action, RecordingExecutor.Request<WriteAnswer> request) {
     return executor.write(client(), key, action, request);
+  }
+
+  /** Executes a transaction, and records it as this one write. */
+  void commit(String key, Action action, RecordingExecutor.Request<Transaction.Committed> request) {
+    executor.commit(client(), key, action, request);
   }
 
   /** Sends a document. */

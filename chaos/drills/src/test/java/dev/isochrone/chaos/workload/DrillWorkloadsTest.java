@@ -22,7 +22,7 @@ class DrillWorkloadsTest {
   @Test
   void create_knownName_returnsWorkload() {
     assertThat(DrillWorkloads.names())
-        .containsExactly("registers", "inserts", "documents", "siblings")
+        .containsExactly("registers", "inserts", "documents", "siblings", "bank")
         .allSatisfy(
             name ->
                 assertThat(DrillWorkloads.create(name, unreachableCluster()).orElseThrow().name())

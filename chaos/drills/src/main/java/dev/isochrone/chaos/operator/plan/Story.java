@@ -341,6 +341,14 @@ public enum Story {
     return this == OLDER_REGION || this == HEIR_LOST || this == FORGET || this == REMOVE;
   }
 
+  /** Returns whether all regions stay, and keep their writes. Else transactions may be torn. */
+  public boolean keepsWrites() {
+    return !endsRegion()
+        && this != FAILOVER_DURING_MOVE
+        && this != RETURN_WITHOUT_CONTROLLER
+        && this != FAILOVER;
+  }
+
   @Override
   public String toString() {
     return name().toLowerCase(Locale.ROOT).replace('_', '-');

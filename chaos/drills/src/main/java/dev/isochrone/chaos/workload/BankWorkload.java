@@ -1,0 +1,177 @@
+package dev.isochrone.chaos.workload;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import dev.isochrone.chaos.check.ConvergenceChecker;
+import dev.isochrone.chaos.check.Figures;
+import dev.isochrone.chaos.check.ReplicaDump;
+import dev.isochrone.chaos.check.SetChecker;
+import dev.isochrone.chaos.check.Verdict;
+import dev.isochrone.chaos.check.Violation;
+import dev.isochrone.chaos.check.transaction.BankChecker;
+import dev.isochrone.chaos.history.Action;
+import dev.isochrone.chaos.history.History;
+import dev.isochrone.chaos.result.CheckResult;
+import dev.isochrone.client.IsochroneClient;
+import dev.isochrone.client.Table;
+import dev.isochrone.client.Transaction;
+import dev.isochrone.model.Region;
+import dev.isochrone.model.document.Document;
+import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.model.request.KeyForm;
+import dev.isochrone.model.table.HomeRule;
+import dev.isochrone.model.table.Partitioning;
+import dev.isochrone.model.table.TableAttributes;
+import dev.isochrone.model.table.TableLocality;
+import dev.isochrone.model.table.TableSpec;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+
+/**
+ * Moves money between accounts in all regions, and adds them up in read-only transactions. Each
+ * transfer also inserts a receipt, so the history is a set of receipts, and the receipts explain
+ * each final balance. An account without a row has its first balance.
+ *
+ * <p>A failover can tear transactions, so drills with this workload must not lose writes.
+ */
+final class BankWorkload implements WorkloadDefinition {
+  private static final Duration TRANSFER_INTERVAL = Duration.ofMillis(100);
+  private static final Duration AUDIT_INTERVAL = Duration.ofMillis(500);
+  private static final int ACCOUNTS_PER_REGION = 8;
+  private static final int FIRST_BALANCE = 100;
+  private static final int AUDITS_MAX = 20_000;
+  private static final String RECEIPTS = "receipts";
+
+  private final WorkloadContext context;
+  private final List<String> accounts;
+
+  @GuardedBy("this") private final List<BankChecker.Audit> audits = new ArrayList<>();
+
+  BankWorkload(WorkloadContext context) {
+    this.context = context;
+    this.accounts =
+        context.regions().stream()
+            .flatMap(
+                home ->
+                    IntStream.range(0, ACCOUNTS_PER_REGION).mapToObj(i -> home + "/account-" + i))
+            .toList();
+  }
+
+  @Override
+  public TableSpec table() {
+    return context
+        .spec(
+            new TableSpec.Placement(
+                TableLocality.REGIONAL_BY_ROW,
+                new HomeRule.ByRegionColumn(HomeRule.REGION_COLUMN),
+                Partitioning.HASH),
+            HomeRule.REGION_COLUMN,
+            "id")
+        .with(TableAttributes.DEFAULT.transactional());
+  }
+
+  @Override
+  public List<WorkerPool.Worker> workers() {
+    List<WorkerPool.Worker> workers = new ArrayList<>();
+    for (Region region : context.regions()) {
+      WorkerContext worker = context.newWorker(region);
+      workers.add(new WorkerPool.Worker(TRANSFER_INTERVAL, () -> transfer(worker)));
+      workers.add(new WorkerPool.Worker(AUDIT_INTERVAL, () -> audit(region)));
+    }
+    return workers;
+  }
+
+  private void transfer(WorkerContext worker) throws RefusedException {
+    IsochroneClient client = context.client(worker.region());
+    Table table = context.table(worker.region());
+    int first = worker.pick(accounts.size());
+    String from = accounts.get(first);
+    String to = accounts.get((first + 1 + worker.pick(accounts.size() - 1)) % accounts.size());
+    List<KeyForm> keys = List.of(new KeyForm.Text(from), new KeyForm.Text(to));
+    int wanted = 1 + worker.pick(FIRST_BALANCE);
+    boolean locks = worker.pick(2) == 0;
+    String receipt = worker.region() + "/" + worker.newValue();
+    Transaction.Body body =
+        transaction -> {
+          List<Optional<Document>> found =
+              locks ? transaction.getAllForUpdate(table, keys) : transaction.getAll(table, keys);
+          long amount = Math.min(wanted, balance(found.get(0)));
+          transaction.put(table, keys.get(0), document(balance(found.get(0)) - amount));
+          transaction.put(table, keys.get(1), document(balance(found.get(1)) + amount));
+          transaction.put(
+              table, new KeyForm.Text(receipt), document(from + " " + to + " " + amount));
+        };
+    worker.commit(RECEIPTS, new Action.Add(receipt), () -> client.transact(body));
+  }
+
+  private void audit(Region region) throws RefusedException {
+    Table table = context.table(region);
+    List<KeyForm> keys = accounts.stream().<KeyForm>map(KeyForm.Text::new).toList();
+    List<Optional<Document>> found =
+        context.client(region).transactAndGet(transaction -> transaction.getAll(table, keys));
+    SortedMap<String, Long> balances = new TreeMap<>();
+    for (int i = 0; i < accounts.size(); i++) {
+      balances.put(accounts.get(i), balance(found.get(i)));
+    }
+    synchronized (this) {
+      if (audits.size() < AUDITS_MAX) {
+        audits.add(new BankChecker.Audit("a transaction in " + region, balances));
+      }
+    }
+  }
+
+  @Override
+  public synchronized List<CheckResult> check(History history) throws RefusedException {
+    List<ReplicaDump> dumps = new ArrayList<>();
+    for (Region region : context.remainingRegions()) {
+      dumps.add(FinalState.in(region, context).scanAll());
+    }
+    SortedMap<String, String> rows = new TreeMap<>();
+    for (ReplicaDump.Row row : dumps.get(0).rows()) {
+      rows.put(context.tableKey(row.key()), row.versions().get(0).value().orElseThrow());
+    }
+    SortedMap<String, Long> balances = new TreeMap<>();
+    for (String account : accounts) {
+      balances.put(
+          account, balance(Optional.ofNullable(rows.remove(account)).map(BankWorkload::document)));
+    }
+    Map<String, List<String>> receipts =
+        Map.of(context.historyKey(RECEIPTS), List.copyOf(rows.keySet()));
+    return List.of(
+        context.checkResult(
+            "all audits find the total",
+            BankChecker.check((long) FIRST_BALANCE * accounts.size(), audits)),
+        context.checkResult("no transfer is lost", SetChecker.check(history, receipts)),
+        context.checkResult("receipts explain the balances", explain(balances, rows)),
+        context.checkResult("regions are identical", ConvergenceChecker.check(dumps)));
+  }
+
+  private Verdict explain(SortedMap<String, Long> balances, Map<String, String> receipts) {
+    SortedMap<String, Long> expected = new TreeMap<>();
+    accounts.forEach(account -> expected.put(account, (long) FIRST_BALANCE));
+    for (String receipt : receipts.values()) {
+      String[] words = receipt.split(" ", -1);
+      expected.merge(words[0], -Long.parseLong(words[2]), Long::sum);
+      expected.merge(words[1], Long.parseLong(words[2]), Long::sum);
+    }
+    return Verdict.of(
+        Violation.TRANSACTION_TORN,
+        context.name(),
+        Optional.of("the balances are " + balances + ", but the receipts give " + expected)
+            .filter(problem -> !balances.equals(expected)),
+        Figures.NONE.with("receipts", receipts.size()));
+  }
+
+  private static long balance(Optional<Document> account) {
+    return account.map(AnswerConverter::value).map(Long::parseLong).orElse((long) FIRST_BALANCE);
+  }
+
+  private static Document document(Object value) {
+    return AnswerConverter.document(value.toString());
+  }
+}
