@@ -123,6 +123,38 @@ public enum MutatedClass {
       "rows.replace(key.key(), row, rows.newest(key.key()), RowObserver.Cause.TRANSFER);",
       ""),
 
+  /** A commit locks the ranges that it has scanned, but does not scan them again. */
+  RANGES_UNVALIDATED("SnapshotReads", "return locked.isEmpty()", "return true"),
+  /** A prepared range does not keep others from writing into it. */
+  RANGES_UNLOCKED("OpenTransactions", "scanners.put(prepared.at(), ", "List.of("),
+  /** A commit does not validate the rows that it has only read. */
+  READS_UNVALIDATED(
+      "CommitPlan",
+      "Mutation.check(key, reads.condition(key),",
+      "Mutation.check(key, dev.isochrone.model.request.Condition.None.NONE,"),
+  /** A leader serves a snapshot without closing its time in the log. */
+  SNAPSHOTS_UNMARKED(
+      "SnapshotReads", "return !at.isAfter(leader.metadata().time().closed())", "return true"),
+  /** Snapshots don't wait for the prepares that write their rows. */
+  SNAPSHOTS_PASS_PREPARES("SnapshotReads", "!writer.at().isAfter(at))", "false)"),
+  /** Strong reads don't wait for the prepares that write their rows. */
+  STRONG_READS_PASS_PREPARES("RowReads", "|| writers.isEmpty()", "|| true"),
+  /** A new home does not wait for the transactions that were prepared before the freeze. */
+  FREEZE_RECEIVED_BY_CLOSED("record/Cursor", "decided.min(unverified)", "reached.min(unverified)"),
+  /** Prepares don't hold the resolved time back. */
+  PREPARES_RESOLVED("OpenTransactions", "return oldest == null", "return true"),
+  /** A commit is acknowledged before the other participants have its writes. */
+  ANSWERED_BEFORE_DECISIONS(
+      "transaction/Commit",
+      "return decide(plan, done.at());",
+      "decide(plan, done.at()); return Step.done(new Applied(plan, done.at(), Map.of()));"),
+  /** A participant aborts if it can't reach the primary. */
+  DOUBTS_ABORTED("transaction/Recovery", "calls.routes().isFailedOver(primary.origin())", "true"),
+  /** A partition gives slots away although it has prepares. */
+  PREPARES_LEFT_BY_SPLIT("SlotHandler", "&& state.hasTransactions()", "&& false"),
+  /** A region leaves although it has prepares or verdicts. */
+  PREPARES_LEFT_BY_DEPARTURE("OwnershipHandler", "&& state.hasTransactions()", "&& false"),
+
   /** Each region keeps the version it received first. */
   FIRST_ONE_WINS(
       "VersionMerger",

@@ -111,8 +111,8 @@ final class Appends {
               locks,
               () -> {
                 transaction.commit();
-                if (scheduler.chance(40)) {
-                  watch(chosen, 12);
+                if (chosen.size() > 1 && scheduler.chance(40)) {
+                  watch(chosen, 20);
                 }
               });
         });
@@ -220,7 +220,7 @@ final class Appends {
         (read, answer) -> {
           recording.read(row, read.document());
           recording.end(ClientTransaction.Ending.ACKNOWLEDGED, /* readsNewest= */ true);
-          clients.after(1, () -> next.accept(read));
+          clients.after(scheduler.between(1, 15), () -> next.accept(read));
         },
         outcome -> {});
   }

@@ -18,6 +18,7 @@ final class Network implements SimulatedScheduler {
   private static final int LAN_MILLIS_MAX = 3;
 
   private final SimulationScheduler scheduler;
+  private final boolean areClientsNear;
   private final SimulatedNetwork lan;
   private final SimulatedNetwork wan;
   private final SortedMap<MemberId, Server> servers = new TreeMap<>();
@@ -25,7 +26,9 @@ final class Network implements SimulatedScheduler {
 
   private int lossPercent;
 
-  Network(SimulationScheduler scheduler) {
+  /** Clients that are near each node can look between the steps of a commit. */
+  Network(SimulationScheduler scheduler, boolean areClientsNear) {
+    this.areClientsNear = areClientsNear;
     this.scheduler = scheduler;
     this.lan = raft(LAN_MILLIS_MAX);
     this.wan = raft(WAN_MILLIS_MAX);
@@ -94,8 +97,10 @@ final class Network implements SimulatedScheduler {
   }
 
   long delay(Server from, Server to) {
-    return scheduler.between(
-        1, from.location().equals(to.location()) ? LAN_MILLIS_MAX : WAN_MILLIS_MAX);
+    boolean isNear =
+        from.location().equals(to.location())
+            || (areClientsNear && (from.location().isEmpty() || to.location().isEmpty()));
+    return scheduler.between(1, isNear ? LAN_MILLIS_MAX : WAN_MILLIS_MAX);
   }
 
   @Override

@@ -29,10 +29,10 @@ class OperatorMutantsTest {
   private static final Logger LOG = LoggerFactory.getLogger(OperatorMutantsTest.class);
 
   /** Runs seeds until one fails. It is loaded together with the mutated class. */
-  public record Search(String actions) implements Runnable {
+  public record Search(long first, String actions) implements Runnable {
     @Override
     public void run() {
-      LongStream.rangeClosed(1, SEEDS).forEach(this::run);
+      LongStream.range(first, first + SEEDS).forEach(this::run);
     }
 
     void run(long seed) {
@@ -54,6 +54,20 @@ class OperatorMutantsTest {
   })
   void run_withMutant_fails(
       MutatedClass mutant, String actions, String violation, @TempDir Path dir) throws Exception {
+    search(mutant, 1, actions, violation, dir);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "RANGES_UNVALIDATED, MOVE, PHANTOM",
+  })
+  void run_withMutantOfTransactions_fails(
+      MutatedClass mutant, String actions, String violation, @TempDir Path dir) throws Exception {
+    search(mutant, OperatorRun.TRANSACTIONS_FROM, actions, violation, dir);
+  }
+
+  static void search(MutatedClass mutant, long first, String actions, String violation, Path dir)
+      throws Exception {
     String classPath = System.getProperty("java.class.path");
     List<URL> urls = new ArrayList<>(List.of(mutant.compile(dir, classPath).toUri().toURL()));
     for (String entry : classPath.split(File.pathSeparator, -1)) {
@@ -66,15 +80,15 @@ class OperatorMutantsTest {
           (Runnable)
               loader
                   .loadClass(Search.class.getName())
-                  .getConstructor(String.class)
-                  .newInstance(actions);
+                  .getConstructor(long.class, String.class)
+                  .newInstance(first, actions);
 
       Throwable failure = catchThrowable(search::run);
 
       assertThat(failure).message().containsPattern("^seed .*(" + violation + ")");
       long seed = Long.parseLong(String.valueOf(failure.getMessage()).split("[ :]", -1)[1]);
       LOG.info("seed {} finds {}", seed, mutant);
-      new Search(actions).run(seed); // The product itself passes.
+      new Search(first, actions).run(seed); // The product itself passes.
     }
   }
 }

@@ -35,7 +35,7 @@ final class World {
   World(SimulationScheduler scheduler, boolean hasTransactions) {
     this.hasTransactions = hasTransactions;
     this.scheduler = scheduler;
-    this.network = new Network(scheduler);
+    this.network = new Network(scheduler, /* areClientsNear= */ hasTransactions);
     this.history = new History(scheduler);
     this.losses = new Losses(scheduler, history);
     for (int i = 0; i < FIRST_REGIONS; i++) {
