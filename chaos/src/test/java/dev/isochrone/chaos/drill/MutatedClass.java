@@ -136,7 +136,7 @@ public enum MutatedClass {
   SNAPSHOTS_UNMARKED(
       "SnapshotReads", "return !at.isAfter(leader.metadata().time().closed())", "return true"),
   /** Snapshots don't wait for the prepares that write their rows. */
-  SNAPSHOTS_PASS_PREPARES("SnapshotReads", "!writer.at().isAfter(at))", "false)"),
+  SNAPSHOTS_PASS_PREPARES("SnapshotReads", "writer.at().isAfter(view.at())", "true"),
   /** Strong reads don't wait for the prepares that write their rows. */
   STRONG_READS_PASS_PREPARES("RowReads", "|| writers.isEmpty()", "|| true"),
   /** A new home does not wait for the transactions that were prepared before the freeze. */
