@@ -105,7 +105,8 @@ class GatewayWithoutReplicaTest {
             NO_REPLICAS,
             node.forwarder,
             () -> 1,
-            GatewayFixture.BUDGET);
+            GatewayFixture.BUDGET,
+            Runnable::run);
     scans =
         new ScanManager(
             new ScanManager.Context(self, gateway, NO_REPLICAS, () -> 0), ScanLimits.DEFAULT);
