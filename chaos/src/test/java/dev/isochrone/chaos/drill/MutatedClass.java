@@ -148,8 +148,8 @@ public enum MutatedClass {
       "transaction/Commit",
       "return decide(plan, done.at());",
       "decide(plan, done.at()); return Step.done(new Applied(plan, done.at(), Map.of()));"),
-  /** A participant aborts if it can't reach the primary. */
-  DOUBTS_ABORTED("transaction/Recovery", "calls.routes().isFailedOver(primary.origin())", "true"),
+  /** Recovery takes a partition that it can't reach for lost. */
+  DOUBTS_ABORTED("transaction/Recovery", "calls.routes().isFailedOver(to.origin())", "true"),
   /** A partition gives slots away although it has prepares. */
   PREPARES_LEFT_BY_SPLIT("SlotHandler", "&& state.hasTransactions()", "&& false"),
   /** A region leaves although it has prepares or verdicts. */
