@@ -44,7 +44,7 @@ class BenchTest {
             dir,
             FreePorts.baseFor(BenchTable.regions().values().stream().mapToInt(List::size).sum()),
             BenchTable.regions(),
-            List.of(BenchTable.table()),
+            List.of(BenchTable.table(), BenchTable.accounts()),
             RegionSettings.PLAIN,
             /* tls= */ false);
     JsonNode report;
@@ -56,6 +56,7 @@ class BenchTest {
 
     assertThat(failures).isEmpty();
     assertThat(report.get("figures")).hasSize(Workload.values().length);
+    assertThat(report.get("total").longValue()).isEqualTo(20_000);
     for (JsonNode figure : report.get("figures")) {
       String operation = figure.get("operation").textValue();
       double rate = figure.get("rate").doubleValue();
@@ -122,7 +123,8 @@ class BenchTest {
   private static JsonNode bench(String endpoint) throws Exception {
     String workloads =
         Arrays.stream(Workload.values()).map(Workload::toString).collect(Collectors.joining(","));
-    String settings = "--keys 200 --scan-rows 40 -w 4 --warm 0s --seconds 1 --repeat 1 -o json";
+    String settings =
+        "--keys 200 --accounts 20 --scan-rows 40 -w 4 --warm 0s --seconds 1 --repeat 1 -o json";
     return run("bench --endpoints " + endpoint + " --workload " + workloads + " " + settings);
   }
 
