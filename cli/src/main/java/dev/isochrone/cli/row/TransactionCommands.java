@@ -33,10 +33,12 @@ import picocli.CommandLine.ScopeType;
  * The commands of a shell from {@code begin} to {@code commit} or {@code rollback}. A transaction
  * that has failed refuses all statements until then, so that none runs outside it by mistake.
  */
-@Command(name = "transaction:", mixinStandardHelpOptions = true, scope = ScopeType.INHERIT)
+@Command(name = "isochrone*>", mixinStandardHelpOptions = true, scope = ScopeType.INHERIT)
 public final class TransactionCommands implements AutoCloseable {
   private static final Set<String> CONTROLS =
       Set.of("begin", "commit", "rollback", "savepoint", "release");
+
+  private static final Set<String> STATEMENTS = Set.of("get", "scan", "put", "delete", "del");
 
   /** Other commands that run while a transaction is open, because they touch no rows. */
   private static final Set<String> UNRELATED = Set.of("help", "status", "transactions", "where");
@@ -61,9 +63,18 @@ public final class TransactionCommands implements AutoCloseable {
     return begun != null;
   }
 
-  /** Whether a line with this first word is for this class. */
-  public boolean takes(String command) {
-    return isActive() ? !UNRELATED.contains(command) : CONTROLS.contains(command);
+  /**
+   * Whether a line with this first word is for this class.
+   *
+   * @throws InputException the command would run outside the active transaction
+   */
+  public boolean takes(String command) throws InputException {
+    boolean takes = CONTROLS.contains(command) || (isActive() && STATEMENTS.contains(command));
+    if (!takes && isActive() && !UNRELATED.contains(command)) {
+      throw new InputException(
+          "'" + command + "' does not run in a transaction; first 'commit' or 'rollback'");
+    }
+    return takes;
   }
 
   @Command(name = "begin", description = "Begins a transaction.")

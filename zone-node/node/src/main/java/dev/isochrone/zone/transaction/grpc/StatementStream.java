@@ -92,15 +92,18 @@ final class StatementStream implements StreamObserver<TransactionRequest> {
   /** Ends a closing stream or asks for the next request, unless a request runs. */
   void proceed() {
     Runnable close;
+    boolean reads;
     synchronized (this) {
       close = state == State.RUNNING ? null : closing;
-      if (close == null && state == State.WRITING && caller.isReady()) {
+      reads = close == null && state == State.WRITING && caller.isReady();
+      if (reads) {
         state = State.READING;
-        caller.request(1);
       }
     }
     if (close != null) {
       end(close);
+    } else if (reads) {
+      caller.request(1); // May deliver the request on this thread.
     }
   }
 

@@ -53,7 +53,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Transactions as users meet them: in Java, over gRPC and in the shell, under access control. */
 @Tag("ci")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-class TransactionsTest {
+class UserTransactionsTest {
   private static final Account ADA = new Account("eu-west", "ada", 100);
   private static final Account BOB = new Account("us-east", "bob", 100);
   private static final Account EVE = new Account("eu-west", "eve", 0);
@@ -90,9 +90,12 @@ class TransactionsTest {
     accounts = client.table("accounts", Account.class);
   }
 
+  private ZoneNode node(Region region) {
+    return cluster.servers().node(cluster.node(region).id()).orElseThrow();
+  }
+
   private int formatLevel(Region region) {
-    ZoneNode node = cluster.servers().node(cluster.node(region).id()).orElseThrow();
-    return node.status().around().formatLevel();
+    return node(region).status().around().formatLevel();
   }
 
   @BeforeEach
@@ -126,7 +129,10 @@ class TransactionsTest {
     assertThat(own.get(BOB.key())).contains(BOB.plus(30));
     assertThat(accounts.list(ScanRange.ALL, STRONG.withPageSize(1)))
         .containsExactlyInAnyOrder(ADA.plus(-30), BOB.plus(30));
-    assertThat(cluster.administer("transactions")).doesNotContain("open");
+    assertThat(node(EU).metrics().metrics().text())
+        .containsPattern("isochrone_transactions_total\\{result=\"committed\"} [1-9]")
+        .contains("isochrone_transactions_open 0.0", "isochrone_transactions_in_doubt 0.0")
+        .contains("isochrone_transactions_recovered_total");
   }
 
   @Test
@@ -301,10 +307,16 @@ class TransactionsTest {
             commit
             begin
             delete accounts eu-west/ada
+            batch accounts '{"delete": "us-east/bob"}'
             """);
 
     assertThat(result.output())
-        .containsSubsequence("{\"balance\":100}", "us-east/bob", "committed at", "rolled back");
+        .containsSubsequence(
+            "{\"balance\":100}",
+            "us-east/bob",
+            "committed at",
+            "'batch' does not run",
+            "rolled back");
     assertThat(result.exit()).isEqualTo(ExitCode.INPUT.number());
     assertThat(accounts.get(ADA.key())).contains(ADA.plus(-30));
     assertThat(accounts.get(BOB.key())).contains(BOB);
