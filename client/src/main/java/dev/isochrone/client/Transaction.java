@@ -33,6 +33,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -78,12 +79,18 @@ public final class Transaction implements AutoCloseable {
   private WriteConcern concern = WriteConcern.HOME;
   private String id = "";
   private int roundTrips;
+  private State state = State.OPEN;
 
   /** What the last refused statement threw. */
   private @Nullable RefusedException refused;
 
-  /** What every call throws; null while the transaction is open. */
-  private @Nullable RefusedException end;
+  private enum State {
+    OPEN,
+    /** Ended by the last refusal, which every call throws again. */
+    FAILED,
+    /** Committed or rolled back by the caller. */
+    ENDED
+  }
 
   /** The statements of a transaction. They may run several times, and must not commit. */
   @FunctionalInterface
@@ -309,7 +316,7 @@ public final class Transaction implements AutoCloseable {
     requireOpen();
     unsent.add(TransactionWire.toCommit(atLeast(writeConcern)));
     StatementResult result = TransactionWire.lastResult(sendUnsent(unsent.size()));
-    end = ENDED.asException();
+    state = State.ENDED;
     try {
       SessionToken token = SessionToken.read(ProtoBytes.fromProto(result.getSessionToken()));
       sessions.forEach(session -> session.observe(token));
@@ -322,7 +329,7 @@ public final class Transaction implements AutoCloseable {
 
   /** Ends the transaction without effect, unless it has ended. */
   public void rollBack() {
-    endWith(ENDED.asException());
+    end(State.ENDED);
   }
 
   /** Rolls back, unless the transaction has ended. */
@@ -333,7 +340,7 @@ public final class Transaction implements AutoCloseable {
 
   /** Whether the client still takes statements for this transaction. */
   public boolean isOpen() {
-    return end == null;
+    return state == State.OPEN;
   }
 
   /** The id that {@code isochrone transactions} shows; empty before the first request. */
@@ -402,12 +409,8 @@ public final class Transaction implements AutoCloseable {
     if (!answer.hasRefused()) {
       return answer;
     }
-    RefusedException failure = RefusalWire.fromProto(answer.getRefused()).asExceptionOf(id);
-    refused = failure;
-    if (!gateway.isOpen() || answer.getResultCount() < required) {
-      endWith(failure);
-    }
-    throw failure;
+    boolean isFatal = !gateway.isOpen() || answer.getResultCount() < required;
+    throw refuse(RefusalWire.fromProto(answer.getRefused()), isFatal);
   }
 
   private KeyForm route(Table table, KeyForm key) throws RefusedException {
@@ -421,22 +424,28 @@ public final class Transaction implements AutoCloseable {
     requireOpen();
     Optional<Refusal> outside = gateway.add(table.name());
     if (outside.isPresent()) {
-      RefusedException failure = outside.get().asExceptionOf(id);
-      refused = failure;
-      endWith(failure);
-      throw failure;
+      throw refuse(outside.get(), /* isFatal= */ true);
     }
+  }
+
+  private RefusedException refuse(Refusal refusal, boolean isFatal) {
+    RefusedException failure = refusal.asExceptionOf(id);
+    refused = failure;
+    if (isFatal) {
+      end(State.FAILED);
+    }
+    return failure;
   }
 
   private void requireOpen() throws RefusedException {
-    if (end != null) {
-      throw end;
+    if (!isOpen()) {
+      throw state == State.FAILED ? Objects.requireNonNull(refused) : ENDED.asException();
     }
   }
 
-  private void endWith(RefusedException reason) {
-    if (end == null) {
-      end = reason;
+  private void end(State last) {
+    if (isOpen()) {
+      state = last;
       gateway.rollBack(client.newDeadline());
     }
   }
