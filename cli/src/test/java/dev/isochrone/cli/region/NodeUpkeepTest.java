@@ -133,6 +133,9 @@ class NodeUpkeepTest {
     await().atMost(PATIENCE).until(this::isMissedPartPurged);
     cluster().start(C);
     awaitWholeHistory(0);
+    assertThat(cluster().node(C).orElseThrow().status().replicas())
+        .as("C has fetched a state")
+        .allMatch(replica -> replica.storage().content().receivedBytes() > 0);
 
     run("partition split eu-west 0");
     awaitWholeHistory(0, 1);
