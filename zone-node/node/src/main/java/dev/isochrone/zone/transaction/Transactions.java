@@ -1,5 +1,6 @@
 package dev.isochrone.zone.transaction;
 
+import com.google.common.util.concurrent.AtomicLongMap;
 import dev.isochrone.hlc.ClockReading;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.hlc.HybridClock;
@@ -26,7 +27,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
@@ -90,7 +90,7 @@ public final class Transactions {
   private final Recovery recovery;
   private final WriteSessions sessions;
   private final Map<TransactionId, Transaction> open = new ConcurrentHashMap<>();
-  private final AtomicLongArray endings = new AtomicLongArray(Ending.values().length);
+  private final AtomicLongMap<Ending> endings = AtomicLongMap.create();
   private final AtomicLong bytes = new AtomicLong();
   private final AtomicLong latestSeen = new AtomicLong();
 
@@ -190,7 +190,7 @@ public final class Transactions {
 
   /** The number of this node's transactions that have ended so. */
   public long count(Ending ending) {
-    return endings.get(ending.ordinal());
+    return endings.get(ending);
   }
 
   /** The number of prepares that this node has ended in place of their coordinators. */
@@ -242,6 +242,6 @@ public final class Transactions {
 
   void onEnd(TransactionId id, Ending ending) {
     open.remove(id);
-    endings.incrementAndGet(ending.ordinal());
+    endings.incrementAndGet(ending);
   }
 }

@@ -18,6 +18,7 @@ import dev.isochrone.server.encryption.DataKey;
 import dev.isochrone.server.encryption.Keyring;
 import dev.isochrone.zone.store.GoldenKeys;
 import dev.isochrone.zone.store.Samples;
+import dev.isochrone.zone.store.checkpoint.DiskHistoryFiles;
 import dev.isochrone.zone.store.checkpoint.FileOperations;
 import dev.isochrone.zone.store.record.PartitionMetadata;
 import dev.isochrone.zone.store.record.StoredRow;

@@ -1,9 +1,9 @@
-package dev.isochrone.zone.store.history;
+package dev.isochrone.zone.store.checkpoint;
 
 import com.google.common.io.MoreFiles;
 import com.google.common.primitives.Ints;
 import dev.isochrone.model.bytes.Bytes;
-import dev.isochrone.zone.store.checkpoint.FileOperations;
+import dev.isochrone.zone.store.history.HistoryFiles;
 import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.io.RandomAccessFile;
