@@ -10,8 +10,8 @@ import dev.isochrone.model.row.TransactionId;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.NavigableSet;
 import java.util.Optional;
-import java.util.Set;
 import java.util.SortedSet;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.atomic.AtomicLong;
@@ -37,7 +37,7 @@ final class Locks {
   private final TransactionId id;
   private final Calls calls;
   private final RoundTrips trips;
-  private final Set<OriginPartition> asked = new ConcurrentSkipListSet<>();
+  private final NavigableSet<OriginPartition> asked = new ConcurrentSkipListSet<>();
   private volatile Optional<TransactionId> awaited = Optional.empty();
   private volatile boolean isReleased;
   private final AtomicLong count = new AtomicLong();
@@ -75,9 +75,8 @@ final class Locks {
   /** Releases all locks, without waiting, and takes no more. */
   void release() {
     isReleased = true;
-    for (OriginPartition partition : asked) {
-      asked.remove(partition);
-      calls.tell(partition, new Call.Unlock(id));
+    for (OriginPartition next = asked.pollFirst(); next != null; next = asked.pollFirst()) {
+      calls.tell(next, new Call.Unlock(id));
     }
   }
 

@@ -141,7 +141,7 @@ record Routes(Directory directory) {
   boolean isFailedOver(Origin origin) {
     return directory
         .regionName(origin)
-        .filter(directory.overrides().versions().failovers()::containsKey)
+        .filter(name -> directory.overrides().versions().failovers().containsKey(name))
         .isPresent();
   }
 

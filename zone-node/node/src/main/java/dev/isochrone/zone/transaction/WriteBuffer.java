@@ -55,7 +55,7 @@ final class WriteBuffer {
   }
 
   static long sizeOf(StoredKey key, Write write) {
-    return key.bytes().length() + write.payload().map(Bytes::length).orElse(0);
+    return (long) key.bytes().length() + write.payload().map(Bytes::length).orElse(0);
   }
 
   void put(StoredKey key, Write write) {
