@@ -36,7 +36,9 @@ enum Action {
   OLDER_DISKS(3, run -> run.faults().olderDisks(run.site())),
   DESTROY(1, run -> run.faults().destroy(run.site())),
 
+  // Only seeds with transactions have the following ones.
   MOVE_TRANSACTIONAL(6, run -> run.operator().move(run.transactionalRows(), run.anySite())),
+  DOUBT(3, run -> run.faults().leaveInDoubt()),
   WRONG_CLOCK(3, run -> run.faults().wrongClock(run.site()));
 
   private final int weight;
@@ -56,7 +58,7 @@ enum Action {
             action ->
                 OperatorRun.hasTransactions(seed)
                     ? action != FINALIZE && (seed % 2 == 1 || !action.canLoseWrites())
-                    : action != MOVE_TRANSACTIONAL && action != WRONG_CLOCK)
+                    : action.compareTo(MOVE_TRANSACTIONAL) < 0)
         .toList();
   }
 

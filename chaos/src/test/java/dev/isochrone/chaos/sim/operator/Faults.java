@@ -83,6 +83,10 @@ final class Faults {
         });
   }
 
+  void leaveInDoubt() {
+    world.doubts().addNext();
+  }
+
   /** Most errors are within the bound that the product tolerates. */
   void wrongClock(Site site) {
     long errorMax = scheduler.chance(75) ? 400 : 3_000;

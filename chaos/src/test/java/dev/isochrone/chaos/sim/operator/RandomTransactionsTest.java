@@ -42,6 +42,7 @@ class RandomTransactionsTest {
               "audits in transactions",
               "audits of local copies",
               "wrong clocks",
+              "commits left in doubt",
               "steps Begin",
               "steps Take",
               "removed regions",

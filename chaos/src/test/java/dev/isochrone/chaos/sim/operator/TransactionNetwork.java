@@ -82,7 +82,7 @@ final class TransactionNetwork implements Transactions.Environment {
     timer.accept(
         0L,
         () -> {
-          if (to.isUp()) {
+          if (to.isUp() && !node.world.doubts().drops(call)) {
             transmit(node, to, to.timer(), serve, fail);
           } else {
             reply.accept(Outcome.refused(UNREACHABLE));

@@ -28,6 +28,7 @@ final class World {
   private final RaftLog globalLog;
   private final History history;
   private final Losses losses;
+  private final Doubts doubts;
   private final boolean hasTransactions;
   private GlobalDirectoryState global = GlobalDirectoryState.EMPTY;
   private int disks;
@@ -37,6 +38,7 @@ final class World {
     this.scheduler = scheduler;
     this.network = new Network(scheduler, /* areClientsNear= */ hasTransactions);
     this.history = new History(scheduler);
+    this.doubts = new Doubts(scheduler);
     this.losses = new Losses(scheduler, history);
     for (int i = 0; i < FIRST_REGIONS; i++) {
       addSite();
@@ -143,6 +145,10 @@ final class World {
 
   boolean hasTransactions() {
     return hasTransactions;
+  }
+
+  Doubts doubts() {
+    return doubts;
   }
 
   Losses losses() {
