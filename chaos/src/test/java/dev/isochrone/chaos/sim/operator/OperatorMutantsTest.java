@@ -59,14 +59,26 @@ class OperatorMutantsTest {
 
   @ParameterizedTest
   @CsvSource({
-    "RANGES_UNVALIDATED, MOVE, PHANTOM",
+    "RANGES_UNVALIDATED, MOVE, PHANTOM|SERIALIZABLE",
+    "RANGES_UNLOCKED, MOVE, PHANTOM|SERIALIZABLE",
+    "READS_UNVALIDATED, MOVE, SERIALIZABLE",
+    "SNAPSHOTS_UNMARKED, WRONG_CLOCK, TOTAL_WRONG|SERIALIZABLE",
+    "SNAPSHOTS_PASS_PREPARES, DOUBT, TOTAL_WRONG|SERIALIZABLE|PHANTOM",
+    "STRONG_READS_PASS_PREPARES, DOUBT, SERIALIZABLE",
+    "FREEZE_RECEIVED_BY_CLOSED, MOVE_TRANSACTIONAL DOUBT, TOTAL_WRONG|SERIALIZABLE|TORN|DIVERGE|PHANTOM",
+    "PREPARES_RESOLVED, DOUBT, TOTAL_WRONG in the copies",
+    "ANSWERED_BEFORE_DECISIONS, MOVE, STALE_READ",
+    "DOUBTS_ABORTED, DOUBT, TOTAL_WRONG|TORN|LOST|PHANTOM",
+    "PREPARES_LEFT_BY_SPLIT, SPLIT MERGE DOUBT, TOTAL_WRONG|TORN|LOST|PHANTOM|SERIALIZABLE",
+    "PREPARES_LEFT_BY_DEPARTURE, REMOVE DOUBT, TOTAL_WRONG|TORN|LOST|PHANTOM"
   })
   void run_withMutantOfTransactions_fails(
       MutatedClass mutant, String actions, String violation, @TempDir Path dir) throws Exception {
     search(mutant, OperatorRun.TRANSACTIONS_FROM, actions, violation, dir);
   }
 
-  static void search(MutatedClass mutant, long first, String actions, String violation, Path dir)
+  private static void search(
+      MutatedClass mutant, long first, String actions, String violation, Path dir)
       throws Exception {
     String classPath = System.getProperty("java.class.path");
     List<URL> urls = new ArrayList<>(List.of(mutant.compile(dir, classPath).toUri().toURL()));
