@@ -220,7 +220,9 @@ class UserTransactionsTest {
     Path password = Files.writeString(dir.resolve("password"), "correct horse battery");
     cluster.administer(
         "user create teller --password-file " + password,
-        "grant writer where home in eu-west and action in read,write to teller");
+        "grant writer where home in eu-west and action in read,write to teller",
+        "user create auditor --password-file " + password,
+        "grant reader to auditor");
     AtomicReference<String> token =
         new AtomicReference<>(
             Access.login(cluster.config(EU), "teller", "correct horse battery").text());
@@ -244,6 +246,14 @@ class UserTransactionsTest {
           };
       assertThat(refusalOf(() -> teller.transact(losesItsToken)))
           .contains(RefusalCode.NOT_AUTHENTICATED);
+    }
+
+    String ofReader = Access.login(cluster.config(EU), "auditor", "correct horse battery").text();
+    try (IsochroneClient reader =
+        IsochroneClient.connect(cluster.config(EU).withToken(() -> ofReader))) {
+      reader.transact(tx -> assertThat(tx.get(accounts, ADA.key())).isPresent());
+      assertThat(refusalOf(() -> reader.transact(tx -> tx.getForUpdate(accounts, ADA.key()))))
+          .contains(RefusalCode.NOT_PERMITTED);
     }
 
     assertThat(accounts.get(ADA.key())).contains(ADA.plus(1));

@@ -128,6 +128,11 @@ public record RowDemands(Directory directory, PhysicalClock clock) {
     return rows(READ, AuditLevel.ALL, get.getTable(), get.getKeyList());
   }
 
+  /** A lock holds up the row's writers, so only a writer may take it. */
+  public Demand lock(Statement.Get get) {
+    return rows(WRITE, AuditLevel.ALL, get.getTable(), get.getKeyList());
+  }
+
   public Demand put(Statement.Put put) {
     return rows(WRITE, AuditLevel.WRITES, put.getTable(), List.of(put.getKey()));
   }

@@ -7,6 +7,7 @@ import dev.isochrone.zone.disk.DiskSpace;
 import dev.isochrone.zone.feature.NodeFeature;
 import dev.isochrone.zone.feature.NodeParts;
 import dev.isochrone.zone.feature.NodeTasks;
+import dev.isochrone.zone.history.HistoryFetch;
 import dev.isochrone.zone.replicas.grpc.GroupMembers;
 import dev.isochrone.zone.replicas.grpc.HistoryCalls;
 import dev.isochrone.zone.replicas.grpc.HistoryCopiesService;

@@ -15,6 +15,7 @@ import dev.isochrone.placement.PartitionEntry;
 import dev.isochrone.placement.RegionEntry;
 import dev.isochrone.server.Threads;
 import dev.isochrone.zone.feature.NodeParts;
+import dev.isochrone.zone.history.HistoryFetch;
 import dev.isochrone.zone.partition.replica.PartitionReplica;
 import dev.isochrone.zone.replicas.grpc.HistoryCalls;
 import dev.isochrone.zone.replicas.grpc.MoveCalls;

@@ -162,6 +162,11 @@ public final class Transaction {
     return statement(() -> read(rows, lock || locksAll, deadline));
   }
 
+  /** Reads rows without locks, even if the transaction locks all others. */
+  public CompletableFuture<Outcome<List<Row>>> getUnlocked(List<RowName> rows, TimeLimit deadline) {
+    return statement(() -> read(rows, /* lock= */ false, deadline));
+  }
+
   private Step<List<Row>> read(List<RowName> rows, boolean lock, TimeLimit deadline)
       throws RefusedException {
     if (rows.size() > ROWS_PER_STATEMENT_MAX) {

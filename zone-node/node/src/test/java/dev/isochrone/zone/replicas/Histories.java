@@ -19,8 +19,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /** Creates histories of one row, which changes once a second. */
-final class Histories {
-  static final StoredKey KEY = Samples.key(0);
+public final class Histories {
+  public static final StoredKey KEY = Samples.key(0);
 
   private static final ActiveRule RULE =
       new ActiveRule(
@@ -34,7 +34,7 @@ final class Histories {
 
   private Histories() {}
 
-  static HistoryLog withChanges(int count) {
+  public static HistoryLog withChanges(int count) {
     HistoryLog log =
         new HistoryLog(
             HistoryConfig.inMemory(new MemoryHistoryFiles(), table -> Duration.ofSeconds(40)),
@@ -47,15 +47,15 @@ final class Histories {
     return log;
   }
 
-  static StoredRow row(int second) {
+  public static StoredRow row(int second) {
     return Samples.row(KEY, Samples.version(time(second).packed()), 100);
   }
 
-  static HlcTimestamp time(int second) {
+  public static HlcTimestamp time(int second) {
     return HlcTimestamp.of(1_000L * second, 0);
   }
 
-  static PartitionMetadata metadata(int second) {
+  public static PartitionMetadata metadata(int second) {
     PartitionMetadata none = PartitionMetadata.EMPTY;
     PartitionMetadata.Parts parts = none.parts();
     return new PartitionMetadata(

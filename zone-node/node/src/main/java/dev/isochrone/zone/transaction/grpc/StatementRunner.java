@@ -236,8 +236,14 @@ final class StatementRunner {
       TableName table = RequestWire.table(get.getTable());
       List<RowName> rows =
           KEY.list(get.getKeyList(), (key, path) -> row(table, KeyWire.read(key, path)));
-      return begun()
-          .get(rows, get.getForUpdate(), deadline)
+      Demand lock = new RowDemands(gateway.directory(), caller.clock()).lock(get);
+      boolean mayLock = caller.meets(lock);
+      if (get.getForUpdate() && !mayLock) {
+        require(admit("Data/Put", lock));
+      }
+      return (mayLock
+              ? begun().get(rows, get.getForUpdate(), deadline)
+              : begun().getUnlocked(rows, deadline))
           .thenApply(outcome -> outcome.map(read -> toResult(read).build()));
     }
 

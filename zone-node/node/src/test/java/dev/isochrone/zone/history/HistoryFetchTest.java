@@ -1,8 +1,9 @@
-package dev.isochrone.zone.replicas;
+package dev.isochrone.zone.history;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.isochrone.model.refusal.Outcome;
+import dev.isochrone.zone.replicas.Histories;
 import dev.isochrone.zone.store.history.HistoryLog;
 import dev.isochrone.zone.store.history.RowHistory;
 import java.io.IOException;

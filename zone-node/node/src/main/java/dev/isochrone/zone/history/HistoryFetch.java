@@ -1,4 +1,4 @@
-package dev.isochrone.zone.replicas;
+package dev.isochrone.zone.history;
 
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.hlc.Ticker;

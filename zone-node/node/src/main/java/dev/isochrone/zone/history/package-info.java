@@ -1,0 +1,5 @@
+/** Copies the history of rows between replicas. */
+@NullMarked
+package dev.isochrone.zone.history;
+
+import org.jspecify.annotations.NullMarked;
