@@ -286,7 +286,7 @@ public enum RefusalCode {
   COMMITTED_NOT_APPLIED(
       530,
       UNKNOWN,
-      "The transaction is committed, but a partition did not confirm its writes in time. It applies them when it is reachable.",
+      "The transaction is committed, but a partition did not confirm its writes in time. It applies them when it is reachable, unless a failover comes first.",
       "Do not run the transaction again. Strong reads of its rows wait for the writes.");
 
   private final int number;
