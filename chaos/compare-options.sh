@@ -4,7 +4,7 @@
 #
 #   compare-options.sh WARM_SECONDS SECONDS VARIANT...   such as: 270 45 '' '-Xmn64m -XX:ParallelGCThreads=1' /opt/old/isochrone
 #
-#   VARIANT     JVM options, or the path of another build's command
+#   VARIANT     JVM options, options of bench such as --history, or the path of another build's command
 #   ISOCHRONE   the command to measure; by default that of this checkout
 set -euo pipefail
 [ $# -ge 4 ] || { echo 'usage: compare-options.sh WARM_SECONDS SECONDS VARIANT VARIANT...' >&2 && exit 2; }
@@ -23,7 +23,9 @@ signal() {
 trap 'signal CONT "${groups[@]}"; signal TERM "${groups[@]}"; wait; rm -r "$dir"' EXIT
 
 for i in "${!variants[@]}"; do
+  bench_options=()
   case ${variants[i]} in
+    --*) command=$isochrone options='' bench_options=("${variants[i]}") ;;
     '' | -*) command=$isochrone options=${variants[i]} ;;
     *) command=${variants[i]} options= ;;
   esac
@@ -32,7 +34,7 @@ for i in "${!variants[@]}"; do
     node_options+=("--node-jvm=$option")
   done
   ISOCHRONE_JAVA_OPTS=$options setsid "$command" bench --local-processes --no-preload -w 256 --warm "${warm}s" \
-    --seconds "$seconds" --repeat 1 "${node_options[@]}" >"$dir/$i.out" 2>"$dir/$i.err" &
+    --seconds "$seconds" --repeat 1 "${bench_options[@]}" "${node_options[@]}" >"$dir/$i.out" 2>"$dir/$i.err" &
   groups+=($!)
 done
 for i in "${!variants[@]}"; do

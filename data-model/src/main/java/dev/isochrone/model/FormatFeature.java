@@ -51,10 +51,8 @@ public enum FormatFeature {
   BOUND_SESSIONS(3),
   /** A node that starts takes the format level from its disk. */
   REMEMBERED_LEVEL(3),
-  /** Tables have attributes, and replicas keep the replaced versions of rows. */
-  HISTORY(3),
-  /** Tables can be transactional, and logs hold prepares and decisions. */
-  TRANSACTIONS(3);
+  /** Tables have attributes: replicas keep their history, and logs their transactions. */
+  HISTORY(3);
 
   private final int level;
 

@@ -6,6 +6,7 @@ import dev.isochrone.cli.command.Program;
 import dev.isochrone.client.ClientConfig;
 import dev.isochrone.local.NodeCommandLine;
 import dev.isochrone.local.deployment.ChildProcessCluster;
+import dev.isochrone.model.table.TableAttributes;
 import dev.isochrone.zone.config.NodeFile;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -41,7 +42,11 @@ public final class BenchCluster implements AutoCloseable {
    * @param dir directory for their data; empty for a temporary one, which {@link #close} removes
    */
   static BenchCluster start(
-      Optional<Path> dir, int partitions, List<String> jvmOptions, boolean isEncrypted)
+      Optional<Path> dir,
+      int partitions,
+      TableAttributes ofTable,
+      List<String> jvmOptions,
+      boolean isEncrypted)
       throws IOException, InterruptedException {
     Path data = dir.isPresent() ? dir.get() : Files.createTempDirectory("isochrone-bench-");
     if (isEncrypted) {
@@ -49,7 +54,7 @@ public final class BenchCluster implements AutoCloseable {
     }
     ChildProcessCluster processes =
         ChildProcessCluster.start(
-            BenchTable.cluster(data, partitions),
+            BenchTable.cluster(data, partitions, ofTable),
             NodeCommandLine.ofThisProcess(
                 Program.MAIN_CLASS,
                 Stream.concat(SERVER_OPTIONS.stream(), jvmOptions.stream()).toList(),

@@ -11,6 +11,7 @@ import dev.isochrone.client.Table;
 import dev.isochrone.hlc.Ticker;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.request.Consistency;
+import dev.isochrone.model.table.TableAttributes;
 import dev.isochrone.placement.ring.LayoutPlanner;
 import dev.isochrone.server.config.DurationText;
 import java.nio.file.Path;
@@ -96,6 +97,11 @@ public final class BenchCommand extends PrintingCommand {
       names = "--encrypt",
       description = "With --local-processes or --quick: encrypt the nodes' disks.")
   private boolean encrypt;
+
+  @Option(
+      names = "--history",
+      description = "With --local-processes: the table keeps a day of history, as new tables do.")
+  private boolean history;
 
   @Option(
       names = "--partitions",
@@ -259,6 +265,8 @@ public final class BenchCommand extends PrintingCommand {
       throw new InputException("--baseline is for --quick; add that option");
     } else if (encrypt && !localProcesses) {
       throw new InputException("--encrypt is for --local-processes; add that option");
+    } else if (history && !localProcesses) {
+      throw new InputException("--history is for --local-processes; add that option");
     }
     if (partitions < 1 || partitions > LayoutPlanner.PARTITIONS_MAX) {
       throw new InputException(
@@ -289,7 +297,8 @@ public final class BenchCommand extends PrintingCommand {
               + " measures puts at a fixed rate: set --rate, and omit --workload");
     }
     if (localProcesses) {
-      try (BenchCluster cluster = BenchCluster.start(dir, partitions, nodeJvm, encrypt)) {
+      TableAttributes ofTable = history ? TableAttributes.DEFAULT : TableAttributes.NONE;
+      try (BenchCluster cluster = BenchCluster.start(dir, partitions, ofTable, nodeJvm, encrypt)) {
         return measure(plan, requestOptions, cluster.client());
       }
     }
@@ -303,7 +312,8 @@ public final class BenchCommand extends PrintingCommand {
       }
     }
     Baseline earlier = baseline.isPresent() ? Baseline.read(baseline.get()) : Baseline.stored();
-    try (BenchCluster cluster = BenchCluster.start(dir, /* partitions= */ 1, nodeJvm, encrypt)) {
+    try (BenchCluster cluster =
+        BenchCluster.start(dir, /* partitions= */ 1, TableAttributes.NONE, nodeJvm, encrypt)) {
       output.print(QuickBench.toOutput(QuickBench.run(cluster.client()), earlier));
     }
     return ExitCode.DONE;

@@ -64,14 +64,15 @@ public final class BenchTable {
   }
 
   /** Returns a cluster with this region and these tables, on free ports. */
-  static InProcessClusterConfig cluster(Path dir, int partitions) throws IOException {
+  static InProcessClusterConfig cluster(Path dir, int partitions, TableAttributes ofTable)
+      throws IOException {
     int nodes = regions().values().stream().mapToInt(List::size).sum();
     return new InProcessClusterConfig(
         "bench",
         dir,
         FreePorts.baseFor(nodes),
         regions(),
-        List.of(table(), accounts()),
+        List.of(table().with(ofTable), accounts()),
         RegionSettings.partitioned(HOME, partitions),
         /* tls= */ false);
   }

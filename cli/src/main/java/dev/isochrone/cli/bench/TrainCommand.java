@@ -5,6 +5,7 @@ import dev.isochrone.cli.command.Program;
 import dev.isochrone.cli.command.Subcommand;
 import dev.isochrone.local.InProcessCluster;
 import dev.isochrone.local.InProcessClusterConfig;
+import dev.isochrone.model.table.TableAttributes;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -70,7 +71,11 @@ public final class TrainCommand extends Subcommand {
     } else {
       try (BenchCluster cluster =
           BenchCluster.start(
-              Optional.of(dir), /* partitions= */ 1, List.of(), /* isEncrypted= */ false)) {
+              Optional.of(dir),
+              /* partitions= */ 1,
+              TableAttributes.DEFAULT,
+              List.of(),
+              /* isEncrypted= */ false)) {
         runAll(SHORT_COMMANDS, cluster.client().endpoints().get(0).toString());
       }
     }
@@ -79,7 +84,8 @@ public final class TrainCommand extends Subcommand {
 
   private void trainServers() throws IOException {
     run("demo --exit --short --population 400000 --port 0");
-    InProcessClusterConfig config = BenchTable.cluster(dir, /* partitions= */ 1);
+    InProcessClusterConfig config =
+        BenchTable.cluster(dir, /* partitions= */ 1, TableAttributes.NONE);
     CompletableFuture<Throwable> failure = new CompletableFuture<>();
     InProcessCluster cluster =
         InProcessCluster.start(config, (node, cause) -> failure.complete(cause));
