@@ -36,12 +36,19 @@ final class Bank {
     this.scheduler = clients.scheduler;
   }
 
-  /** Two statements lock in any order, so transfers deadlock. */
+  /** Now and then the opposite transfer begins at once, so that their locks can deadlock. */
   void transfer() {
     List<Row> pair = clients.someOf(accounts, 2);
+    boolean locks = scheduler.chance(50);
+    transfer(pair, locks);
+    if (scheduler.chance(25)) {
+      transfer(List.of(pair.get(1), pair.get(0)), locks);
+    }
+  }
+
+  private void transfer(List<Row> pair, boolean locks) {
     Row from = pair.get(0);
     Row to = pair.get(1);
-    boolean locks = scheduler.chance(50);
     if (from.equals(to)) {
       return;
     }
