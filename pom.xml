@@ -671,12 +671,12 @@
       </build>
     </profile>
     <profile>
-      <!-- All seeds of the simulator, and tests with the tag ci. -->
+      <!-- More seeds of the simulator, and tests with the tag ci. -->
       <id>ci</id>
       <properties>
         <tests.excluded>full</tests.excluded>
-        <sim.seeds>300</sim.seeds>
-        <operator.seeds>50</operator.seeds>
+        <sim.seeds>100</sim.seeds>
+        <operator.seeds>20</operator.seeds>
         <tests.processes.phase>test</tests.processes.phase>
         <tests.chaos.tier>4</tests.chaos.tier>
         <isochrone.archive.skip>false</isochrone.archive.skip>

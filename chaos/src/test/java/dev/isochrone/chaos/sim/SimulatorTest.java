@@ -149,6 +149,8 @@ class SimulatorTest {
         .haveSimpleNameNotEndingWith("Test")
         .and()
         .doNotHaveSimpleName("VirtualThread")
+        .and()
+        .doNotHaveSimpleName("TransactionNetwork") // Its executor runs tasks as events.
         .should()
         .dependOnClassesThat()
         .belongToAnyOf(

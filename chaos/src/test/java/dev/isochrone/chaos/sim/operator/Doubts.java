@@ -4,7 +4,7 @@ import dev.isochrone.chaos.sim.SimulationScheduler;
 import dev.isochrone.model.row.TransactionId;
 import dev.isochrone.zone.partition.transaction.TransactionCommand;
 import dev.isochrone.zone.transaction.Call;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
@@ -15,7 +15,7 @@ final class Doubts {
   private static final long MILLIS_MAX = 6_000;
 
   private final SimulationScheduler scheduler;
-  private final Map<TransactionId, Long> untilMillis = new HashMap<>();
+  private final Map<TransactionId, Long> untilMillis = new LinkedHashMap<>();
 
   private boolean isDue;
 

@@ -7,7 +7,7 @@ import dev.isochrone.placement.Departure;
 import dev.isochrone.placement.Directory;
 import dev.isochrone.region.directory.GlobalDirectoryState;
 import java.util.ArrayList;
-import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -81,7 +81,7 @@ final class Losses {
     Set<String> exposed =
         rows.stream().filter(this::isExposed).map(Row::toString).collect(Collectors.toSet());
     List<ListTransaction> kept = new ArrayList<>();
-    Set<Long> torn = new HashSet<>();
+    Set<Long> torn = new LinkedHashSet<>();
     for (ListTransaction each : all.history()) {
       if (each.outcome() != ListTransaction.Outcome.ABORTED
           && each.acknowledgedNanos() == ListTransaction.NEVER

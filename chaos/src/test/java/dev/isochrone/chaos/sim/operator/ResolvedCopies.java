@@ -18,7 +18,7 @@ import dev.isochrone.zone.store.PartitionStore;
 import dev.isochrone.zone.store.record.PartitionMetadata;
 import dev.isochrone.zone.store.record.StoredRow;
 import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -47,7 +47,7 @@ record ResolvedCopies(Node node, HlcTimestamp at, Map<Key, Optional<Document>> d
     if (replicas.size() < rows.size() || at.equals(HlcTimestamp.MIN)) {
       return Optional.empty();
     }
-    Map<Key, Optional<Document>> documents = new HashMap<>();
+    Map<Key, Optional<Document>> documents = new LinkedHashMap<>();
     for (int i = 0; i < rows.size(); i++) {
       StoredKey key = rows.get(i).place(directory).key();
       PartitionStore store = replicas.get(i).store();

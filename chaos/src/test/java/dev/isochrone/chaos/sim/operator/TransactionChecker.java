@@ -6,7 +6,7 @@ import dev.isochrone.chaos.check.transaction.ListAppendChecker;
 import dev.isochrone.chaos.check.transaction.ListTransaction;
 import dev.isochrone.chaos.check.transaction.PhantomChecker;
 import dev.isochrone.model.document.Document;
-import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -39,7 +39,7 @@ record TransactionChecker(World world, TransactionClients clients) {
    * Also after a loss, rows and conflict records have no aborted append, and all acknowledged ones.
    */
   private void checkStoredElements(List<Row> lists, boolean areLossesRecorded) {
-    Set<Long> stored = new HashSet<>();
+    Set<Long> stored = new LinkedHashSet<>();
     for (Row row : lists) {
       Copy.all(world, row)
           .get(0)
