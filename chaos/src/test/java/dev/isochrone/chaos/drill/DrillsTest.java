@@ -34,7 +34,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * --all} runs all of them, and also checks how long clients wait. That depends on the machine, so
  * here the waits are only figures in the reports.
  */
-@Tag("ci")
+@Tag("full")
 @Tag("processes")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Timeout(600)
@@ -104,7 +104,6 @@ class DrillsTest {
     }
   }
 
-  @Tag("full")
   @ParameterizedTest
   @ValueSource(strings = {"leader-kill", "stale-leader", "empty-disk"})
   void drill_passes(String name) throws Exception {
@@ -122,7 +121,6 @@ class DrillsTest {
   }
 
   /** Seeds of random drills that once found a bug. */
-  @Tag("full")
   @ParameterizedTest
   @ValueSource(longs = 2037)
   void randomDrill_thatOnceFailed_passes(long seed) throws Exception {

@@ -62,7 +62,7 @@ import org.junit.jupiter.api.io.TempDir;
  * The life of an encrypted cluster, under load, with a search of all files of all servers after
  * each step. The regions have three nodes and one; two partitions share the log of the first.
  */
-@Tag("ci")
+@Tag("full")
 class EncryptionAtRestTest {
   private static final Region EU = new Region("eu-west");
   private static final Region US = new Region("us-east");
