@@ -59,6 +59,7 @@ final class ClientTransaction {
   private final String name;
   private final List<Consumer<Ending>> listeners = new ArrayList<>();
 
+  private final boolean locksAll;
   private boolean hasLocked;
   private boolean hasVanished;
 
@@ -70,7 +71,7 @@ final class ClientTransaction {
     this.coordinator = node.transactions();
     this.transaction = transaction;
     this.name = name;
-    this.hasLocked = locksAll;
+    this.locksAll = locksAll;
   }
 
   /** Empty if the node refuses. */
@@ -86,13 +87,16 @@ final class ClientTransaction {
     listeners.add(listener);
   }
 
-  /** Whether reads may have locked rows. If a lock gets lost, only the commit notices that. */
+  /**
+   * Whether gets may have locked rows; scans never do. If a lock gets lost, only the commit notices
+   * that.
+   */
   boolean hasLocked() {
     return hasLocked;
   }
 
   void get(List<Row> rows, boolean lock, Consumer<List<Optional<Document>>> next) {
-    hasLocked |= lock;
+    hasLocked |= lock || locksAll;
     List<Transaction.RowName> names = rows.stream().map(ClientTransaction::nameOf).toList();
     this.<List<Transaction.Row>>statement(
         (open, deadline) -> open.get(names, lock, deadline),
@@ -147,12 +151,21 @@ final class ClientTransaction {
     WriteConcern concern = scheduler.chance(10) ? WriteConcern.ALL : WriteConcern.HOME;
     this.<Transaction.Committed>send(
         (open, deadline) -> open.commit(concern, deadline),
-        outcome ->
-            end(
-                Ending.of(outcome),
-                outcome.fold(
-                    done -> "at " + done.time() + ", " + done.versions().size() + " participants",
-                    Refusal::message)));
+        outcome -> {
+          outcome.toOptional().ifPresent(this::checkValidated);
+          end(
+              Ending.of(outcome),
+              outcome.fold(
+                  done -> "at " + done.time() + ", " + done.versions().size() + " participants",
+                  Refusal::message));
+        });
+  }
+
+  /** The checker and the product must agree on which transactions are more than a snapshot. */
+  private void checkValidated(Transaction.Committed commit) {
+    scheduler.require(
+        !hasLocked || !commit.versions().isEmpty(),
+        () -> name + " counts as having locked, but no participant has validated it");
   }
 
   private <T> void statement(

@@ -36,6 +36,7 @@ class ListAppendCheckerTest {
           unconfirmed and unseen    | unconfirmed 0 x+1; ok 10 x=                        | x=1
           aborted with a lost lock  | ok 0 x+1 y+2; aborted! 0 x= y=2                    | x=1 y=2
           snapshot misses the first | ok 1 x+1; ok 7 y+2; ok 4 x= y=2                    | x=1 y=2
+          slow scan, gets between   | unconfirmed 0 x= z=3; ok 1 x+1; ok! 7 y=; ok 8 y+2; ok! 14 z=; ok 15 z+3 | x=1 y=2 z=3
           snapshot after another    | unconfirmed 0 x+1; ok 10 x=1; ok 20 x=             | x=1
           """)
   void check_allowedHistory_passes(String name, String history, String finalLists) {
@@ -56,6 +57,7 @@ class ListAppendCheckerTest {
           long fork            | ok 0 x+1; ok 0 y+2; ok 0 x=1 y=; ok 0 x= y=2     | x=1 y=2   | NOT_SERIALIZABLE
           writers reversed     | ok 0 x+1; ok 10 y+3; ok 20 x+2                   | x=21 y=3  | NOT_STRICTLY_SERIALIZABLE
           writer sees the later | ok 1 x+1; ok 7 y+2; ok 4 x= y=2 z+3             | x=1 y=2 z=3 | NOT_STRICTLY_SERIALIZABLE
+          locker sees the later | unconfirmed! 0 x= z=3; ok 1 x+1; ok! 7 y=; ok 8 y+2; ok! 14 z=; ok 15 z+3 | x=1 y=2 z=3 | NOT_STRICTLY_SERIALIZABLE
           strong gets see half | unconfirmed 0 x+1 y+2; ok! 10 x=1; ok! 20 y=     | x=1 y=2   | NOT_STRICTLY_SERIALIZABLE
           stale snapshot       | unknown 0 x+1; ok 0 x+2; ok 10 x=                | x=12      | STALE_READ
           read of the future   | ok 0 x=1; ok 10 x+1                              | x=1       | READ_OF_THE_FUTURE
