@@ -19,13 +19,25 @@ public interface Inbox {
    * @param greatestFrontier the frontier of that partition; the lowest one if there are several
    * @param hasRestarted whether a partition has no change of the origin partition, and has started
    *     since its frontier of the origin's region: docs/adr/0065. Only {@link #progress} says so
+   * @param resolved every partition has the versions of the origin's whole region up to this time,
+   *     and no failover will revert them: docs/adr/0077. Only {@link #propose} says so
    */
   record Applied(
       long cursor,
       HlcTimestamp frontier,
       long greatestCursor,
       HlcTimestamp greatestFrontier,
-      boolean hasRestarted) {
+      boolean hasRestarted,
+      HlcTimestamp resolved) {
+    /** Progress without a resolved time. */
+    public Applied(
+        long cursor,
+        HlcTimestamp frontier,
+        long greatestCursor,
+        HlcTimestamp greatestFrontier,
+        boolean hasRestarted) {
+      this(cursor, frontier, greatestCursor, greatestFrontier, hasRestarted, HlcTimestamp.MIN);
+    }
 
     /** What a single partition has applied. */
     public Applied(long cursor, HlcTimestamp frontier) {
@@ -34,7 +46,11 @@ public interface Inbox {
 
     /** Returns a copy that says whether a partition has restarted. */
     public Applied withRestart(boolean restarted) {
-      return new Applied(cursor, frontier, greatestCursor, greatestFrontier, restarted);
+      return new Applied(cursor, frontier, greatestCursor, greatestFrontier, restarted, resolved);
+    }
+
+    public Applied withResolved(HlcTimestamp time) {
+      return new Applied(cursor, frontier, greatestCursor, greatestFrontier, hasRestarted, time);
     }
   }
 

@@ -189,7 +189,8 @@ public final class LinkReceiver {
   private void acknowledge(Inbox.Applied at) {
     applied = Math.max(applied, at.cursor());
     frontier = frontier.max(at.frontier());
-    actions.add(new ReceiverAction.Ack(hello.orElseThrow().session(), applied, frontier));
+    actions.add(
+        new ReceiverAction.Ack(hello.orElseThrow().session(), applied, frontier, at.resolved()));
   }
 
   private void requestResume(long resumeAfter) {

@@ -1,5 +1,6 @@
 package dev.isochrone.replication;
 
+import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.Origin;
 
 /** Notified of what each peer has applied: to trim the outbox, and to detect lost changes. */
@@ -10,6 +11,12 @@ public interface PeerAckListener {
    * implementation does not propose a sequence that is already in the log.
    */
   void onApplied(Origin peer, long sequence);
+
+  /**
+   * The peer has named its {@link Inbox.Applied#resolved} time. Must not block. Only the greatest
+   * counts.
+   */
+  default void onResolved(Origin peer, HlcTimestamp time) {}
 
   /**
    * The peer claims changes up to the sequence that the outbox lacks. Must not block. Repeated with

@@ -17,8 +17,9 @@ public sealed interface ReceiverAction {
    */
   record Propose(long proposal, ChangeBatch batch) implements ReceiverAction {}
 
-  /** Tell the sender what has been applied. */
-  record Ack(long session, long sequence, HlcTimestamp frontier) implements ReceiverAction {}
+  /** Tell the sender what has been applied, as in {@link Inbox.Applied}. */
+  record Ack(long session, long sequence, HlcTimestamp frontier, HlcTimestamp resolved)
+      implements ReceiverAction {}
 
   /** Tell the sender to continue after the sequence, because there was a gap. */
   record Resume(long session, long sequence) implements ReceiverAction {}

@@ -51,18 +51,15 @@ public final class RegionReceiver {
       Inbox.Applied furthest = applied.greatestCursor() > other.greatestCursor() ? applied : other;
       HlcTimestamp greatestFrontier =
           applied.greatestCursor() == other.greatestCursor()
-              ? min(applied.greatestFrontier(), other.greatestFrontier())
+              ? applied.greatestFrontier().min(other.greatestFrontier())
               : furthest.greatestFrontier();
       return new Inbox.Applied(
           Math.min(applied.cursor(), other.cursor()),
-          min(applied.frontier(), other.frontier()),
+          applied.frontier().min(other.frontier()),
           furthest.greatestCursor(),
           greatestFrontier,
-          applied.hasRestarted() || other.hasRestarted());
-    }
-
-    private static HlcTimestamp min(HlcTimestamp one, HlcTimestamp other) {
-      return one.isAfter(other) ? other : one;
+          applied.hasRestarted() || other.hasRestarted(),
+          applied.resolved().min(other.resolved()));
     }
   }
 

@@ -66,8 +66,14 @@ public sealed interface SenderEvent {
    */
   record Diverged(long session, long applied, HistoryCheck result) implements OnStream {}
 
-  /** The peer has applied everything up to the sequence and reports its frontier. */
-  record Acked(long session, long sequence, HlcTimestamp frontier) implements OnStream {}
+  /** The peer has applied everything up to the sequence and reports its times. */
+  record Acked(long session, long sequence, HlcTimestamp frontier, HlcTimestamp resolved)
+      implements OnStream {
+    /** An acknowledgement that resolves nothing. */
+    public Acked(long session, long sequence, HlcTimestamp frontier) {
+      this(session, sequence, frontier, HlcTimestamp.MIN);
+    }
+  }
 
   /** The peer found a gap; sending must continue after the sequence. */
   record Resumed(long session, long sequence) implements OnStream {}

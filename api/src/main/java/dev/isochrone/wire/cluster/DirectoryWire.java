@@ -30,6 +30,7 @@ import dev.isochrone.placement.SlotRange;
 import dev.isochrone.wire.EndpointWire;
 import dev.isochrone.wire.FieldPath;
 import dev.isochrone.wire.ProtoBytes;
+import dev.isochrone.wire.failover.CutWire;
 import dev.isochrone.wire.failover.LeaseWire;
 import java.util.List;
 import java.util.Optional;
@@ -100,6 +101,7 @@ public final class DirectoryWire {
     proto.setTokenSecret(ProtoBytes.toProto(overrides.secret()));
     proto.setHomeVersion(overrides.versions().current());
     proto.addAllFailover(formerHomes(overrides.versions().failovers()));
+    overrides.versions().cuts().stream().map(CutWire::toProto).forEach(proto::addCut);
     if (overrides.versions().leases().version() > 0) {
       proto.setLeases(LeaseWire.toProto(overrides.versions().leases()));
     }
@@ -218,7 +220,8 @@ public final class DirectoryWire {
                     new HomeVersions(
                         directory.getHomeVersion(),
                         formerHomes(directory.getFailoverList()),
-                        leases));
+                        leases,
+                        directory.getCutList().stream().map(CutWire::read).toList()));
     return path.field("moved_home").construct(() -> new HomeOverrides(secret, byTable, versions));
   }
 

@@ -102,7 +102,7 @@ public final class SimulatedReceiver {
     if (action instanceof ReceiverAction.Welcome welcome) {
       return new SenderEvent.Welcomed(welcome.session(), welcome.applied(), welcome.credits());
     } else if (action instanceof ReceiverAction.Ack ack) {
-      return new SenderEvent.Acked(ack.session(), ack.sequence(), ack.frontier());
+      return new SenderEvent.Acked(ack.session(), ack.sequence(), ack.frontier(), ack.resolved());
     } else if (action instanceof ReceiverAction.Resume resume) {
       return new SenderEvent.Resumed(resume.session(), resume.sequence());
     } else if (action instanceof ReceiverAction.Refuse refuse) {

@@ -185,6 +185,8 @@ final class LinkDriver implements Runnable {
         LOG.info(
             "{}: peer {} refused the link: {}", threadName(), peer, refused.refusal().message());
         dependencies.listener().onRefused(peer, refused.refusal());
+      } else if (first instanceof SenderEvent.Acked acked) {
+        dependencies.ackListener().onResolved(peer.origin(), acked.resolved());
       }
       sender.on(first).forEach(this::perform);
     }

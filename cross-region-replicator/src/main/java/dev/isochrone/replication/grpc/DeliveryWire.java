@@ -92,15 +92,17 @@ final class DeliveryWire {
         .setAppliedSequence(applied.cursor())
         .setFrontier(applied.frontier().packed())
         .setHasRestarted(applied.hasRestarted())
+        .setResolved(applied.resolved().packed())
         .build();
   }
 
   static Outcome<Inbox.Applied> fromProto(DeliverAnswer answer) {
-    return answer.getAppliedSequence() < 0 || answer.getFrontier() < 0
+    return answer.getAppliedSequence() < 0 || answer.getFrontier() < 0 || answer.getResolved() < 0
         ? refused(RefusalCode.NOT_READY, "the partition sent an invalid answer")
         : Outcome.done(
             new Inbox.Applied(answer.getAppliedSequence(), new HlcTimestamp(answer.getFrontier()))
-                .withRestart(answer.getHasRestarted()));
+                .withRestart(answer.getHasRestarted())
+                .withResolved(new HlcTimestamp(answer.getResolved())));
   }
 
   private static <T> Outcome<T> refused(RefusalCode code, String message) {

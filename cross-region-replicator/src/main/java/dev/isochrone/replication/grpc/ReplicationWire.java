@@ -118,7 +118,8 @@ final class ReplicationWire {
           Acked.newBuilder()
               .setSession(ack.session())
               .setAppliedSequence(ack.sequence())
-              .setFrontier(ack.frontier().packed()));
+              .setFrontier(ack.frontier().packed())
+              .setResolved(ack.resolved().packed()));
     } else if (answer instanceof ReceiverAction.Resume resume) {
       message.setResume(
           Resume.newBuilder().setSession(resume.session()).setAppliedSequence(resume.sequence()));
@@ -178,10 +179,13 @@ final class ReplicationWire {
   }
 
   private static SenderEvent.OnStream acked(Acked acked, long session) {
-    return acked.getAppliedSequence() < 0 || acked.getFrontier() < 0
+    return acked.getAppliedSequence() < 0 || acked.getFrontier() < 0 || acked.getResolved() < 0
         ? new SenderEvent.Broken(session, "the peer sent an invalid acknowledgement")
         : new SenderEvent.Acked(
-            acked.getSession(), acked.getAppliedSequence(), new HlcTimestamp(acked.getFrontier()));
+            acked.getSession(),
+            acked.getAppliedSequence(),
+            new HlcTimestamp(acked.getFrontier()),
+            new HlcTimestamp(acked.getResolved()));
   }
 
   private static SenderEvent.OnStream resumed(Resume resume, long session) {

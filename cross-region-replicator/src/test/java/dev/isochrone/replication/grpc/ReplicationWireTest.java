@@ -75,8 +75,8 @@ class ReplicationWireTest {
 
     assertThat(heard(new ReceiverAction.Welcome(77, applied, 4, 1)))
         .isEqualTo(new SenderEvent.Welcomed(77, applied, 4));
-    assertThat(heard(new ReceiverAction.Ack(77, 6, frontier)))
-        .isEqualTo(new SenderEvent.Acked(77, 6, frontier));
+    assertThat(heard(new ReceiverAction.Ack(77, 6, frontier, new HlcTimestamp(3))))
+        .isEqualTo(new SenderEvent.Acked(77, 6, frontier, new HlcTimestamp(3)));
     assertThat(heard(new ReceiverAction.Resume(77, 6))).isEqualTo(new SenderEvent.Resumed(77, 6));
     assertThat(heard(new ReceiverAction.Refuse(refusal)))
         .isEqualTo(new SenderEvent.Refused(77, refusal));

@@ -25,7 +25,7 @@ public enum Cause {
     return number;
   }
 
-  static Optional<Cause> numbered(int number) {
+  public static Optional<Cause> numbered(int number) {
     return number < 1 || number > BY_NUMBER.size()
         ? Optional.empty()
         : Optional.of(BY_NUMBER.get(number - 1));

@@ -1,7 +1,10 @@
 package dev.isochrone.model.table;
 
 import dev.isochrone.model.Region;
+import java.util.ArrayList;
 import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -14,8 +17,10 @@ import java.util.TreeMap;
  * @param failovers regions whose rows were taken from them, with the version that did it. A region
  *     stays here until the heirs have received all that it wrote
  * @param leases what fences a region before its failover
+ * @param cuts the open ones and the last that have ended, oldest first
  */
-public record HomeVersions(int current, SortedMap<Region, Integer> failovers, LeasePolicy leases) {
+public record HomeVersions(
+    int current, SortedMap<Region, Integer> failovers, LeasePolicy leases, List<Cut> cuts) {
   public static final HomeVersions NONE = new HomeVersions(0, Collections.emptySortedMap());
 
   /** Rows have epoch 1 at first, and epoch 2 if they name a region that was removed. */
@@ -24,7 +29,11 @@ public record HomeVersions(int current, SortedMap<Region, Integer> failovers, Le
   /** A restore of the directory skips far more versions than it loses, or a server lags behind. */
   public static final int SKIPPED_BY_RESTORE = 100_000;
 
+  /** Far more failovers than a cluster has within the longest window of history. */
+  private static final int CUTS_MAX = 64;
+
   public HomeVersions {
+    cuts = List.copyOf(cuts);
     failovers = Collections.unmodifiableSortedMap(new TreeMap<>(failovers));
     if (current != 0 && current < FIRST) {
       throw new IllegalArgumentException("invalid home version " + current);
@@ -36,19 +45,58 @@ public record HomeVersions(int current, SortedMap<Region, Integer> failovers, Le
     }
   }
 
-  /** Versions without region leases. */
+  /** Versions without region leases and cuts. */
   public HomeVersions(int current, SortedMap<Region, Integer> failovers) {
-    this(current, failovers, LeasePolicy.NONE);
+    this(current, failovers, LeasePolicy.NONE, List.of());
   }
 
   /** The same versions with this policy. */
   public HomeVersions with(LeasePolicy policy) {
-    return new HomeVersions(current, failovers, policy);
+    return new HomeVersions(current, failovers, policy, cuts);
+  }
+
+  /** The same versions with a new cut, or with the next stage of its region's open one. */
+  public HomeVersions with(Cut cut) {
+    List<Cut> all = new ArrayList<>(cuts);
+    openCut(cut.region()).ifPresent(all::remove);
+    if (all.size() >= CUTS_MAX) {
+      all.stream().filter(each -> !each.isOpen()).findFirst().ifPresent(all::remove);
+    }
+    all.add(cut);
+    return new HomeVersions(current, failovers, leases, all);
+  }
+
+  /** The same versions with these open failovers. Other regions lose their open cuts. */
+  public HomeVersions withFailovers(SortedMap<Region, Integer> open) {
+    List<Cut> kept =
+        cuts.stream().filter(cut -> !cut.isOpen() || open.containsKey(cut.region())).toList();
+    return new HomeVersions(current, open, leases, kept);
+  }
+
+  public List<Cut> openCuts() {
+    return cuts.stream().filter(Cut::isOpen).toList();
+  }
+
+  public Optional<Cut> openCut(Region region) {
+    return openCuts().stream().filter(cut -> cut.region().equals(region)).findAny();
+  }
+
+  /** The cuts that may have changed rows with these former homes. */
+  public List<Cut> cutsOf(SortedMap<Region, Integer> former) {
+    return former.isEmpty()
+        ? List.of()
+        : cuts.stream()
+            .filter(
+                cut ->
+                    cut.isOpen()
+                        ? cut.hasTaken(former)
+                        : cut.since() <= Collections.max(former.values()))
+            .toList();
   }
 
   /** The versions after one more change of homes. */
   public HomeVersions next() {
-    return new HomeVersions(Math.max(FIRST, Math.addExact(current, 1)), failovers, leases);
+    return new HomeVersions(Math.max(FIRST, Math.addExact(current, 1)), failovers, leases, cuts);
   }
 
   /** Whether another version is so far ahead that the directory was restored in between. */

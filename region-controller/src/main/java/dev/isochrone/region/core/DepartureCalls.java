@@ -1,15 +1,21 @@
 package dev.isochrone.region.core;
 
+import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.row.OriginPartition;
+import dev.isochrone.model.table.Cut;
 import dev.isochrone.placement.Departure;
 import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.RegionEntry;
 import dev.isochrone.wire.cluster.NodeStatus;
+import dev.isochrone.wire.failover.CutAnswer;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** What a controller asks nodes when a region departs. Calls never block, and always complete. */
+/**
+ * What a controller asks nodes when a region departs or is failed over. Calls never block, and
+ * always complete.
+ */
 public interface DepartureCalls {
   /** The status of those nodes of the cluster that answer. */
   CompletableFuture<List<NodeStatus>> survey(Directory directory);
@@ -19,6 +25,10 @@ public interface DepartureCalls {
    * empty.
    */
   CompletableFuture<Optional<String>> flush(Directory directory, OriginPartition partition);
+
+  /** Asks the leader of an heir's partition for its part of one of the directory's open cuts. */
+  CompletableFuture<Outcome<CutAnswer>> cut(
+      Directory directory, OriginPartition partition, Cut cut);
 
   /** The regions with data that are not lost. */
   static List<RegionEntry> survivors(Directory directory) {

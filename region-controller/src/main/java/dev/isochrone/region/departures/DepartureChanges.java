@@ -63,7 +63,10 @@ record DepartureChanges(GlobalDirectoryState state) {
                 }));
     boolean hasRows = known.published().isPresent();
     Optional<Refusal> refusal =
-        begun.checkCluster(begin).or(() -> hasRows ? begun.checkRows(region) : Optional.empty());
+        begun
+            .checkCluster(begin)
+            .or(() -> departure.isSealed() ? Optional.empty() : checkNoCut())
+            .or(() -> hasRows ? begun.checkRows(region) : Optional.empty());
     return refusal.isPresent()
         ? new CommandResult<>(state, refusal)
         : CommandResult.done(
@@ -96,11 +99,28 @@ record DepartureChanges(GlobalDirectoryState state) {
     if (!isCurrent) {
       return CommandResult.done(state);
     }
+    Optional<Refusal> early = checkNoCut();
+    if (early.isPresent()) {
+      return new CommandResult<>(state, early);
+    }
     CopyPlan plan = CopyPlan.afterDepartures(state.directory(), state.departures()::preferredHeir);
     return CommandResult.done(
         state
             .copy(next -> remove(departures, next))
             .with(HomeSuccession.ofPending(state).correct(plan, /* hasEnded= */ true)));
+  }
+
+  /** A cut needs its heirs, and the failed region's entry. */
+  private Optional<Refusal> checkNoCut() {
+    return state.homes().versions().openCuts().stream()
+        .findFirst()
+        .flatMap(
+            cut ->
+                refuse(
+                    RefusalCode.REGION_BUSY,
+                    "the heirs of "
+                        + cut.region()
+                        + " still revert its last transactions; see 'isochrone status'"));
   }
 
   private GlobalDirectoryState withLearners() {

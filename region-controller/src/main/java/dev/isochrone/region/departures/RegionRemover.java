@@ -21,6 +21,7 @@ import dev.isochrone.region.departures.DepartureCommand.BeginDeparture;
 import dev.isochrone.region.directory.CommandResult;
 import dev.isochrone.region.directory.DirectoryVersion;
 import dev.isochrone.region.directory.GlobalDirectoryState;
+import dev.isochrone.region.homes.FailoverHeirs;
 import dev.isochrone.region.homes.RegionFailovers;
 import dev.isochrone.wire.cluster.PendingRemovals;
 import dev.isochrone.wire.cluster.RemovalOrder;
@@ -149,7 +150,11 @@ public final class RegionRemover {
             nodes -> {
               RemovalSurvey survey = new RemovalSurvey(directory, departing.get(), nodes);
               Optional<Refusal> refusal =
-                  order.isLost() ? survey.checkLost() : survey.checkHealthy();
+                  order.isLost()
+                      ? survey
+                          .checkLost()
+                          .or(() -> FailoverHeirs.checkFailedOverFirst(state, order.region()))
+                      : survey.checkHealthy();
               if (refusal.isPresent() && !isRepeated) {
                 return refused(refusal.get());
               }

@@ -14,6 +14,7 @@ import dev.isochrone.placement.HomeOverrides;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -62,6 +63,10 @@ public record HomeScopes(GlobalDirectoryState state) {
       scopes.put(own.scope().token(), own);
     }
     return scopes.values().stream().filter(each -> each.home().equals(region)).toList();
+  }
+
+  public boolean isTransactional(MovedScope scope) {
+    return Objects.requireNonNull(state.tables().get(scope.table())).attributes().isTransactional();
   }
 
   /** The regions to which the table's rule gives rows. */

@@ -95,7 +95,11 @@ public record MovedHomes(
   public MovedHomes withoutFailovers(Collection<Region> regions) {
     SortedMap<Region, Integer> open = new TreeMap<>(versions.failovers());
     open.keySet().removeAll(regions);
-    return new MovedHomes(new HomeVersions(versions.current(), open), byTable, history);
+    return with(versions.withFailovers(open));
+  }
+
+  public MovedHomes with(HomeVersions next) {
+    return new MovedHomes(next, byTable, history);
   }
 
   /** Forgets the scopes of all other tables. */
@@ -106,9 +110,11 @@ public record MovedHomes(
   }
 
   MovedHomes skipping(int count) {
-    return new MovedHomes(
-        new HomeVersions(Math.addExact(versions.current(), count), versions.failovers()),
-        byTable,
-        history);
+    return with(
+        new HomeVersions(
+            Math.addExact(versions.current(), count),
+            versions.failovers(),
+            versions.leases(),
+            versions.cuts()));
   }
 }

@@ -60,6 +60,9 @@ public final class GlobalStateCodec implements Codec<GlobalDirectoryState> {
   /** Format with any access policy, and one subject or more. */
   private static final int WITH_SUBJECTS = 10;
 
+  /** Format with any subjects, and one cut or more. */
+  private static final int WITH_CUTS = 11;
+
   @Override
   public Bytes encode(GlobalDirectoryState state) {
     int format = format(state);
@@ -90,7 +93,7 @@ public final class GlobalStateCodec implements Codec<GlobalDirectoryState> {
       CopyPlanCodec.write(out, state.copyPlan());
     }
     if (format >= WITH_HOMES) {
-      HomeCodecs.homes(out, state.homes());
+      HomeCodecs.homes(out, state.homes(), format >= WITH_CUTS);
     }
     if (format >= WITH_LEASES) {
       LeaseCodecs.policy(out, state.leases());
@@ -113,6 +116,9 @@ public final class GlobalStateCodec implements Codec<GlobalDirectoryState> {
   }
 
   private static int format(GlobalDirectoryState state) {
+    if (!state.homes().versions().cuts().isEmpty()) {
+      return WITH_CUTS;
+    }
     if (!state.subjects().isEmpty()) {
       return WITH_SUBJECTS;
     }
@@ -143,7 +149,7 @@ public final class GlobalStateCodec implements Codec<GlobalDirectoryState> {
   @Override
   public GlobalDirectoryState decode(Bytes bytes) throws FormatException {
     int first = bytes.isEmpty() ? PLAIN : bytes.at(0);
-    int format = first > PLAIN && first <= WITH_SUBJECTS ? first : PLAIN;
+    int format = first > PLAIN && first <= WITH_CUTS ? first : PLAIN;
     return CodecSupport.decode(bytes, FORM, format, in -> state(in, format));
   }
 
@@ -168,7 +174,7 @@ public final class GlobalStateCodec implements Codec<GlobalDirectoryState> {
             format >= WITH_LEVEL ? GlobalDirectoryCommandCodec.level(in) : FormatLevel.FIRST,
             format >= WITH_DEPARTURES ? DepartureCodecs.records(in) : DepartureRecords.NONE,
             format >= WITH_COPY_PLAN ? CopyPlanCodec.read(in) : CopyPlan.NONE,
-            format >= WITH_HOMES ? HomeCodecs.homes(in) : MovedHomes.NONE,
+            format >= WITH_HOMES ? HomeCodecs.homes(in, format >= WITH_CUTS) : MovedHomes.NONE,
             format >= WITH_LEASES ? LeaseCodecs.policy(in) : LeasePolicy.NONE,
             format >= WITH_ACCESS ? AccessCodec.decodePolicy(in.bytes()) : AccessPolicy.NONE,
             format >= WITH_SUBJECTS ? SubjectCodec.decodeAll(in.bytes()) : Subjects.NONE);

@@ -10,10 +10,13 @@ import dev.isochrone.model.home.MoveReason;
 import dev.isochrone.model.home.MovedScope;
 import dev.isochrone.model.home.ScopeId;
 import dev.isochrone.model.home.ScopePath;
+import dev.isochrone.model.table.Cut;
 import dev.isochrone.model.table.HomeVersions;
+import dev.isochrone.model.table.LeasePolicy;
 import dev.isochrone.placement.HomeOverrides;
 import dev.isochrone.region.directory.MovedHomes;
 import dev.isochrone.region.homes.HomeCommand;
+import dev.isochrone.region.homes.HomeCommand.AdvanceCut;
 import dev.isochrone.region.homes.HomeCommand.EndFailover;
 import dev.isochrone.region.homes.HomeCommand.FailBack;
 import dev.isochrone.region.homes.HomeCommand.FailOver;
@@ -29,6 +32,8 @@ final class HomeCodecs {
   static final int FAIL_OVER = 18;
   static final int END_FAILOVER = 19;
   static final int FAIL_BACK = 20;
+  static final int FAIL_OVER_KEEPING_ALL = 21;
+  static final int ADVANCE_CUT = 22;
 
   private HomeCodecs() {}
 
@@ -43,7 +48,7 @@ final class HomeCodecs {
       TopologyCodecs.region(out, move.to());
       out.u8(move.reason().number());
     } else if (command instanceof FailOver failOver) {
-      request(out.u8(FAIL_OVER), failOver.request());
+      request(out.u8(failOver.keepsAll() ? FAIL_OVER_KEEPING_ALL : FAIL_OVER), failOver.request());
       TopologyCodecs.region(out, failOver.region());
       CodecSupport.optional(out, failOver.heir(), TopologyCodecs::region);
     } else if (command instanceof EndFailover end) {
@@ -52,6 +57,9 @@ final class HomeCodecs {
     } else if (command instanceof FailBack failBack) {
       request(out.u8(FAIL_BACK), failBack.request());
       TopologyCodecs.region(out, failBack.region());
+    } else if (command instanceof AdvanceCut advance) {
+      cut(out.u8(ADVANCE_CUT), advance.cut());
+      out.u32(advance.homeVersion()).hlc(advance.time());
     }
   }
 
@@ -68,9 +76,30 @@ final class HomeCodecs {
         reason(in));
   }
 
-  static FailOver failOver(ByteReader in) throws FormatException {
+  static FailOver failOver(ByteReader in, boolean keepsAll) throws FormatException {
     return new FailOver(
-        request(in), TopologyCodecs.region(in), CodecSupport.optional(in, TopologyCodecs::region));
+        request(in),
+        TopologyCodecs.region(in),
+        CodecSupport.optional(in, TopologyCodecs::region),
+        keepsAll);
+  }
+
+  static AdvanceCut advanceCut(ByteReader in) throws FormatException {
+    return new AdvanceCut(cut(in), version(in), in.hlc());
+  }
+
+  private static void cut(ByteWriter out, Cut cut) {
+    TopologyCodecs.region(out, cut.region());
+    CodecSupport.optional(out.u32(cut.since()), cut.at(), ByteWriter::hlc);
+    CodecSupport.optional(out, cut.endedAt(), ByteWriter::hlc);
+  }
+
+  private static Cut cut(ByteReader in) throws FormatException {
+    return new Cut(
+        TopologyCodecs.region(in),
+        version(in),
+        CodecSupport.optional(in, ByteReader::hlc),
+        CodecSupport.optional(in, ByteReader::hlc));
   }
 
   static EndFailover endFailover(ByteReader in) throws FormatException {
@@ -81,14 +110,22 @@ final class HomeCodecs {
     return new FailBack(request(in), TopologyCodecs.region(in));
   }
 
-  static void homes(ByteWriter out, MovedHomes homes) {
+  static void homes(ByteWriter out, MovedHomes homes, boolean hasCuts) {
     versions(out.u32(homes.versions().current()), homes.versions().failovers());
+    if (hasCuts) {
+      CodecSupport.list(out, homes.versions().cuts(), HomeCodecs::cut);
+    }
     CodecSupport.list(out, homes.all(), HomeCodecs::moved);
     CodecSupport.list(out, homes.history(), HomeCodecs::change);
   }
 
-  static MovedHomes homes(ByteReader in) throws FormatException {
-    HomeVersions versions = new HomeVersions(version(in), versions(in));
+  static MovedHomes homes(ByteReader in, boolean hasCuts) throws FormatException {
+    HomeVersions versions =
+        new HomeVersions(
+            version(in),
+            versions(in),
+            LeasePolicy.NONE,
+            hasCuts ? CodecSupport.list(in, HomeCodecs::cut) : List.of());
     List<MovedScope> scopes = CodecSupport.list(in, HomeCodecs::moved);
     List<HomeChange> history = CodecSupport.list(in, HomeCodecs::change);
     MovedHomes homes = MovedHomes.of(versions, scopes, history);

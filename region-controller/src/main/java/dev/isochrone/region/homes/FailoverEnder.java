@@ -71,6 +71,9 @@ final class FailoverEnder {
     for (Map.Entry<Region, Integer> open :
         directory.overrides().versions().failovers().entrySet()) {
       Region region = open.getKey();
+      if (directory.overrides().versions().openCut(region).isPresent()) {
+        continue;
+      }
       Optional<String> obstacle = findObstacle(directory, region, open.getValue(), nodes);
       if (obstacle.isEmpty()) {
         waitsFor.remove(region);

@@ -6,6 +6,7 @@ import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.Directory;
+import dev.isochrone.placement.Standbys;
 import dev.isochrone.placement.Succession;
 import dev.isochrone.region.directory.GlobalDirectoryState;
 import dev.isochrone.region.directory.HomeScopes;
@@ -65,6 +66,23 @@ public final class FailoverHeirs {
                     RefusalCode.CONDITION_FAILED,
                     "the heir of %s has changed since the preview, so other writes may be lost. %s was not failed over; preview it again"
                         .formatted(table.table(), order.region())));
+  }
+
+  /** Refuses to forget a region whose transactions a failover would keep whole. */
+  public static Optional<Refusal> checkFailedOverFirst(GlobalDirectoryState state, Region region) {
+    boolean wouldCut =
+        !state.homes().isFailedOver(region)
+            && new HomeChecks(state, state.directory())
+                .checkFailover(region, Optional.empty())
+                .isEmpty()
+            && !new Standbys(state.directory()).of(region).isEmpty();
+    return wouldCut
+        ? Optional.of(
+            Refusal.of(
+                RefusalCode.INVALID_REQUEST,
+                "%s has rows of transactional tables, and forgetting it could tear transactions; first run 'isochrone region failover %s'"
+                    .formatted(region, region)))
+        : Optional.empty();
   }
 
   private static String staysBecause(Directory directory, TableSpec table, Region region) {

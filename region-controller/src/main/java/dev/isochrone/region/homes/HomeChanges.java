@@ -1,5 +1,6 @@
 package dev.isochrone.region.homes;
 
+import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.home.HomeChange;
 import dev.isochrone.model.home.MoveReason;
@@ -7,6 +8,7 @@ import dev.isochrone.model.home.MovedScope;
 import dev.isochrone.model.home.ScopeId;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.model.table.Cut;
 import dev.isochrone.model.table.HomeVersions;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.region.directory.CommandResult;
@@ -14,6 +16,7 @@ import dev.isochrone.region.directory.GlobalDirectoryState;
 import dev.isochrone.region.directory.HomeScopes;
 import dev.isochrone.region.directory.MovedHomes;
 import dev.isochrone.region.directory.Overlaps.Operation;
+import dev.isochrone.region.homes.HomeCommand.AdvanceCut;
 import dev.isochrone.region.homes.HomeCommand.EndFailover;
 import dev.isochrone.region.homes.HomeCommand.FailBack;
 import dev.isochrone.region.homes.HomeCommand.FailOver;
@@ -53,6 +56,8 @@ final class HomeChanges {
       return once(failOver.request(), () -> failOver(failOver));
     } else if (command instanceof FailBack failBack) {
       return once(failBack.request(), () -> failBack(failBack));
+    } else if (command instanceof AdvanceCut advance) {
+      return advance(advance);
     }
     return end((EndFailover) command);
   }
@@ -108,6 +113,10 @@ final class HomeChanges {
   private CommandResult<GlobalDirectoryState> failOver(FailOver command) {
     Region region = command.region();
     HomeRequest request = command.request();
+    Optional<Cut> open = homes.versions().openCut(region);
+    if (command.keepsAll() && open.isPresent()) {
+      return keepAll(open.get());
+    }
     Optional<Refusal> refusal = checks.checkFailover(region, command.heir());
     if (refusal.isPresent()) {
       return new CommandResult<>(state, refusal);
@@ -138,28 +147,59 @@ final class HomeChanges {
     if (after.isEmpty() && homes.isFailedOver(region)) {
       return CommandResult.done(state);
     }
-    SortedMap<Region, Integer> open = new TreeMap<>(next.failovers());
-    open.put(region, next.current());
+
     return unless(
         HomeChecks.checkUnmoved(request, before),
         () ->
             commit(
-                new HomeVersions(next.current(), open),
+                mark(command, after),
                 after,
                 change(request, MoveReason.FAILOVER, List.of(region), homesOf(after))));
   }
 
-  /** The heirs of a pending departure must not change, and failed-over regions are none. */
-  private CommandResult<GlobalDirectoryState> end(EndFailover end) {
-    if (!Integer.valueOf(end.version()).equals(homes.versions().failovers().get(end.region()))) {
+  /** Marks the region as failed over, and begins a cut if it loses rows of transactional tables. */
+  private HomeVersions mark(FailOver command, List<MovedScope> taken) {
+    SortedMap<Region, Integer> open = new TreeMap<>(next.failovers());
+    open.put(command.region(), next.current());
+    HomeVersions marked = next.withFailovers(open);
+    if (marked.openCut(command.region()).isPresent()
+        || taken.stream().noneMatch(scopes::isTransactional)) {
+      return marked;
+    }
+    Cut cut = Cut.begin(command.region(), next.current());
+    return marked.with(command.keepsAll() ? cut.withTime(HlcTimestamp.MAX) : cut);
+  }
+
+  private CommandResult<GlobalDirectoryState> keepAll(Cut open) {
+    Cut none = open.withTime(HlcTimestamp.MAX);
+    return none.equals(open) ? CommandResult.done(state) : commit(homes.versions().with(none));
+  }
+
+  private CommandResult<GlobalDirectoryState> advance(AdvanceCut advance) {
+    Cut cut = advance.cut();
+    HomeVersions versions = homes.versions();
+    if (versions.current() != advance.homeVersion() || !versions.openCuts().contains(cut)) {
       return CommandResult.done(state);
     }
+    return commit(
+        versions.with(
+            cut.at().isEmpty() ? cut.withTime(advance.time()) : cut.withEnd(advance.time())));
+  }
+
+  /**
+   * The heirs of a pending departure must not change, and failed-over regions are none. After a
+   * cut, the end raises the home version: other regions then wait for the heirs' freezes, and so
+   * for their rewrites, before they serve snapshots.
+   */
+  private CommandResult<GlobalDirectoryState> end(EndFailover end) {
+    if (!Integer.valueOf(end.version()).equals(homes.versions().failovers().get(end.region()))
+        || homes.versions().openCut(end.region()).isPresent()) {
+      return CommandResult.done(state);
+    }
+    HomeVersions ended = homes.withoutFailovers(List.of(end.region())).versions();
     return unless(
         Operation.END_FAILOVER.check(state),
-        () ->
-            CommandResult.done(
-                state.change(
-                    draft -> draft.homes = homes.withoutFailovers(List.of(end.region())))));
+        () -> commit(ended.cuts().isEmpty() ? ended : ended.next()));
   }
 
   private CommandResult<GlobalDirectoryState> failBack(FailBack command) {
@@ -213,6 +253,10 @@ final class HomeChanges {
       HomeVersions versions, List<MovedScope> moved, HomeChange change) {
     return state.validated(
         state.change(draft -> draft.homes = homes.with(versions, moved, change)));
+  }
+
+  private CommandResult<GlobalDirectoryState> commit(HomeVersions versions) {
+    return CommandResult.done(state.change(draft -> draft.homes = homes.with(versions)));
   }
 
   private CommandResult<GlobalDirectoryState> unless(

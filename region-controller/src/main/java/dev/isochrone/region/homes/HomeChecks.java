@@ -11,18 +11,16 @@ import dev.isochrone.model.table.DomainName;
 import dev.isochrone.model.table.HomeVersions;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.Directory;
-import dev.isochrone.placement.Succession;
+import dev.isochrone.placement.Standbys;
 import dev.isochrone.region.directory.GlobalDirectoryState;
 import dev.isochrone.region.directory.MovedHomes;
 import dev.isochrone.region.directory.Overlaps.Activity;
 import dev.isochrone.region.directory.Overlaps.Operation;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 
 /**
  * Says why homes can't change. Pure functions.
@@ -138,24 +136,8 @@ record HomeChecks(GlobalDirectoryState state, Directory directory) {
                     others));
   }
 
-  /**
-   * The table's heir after a failover. Its copies are where those of the region are. A region that
-   * joined after it comes last unless it is preferred, because it may still lack its first copy.
-   */
   Optional<Region> findHeir(TableSpec table, Region region, Optional<Region> preferred) {
-    return Stream.concat(
-            Stream.of(preferred, Optional.<Region>empty()),
-            directory.regions().keySet().stream().map(Optional::of))
-        .flatMap(choice -> Succession.heir(directory, table, region, choice).stream())
-        .filter(heir -> copies(table, heir).equals(copies(table, region)))
-        .min(
-            Comparator.comparing(
-                heir -> !preferred.equals(Optional.of(heir)) && joinedAfter(heir, region)));
-  }
-
-  private boolean joinedAfter(Region heir, Region region) {
-    return directory.joinedLater().contains(heir)
-        && state.origin(heir).orElseThrow().compareTo(state.origin(region).orElseThrow()) > 0;
+    return new Standbys(directory).heir(table, region, preferred);
   }
 
   private Optional<Refusal> checkHoldsData(Region region) {

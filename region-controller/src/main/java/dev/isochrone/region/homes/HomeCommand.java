@@ -1,8 +1,10 @@
 package dev.isochrone.region.homes;
 
+import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.home.MoveReason;
 import dev.isochrone.model.home.ScopePath;
+import dev.isochrone.model.table.Cut;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.region.directory.CommandResult;
 import dev.isochrone.region.directory.GlobalDirectoryCommand;
@@ -35,9 +37,22 @@ public sealed interface HomeCommand extends GlobalDirectoryCommand.Feature {
    * it is marked, another request only moves what it has got since, such as new tables.
    *
    * @param heir the new home, in tables that allow it
+   * @param keepsAll the heirs revert nothing, also if their cut has begun
    */
-  record FailOver(HomeRequest request, Region region, Optional<Region> heir)
-      implements HomeCommand {}
+  record FailOver(HomeRequest request, Region region, Optional<Region> heir, boolean keepsAll)
+      implements HomeCommand {
+    public FailOver(HomeRequest request, Region region, Optional<Region> heir) {
+      this(request, region, heir, /* keepsAll= */ false);
+    }
+  }
+
+  /**
+   * Takes an open cut to its next stage. Changes nothing if the cut or the homes have changed since
+   * the heirs answered.
+   *
+   * @param time that of the cut if it has none yet, else that of its end
+   */
+  record AdvanceCut(Cut cut, int homeVersion, HlcTimestamp time) implements HomeCommand {}
 
   /**
    * Removes the mark of a failed-over region, once the heirs have all that it wrote.

@@ -59,6 +59,7 @@ public final class RegionFailovers {
   private final Probe probe;
   private final PhysicalClock clock;
   private final LeaderRounds rounds;
+  private final CutDriver cuts;
   private final FailoverEnder ender;
   private final AtomicLong requests = new AtomicLong();
 
@@ -83,11 +84,13 @@ public final class RegionFailovers {
     this.probe = probe;
     this.clock = clock;
     this.rounds = new LeaderRounds(controlPlane, ticker, this::upkeep);
+    this.cuts = new CutDriver(controlPlane, calls);
     this.ender = new FailoverEnder(controlPlane, calls);
   }
 
-  /** Ends the failovers of regions that are back. */
+  /** Continues open cuts, and ends the failovers of regions that are back. */
   public void advance() {
+    cuts.advance();
     ender.advance();
   }
 

@@ -1,9 +1,11 @@
 package dev.isochrone.chaos.sim.operator;
 
+import com.google.common.collect.Sets;
 import dev.isochrone.chaos.sim.SimulationScheduler;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
@@ -39,7 +41,25 @@ enum Action {
   // Only seeds with transactions have the following ones.
   MOVE_TRANSACTIONAL(6, run -> run.operator().move(run.transactionalRows(), run.anySite())),
   DOUBT(3, run -> run.faults().leaveInDoubt()),
-  WRONG_CLOCK(3, run -> run.faults().wrongClock(run.site()));
+  WRONG_CLOCK(3, run -> run.faults().wrongClock(run.site())),
+  FAIL_OVER_TO_STANDBYS(4, run -> run.operator().failOverAlone(run.site()));
+
+  static final Set<Action> AROUND_ONE_FAILOVER =
+      Sets.immutableEnumSet(
+          FAIL_OVER_TO_STANDBYS,
+          LEASES,
+          SPLIT,
+          MERGE,
+          DRAIN,
+          PAUSE_LINK,
+          RESUME_LINK,
+          KILL,
+          PAUSE,
+          ISOLATE,
+          CUT_LINK,
+          EMPTY_DISK,
+          DOUBT,
+          WRONG_CLOCK);
 
   private final int weight;
 
@@ -77,7 +97,11 @@ enum Action {
 
   /** Before an upgrade has ended, the product can't keep all promises in these. */
   boolean canLoseWrites() {
-    return this == FAIL_OVER || this == FORGET || this == OLDER_DISKS || this == DESTROY;
+    return this == FAIL_OVER
+        || this == FAIL_OVER_TO_STANDBYS
+        || this == FORGET
+        || this == OLDER_DISKS
+        || this == DESTROY;
   }
 
   void begin(OperatorRun run) {

@@ -102,7 +102,10 @@ final class Bank {
   private void endAudit(ClientTransaction transaction, Function<Row, Optional<Document>> found) {
     transaction.onEnd(
         ending -> {
-          if (ending == ClientTransaction.Ending.ACKNOWLEDGED || !transaction.hasLocked()) {
+          boolean isValidated =
+              ending == ClientTransaction.Ending.ACKNOWLEDGED || !transaction.hasLocked();
+          if (isValidated
+              && !clients.world.losses().hasFailoverAfter(transaction.firstHomeVersion())) {
             scheduler.count("audits in transactions");
             note(transaction.toString(), found);
           }

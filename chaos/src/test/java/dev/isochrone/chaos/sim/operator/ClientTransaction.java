@@ -60,6 +60,7 @@ final class ClientTransaction {
   private final List<Consumer<Ending>> listeners = new ArrayList<>();
 
   private final boolean locksAll;
+  private final int firstHomeVersion;
   private boolean hasLocked;
   private boolean hasVanished;
 
@@ -71,6 +72,7 @@ final class ClientTransaction {
     this.coordinator = node.transactions();
     this.transaction = transaction;
     this.name = name;
+    this.firstHomeVersion = node.directory().overrides().versions().current();
     this.locksAll = locksAll;
   }
 
@@ -91,6 +93,11 @@ final class ClientTransaction {
    * Whether gets may have locked rows; scans never do. If a lock gets lost, only the commit notices
    * that.
    */
+  /** The home version that its coordinator knew when it began. */
+  int firstHomeVersion() {
+    return firstHomeVersion;
+  }
+
   boolean hasLocked() {
     return hasLocked;
   }

@@ -8,7 +8,9 @@ import dev.isochrone.model.NodeId;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
+import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.row.OriginPartition;
+import dev.isochrone.model.table.Cut;
 import dev.isochrone.placement.Directory;
 import dev.isochrone.region.core.ControlPlane;
 import dev.isochrone.region.core.DepartureCalls;
@@ -31,6 +33,7 @@ import dev.isochrone.region.store.DirectoryStateMachine;
 import dev.isochrone.region.store.DirectoryType;
 import dev.isochrone.region.store.ReplicatedDirectory;
 import dev.isochrone.wire.cluster.NodeStatus;
+import dev.isochrone.wire.failover.CutAnswer;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -270,6 +273,27 @@ final class Controller extends Server implements DepartureCalls {
                             outcome.<Optional<String>>fold(
                                 done -> Optional.empty(), why -> Optional.of(why.message()))))
         .orElse(CompletableFuture.completedFuture(Optional.of("no leader answers")));
+  }
+
+  @Override
+  public CompletableFuture<Outcome<CutAnswer>> cut(
+      Directory directory, OriginPartition partition, Cut cut) {
+    int homeVersion = directory.overrides().versions().current();
+    return world
+        .site(directory.regionName(partition.origin()).orElseThrow())
+        .findLeader(partition.partition())
+        .map(
+            node ->
+                call(
+                    node,
+                    () ->
+                        node.ifOpen(
+                            () ->
+                                node.transactions()
+                                    .serve(partition.partition(), cut, homeVersion))))
+        .orElse(
+            CompletableFuture.completedFuture(
+                Outcome.refused(Refusal.of(RefusalCode.NO_LEADER, "no leader answers"))));
   }
 
   /**

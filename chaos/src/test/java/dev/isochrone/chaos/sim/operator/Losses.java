@@ -2,23 +2,30 @@ package dev.isochrone.chaos.sim.operator;
 
 import dev.isochrone.chaos.check.transaction.ListTransaction;
 import dev.isochrone.chaos.sim.SimulationScheduler;
+import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.Region;
+import dev.isochrone.model.table.HomeVersions;
 import dev.isochrone.placement.Departure;
 import dev.isochrone.placement.Directory;
+import dev.isochrone.placement.Standbys;
 import dev.isochrone.region.directory.GlobalDirectoryState;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The only exception to the checks of transactions. A failover, a forgotten region or older disks
- * can tear the transactions that were not replicated. A row is <b>exposed</b> if its home ever was
- * such a region. Without a loss, nothing is left out.
+ * lose the transactions that were not replicated, and only in the cases of {@link #mayTear} in
+ * part. A row is <b>exposed</b> if its home ever was such a region. Without a loss, nothing is left
+ * out.
  */
 final class Losses {
   /** What a reader has seen, and when it was done. */
@@ -36,6 +43,9 @@ final class Losses {
 
   private boolean hasForgotten;
 
+  private boolean mayTear;
+  private @Nullable GlobalDirectoryState last;
+
   Losses(SimulationScheduler scheduler, History history) {
     this.scheduler = scheduler;
     this.history = history;
@@ -44,6 +54,8 @@ final class Losses {
   void onChange(GlobalDirectoryState state) {
     if (state.tables().containsKey(Appends.TABLE)) {
       directories.add(state.directory());
+      mayTear |= last != null && isBeyondPromise(last, state);
+      last = state;
     }
     state.homes().versions().failovers().keySet().forEach(this::oust);
     for (Departure departure : state.departures().all()) {
@@ -52,6 +64,66 @@ final class Losses {
         oust(departure.region());
       }
     }
+  }
+
+  /** The limits that docs/transactions.md names. */
+  private static boolean isBeyondPromise(GlobalDirectoryState before, GlobalDirectoryState after) {
+    HomeVersions versions = after.homes().versions();
+    Set<Region> failed = new TreeSet<>(versions.failovers().keySet());
+    List<Region> forgotten =
+        after.departures().pending().stream()
+            .filter(Departure::isSealed)
+            .map(Departure::region)
+            .toList();
+    boolean isForgottenWithoutFailover = failed.addAll(forgotten);
+    boolean hasStandbysChanged =
+        !versions.openCuts().isEmpty()
+            && !(after.directory().joinedLater().isEmpty()
+                && after.departures().all().stream().allMatch(Departure::isPending));
+    return failed.size() > 1
+        || isForgottenWithoutFailover
+        || hasStandbysChanged
+        || versions.openCuts().stream()
+            .anyMatch(cut -> cut.at().equals(Optional.of(HlcTimestamp.MAX)))
+        || versions.failovers().keySet().stream()
+            .filter(region -> !before.homes().isFailedOver(region))
+            .anyMatch(region -> hasOtherHeirs(before, after, region));
+  }
+
+  /** Whether rows have left the region before its failover, or have not gone to their standby. */
+  private static boolean hasOtherHeirs(
+      GlobalDirectoryState before, GlobalDirectoryState after, Region failed) {
+    int version = after.homes().versions().current();
+    Standbys standbys = new Standbys(before.directory());
+    return after.homes().all().stream()
+        .filter(moved -> !moved.table().equals(Row.TABLE) && moved.former().containsKey(failed))
+        .anyMatch(
+            moved ->
+                moved.epoch() < version
+                    || !standbys
+                        .heir(
+                            before.directory().table(moved.table()).orElseThrow(),
+                            failed,
+                            Optional.empty())
+                        .equals(Optional.of(moved.home())));
+  }
+
+  boolean mayTear() {
+    return mayTear || history.rollback().isPresent();
+  }
+
+  /**
+   * Whether a region may have been failed over since this home version. It serves old rows until it
+   * hears of that.
+   */
+  boolean hasFailoverAfter(int homeVersion) {
+    return last != null
+        && last.homes().versions().cuts().stream().anyMatch(cut -> cut.since() > homeVersion);
+  }
+
+  /** The views that must show whole transactions. */
+  <T> List<T> whole(List<Seen<T>> views) {
+    return mayTear() ? before(views) : views.stream().map(Seen::view).toList();
   }
 
   private void oust(Region region) {

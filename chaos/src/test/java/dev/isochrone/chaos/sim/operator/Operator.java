@@ -20,6 +20,7 @@ import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.PartitionEntry;
 import dev.isochrone.region.access.SetKeys;
 import dev.isochrone.region.directory.GlobalDirectoryCommand;
+import dev.isochrone.region.homes.FailoverHeirs;
 import dev.isochrone.region.nodes.LayoutCommand;
 import dev.isochrone.server.encryption.RegionKeys;
 import dev.isochrone.server.encryption.WrappingKeyUri;
@@ -132,6 +133,13 @@ final class Operator extends Server {
                     }));
   }
 
+  /** Fails a region over to its standbys, unless there has been a failover. */
+  void failOverAlone(Site site) {
+    if (world.global().homes().versions().cuts().isEmpty()) {
+      failOver(site, Optional.empty());
+    }
+  }
+
   private FailoverPreview preview(Site site, FailoverSurvey survey) {
     SortedMap<Integer, UnreceivedWrites> counts = new TreeMap<>();
     survey
@@ -220,6 +228,9 @@ final class Operator extends Server {
    * Notes the preview that comes with the order. If the answer is lost, that of the dry run counts.
    */
   void forget(Site site, Optional<Site> heir) {
+    if (FailoverHeirs.checkFailedOverFirst(world.global(), site.region()).isPresent()) {
+      failOver(site, Optional.empty()); // As the refusal would say.
+    }
     RemovalOrder order =
         new RemovalOrder(site.region(), heir.map(Site::region), /* isLost= */ true);
     order(

@@ -3,6 +3,7 @@ package dev.isochrone.chaos.sim.operator;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertAll;
 
+import dev.isochrone.chaos.sim.SimulationScheduler;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.LongStream;
@@ -24,7 +25,9 @@ class RandomTransactionsTest {
     SortedMap<String, Integer> counts = new TreeMap<>();
 
     try {
-      assertAll(LongStream.range(from, from + seeds).mapToObj(seed -> () -> run(seed, counts)));
+      assertAll(
+          LongStream.range(from, from + seeds)
+              .mapToObj(seed -> () -> add(OperatorRun.run(seed), counts)));
     } finally {
       LOG.info("{} seeds: {}", seeds, counts);
     }
@@ -50,6 +53,25 @@ class RandomTransactionsTest {
     }
   }
 
+  /**
+   * Random seeds mostly go beyond what a failover promises, so these have fewer kinds of actions.
+   */
+  @Test
+  void run_failoversToStandbys_loseTransactionsWhole() {
+    long from = Long.getLong("failovers.from", OperatorRun.TRANSACTIONS_FROM);
+    long seeds = Long.getLong("failovers.seeds", 3);
+    SortedMap<String, Integer> counts = new TreeMap<>();
+    try {
+      assertAll(
+          LongStream.range(from, from + seeds)
+              .mapToObj(
+                  seed -> () -> add(OperatorRun.run(seed, Action.AROUND_ONE_FAILOVER), counts)));
+    } finally {
+      LOG.info("{} seeds: {}", seeds, counts);
+    }
+    assertThat(counts).containsKeys("seeds with whole losses", "transactions lost whole");
+  }
+
   @Test
   void run_sameSeed_hasSameTrace() {
     long seed = OperatorRun.TRANSACTIONS_FROM;
@@ -57,9 +79,7 @@ class RandomTransactionsTest {
     assertThat(OperatorRun.run(seed).traceHash()).isEqualTo(OperatorRun.run(seed).traceHash());
   }
 
-  private static void run(long seed, SortedMap<String, Integer> counts) {
-    OperatorRun.run(seed)
-        .counts()
-        .forEach((event, times) -> counts.merge(event, times, Integer::sum));
+  private static void add(SimulationScheduler run, SortedMap<String, Integer> counts) {
+    run.counts().forEach((event, times) -> counts.merge(event, times, Integer::sum));
   }
 }

@@ -1,5 +1,6 @@
 package dev.isochrone.chaos.sim.operator;
 
+import com.google.common.collect.Lists;
 import dev.isochrone.chaos.check.Verdict;
 import dev.isochrone.chaos.check.transaction.BankChecker;
 import dev.isochrone.chaos.check.transaction.ListAppendChecker;
@@ -24,15 +25,40 @@ record TransactionChecker(World world, TransactionClients clients) {
     Map<String, List<Long>> finalLists = new TreeMap<>();
     List<Row> lists = clients.appends().rows();
     lists.forEach(row -> finalLists.put(row.toString(), Appends.elements(finalContent(row))));
+    if (!losses.isEmpty() && !losses.mayTear()) {
+      world.scheduler().count("seeds with whole losses");
+      checkWhole(finalLists);
+    }
     Losses.Lists spared =
         losses.spared(new Losses.Lists(clients.appends().history(), finalLists), lists);
     require(ListAppendChecker.check(spared.history(), spared.finalLists()));
     checkStoredElements(lists, losses.areRecorded());
 
     clients.bank().note("the final copies", this::finalContent);
-    require(BankChecker.check(Bank.TOTAL, losses.before(clients.bank().audits())));
+    require(BankChecker.check(Bank.TOTAL, losses.whole(clients.bank().audits())));
     clients.rooms().note("the final copies", seat -> finalContent(seat).isPresent());
     require(PhantomChecker.check(Rooms.SEATS, losses.before(clients.rooms().scans())));
+  }
+
+  /** A transaction that has survived has all its appends, and all that it has read. */
+  private void checkWhole(Map<String, List<Long>> finalLists) {
+    Set<Long> kept = finalLists.values().stream().flatMap(List::stream).collect(Collectors.toSet());
+    for (ListTransaction each : clients.appends().history()) {
+      List<Long> appended = Lists.transform(each.appends(), ListTransaction.Append::element);
+      if (appended.stream().noneMatch(kept::contains)) {
+        if (!appended.isEmpty() && each.outcome() == ListTransaction.Outcome.COMMITTED) {
+          world.scheduler().count("transactions lost whole");
+        }
+      } else if (!kept.containsAll(appended)) {
+        throw new AssertionError("a failover has torn " + each);
+      } else if (each.accesses().stream()
+          .anyMatch(
+              access ->
+                  access instanceof ListTransaction.Read read
+                      && !kept.containsAll(read.elements()))) {
+        throw new AssertionError("a failover has lost what was read by " + each);
+      }
+    }
   }
 
   /**

@@ -1,10 +1,13 @@
 package dev.isochrone.region.core.grpc;
 
+import dev.isochrone.api.internal.v1.CutRequest;
 import dev.isochrone.api.internal.v1.DeparturesGrpc;
 import dev.isochrone.api.internal.v1.FlushRequest;
 import dev.isochrone.api.internal.v1.SurveyRequest;
 import dev.isochrone.model.NodeId;
+import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.row.OriginPartition;
+import dev.isochrone.model.table.Cut;
 import dev.isochrone.placement.Departure;
 import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.NodeEntry;
@@ -14,6 +17,8 @@ import dev.isochrone.server.directory.ControllerClient;
 import dev.isochrone.wire.cluster.DepartureWire;
 import dev.isochrone.wire.cluster.NodeStatus;
 import dev.isochrone.wire.cluster.StatusWire;
+import dev.isochrone.wire.failover.CutAnswer;
+import dev.isochrone.wire.failover.CutWire;
 import dev.isochrone.wire.grpc.Address;
 import dev.isochrone.wire.grpc.Channels;
 import java.time.Duration;
@@ -82,6 +87,22 @@ public final class GrpcDepartureCalls implements DepartureCalls {
                     answer ->
                         answer.getFlushed() ? Optional.empty() : Optional.of(answer.getReason()),
                     refusal -> Optional.of("no leader answers: " + refusal.message())));
+  }
+
+  @Override
+  public CompletableFuture<Outcome<CutAnswer>> cut(
+      Directory directory, OriginPartition partition, Cut cut) {
+    CutRequest request =
+        CutRequest.newBuilder()
+            .setClusterId(directory.cluster().id().hex())
+            .setOrigin(partition.origin().number())
+            .setPartition(partition.partition())
+            .setCut(CutWire.toProto(cut))
+            .setHomeVersion(directory.overrides().versions().current())
+            .build();
+    return replicas(directory, partition)
+        .callLeader(DeparturesGrpc.getCutMethod(), request)
+        .thenApply(answer -> answer.flatMap(CutWire::fromProto));
   }
 
   private ControllerClient replicas(Directory directory, OriginPartition partition) {

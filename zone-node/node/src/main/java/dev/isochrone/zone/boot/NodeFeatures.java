@@ -112,7 +112,7 @@ final class NodeFeatures {
         new NodeMetrics(view::status, node.directory(), node.stats(), counts(links, replicas));
     var transactions = new TransactionsFeature(node, localNode, gateway, replicas);
     TransactionMeters.bind(metrics.registry(), transactions.transactions());
-    this.historyUpkeep = new HistoryUpkeep(node, replicas);
+    this.historyUpkeep = new HistoryUpkeep(node, replicas, gateway::directory);
     this.features =
         List.of(
             security,

@@ -1,12 +1,15 @@
 package dev.isochrone.zone.links;
 
+import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.Endpoint;
+import dev.isochrone.model.Origin;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.row.ChangeBatch;
 import dev.isochrone.model.row.OriginPartition;
+import dev.isochrone.model.table.HomeVersions;
 import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.Layout;
 import dev.isochrone.placement.PartitionEntry;
@@ -14,12 +17,14 @@ import dev.isochrone.replication.Inbox;
 import dev.isochrone.replication.driver.PartitionDelivery;
 import dev.isochrone.zone.partition.ApplyResult;
 import dev.isochrone.zone.partition.DepartureRefusals;
+import dev.isochrone.zone.partition.OriginFrontier;
 import dev.isochrone.zone.partition.OwnSlots;
 import dev.isochrone.zone.partition.homes.LateChangeFinder;
 import dev.isochrone.zone.partition.replica.PartitionReplica;
 import dev.isochrone.zone.partition.rows.RowCommand;
 import dev.isochrone.zone.routing.LocalReplicas;
 import dev.isochrone.zone.store.record.Cursor;
+import dev.isochrone.zone.store.record.PartitionMetadata;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.IntFunction;
@@ -91,7 +96,26 @@ public record LocalPartitionDelivery(
         .classify(batch, replica.metadata())
         .map(remote -> new RowCommand.Remote(batch, remote.late(), layoutVersion))
         .fold(replica::receive, LocalPartitionDelivery::<ApplyResult.Received>refused)
-        .thenApply(outcome -> outcome.map(received -> applied(received.cursor())));
+        .thenApply(
+            outcome ->
+                outcome.map(
+                    received ->
+                        applied(received.cursor())
+                            .withResolved(promise(replica, batch.source().origin().origin()))));
+  }
+
+  /**
+   * The time up to which no failover of the sender will revert its versions here. Once the log may
+   * have frozen for one, the cut may be chosen.
+   */
+  private HlcTimestamp promise(PartitionReplica replica, Origin sender) {
+    PartitionMetadata metadata = replica.metadata();
+    Directory current = directory.get();
+    HomeVersions versions = current.overrides().versions();
+    boolean mayBeCut =
+        metadata.parts().freeze().homeVersion() > versions.current()
+            || current.regionName(sender).map(versions.failovers()::containsKey).orElse(true);
+    return mayBeCut ? HlcTimestamp.MIN : OriginFrontier.resolved(metadata, sender);
   }
 
   /**

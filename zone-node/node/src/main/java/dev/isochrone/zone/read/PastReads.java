@@ -67,7 +67,9 @@ record PastReads(
   CompletableFuture<Outcome<ReadAnswer>> read(
       LocatedRow row, ReadRequest request, PartitionReplica replica) {
     Supplier<Moments.Span> span =
-        () -> moments.span(row.table(), replica, state -> staleness.writersOf(row, state));
+        () ->
+            moments.span(
+                new Moments.Rows(row.directory(), row.table(), List.of(row.home())), replica);
     HlcTimestamp moment =
         request.levelFor(row.table()).moment().orElseGet(() -> moments.snapshot(span.get()));
     return moments

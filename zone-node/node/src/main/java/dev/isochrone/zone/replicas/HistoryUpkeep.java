@@ -1,6 +1,8 @@
 package dev.isochrone.zone.replicas;
 
 import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.table.HomeVersions;
+import dev.isochrone.placement.Directory;
 import dev.isochrone.server.Services;
 import dev.isochrone.server.Threads;
 import dev.isochrone.zone.disk.DiskSpace;
@@ -8,10 +10,12 @@ import dev.isochrone.zone.feature.NodeFeature;
 import dev.isochrone.zone.feature.NodeParts;
 import dev.isochrone.zone.feature.NodeTasks;
 import dev.isochrone.zone.history.HistoryFetch;
+import dev.isochrone.zone.partition.OriginFrontier;
 import dev.isochrone.zone.replicas.grpc.GroupMembers;
 import dev.isochrone.zone.replicas.grpc.HistoryCalls;
 import dev.isochrone.zone.replicas.grpc.HistoryCopiesService;
 import dev.isochrone.zone.store.history.HistoryLog;
+import dev.isochrone.zone.store.record.PartitionMetadata;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -23,6 +27,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -36,13 +41,15 @@ public final class HistoryUpkeep implements NodeFeature {
 
   private final NodeParts node;
   private final ReplicaManager replicas;
+  private final Supplier<Directory> directory;
   private final HistoryCopiesService service;
   private final HistoryFetch fetch;
   private final ScheduledExecutorService thread;
   private final AtomicLong evictedBytes = new AtomicLong();
 
-  public HistoryUpkeep(NodeParts node, ReplicaManager replicas) {
+  public HistoryUpkeep(NodeParts node, ReplicaManager replicas, Supplier<Directory> directory) {
     this.node = node;
+    this.directory = directory;
     this.replicas = replicas;
     this.service =
         new HistoryCopiesService(new GroupMembers(node.cluster(), node.self().id(), replicas));
@@ -94,12 +101,34 @@ public final class HistoryUpkeep implements NodeFeature {
       do {
         Collection<HistoryLog> logs = replicas.histories().values();
         HlcTimestamp now = HlcTimestamp.of(node.clockProber().clock().millis(), 0);
-        logs.forEach(log -> log.expire(now));
+        logs.forEach(
+            log -> log.expire(table -> windowEnd(directory.get(), table, log.applied(), now)));
         limitDisk(logs);
       } while (fetch.run(replicas.histories()) && !thread.isShutdown());
     } catch (IOException | RuntimeException e) { // An exception would end the schedule.
       LOG.warn("the upkeep of history failed, and is tried again", e);
     }
+  }
+
+  /** A failover may come long after its region has stopped, and needs the history since then. */
+  static HlcTimestamp windowEnd(
+      Directory directory, int tableId, PartitionMetadata applied, HlcTimestamp now) {
+    if (applied.identity().isEmpty()
+        || directory
+            .table(tableId)
+            .filter(table -> table.attributes().isTransactional())
+            .isEmpty()) {
+      return now;
+    }
+    HomeVersions versions = directory.overrides().versions();
+    return directory.regions().values().stream()
+        .filter(region -> !region.origin().equals(applied.identity().get().self().origin()))
+        .filter(
+            region ->
+                !versions.failovers().containsKey(region.region())
+                    || versions.openCut(region.region()).isPresent())
+        .map(region -> OriginFrontier.resolved(applied, region.origin()))
+        .reduce(now, HlcTimestamp::min);
   }
 
   private void limitDisk(Collection<HistoryLog> logs) throws IOException {

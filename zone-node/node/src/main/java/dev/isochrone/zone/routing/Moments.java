@@ -1,23 +1,26 @@
 package dev.isochrone.zone.routing;
 
 import com.google.common.collect.Comparators;
+import com.google.common.collect.Sets;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.hlc.HybridClock;
-import dev.isochrone.model.Region;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.model.table.Cut;
 import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.placement.Directory;
+import dev.isochrone.placement.Home;
 import dev.isochrone.zone.partition.replica.PartitionReplica;
 import dev.isochrone.zone.store.history.RowHistory;
-import dev.isochrone.zone.store.record.PartitionMetadata;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -43,17 +46,34 @@ public final class Moments {
     this.safeTime = new SafeTime(router, staleness);
   }
 
+  /** Rows of a table by their homes, which were found in the directory. */
+  public record Rows(Directory directory, TableSpec table, List<Home> homes) {
+    /** The cuts that may have changed the rows. */
+    public List<Cut> cuts() {
+      return table.attributes().isTransactional()
+          ? homes.stream()
+              .flatMap(home -> directory.overrides().versions().cutsOf(home.former()).stream())
+              .toList()
+          : List.of();
+    }
+  }
+
   /**
    * The moments that a replica can serve for some rows; none if floor is after safe.
    *
    * @param isCopying the replica still copies history, so its floor may fall
+   * @param cuts these hide moments in between
    */
-  public record Span(HlcTimestamp floor, HlcTimestamp safe, boolean isCopying) {
-    public static final Span NONE = new Span(HlcTimestamp.MIN, HlcTimestamp.MIN, false);
+  public record Span(HlcTimestamp floor, HlcTimestamp safe, boolean isCopying, Set<Cut> cuts) {
+    public static final Span NONE = new Span(HlcTimestamp.MIN, HlcTimestamp.MIN, false, Set.of());
 
     /** The moments that two replicas can both serve. */
     public Span intersect(Span other) {
-      return new Span(floor.max(other.floor), safe.min(other.safe), isCopying || other.isCopying);
+      return new Span(
+          floor.max(other.floor),
+          safe.min(other.safe),
+          isCopying || other.isCopying,
+          Sets.union(cuts, other.cuts).immutableCopy());
     }
 
     /** Refuses a moment outside the span. */
@@ -61,7 +81,15 @@ public final class Moments {
       if (floor.isAfter(moment)) {
         return Optional.of(isCopying ? RowHistory.COPYING : gone(floor));
       }
-      return moment.isAfter(safe) ? Optional.of(notYetSafe(moment)) : Optional.empty();
+      return hiding(moment)
+          .map(Moments::reverted)
+          .or(() -> moment.isAfter(safe) ? Optional.of(notYetSafe(moment)) : Optional.empty());
+    }
+
+    private Optional<Cut> hiding(HlcTimestamp moment) {
+      return cuts.stream()
+          .filter(cut -> cut.hides(moment))
+          .max(Comparator.comparing(cut -> cut.endedAt().orElseThrow()));
     }
   }
 
@@ -117,18 +145,13 @@ public final class Moments {
     return HlcTimestamp.of(Math.max(0, millis), 0);
   }
 
-  /**
-   * The moments that a replica can serve now. Call it before reading the rows.
-   *
-   * @param writers the regions of which a replica in a state may lack writes to the rows
-   */
-  public Span span(
-      TableSpec table,
-      PartitionReplica replica,
-      Function<PartitionMetadata, Collection<Region>> writers) {
+  /** The moments that a replica can serve now. Call it before reading the rows. */
+  public Span span(Rows rows, PartitionReplica replica) {
+    TableSpec table = rows.table();
     // Before the floor: a copy that ends in between must not make a high floor look final.
     boolean isCopying = replica.store().history().isCopying(table.id());
-    return new Span(floor(table, replica), safeTime.of(replica, writers), isCopying);
+    return new Span(
+        floor(table, replica), safeTime.of(replica, rows), isCopying, Set.copyOf(rows.cuts()));
   }
 
   /**
@@ -136,8 +159,15 @@ public final class Moments {
    * just begun, it is the present, for which the reader then waits.
    */
   public HlcTimestamp snapshot(Span span) {
-    boolean isEmpty = span.safe().equals(HlcTimestamp.MIN) || span.floor().isAfter(span.safe());
-    return isEmpty ? clock.now().max(span.floor()) : span.safe();
+    boolean isEmpty =
+        span.safe().equals(HlcTimestamp.MIN)
+            || span.floor().isAfter(span.safe())
+            || span.hiding(span.safe()).isPresent();
+    return isEmpty
+        ? span.cuts().stream()
+            .flatMap(cut -> cut.endedAt().stream())
+            .reduce(clock.now().max(span.floor()), HlcTimestamp::max)
+        : span.safe();
   }
 
   /**
@@ -170,6 +200,14 @@ public final class Moments {
     return Refusal.of(
         RefusalCode.HISTORY_GONE,
         "the table's history begins at " + text(floor) + "; read as of a later time");
+  }
+
+  private static Refusal reverted(Cut cut) {
+    return Refusal.of(
+        RefusalCode.HISTORY_GONE,
+        "the failover of %s has reverted transactions; read as of a time up to %s, or after %s"
+            .formatted(
+                cut.region(), text(cut.at().orElseThrow()), text(cut.endedAt().orElseThrow())));
   }
 
   private static Refusal notYetSafe(HlcTimestamp moment) {

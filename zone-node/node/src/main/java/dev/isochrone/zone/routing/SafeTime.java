@@ -3,10 +3,9 @@ package dev.isochrone.zone.routing;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.Region;
 import dev.isochrone.zone.partition.OriginFrontier;
+import dev.isochrone.zone.partition.homes.Ownership;
 import dev.isochrone.zone.partition.replica.PartitionReplica;
 import dev.isochrone.zone.store.record.PartitionMetadata;
-import java.util.Collection;
-import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
@@ -18,19 +17,20 @@ import java.util.stream.Stream;
  */
 record SafeTime(RowRouter router, ReplicaStaleness staleness) {
 
-  /**
-   * The safe time; MIN if there is none. Call it before reading the rows.
-   *
-   * @param writers the regions of which a replica in a state may lack writes to the rows
-   */
-  HlcTimestamp of(
-      PartitionReplica replica, Function<PartitionMetadata, Collection<Region>> writers) {
+  /** The safe time; MIN if there is none. Call it before reading the rows. */
+  HlcTimestamp of(PartitionReplica replica, Moments.Rows rows) {
     PartitionMetadata metadata = replica.metadata();
-    if (replica.isInDoubt()) {
-      return HlcTimestamp.MIN; // Its disks may be older ones, and lack writes of its own region.
+    Ownership ownership = new Ownership(router.localRegion(), rows.directory(), metadata);
+    // The disks of a replica in doubt may be older ones, and lack writes of its own region.
+    if (replica.isInDoubt()
+        || rows.homes().stream()
+            .anyMatch(home -> ownership.mayHaveLostVersions(rows.table(), home))) {
+      return HlcTimestamp.MIN;
     }
     return Stream.concat(
-            writers.apply(metadata).stream().map(writer -> resolved(writer, metadata)),
+            rows.homes().stream()
+                .flatMap(home -> staleness.writersOf(ownership, home).stream())
+                .map(writer -> resolved(writer, metadata)),
             staleness.removedHomes(metadata).stream()
                 .map(origin -> OriginFrontier.resolved(metadata, origin)))
         .reduce(HlcTimestamp::min)

@@ -80,9 +80,7 @@ record ScanMoments(ScanManager.Context context, ScanStaleness staleness) {
   }
 
   private Moments.Span span(LocatedScan scan, PartitionReplica replica) {
-    return moments()
-        .span(
-            scan.table(), replica, state -> staleness.writers(scan, state, /* confirmed= */ false));
+    return moments().span(staleness.rows(scan), replica);
   }
 
   private Moments moments() {

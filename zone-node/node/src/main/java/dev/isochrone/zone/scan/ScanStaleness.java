@@ -15,9 +15,11 @@ import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.Home;
 import dev.isochrone.placement.RegionEntry;
+import dev.isochrone.placement.TableHomes;
 import dev.isochrone.zone.partition.homes.Ownership;
 import dev.isochrone.zone.partition.replica.PartitionReplica;
 import dev.isochrone.zone.routing.DepartingHomes;
+import dev.isochrone.zone.routing.Moments;
 import dev.isochrone.zone.routing.ReplicaStaleness;
 import dev.isochrone.zone.store.record.Cursor;
 import dev.isochrone.zone.store.record.PartitionMetadata;
@@ -88,7 +90,9 @@ record ScanStaleness(ScanManager.Context context) {
   Optional<Refusal> checkOwned(LocatedScan scan, PartitionMetadata metadata) {
     return scan.home()
         .filter(home -> isHomed(scan))
-        .flatMap(new Ownership(localRegion(), scan.directory(), metadata)::check);
+        .flatMap(
+            home ->
+                new Ownership(localRegion(), scan.directory(), metadata).check(scan.table(), home));
   }
 
   /**
@@ -199,6 +203,12 @@ record ScanStaleness(ScanManager.Context context) {
     homes(scan, directory)
         .forEach(home -> writers.addAll(replicaStaleness().writersOf(ownership, home)));
     return writers;
+  }
+
+  /** The homes of the scanned rows, for reads of the past. */
+  Moments.Rows rows(LocatedScan scan) {
+    Directory directory = directoryOf(scan);
+    return new Moments.Rows(directory, scan.table(), homes(scan, directory));
   }
 
   private static List<Home> homes(LocatedScan scan, Directory directory) {

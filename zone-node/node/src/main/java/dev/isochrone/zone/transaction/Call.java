@@ -16,7 +16,10 @@ import java.util.List;
 public sealed interface Call {
   /** Whether the call can change a log, so that a lost answer leaves its outcome unknown. */
   default boolean isLogged() {
-    return this instanceof Write || this instanceof Prepare || this instanceof Conclude;
+    return this instanceof Write
+        || this instanceof Prepare
+        || this instanceof Intend
+        || this instanceof Conclude;
   }
 
   /**
@@ -73,6 +76,15 @@ public sealed interface Call {
    */
   record Prepare(TransactionCommand.Prepare command, List<RangeRead> ranges) implements Call {}
 
+  /** Logs an intent at a standby. Answers with {@link Reply.Done}. */
+  record Intend(TransactionCommand.Intent command) implements Call {}
+
+  /**
+   * Waits until no failover to the standbys of the leader's region would revert its versions up to
+   * a time.
+   */
+  record AwaitStandbys(HlcTimestamp upTo) implements Call {}
+
   /**
    * Logs a COMMIT, DECIDE or FORGET. Answers with {@link Reply.Done} if the partition has the
    * transaction's writes, {@link Reply.Aborted} if it has dropped them, and else with {@link
@@ -84,10 +96,13 @@ public sealed interface Call {
   record Replicate(StoredKey key, Version version, WriteConcern concern) implements Call {}
 
   /**
-   * Asks the primary for the verdict. Answers with {@link Reply.Done}, {@link Reply.Aborted}, or
-   * {@link Reply.Waiting} while the transaction is prepared.
+   * Asks the primary or the deputy for the verdict. Answers with {@link Reply.Done}, {@link
+   * Reply.Aborted}, or {@link Reply.Waiting} while the transaction is prepared.
+   *
+   * @param frozen the log must have frozen this home version, so that no PREPARE can follow the
+   *     answer
    */
-  record Inquire(TransactionId id) implements Call {}
+  record Inquire(TransactionId id, int frozen) implements Call {}
 
   /**
    * Asks the coordinator. Answers with {@link Reply.Waiting} while the transaction is open, and

@@ -47,7 +47,11 @@ public final class CallCodec {
       write(out.u8(9).bytes(replicate.key().bytes()), replicate.version())
           .u32(replicate.concern().count());
     } else if (call instanceof Call.Inquire inquire) {
-      inquire.id().write(out.u8(10));
+      inquire.id().write(out.u8(10)).u32(inquire.frozen());
+    } else if (call instanceof Call.Intend intend) {
+      out.u8(12).raw(intend.command().encode());
+    } else if (call instanceof Call.AwaitStandbys await) {
+      out.u8(13).hlc(await.upTo());
     } else {
       ((Call.Status) call).id().write(out.u8(11));
     }
@@ -74,8 +78,10 @@ public final class CallCodec {
           case 8 -> new Call.Conclude(command(in, TransactionCommand.class));
           case 9 ->
               new Call.Replicate(key(in), version(in), new WriteConcern(Math.max(1, in.u32())));
-          case 10 -> new Call.Inquire(TransactionId.read(in));
+          case 10 -> new Call.Inquire(TransactionId.read(in), in.nonNegativeInt("home version"));
           case 11 -> new Call.Status(TransactionId.read(in));
+          case 12 -> new Call.Intend(command(in, TransactionCommand.Intent.class));
+          case 13 -> new Call.AwaitStandbys(in.hlc());
           default ->
               throw new FormatException(
                   FormatException.Problem.NEWER_FORMAT, "call of kind " + kind);

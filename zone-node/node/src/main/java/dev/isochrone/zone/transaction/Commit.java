@@ -1,5 +1,6 @@
 package dev.isochrone.zone.transaction;
 
+import com.google.common.collect.Streams;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.hlc.TimeLimit;
 import dev.isochrone.model.Stamp;
@@ -33,11 +34,15 @@ import java.util.stream.Stream;
  *
  * <pre>
  *   step                      if it fails
+ *   wait for the standbys (1) nothing is prepared: a conflict
  *   PREPARE at the primary    nothing is prepared: route it again
- *   all other PREPAREs        abort
+ *   other PREPAREs; INTENTs   abort
  *   COMMIT at the primary     repeat; then the outcome is unknown
- *   DECIDE at the others      repeat; then the transaction is committed, but not applied
- *   FORGET at the primary     {@link Recovery} repeats it
+ *   COMMIT at the deputy (1)  repeat; then the outcome is unknown
+ *   DECIDE at the rest        repeat; then the transaction is committed, but not applied
+ *   FORGET                    {@link Recovery} repeats it; with a deputy, only that sends it
+ *
+ *   (1) like the intents, only over regions and without a waiver: docs/adr/0077
  * </pre>
  *
  * When COMMIT applies, all reads are current and locked. That moment orders the transaction. The
@@ -50,6 +55,7 @@ record Commit(
     RoundTrips trips,
     Locks locks,
     WriteSessions sessions,
+    boolean waivesStandbys,
     TimeLimit deadline) {
   /**
    * How long a refused prepare is repeated. The other prepares hold locks meanwhile, and may hold
@@ -59,7 +65,7 @@ record Commit(
 
   private static final Refusal ABORTED =
       Refusals.conflict(
-          "the primary partition aborted the transaction, because it did not reach the coordinator");
+          "a partition aborted the transaction, because it did not reach the coordinator or met a failover");
 
   /** The commit time, and the time of the command that wrote the rows of each participant. */
   private record Applied(
@@ -76,10 +82,36 @@ record Commit(
   private Step<Applied> attempt(Reads reads, WriteBuffer writes, WriteConcern concern)
       throws RefusedException {
     Routes routes = calls.routes();
-    CommitPlan plan = CommitPlan.of(routes, reads, writes, calls::isLocal);
+    CommitPlan plan = CommitPlan.of(routes, reads, writes, calls::isLocal, waivesStandbys);
     checkConcern(routes, plan, concern);
     plan.shares().keySet().forEach(locks::add);
-    return plan.isOnePhase() ? inOnePhase(plan) : inTwoPhases(plan);
+    return plan.isOnePhase()
+        ? inOnePhase(plan)
+        : awaitStandbys(routes, plan, reads.latest()).then(any -> inTwoPhases(plan));
+  }
+
+  /**
+   * Waits until no cut can take away what the transaction has read. A prepare holds resolved times
+   * back, so two transactions that waited after preparing could wait for each other.
+   */
+  private Step<?> awaitStandbys(Routes routes, CommitPlan plan, HlcTimestamp read) {
+    if (plan.deciders().deputy().isEmpty() || read.equals(HlcTimestamp.MIN)) {
+      return Step.OK;
+    }
+    TimeLimit limit = calls.attempt(deadline);
+    Call await = new Call.AwaitStandbys(read);
+    return Step.all(
+            plan.shares().keySet().stream()
+                .map(OriginPartition::origin)
+                .distinct()
+                .flatMap(region -> routes.anyPartition(region).stream())
+                .map(
+                    partition ->
+                        calls.repeat(
+                            Refusals::isTransient,
+                            limit,
+                            () -> trips.send(partition, await, limit))))
+        .mapRefusal(refusal -> Refusals.conflict(refusal.message()));
   }
 
   private static void checkConcern(Routes routes, CommitPlan plan, WriteConcern concern)
@@ -149,15 +181,18 @@ record Commit(
       CommitPlan plan, List<Call.Prepare> ofPrimary, HlcTimestamp first) {
     Stream<Step<HlcTimestamp>> others =
         plan.others().stream().map(other -> prepare(other, plan.prepares(id, other)));
-    return Step.all(Stream.concat(Stream.of(prepare(plan.primary(), ofPrimary)), others))
+    Stream<Step<HlcTimestamp>> standbys =
+        plan.intents(id).entrySet().stream()
+            .map(intents -> prepare(intents.getKey(), intents.getValue()).map(any -> first));
+    return Step.all(Streams.concat(Stream.of(prepare(plan.primary(), ofPrimary)), others, standbys))
         .orElse(refusal -> abort(plan.shares().keySet(), refusal))
         .map(times -> times.stream().reduce(first, HlcTimestamp::max));
   }
 
   /** Sends the parts of a participant one after another, and returns the time of the last. */
-  private Step<HlcTimestamp> prepare(OriginPartition partition, List<Call.Prepare> parts) {
+  private Step<HlcTimestamp> prepare(OriginPartition partition, List<? extends Call> parts) {
     Step<HlcTimestamp> previous = Step.done(HlcTimestamp.MIN);
-    for (Call.Prepare part : parts) {
+    for (Call part : parts) {
       previous =
           previous.then(any -> send(partition, part, calls.in(PREPARE_WAIT))).map(Commit::timeOf);
     }
@@ -180,14 +215,26 @@ record Commit(
   }
 
   private Step<Applied> commit(CommitPlan plan, int parts, HlcTimestamp prepared) {
-    Call commit =
-        new Call.Conclude(new TransactionCommand.Commit(id, parts, prepared, plan.others()));
-    return insist(plan.primary(), commit)
+    TransactionCommand.Commit commit = plan.commit(id, parts, prepared);
+    Optional<OriginPartition> deputy = plan.deciders().deputy();
+    return commitAt(plan, plan.primary(), commit)
+        .then(
+            time ->
+                deputy.isEmpty()
+                    ? decide(plan, time, plan.primary(), time)
+                    : commitAt(plan, deputy.get(), commit.forDeputy(time))
+                        .then(stamp -> decide(plan, time, deputy.get(), stamp)));
+  }
+
+  /** Returns the time of the command. */
+  private Step<HlcTimestamp> commitAt(
+      CommitPlan plan, OriginPartition decider, TransactionCommand.Commit commit) {
+    return insist(decider, new Call.Conclude(commit))
         .mapRefusal(refusal -> unknown(refusal.message()))
         .then(
             verdict -> {
               if (verdict instanceof Reply.Done done) {
-                return decide(plan, done.at());
+                return Step.done(done.at());
               }
               return verdict instanceof Reply.Aborted
                   ? abort(plan.others(), ABORTED)
@@ -195,25 +242,29 @@ record Commit(
             });
   }
 
-  private Step<Applied> decide(CommitPlan plan, HlcTimestamp time) {
+  /** Tells all participants besides the one that has written its rows with its COMMIT. */
+  private Step<Applied> decide(
+      CommitPlan plan, HlcTimestamp time, OriginPartition written, HlcTimestamp writtenAt) {
     Call decide = new Call.Conclude(new TransactionCommand.Decide(id, Optional.of(time)));
-    return Step.all(plan.others().stream().map(other -> insist(other, decide)))
+    List<OriginPartition> all = List.copyOf(plan.shares().keySet());
+    Step<Reply> done = Step.done(new Reply.Done(writtenAt));
+    return Step.all(all.stream().map(each -> each.equals(written) ? done : insist(each, decide)))
         .mapRefusal(refusal -> notApplied(refusal.message()))
-        .then(replies -> finish(plan, time, replies));
+        .then(replies -> finish(plan, time, all, replies));
   }
 
-  private Step<Applied> finish(CommitPlan plan, HlcTimestamp time, List<Reply> decisions) {
-    List<OriginPartition> others = plan.others();
-    if (!others.isEmpty()) {
+  private Step<Applied> finish(
+      CommitPlan plan, HlcTimestamp time, List<OriginPartition> all, List<Reply> decisions) {
+    if (all.size() > 1 && plan.deciders().deputy().isEmpty()) {
       calls.tell(plan.primary(), new Call.Conclude(new TransactionCommand.Forget(id)));
     }
-    Map<OriginPartition, HlcTimestamp> stamps = new TreeMap<>(Map.of(plan.primary(), time));
-    for (int i = 0; i < others.size(); i++) {
+    Map<OriginPartition, HlcTimestamp> stamps = new TreeMap<>();
+    for (int i = 0; i < all.size(); i++) {
       if (!(decisions.get(i) instanceof Reply.Done done)) {
-        String other = calls.routes().describe(others.get(i));
+        String other = calls.routes().describe(all.get(i));
         return Step.refused(notApplied(other + " has restarted, or met a failover"));
       }
-      stamps.put(others.get(i), done.at());
+      stamps.put(all.get(i), done.at());
     }
     stamps.keySet().forEach(locks::remove);
     return Step.done(new Applied(plan, time, stamps));
@@ -257,7 +308,8 @@ record Commit(
 
   private static Refusal unknown(String cause) {
     return Refusal.of(
-        RefusalCode.OUTCOME_UNKNOWN, "the primary partition did not confirm the commit: " + cause);
+        RefusalCode.OUTCOME_UNKNOWN,
+        "the partition that decides did not confirm the commit: " + cause);
   }
 
   private static Refusal unconfirmed(Refusal cause) {

@@ -1,6 +1,10 @@
 package dev.isochrone.zone.transaction;
 
+import com.google.common.collect.LinkedListMultimap;
+import com.google.common.collect.ListMultimap;
+import com.google.common.collect.Multimaps;
 import com.google.common.collect.Sets;
+import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.Origin;
 import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.model.refusal.RefusedException;
@@ -9,11 +13,13 @@ import dev.isochrone.model.row.TransactionId;
 import dev.isochrone.zone.partition.replica.WriteLimits;
 import dev.isochrone.zone.partition.rows.Mutation;
 import dev.isochrone.zone.partition.rows.RowCommand;
+import dev.isochrone.zone.partition.transaction.Deciders;
 import dev.isochrone.zone.partition.transaction.LockedRange;
 import dev.isochrone.zone.partition.transaction.TransactionCommand;
 import dev.isochrone.zone.routing.LocatedRow;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -27,26 +33,37 @@ import java.util.function.ToIntFunction;
 /**
  * What each partition must validate and write for a commit, by one directory. Pure.
  *
- * @param primary the participant that decides; one of the coordinator's region if there is any
+ * @param deciders the primary is of the coordinator's region if any participant is
+ * @param standbys the writes that each partition of a standby keeps; none without a deputy
  */
-record CommitPlan(SortedMap<OriginPartition, Share> shares, OriginPartition primary) {
+record CommitPlan(
+    SortedMap<OriginPartition, Share> shares,
+    Deciders deciders,
+    SortedMap<OriginPartition, List<Mutation>> standbys) {
   /** The rows and ranges of one participant. */
   record Share(List<Mutation> mutations, List<Call.RangeRead> ranges) {
     int homeEpoch() {
       return mutations.stream().mapToInt(each -> each.routedBy().homeEpoch()).max().orElse(0);
     }
 
+    List<Mutation> writes() {
+      return mutations.stream().filter(each -> !each.isCheck()).toList();
+    }
+
     /** One written row of each table. */
     Collection<Mutation> samples() {
       Map<Integer, Mutation> byTable = new TreeMap<>();
-      mutations.stream()
-          .filter(each -> !each.isCheck())
-          .forEach(each -> byTable.putIfAbsent(each.key().tableId(), each));
+      writes().forEach(each -> byTable.putIfAbsent(each.key().tableId(), each));
       return byTable.values();
     }
   }
 
-  static CommitPlan of(Routes routes, Reads reads, WriteBuffer writes, Predicate<Origin> isLocal)
+  static CommitPlan of(
+      Routes routes,
+      Reads reads,
+      WriteBuffer writes,
+      Predicate<Origin> isLocal,
+      boolean waivesStandbys)
       throws RefusedException {
     SortedMap<OriginPartition, Share> shares = new TreeMap<>();
     Function<OriginPartition, Share> shareOf =
@@ -73,12 +90,38 @@ record CommitPlan(SortedMap<OriginPartition, Share> shares, OriginPartition prim
     for (Reads.ScannedRange range : reads.ranges()) {
       shareOf.apply(routes.partition(range)).ranges().add(range.read());
     }
-    return new CommitPlan(
-        shares,
+    OriginPartition primary =
         shares.keySet().stream()
             .filter(each -> isLocal.test(each.origin()))
             .findFirst()
-            .orElse(shares.firstKey()));
+            .orElse(shares.firstKey());
+    Optional<OriginPartition> deputy =
+        shares.keySet().stream()
+            .filter(each -> !waivesStandbys && !each.origin().equals(primary.origin()))
+            .findFirst();
+    return new CommitPlan(
+        shares,
+        new Deciders(primary, deputy, routes.homeVersion()),
+        deputy.isPresent() ? standbys(routes, shares) : Collections.emptySortedMap());
+  }
+
+  private static SortedMap<OriginPartition, List<Mutation>> standbys(
+      Routes routes, SortedMap<OriginPartition, Share> shares) throws RefusedException {
+    SortedMap<OriginPartition, List<Mutation>> standbys = new TreeMap<>();
+    for (Share share : shares.values()) {
+      for (Mutation write : share.writes()) {
+        routes
+            .standby(routes.locate(write.key()))
+            .ifPresent(
+                partition ->
+                    standbys.computeIfAbsent(partition, any -> new ArrayList<>()).add(write));
+      }
+    }
+    return standbys;
+  }
+
+  OriginPartition primary() {
+    return deciders.primary();
   }
 
   Share share(OriginPartition partition) {
@@ -87,7 +130,7 @@ record CommitPlan(SortedMap<OriginPartition, Share> shares, OriginPartition prim
 
   /** Whether one WRITE can validate and write everything. */
   boolean isOnePhase() {
-    Share only = share(primary);
+    Share only = share(primary());
     return shares.size() == 1
         && only.ranges().isEmpty()
         && only.mutations().size() <= RowCommand.Write.MUTATIONS_MAX
@@ -97,7 +140,32 @@ record CommitPlan(SortedMap<OriginPartition, Share> shares, OriginPartition prim
 
   /** The participants besides the primary. */
   List<OriginPartition> others() {
-    return shares.keySet().stream().filter(partition -> !partition.equals(primary)).toList();
+    return shares.keySet().stream().filter(partition -> !partition.equals(primary())).toList();
+  }
+
+  /** The command that commits at the primary, once it has prepared so many parts. */
+  TransactionCommand.Commit commit(TransactionId id, int parts, HlcTimestamp prepared) {
+    boolean hasAllIntents =
+        standbys.values().stream().mapToInt(List::size).sum()
+            == shares.values().stream().mapToInt(share -> share.writes().size()).sum();
+    return new TransactionCommand.Commit(id, deciders, parts, prepared, others(), hasAllIntents);
+  }
+
+  /**
+   * The intents for each partition of a standby. They are numbered together, because a merge joins
+   * them.
+   */
+  Map<OriginPartition, List<Call>> intents(TransactionId id) {
+    ListMultimap<OriginPartition, Call> parts = LinkedListMultimap.create();
+    standbys.forEach(
+        (partition, writes) -> {
+          for (List<Mutation> some : divide(writes, Mutation::bytesMax)) {
+            parts.put(
+                partition,
+                new Call.Intend(new TransactionCommand.Intent(id, parts.size(), deciders, some)));
+          }
+        });
+    return Multimaps.asMap(parts);
   }
 
   /** The prepares of a participant; at least one. */
@@ -112,7 +180,7 @@ record CommitPlan(SortedMap<OriginPartition, Share> shares, OriginPartition prim
     for (List<Mutation> some : rows) {
       parts.add(
           new Call.Prepare(
-              new TransactionCommand.Prepare(id, parts.size(), primary, some, List.of()),
+              new TransactionCommand.Prepare(id, parts.size(), deciders, some, List.of()),
               List.of()));
     }
     for (List<Call.RangeRead> some : ranges) {
@@ -122,7 +190,7 @@ record CommitPlan(SortedMap<OriginPartition, Share> shares, OriginPartition prim
               .toList();
       parts.add(
           new Call.Prepare(
-              new TransactionCommand.Prepare(id, parts.size(), primary, List.of(), locked), some));
+              new TransactionCommand.Prepare(id, parts.size(), deciders, List.of(), locked), some));
     }
     return parts;
   }
@@ -132,7 +200,7 @@ record CommitPlan(SortedMap<OriginPartition, Share> shares, OriginPartition prim
     long bytes = 0;
     for (T next : all) {
       bytes += size.applyAsInt(next);
-      if (parts.isEmpty() || bytes > TransactionCommand.Prepare.BYTES_MAX) {
+      if (parts.isEmpty() || bytes > TransactionCommand.Part.BYTES_MAX) {
         parts.add(new ArrayList<>());
         bytes = size.applyAsInt(next);
       }

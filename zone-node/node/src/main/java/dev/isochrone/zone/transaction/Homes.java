@@ -8,6 +8,7 @@ import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.Home;
 import dev.isochrone.placement.PartitionEntry;
 import dev.isochrone.placement.RowPlace;
+import dev.isochrone.placement.TableHomes;
 import dev.isochrone.zone.gateway.Gateway;
 import dev.isochrone.zone.partition.DepartureRefusals;
 import dev.isochrone.zone.partition.DroppedTable;
@@ -17,7 +18,6 @@ import dev.isochrone.zone.partition.rows.Mutation;
 import dev.isochrone.zone.routing.DepartingHomes;
 import dev.isochrone.zone.routing.LocalNode;
 import dev.isochrone.zone.routing.LocatedRow;
-import dev.isochrone.zone.scan.TableHomes;
 import java.util.List;
 import java.util.Optional;
 

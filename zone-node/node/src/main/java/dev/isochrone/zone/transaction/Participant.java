@@ -1,8 +1,10 @@
 package dev.isochrone.zone.transaction;
 
 import com.google.common.collect.Comparators;
+import com.google.common.collect.Lists;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.hlc.TimeLimit;
+import dev.isochrone.model.Region;
 import dev.isochrone.model.Version;
 import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.model.refusal.Outcome;
@@ -10,8 +12,12 @@ import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.request.Consistency;
+import dev.isochrone.model.row.OriginPartition;
 import dev.isochrone.model.row.TransactionId;
+import dev.isochrone.placement.RegionEntry;
+import dev.isochrone.placement.Standbys;
 import dev.isochrone.zone.partition.ApplyResult;
+import dev.isochrone.zone.partition.PeerQuorum;
 import dev.isochrone.zone.partition.replica.PartitionReplica;
 import dev.isochrone.zone.partition.rows.Mutation;
 import dev.isochrone.zone.partition.transaction.OpenTransactions;
@@ -84,12 +90,16 @@ final class Participant {
       return write(leader, write, deadline);
     } else if (call instanceof Call.Prepare prepare) {
       return prepare(leader, prepare, deadline);
+    } else if (call instanceof Call.Intend intend) {
+      return logged(leader.prepare(intend.command(), deadline)).map(any -> DONE);
+    } else if (call instanceof Call.AwaitStandbys await) {
+      return awaitStandbys(leader, await.upTo(), Answers.timeToAnswer(deadline));
     } else if (call instanceof Call.Conclude conclude) {
       return conclude(leader, conclude.command());
     } else if (call instanceof Call.Replicate replicate) {
       return replicate(leader, replicate, Answers.timeToAnswer(deadline));
     }
-    return inquire(leader, ((Call.Inquire) call).id());
+    return inquire(leader, (Call.Inquire) call);
   }
 
   private Step<Reply> lock(PartitionReplica leader, Call.Lock lock, TimeLimit deadline)
@@ -143,7 +153,7 @@ final class Participant {
       Routes unused = homes.admit(read.range(), leader);
     }
     Routes routes = homes.routes();
-    if (routes.isFailedOver(command.primary().origin())
+    if (routes.isFailedOver(command.deciders().primary().origin())
         || routes.isFailedOver(homes.self().region().origin())) {
       return Step.refused(FAILED_OVER); // Recovery would not wait for that region.
     }
@@ -169,6 +179,28 @@ final class Participant {
         .map(any -> DONE);
   }
 
+  private Step<Reply> awaitStandbys(
+      PartitionReplica leader, HlcTimestamp upTo, TimeLimit answerBy) {
+    List<RegionEntry> standbys =
+        new Standbys(homes.routes().directory()).of(homes.gateway().localRegion());
+    PeerQuorum all = PeerQuorum.resolvedBy(Lists.transform(standbys, RegionEntry::origin), upTo);
+    return new Step<>(leader.awaitPeers(all, answerBy).thenApply(Outcome::done))
+        .then(
+            reached ->
+                standbys.stream()
+                    .filter(standby -> !reached.contains(standby.origin()))
+                    .findFirst()
+                    .map(late -> Step.<Reply>refused(lags(late.region())))
+                    .orElse(Step.done(DONE)));
+  }
+
+  private Refusal lags(Region standby) {
+    return Refusal.of(
+        RefusalCode.NOT_READY,
+        "%s lacks writes of %s, whose standby it is, so a failover could tear a commit over regions; see 'isochrone status', or waive the standbys"
+            .formatted(standby, homes.gateway().localRegion()));
+  }
+
   /** A commit does not wait for a lock: its reads would be outdated by then. */
   private void lockWrites(TransactionId id, List<Mutation> mutations) throws RefusedException {
     if (!locks.tryAcquire(
@@ -180,7 +212,7 @@ final class Participant {
   private Step<Reply> conclude(PartitionReplica leader, TransactionCommand command) {
     if (command instanceof TransactionCommand.Commit commit) {
       return logged(leader.log(commit, commit.after()))
-          .map(at -> concluded(leader, commit.id(), at))
+          .map(at -> committed(leader, commit.id(), at))
           .then(reply -> isTooLate(reply) ? Step.refused(FENCED) : Step.done(reply));
     } else if (command instanceof TransactionCommand.Decide decide) {
       return logged(leader.log(decide, decide.committedAt().orElse(HlcTimestamp.MIN)))
@@ -188,6 +220,16 @@ final class Participant {
           .map(reply -> isTooLate(reply) ? new Reply.Unknown() : reply);
     }
     return logged(leader.log(command, HlcTimestamp.MIN)).map(any -> DONE);
+  }
+
+  /**
+   * A primary that waits for its deputy keeps its locks, and writes its rows after the commit time.
+   */
+  private Reply committed(PartitionReplica leader, TransactionId id, Optional<HlcTimestamp> at) {
+    if (leader.transactions().prepares(id).isEmpty()) {
+      locks.release(id);
+    }
+    return at.isPresent() ? new Reply.Done(at.get()) : concluded(leader, id, at);
   }
 
   /** If the command found nothing to do, an earlier one may have ended the transaction. */
@@ -210,21 +252,32 @@ final class Participant {
             || homes.checkFence(routes).isPresent());
   }
 
-  private static Step<Reply> inquire(PartitionReplica primary, TransactionId id) {
+  private static Step<Reply> inquire(PartitionReplica decider, Call.Inquire inquire) {
+    if (decider.metadata().parts().freeze().homeVersion() < inquire.frozen()
+        && !decider.metadata().isDeparting()) {
+      return Step.refused(Refusals.OTHER_DIRECTORY);
+    }
     // A departing partition confirms no reads, but it has no transactions left.
     Step<Step.Ok> confirmed =
-        primary.metadata().isDeparting()
+        decider.metadata().isDeparting()
             ? Step.OK
-            : Step.unless(primary.confirmLeadership(Consistency.STRONG));
-    return confirmed.map(any -> verdict(primary.transactions(), id));
+            : Step.unless(decider.confirmLeadership(Consistency.STRONG));
+    return confirmed.map(any -> verdict(decider, inquire.id()));
   }
 
-  private static Reply verdict(OpenTransactions open, TransactionId id) {
-    if (!open.prepares(id).isEmpty()) {
+  /**
+   * A partition also answers for a decider that has merged into it, whatever it has prepared
+   * itself.
+   */
+  private static Reply verdict(PartitionReplica decider, TransactionId id) {
+    OpenTransactions open = decider.transactions();
+    OriginPartition self = decider.metadata().identity().orElseThrow().self();
+    if (open.prepares(id).stream()
+        .anyMatch(prepared -> prepared.command().deciders().includes(self))) {
       return new Reply.Waiting(Optional.empty());
     }
     return open.verdict(id)
-        .<Reply>map(verdict -> new Reply.Done(verdict.at()))
+        .<Reply>map(verdict -> new Reply.Done(verdict.committedAt()))
         .orElseGet(Reply.Aborted::new);
   }
 

@@ -3,7 +3,6 @@ package dev.isochrone.zone.transaction;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.hlc.TimeLimit;
 import dev.isochrone.model.refusal.Outcome;
-import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.row.OriginPartition;
 import dev.isochrone.model.row.TransactionId;
 import dev.isochrone.placement.PartitionEntry;
@@ -26,14 +25,16 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Ends the transactions that their coordinators have left on this node. Every half second, it
- * checks each lock, prepare and verdict that has lasted so long:
+ * checks each record that has lasted so long:
  *
  * <pre>
  *   what                       asks             then
  *   a lock                     the coordinator  releases it if that is silent, or has ended it
  *   a prepare at the primary   the coordinator  aborts it in the same cases, and after a minute
+ *   the same with a verdict    the deputy       follows its answer
  *   any other prepare          the primary      follows the verdict
- *   a verdict                  the others       forgets it once all have followed it
+ *   a verdict                  the others       forgets it once none can need it
+ *   an intent                  the primary      forgets it once that knows no verdict
  * </pre>
  *
  * A wrong suspicion costs only the transaction, because the primary's log orders the abort and the
@@ -83,6 +84,7 @@ final class Recovery {
   }
 
   private final Calls calls;
+  private final Verdicts verdicts;
   private final LocalNode self;
   private final LocalReplicas replicas;
   private final LockQueue locks;
@@ -91,6 +93,7 @@ final class Recovery {
 
   Recovery(Calls calls, LocalNode self, LocalReplicas replicas, LockQueue locks) {
     this.calls = calls;
+    this.verdicts = new Verdicts(calls);
     this.self = self;
     this.replicas = replicas;
     this.locks = locks;
@@ -128,12 +131,28 @@ final class Recovery {
     OriginPartition own = new OriginPartition(self.region().origin(), partition);
     for (OpenTransactions.Prepared prepared : open.prepares()) {
       Subject subject = new Subject(prepared.id(), OptionalInt.of(partition), State.PREPARED);
-      present.put(subject, watch -> settle(own, prepared.command(), watch));
+      Optional<OpenTransactions.Verdict> verdict = open.unconfirmed(own, prepared.id());
+      present.put(
+          subject,
+          watch ->
+              verdict.isPresent()
+                  ? confirm(own, verdict.get())
+                  : settle(own, prepared.command(), watch));
+    }
+    for (OpenTransactions.Intended intended : open.intents()) {
+      Subject subject =
+          new Subject(intended.command().id(), OptionalInt.of(partition), State.PREPARED);
+      if (open.verdict(subject.id()).isEmpty()) {
+        present.putIfAbsent(subject, watch -> dropIfEnded(own, intended.command()));
+      }
     }
     for (OpenTransactions.Verdict verdict : open.verdicts()) {
       Subject subject =
           new Subject(verdict.command().id(), OptionalInt.of(partition), State.COMMITTED);
-      present.put(subject, watch -> spread(own, verdict));
+      if (open.prepares(subject.id()).isEmpty()) {
+        present.put(
+            subject, watch -> verdicts.spread(own, verdict).then(any -> forget(own, subject.id())));
+      }
     }
   }
 
@@ -155,9 +174,13 @@ final class Recovery {
 
   private Step<?> settle(OriginPartition own, TransactionCommand.Prepare prepare, Watch watch) {
     TransactionId id = prepare.id();
-    if (!prepare.primary().equals(own)) {
-      return sendUnlessLost(prepare.primary(), new Call.Inquire(id))
-          .then(verdict -> follow(own, id, verdict));
+    if (!prepare.deciders().primary().equals(own)) {
+      return verdicts.ask(own, prepare).then(verdict -> follow(own, id, verdict));
+    }
+    // A cut waits for the verdict, and the coordinator may wait for the failed region.
+    if (calls.routes().versions().openCuts().stream()
+        .anyMatch(cut -> cut.since() > prepare.deciders().homeVersion())) {
+      return follow(own, id, new Reply.Aborted());
     }
     Reply open = new Reply.Waiting(Optional.empty());
     return isAbandoned(id, watch)
@@ -171,34 +194,32 @@ final class Recovery {
     }
     Optional<HlcTimestamp> committedAt =
         verdict instanceof Reply.Done done ? Optional.of(done.at()) : Optional.empty();
-    return send(own, new Call.Conclude(new TransactionCommand.Decide(id, committedAt)))
+    return verdicts
+        .send(own, new Call.Conclude(new TransactionCommand.Decide(id, committedAt)))
         .then(reply -> Step.done(reply).always(settled::increment));
   }
 
-  private Step<?> spread(OriginPartition own, OpenTransactions.Verdict verdict) {
-    TransactionId id = verdict.command().id();
-    Call decide = new Call.Conclude(new TransactionCommand.Decide(id, Optional.of(verdict.at())));
-    return Step.all(verdict.command().others().stream().map(other -> sendUnlessLost(other, decide)))
-        .then(any -> send(own, new Call.Conclude(new TransactionCommand.Forget(id))));
+  /** A primary ignores an abort while it has a verdict. */
+  private Step<?> confirm(OriginPartition own, OpenTransactions.Verdict ofPrimary) {
+    TransactionId id = ofPrimary.command().id();
+    return verdicts
+        .confirm(ofPrimary)
+        .then(
+            verdict ->
+                verdict instanceof Reply.Aborted
+                    ? forget(own, id).then(any -> follow(own, id, verdict))
+                    : follow(own, id, verdict));
   }
 
-  /**
-   * A region that is failed over and away has lost its part of a transaction, like its other
-   * writes.
-   */
-  private Step<Reply> sendUnlessLost(OriginPartition to, Call call) {
-    Step<Reply> lost = Step.done(new Reply.Aborted());
-    return calls.routes().isGone(to)
-        ? lost
-        : send(to, call)
-            .orElse(
-                refusal -> calls.routes().isFailedOver(to.origin()) ? lost : Step.refused(refusal));
+  private Step<?> dropIfEnded(OriginPartition own, TransactionCommand.Intent intent) {
+    return verdicts
+        .ask(own, intent)
+        .then(
+            verdict ->
+                verdict instanceof Reply.Aborted ? forget(own, intent.id()) : Step.done(verdict));
   }
 
-  private Step<Reply> send(OriginPartition to, Call call) {
-    String need = "it needs " + calls.routes().describe(to) + ": ";
-    return calls
-        .toLeader(to, call, calls.in(CALL_MAX))
-        .mapRefusal(refusal -> Refusal.of(refusal.code(), need + refusal.message()));
+  private Step<Reply> forget(OriginPartition own, TransactionId id) {
+    return verdicts.send(own, new Call.Conclude(new TransactionCommand.Forget(id)));
   }
 }

@@ -6,9 +6,11 @@ import dev.isochrone.model.Region;
 import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.model.key.Key;
 import dev.isochrone.model.key.KeyTuple;
+import dev.isochrone.model.key.Slot;
 import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.row.OriginPartition;
+import dev.isochrone.model.table.HomeVersions;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.Departure;
 import dev.isochrone.placement.Directory;
@@ -16,6 +18,7 @@ import dev.isochrone.placement.Layout;
 import dev.isochrone.placement.Placement;
 import dev.isochrone.placement.RegionEntry;
 import dev.isochrone.placement.RowPlace;
+import dev.isochrone.placement.Standbys;
 import dev.isochrone.zone.partition.DroppedTable;
 import dev.isochrone.zone.partition.rows.Mutation;
 import dev.isochrone.zone.routing.LocatedRow;
@@ -68,6 +71,23 @@ record Routes(Directory directory) {
     return new OriginPartition(region(row.home().region()).origin(), row.partition().id());
   }
 
+  /** The partition that would inherit the row; empty if a failover leaves it in its region. */
+  Optional<OriginPartition> standby(LocatedRow row) {
+    return new Standbys(directory)
+        .of(row.table(), row.home().region())
+        .map(
+            heir ->
+                new OriginPartition(heir.origin(), heir.layout().owner(row.place().slot()).id()));
+  }
+
+  /** A partition to ask about a whole region; empty if that is leaving or has left. */
+  Optional<OriginPartition> anyPartition(Origin origin) {
+    return directory
+        .origin(origin)
+        .filter(any -> directory.departure(origin).isEmpty())
+        .map(region -> new OriginPartition(origin, region.layout().owner(Slot.FIRST).id()));
+  }
+
   static Mutation.RoutedBy routedBy(LocatedRow row) {
     return new Mutation.RoutedBy(row.home().ruleVersion(), row.home().epoch(), row.homeVersion());
   }
@@ -114,7 +134,7 @@ record Routes(Directory directory) {
   }
 
   int homeVersion() {
-    return directory.overrides().versions().current();
+    return versions().current();
   }
 
   HomesVersion homes() {
@@ -122,9 +142,24 @@ record Routes(Directory directory) {
     return new HomesVersion(homeVersion(), (int) removals);
   }
 
-  /**
-   * Whether a partition will never answer again. One that has merged or left had no transactions.
-   */
+  /** The partition that has this one's verdicts: itself, unless it has merged. */
+  OriginPartition successor(OriginPartition partition) {
+    return directory
+        .origin(partition.origin())
+        .map(RegionEntry::layout)
+        .filter(
+            layout ->
+                partition.partition() < layout.entries().size()
+                    && !layout.contains(partition.partition()))
+        .map(
+            layout ->
+                new OriginPartition(
+                    partition.origin(),
+                    layout.mergeTarget(layout.entries().get(partition.partition())).id()))
+        .orElse(partition);
+  }
+
+  /** Whether a partition will never answer again. One that has merged or left had no prepares. */
   boolean isGone(OriginPartition partition) {
     Origin origin = partition.origin();
     Optional<Layout> layout = directory.origin(origin).map(RegionEntry::layout);
@@ -139,10 +174,23 @@ record Routes(Directory directory) {
   }
 
   boolean isFailedOver(Origin origin) {
+    return isFailedOverAfter(origin, 0);
+  }
+
+  /** Whether the region has an open failover that is later than a home version. */
+  boolean isFailedOverAfter(Origin origin, int homeVersion) {
     return directory
         .regionName(origin)
-        .filter(name -> directory.overrides().versions().failovers().containsKey(name))
+        .filter(name -> versions().isForced(name, homeVersion + 1))
         .isPresent();
+  }
+
+  boolean hasOpenCut(Origin origin) {
+    return directory.regionName(origin).flatMap(versions()::openCut).isPresent();
+  }
+
+  HomeVersions versions() {
+    return directory.overrides().versions();
   }
 
   /** A partition as people name it. */

@@ -4,7 +4,6 @@ import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.model.key.StoredKeyRange;
 import dev.isochrone.model.refusal.Outcome;
-import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.refusal.RefusalKind;
 import dev.isochrone.model.refusal.RefusedException;
@@ -12,26 +11,23 @@ import dev.isochrone.model.request.Condition;
 import dev.isochrone.model.request.Consistency;
 import dev.isochrone.model.row.RecordCodec;
 import dev.isochrone.placement.PartitionEntry;
+import dev.isochrone.placement.TableHomes;
 import dev.isochrone.zone.partition.OwnSlots;
 import dev.isochrone.zone.partition.replica.PartitionReplica;
 import dev.isochrone.zone.partition.rows.Mutation;
 import dev.isochrone.zone.partition.transaction.OpenTransactions;
 import dev.isochrone.zone.partition.transaction.TransactionCommand;
 import dev.isochrone.zone.routing.LocalReplicas;
-import dev.isochrone.zone.scan.TableHomes;
 import dev.isochrone.zone.store.memory.StoreSnapshot;
 import dev.isochrone.zone.store.record.Digest;
 import dev.isochrone.zone.store.record.KeyedRow;
 import dev.isochrone.zone.store.record.StoredRow;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.RejectedExecutionException;
 
 /**
  * Reads the rows of a partition as of a time, on its leader. Thread-safe; never blocks.
@@ -156,7 +152,7 @@ record SnapshotReads(Homes homes, LocalReplicas replicas, Transactions.Environme
     HlcTimestamp floor =
         tables.stream()
             .map(leader.store().history()::floor)
-            .reduce(HlcTimestamp.MIN, HlcTimestamp::max)
+            .reduce(afterCuts(closed.at()), HlcTimestamp::max)
             .min(leader.metadata().time().closed());
     View view =
         new View(closed.at().max(floor).max(leader.lastArrival()), floor, closed.confirmed());
@@ -166,6 +162,17 @@ record SnapshotReads(Homes homes, LocalReplicas replicas, Transactions.Environme
     ranges.forEach(range -> writers.addAll(open.writing(range.keys())));
     writers.removeIf(writer -> writer.at().isAfter(view.at()));
     return Step.unless(leader.awaitDecided(writers)).map(any -> view);
+  }
+
+  /**
+   * The end of the last cut, if a snapshot at this time could mix what the failed region had with
+   * what its heirs have.
+   */
+  private HlcTimestamp afterCuts(HlcTimestamp at) {
+    return homes.routes().versions().cuts().stream()
+        .filter(cut -> cut.hides(at))
+        .flatMap(cut -> cut.endedAt().stream())
+        .reduce(HlcTimestamp.MIN, HlcTimestamp::max);
   }
 
   /**
@@ -298,16 +305,6 @@ record SnapshotReads(Homes homes, LocalReplicas replicas, Transactions.Environme
   }
 
   private <T> Step<T> onDiskThread(Step.Start<T> read) {
-    try {
-      return new Step<>(
-          CompletableFuture.supplyAsync(() -> Step.run(read), environment.disk())
-              .thenCompose(Step::future));
-    } catch (RejectedExecutionException e) {
-      return Step.refused(
-          Refusal.later(
-              RefusalCode.OVERLOADED,
-              "too many reads of transactions wait for the disk",
-              Duration.ofMillis(50)));
-    }
+    return Step.on(environment.disk(), read);
   }
 }

@@ -2,13 +2,17 @@ package dev.isochrone.zone.transaction;
 
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
+import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.zone.scan.Scan;
 import dev.isochrone.zone.store.kv.StoreException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
@@ -66,6 +70,20 @@ record Step<T>(CompletableFuture<Outcome<T>> future) {
       return refused(e.refusal());
     } catch (StoreException e) {
       return refused(Scan.refusal(e));
+    }
+  }
+
+  /** Starts a step on a thread that may block on the disk. */
+  static <T> Step<T> on(Executor disk, Start<T> start) {
+    try {
+      return new Step<>(
+          CompletableFuture.supplyAsync(() -> run(start), disk).thenCompose(Step::future));
+    } catch (RejectedExecutionException e) {
+      return refused(
+          Refusal.later(
+              RefusalCode.OVERLOADED,
+              "too many reads of transactions wait for the disk",
+              Duration.ofMillis(50)));
     }
   }
 

@@ -69,8 +69,13 @@ public final class Transaction {
    *
    * @param callerRegion fills empty region columns; by default the coordinator's
    * @param locksAll whether every get and write locks its row
+   * @param waivesStandbys whether a failover may tear a commit over regions, which is then faster
    */
-  public record Options(Optional<Region> callerRegion, boolean locksAll) {}
+  public record Options(Optional<Region> callerRegion, boolean locksAll, boolean waivesStandbys) {
+    public Options(Optional<Region> callerRegion, boolean locksAll) {
+      this(callerRegion, locksAll, /* waivesStandbys= */ false);
+    }
+  }
 
   public record RowName(TableName table, KeyForm key) {}
 
@@ -105,6 +110,7 @@ public final class Transaction {
   private final Transactions node;
   private final TransactionId id;
   private final boolean locksAll;
+  private final boolean waivesStandbys;
   private final RoundTrips trips;
   private final Locks locks;
   private final Reads reads;
@@ -123,6 +129,7 @@ public final class Transaction {
     this.node = node;
     this.id = id;
     this.locksAll = options.locksAll();
+    this.waivesStandbys = options.waivesStandbys();
     this.trips = new RoundTrips(node.calls());
     this.locks = new Locks(id, node.calls(), trips);
     this.reads = new Reads(node.calls(), trips, node.latestSeen());
@@ -260,7 +267,7 @@ public final class Transaction {
       return Step.done(new Committed(reads.snapshot(), List.of()));
     }
     requireLimits(0, 0);
-    return new Commit(id, node.calls(), trips, locks, node.sessions(), deadline)
+    return new Commit(id, node.calls(), trips, locks, node.sessions(), waivesStandbys, deadline)
         .run(reads, writes, concern);
   }
 

@@ -11,8 +11,10 @@ import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.row.TransactionId;
+import dev.isochrone.model.table.Cut;
 import dev.isochrone.placement.NodeEntry;
 import dev.isochrone.placement.RegionEntry;
+import dev.isochrone.wire.failover.CutAnswer;
 import dev.isochrone.zone.gateway.Gateway;
 import dev.isochrone.zone.partition.replica.ClockRefusal;
 import dev.isochrone.zone.routing.LocalNode;
@@ -88,6 +90,7 @@ public final class Transactions {
   private final Calls calls;
   private final Participant participant;
   private final Recovery recovery;
+  private final Cuts cuts;
   private final WriteSessions sessions;
   private final Map<TransactionId, Transaction> open = new ConcurrentHashMap<>();
   private final AtomicLongMap<Ending> endings = AtomicLongMap.create();
@@ -114,6 +117,7 @@ public final class Transactions {
     this.calls = new Calls(self, gateway, replicas, environment, this::answer);
     this.participant = new Participant(homes, replicas, environment);
     this.recovery = new Recovery(calls, self, replicas, gateway.writes().locks());
+    this.cuts = new Cuts(homes, replicas, new Verdicts(calls), environment);
     this.sessions = new WriteSessions(clock, random);
   }
 
@@ -144,6 +148,11 @@ public final class Transactions {
    */
   public CompletableFuture<Outcome<Reply>> serve(int partition, Call call, TimeLimit deadline) {
     return answer(partition, call, deadline).future();
+  }
+
+  /** Answers the controllers about an open cut, whose directory has this home version. */
+  public CompletableFuture<Outcome<CutAnswer>> serve(int partition, Cut cut, int homeVersion) {
+    return Step.run(() -> cuts.answer(partition, cut, homeVersion)).future();
   }
 
   private Step<Reply> answer(int partition, Call call, TimeLimit deadline) {

@@ -1,5 +1,6 @@
 package dev.isochrone.zone.write;
 
+import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.hlc.TimeLimit;
 import dev.isochrone.model.Origin;
 import dev.isochrone.model.Region;
@@ -8,10 +9,12 @@ import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.request.WriteConcern;
+import dev.isochrone.model.table.HomeVersions;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.CopyPlan;
 import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.RegionEntry;
+import dev.isochrone.placement.Standbys;
 import dev.isochrone.zone.budget.Allowance;
 import dev.isochrone.zone.partition.PeerQuorum;
 import dev.isochrone.zone.partition.replica.PartitionReplica;
@@ -109,16 +112,40 @@ public final class ReplicatedWrites {
       Version version,
       TimeLimit answerBy) {
     List<RegionEntry> peers = peersWith(directory.get(), row.table(), region);
-    return awaitPeers(replica, peers, concern.regionsOf(peers.size() + 1) - 1, version, answerBy)
+    return awaitPeers(
+            replica, row, peers, concern.regionsOf(peers.size() + 1) - 1, version, answerBy)
+        .thenCompose(ifDone(any -> awaitStandbys(replica, row, concern, version, answerBy)))
         .thenCompose(
             ifDone(any -> awaitNextHolders(replica, row, concern, peers, version, answerBy)))
         .thenCompose(ifDone(any -> checkNotFailedOver(row, version)));
   }
 
+  /**
+   * The standbys of all transactional tables share one cut, also those without a copy of this row.
+   */
+  private CompletableFuture<Outcome<Version>> awaitStandbys(
+      PartitionReplica replica,
+      LocatedRow row,
+      WriteConcern concern,
+      Version version,
+      TimeLimit answerBy) {
+    if (!concern.equals(WriteConcern.ALL) || !row.table().attributes().isTransactional()) {
+      return CompletableFuture.completedFuture(Outcome.done(version));
+    }
+    List<RegionEntry> standbys = new Standbys(directory.get()).of(region);
+    return awaitPeers(replica, row, standbys, standbys.size(), version, answerBy);
+  }
+
   /** An heir acknowledges late writes too, although it only puts them into the conflict log. */
   private CompletableFuture<Outcome<Version>> checkNotFailedOver(LocatedRow row, Version version) {
+    HomeVersions versions = directory.get().overrides().versions();
+    // After a cut, the wait can have lasted until the end of the failover.
+    boolean isFailedOver =
+        versions.failovers().containsKey(region)
+            || versions.cuts().stream()
+                .anyMatch(cut -> cut.region().equals(region) && cut.since() > row.homeVersion());
     return CompletableFuture.completedFuture(
-        row.isHomed() && directory.get().overrides().versions().failovers().containsKey(region)
+        row.isHomed() && isFailedOver
             ? Outcome.refused(
                 Refusal.of(
                     RefusalCode.OUTCOME_UNKNOWN,
@@ -155,15 +182,17 @@ public final class ReplicatedWrites {
     int required = Math.min(concern.regionsOf(next.size() + 1) - 1, next.size());
     return peers.containsAll(next)
         ? CompletableFuture.completedFuture(Outcome.done(version))
-        : awaitPeers(replica, next, required, version, answerBy);
+        : awaitPeers(replica, row, next, required, version, answerBy);
   }
 
   /**
    * Waits for everything that the outbox contains now. That includes the write, also if it was
-   * repeated and its first attempt was applied earlier.
+   * repeated and its first attempt was applied earlier. In a transactional table, the peers must
+   * also have resolved the write, or a failover could revert it.
    */
   private CompletableFuture<Outcome<Version>> awaitPeers(
       PartitionReplica replica,
+      LocatedRow row,
       List<RegionEntry> peers,
       int required,
       Version version,
@@ -172,7 +201,8 @@ public final class ReplicatedWrites {
         new PeerQuorum(
             peers.stream().map(RegionEntry::origin).toList(),
             required,
-            replica.metadata().outbox().last());
+            replica.metadata().outbox().last(),
+            row.table().attributes().isTransactional() ? version.stamp().at() : HlcTimestamp.MIN);
     return replica
         .awaitPeers(quorum, answerBy)
         .thenApply(

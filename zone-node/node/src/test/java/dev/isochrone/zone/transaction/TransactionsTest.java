@@ -2,11 +2,8 @@ package dev.isochrone.zone.transaction;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import dev.isochrone.hlc.HlcTimestamp;
-import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.document.Document;
-import dev.isochrone.model.document.Value;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.request.Condition;
@@ -16,7 +13,6 @@ import dev.isochrone.model.request.ReadRequest;
 import dev.isochrone.model.request.RowWrite;
 import dev.isochrone.model.request.WriteConcern;
 import dev.isochrone.model.request.WriteRequest;
-import dev.isochrone.model.scan.ScanRange;
 import dev.isochrone.zone.gateway.GatewayFixture;
 import dev.isochrone.zone.partition.TwoRegions;
 import dev.isochrone.zone.partition.replica.PartitionReplica;
@@ -27,46 +23,18 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/**
- * The traces that transactions must survive. Ann and Bob have two partitions in Europe; Chen is in
- * Asia.
- */
-class TransactionsTest {
-  private final TwoBanks banks = new TwoBanks();
-  private final String ann = banks.account(TwoRegions.EU, 0, 0);
-  private final String amy = banks.account(TwoRegions.EU, 0, 1);
-  private final String bob = banks.account(TwoRegions.EU, 1, 0);
-  private final String chen = banks.account(TwoRegions.ASIA, 0, 0);
-
-  @BeforeEach
-  void openAccounts() {
-    Transaction first = banks.eu.begin();
-    List.of(ann, amy, bob, chen).forEach(account -> put(first, account, 10));
-    done(commit(first));
-    banks.sent.clear();
-  }
-
-  @AfterEach
-  void nothingIsLeft() {
-    banks.heal();
-    banks.pass(Duration.ofSeconds(5));
-    assertThat(List.of(banks.eu, banks.asia)).allMatch(TwoBanks.Node::isClean);
-    banks.close();
-  }
-
+/** The traces that transactions must survive. */
+class TransactionsTest extends BankFixture {
   @Test
   void commit_withinOnePartition_isOneLogEntry() {
     long before = banks.eu.replicas.get(0).metadata().applied().index();
@@ -77,14 +45,16 @@ class TransactionsTest {
     assertThat(balances(ann, amy)).containsExactly(9L, 11L);
   }
 
-  @Test
-  void commit_overTwoRegions_takesTwoRoundTrips() {
-    Transaction transfer = transfer(banks.eu, ann, chen);
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void commit_overTwoRegions_takesThreeRoundTripsOrTwoWithTheWaiver(boolean waives) {
+    Transaction transfer = transfer(banks.eu.begin(waives), ann, chen);
     assertThat(transfer.roundTrips()).isEqualTo(1);
+    banks.network = call -> Fate.DELAY;
 
     done(commit(transfer));
 
-    assertThat(transfer.roundTrips()).isEqualTo(3);
+    assertThat(transfer.roundTrips()).isEqualTo(waives ? 3 : 4);
     assertThat(balances(ann, chen)).containsExactly(9L, 11L);
   }
 
@@ -177,7 +147,7 @@ class TransactionsTest {
 
   @Test
   void reads_whileOnlyThePrimaryHasApplied_waitForTheOther() {
-    Transaction transfer = transfer(banks.eu, ann, chen);
+    Transaction transfer = transfer(banks.eu.begin(/* waivesStandbys= */ true), ann, chen);
     banks.network = call -> call instanceof Call.Conclude ? Fate.HOLD : Fate.DELIVER;
     var commit = commit(transfer);
     assertThat(balances(ann)).containsExactly(9L);
@@ -314,7 +284,7 @@ class TransactionsTest {
 
   @Test
   void commit_answerOfAPrepareIsLost_abortsWithoutSendingItAgain() {
-    Transaction transfer = transfer(banks.eu, ann, chen);
+    Transaction transfer = transfer(banks.eu.begin(/* waivesStandbys= */ true), ann, chen);
     banks.network = call -> call instanceof Call.Prepare ? Fate.LOSE_REPLY : Fate.REFUSE;
 
     assertThat(codeOf(commit(transfer))).isEqualTo(RefusalCode.TRANSACTION_CONFLICT);
@@ -361,7 +331,7 @@ class TransactionsTest {
 
   @Test
   void commit_otherRegionIsCutOffAfterItsPrepare_isInDoubtUntilItReturns() {
-    Transaction transfer = transfer(banks.eu, ann, chen);
+    Transaction transfer = transfer(banks.eu.begin(/* waivesStandbys= */ true), ann, chen);
     banks.network = call -> call instanceof Call.Prepare ? Fate.DELIVER : Fate.REFUSE;
 
     assertThat(codeOf(commit(transfer))).isEqualTo(RefusalCode.COMMITTED_NOT_APPLIED);
@@ -463,87 +433,10 @@ class TransactionsTest {
     assertThat(
             codeOf(transfer(banks.eu, ann, chen).commit(WriteConcern.regions(3), banks.deadline())))
         .isEqualTo(RefusalCode.INVALID_REQUEST);
+    banks.unlinked.addAll(banks.eu.replicas);
     assertThat(codeOf(transfer(banks.eu, ann, chen).commit(WriteConcern.ALL, banks.deadline())))
         .isEqualTo(RefusalCode.TOO_FEW_REGIONS);
 
     assertThat(balances(ann, chen)).containsExactly(9L, 11L);
-  }
-
-  /** Locks both accounts, and moves 1. The caller commits. */
-  private Transaction transfer(TwoBanks.Node node, String from, String to) {
-    Transaction transfer = node.begin();
-    List<Long> before = done(get(transfer, true, from, to));
-    put(transfer, from, before.get(0) - 1);
-    put(transfer, to, before.get(1) + 1);
-    return transfer;
-  }
-
-  private List<Long> balances(String... accounts) {
-    Transaction reader = banks.eu.begin();
-    List<Long> balances = done(get(reader, false, accounts));
-    done(commit(reader));
-    return balances;
-  }
-
-  private CompletableFuture<Outcome<List<Long>>> get(
-      Transaction transaction, boolean lock, String... accounts) {
-    return transaction
-        .get(Stream.of(accounts).map(TransactionsTest::name).toList(), lock, banks.deadline())
-        .thenApply(outcome -> outcome.map(TransactionsTest::amounts));
-  }
-
-  private List<Long> scan(Transaction transaction, int pageRows) {
-    List<Long> amounts = new ArrayList<>();
-    Bytes resume = Bytes.EMPTY;
-    do {
-      Transaction.Page page =
-          done(
-              transaction.scan(
-                  TwoBanks.ACCOUNTS, ScanRange.ALL, resume, pageRows, banks.deadline()));
-      amounts.addAll(amounts(page.rows()));
-      resume = page.resume();
-    } while (!resume.isEmpty());
-    return amounts;
-  }
-
-  private void put(Transaction transaction, String account, long amount) {
-    done(transaction.write(name(account), Optional.of(money(amount)), banks.deadline()));
-  }
-
-  private CompletableFuture<Outcome<Transaction.Committed>> commit(Transaction transaction) {
-    return transaction.commit(WriteConcern.HOME, banks.deadline());
-  }
-
-  private static Transaction.RowName name(String account) {
-    return new Transaction.RowName(TwoBanks.ACCOUNTS, new KeyForm.Text(account));
-  }
-
-  private static Document money(long amount) {
-    return Document.of(Map.of("amount", new Value.Int64(amount)));
-  }
-
-  private static List<Long> amounts(List<Transaction.Row> rows) {
-    return rows.stream()
-        .map(
-            row ->
-                ((Value.Int64)
-                        Objects.requireNonNull(row.document().orElseThrow().fields().get("amount")))
-                    .value())
-        .toList();
-  }
-
-  @CanIgnoreReturnValue
-  private <T> T done(CompletableFuture<Outcome<T>> outcome) {
-    return banks
-        .await(outcome)
-        .fold(
-            value -> value,
-            refusal -> {
-              throw new AssertionError(refusal.code() + ": " + refusal.message());
-            });
-  }
-
-  private <T> RefusalCode codeOf(CompletableFuture<Outcome<T>> outcome) {
-    return ((Outcome.Refused<T>) banks.await(outcome)).refusal().code();
   }
 }

@@ -6,12 +6,14 @@ import dev.isochrone.consensus.Group;
 import dev.isochrone.consensus.MemberId;
 import dev.isochrone.consensus.Proposal;
 import dev.isochrone.consensus.ReplicatedStateMachine;
+import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.hlc.HybridClock;
 import dev.isochrone.hlc.Ticker;
 import dev.isochrone.hlc.TimeLimit;
 import dev.isochrone.model.NodeId;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.access.Target;
+import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.model.key.Key;
 import dev.isochrone.model.key.Slot;
@@ -22,7 +24,12 @@ import dev.isochrone.model.request.ReadAnswer;
 import dev.isochrone.model.request.ReadRequest;
 import dev.isochrone.model.request.WriteAnswer;
 import dev.isochrone.model.request.WriteRequest;
+import dev.isochrone.model.row.Change;
+import dev.isochrone.model.row.ChangeBatch;
+import dev.isochrone.model.row.OriginPartition;
+import dev.isochrone.model.table.Cut;
 import dev.isochrone.model.table.HomeRule;
+import dev.isochrone.model.table.HomeVersions;
 import dev.isochrone.model.table.KeyColumn;
 import dev.isochrone.model.table.KeyType;
 import dev.isochrone.model.table.Partitioning;
@@ -31,19 +38,27 @@ import dev.isochrone.model.table.TableLocality;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.Directory;
+import dev.isochrone.placement.HomeOverrides;
 import dev.isochrone.placement.Layout;
 import dev.isochrone.placement.NodeEntry;
 import dev.isochrone.placement.PartitionEntry;
 import dev.isochrone.placement.Placement;
 import dev.isochrone.placement.RegionEntry;
 import dev.isochrone.placement.SlotRange;
+import dev.isochrone.replication.Inbox;
+import dev.isochrone.replication.Outbox;
+import dev.isochrone.replication.OutboxWatermark;
+import dev.isochrone.replication.driver.RegionInbox;
 import dev.isochrone.server.encryption.Keyring;
+import dev.isochrone.wire.failover.CutAnswer;
 import dev.isochrone.zone.budget.MemoryBudget;
 import dev.isochrone.zone.gateway.Gateway;
+import dev.isochrone.zone.links.LocalPartitionDelivery;
 import dev.isochrone.zone.partition.SingleMemberGroup;
 import dev.isochrone.zone.partition.TwoRegions;
 import dev.isochrone.zone.partition.loss.TimeGaps;
 import dev.isochrone.zone.partition.preamble.LogPreamble;
+import dev.isochrone.zone.partition.replica.LinkedOutbox;
 import dev.isochrone.zone.partition.replica.PartitionReplica;
 import dev.isochrone.zone.partition.replica.ResponseBatch;
 import dev.isochrone.zone.replicas.Preambles;
@@ -62,8 +77,12 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -75,7 +94,7 @@ import java.util.stream.Stream;
 
 /**
  * Two regions of one node with two partitions each, in one thread and without a clock of their own.
- * Nothing is replicated between them. A test can drop or hold the calls between the nodes.
+ * A test can drop or hold the calls between the nodes, and stop the links of a partition.
  */
 final class TwoBanks implements AutoCloseable {
   static final TableName ACCOUNTS = TableName.parse("accounts");
@@ -88,6 +107,7 @@ final class TwoBanks implements AutoCloseable {
   /** What the network does with a call. */
   enum Fate {
     DELIVER,
+    DELAY,
     REFUSE,
     LOSE_REPLY,
     HOLD
@@ -96,6 +116,10 @@ final class TwoBanks implements AutoCloseable {
   private record Timer(long dueMillis, CompletableFuture<Boolean> over) {}
 
   Function<Call, Fate> network = call -> Fate.DELIVER;
+
+  /** The partitions whose changes don't reach the other region. */
+  final Set<PartitionReplica> unlinked = new HashSet<>();
+
   final List<Call> sent = new ArrayList<>();
   Directory directory = directory();
   private long millis = 1_000_000;
@@ -106,6 +130,7 @@ final class TwoBanks implements AutoCloseable {
 
   /** A node, which leads both partitions of its region. */
   final class Node implements Transactions.Environment {
+    final RegionEntry region;
     final List<PartitionReplica> replicas = new ArrayList<>();
     final HybridClock clock;
     final Gateway gateway;
@@ -116,7 +141,7 @@ final class TwoBanks implements AutoCloseable {
     boolean isDead;
 
     Node(Region name) {
-      RegionEntry region = directory.region(name).orElseThrow();
+      region = directory.region(name).orElseThrow();
       clock = HybridClock.unbounded(() -> millis + offsetMillis, HybridClock.OFFSET_MAX);
       PartitionReplica.Context context =
           new PartitionReplica.Context(
@@ -147,10 +172,66 @@ final class TwoBanks implements AutoCloseable {
     }
 
     Transaction begin() {
+      return begin(/* waivesStandbys= */ false);
+    }
+
+    Transaction begin(boolean waivesStandbys) {
       return transactions
-          .begin(new Transaction.Options(Optional.empty(), /* locksAll= */ false))
+          .begin(new Transaction.Options(Optional.empty(), /* locksAll= */ false, waivesStandbys))
           .toOptional()
           .orElseThrow();
+    }
+
+    /** Closes the time of each partition, and sends what the other node lacks. */
+    private void replicateTo(Node peer) {
+      for (PartitionReplica replica : replicas) {
+        replica.closeTimestamp();
+      }
+      for (PartitionReplica replica : replicas) {
+        if (!unlinked.contains(replica)) {
+          replicate(replica, peer);
+        }
+      }
+    }
+
+    private void replicate(PartitionReplica replica, Node peer) {
+      OriginPartition self = replica.metadata().identity().orElseThrow().self();
+      Layout layout = peer.region.layout();
+      Inbox inbox =
+          new RegionInbox(
+              self,
+              layout,
+              new LocalPartitionDelivery(
+                  peer.region.region(),
+                  layout,
+                  () -> directory,
+                  partition -> Optional.of(peer.replicas.get(partition)),
+                  partition -> Optional.empty()));
+      LinkedOutbox links = new LinkedOutbox(replica, () -> false, Optional::empty);
+      Outbox outbox = links.forPeer(peer.region.origin());
+      long from = inbox.progress().join().toOptional().orElseThrow().cursor();
+      OutboxWatermark announced = outbox.announced();
+      List<Change> changes =
+          from == announced.sequence() ? List.of() : outbox.read(from, Integer.MAX_VALUE).changes();
+      ChangeBatch batch =
+          new ChangeBatch(
+              new ChangeBatch.Source(self, 1, 2),
+              ChangeBatch.Interval.complete(from, announced.sequence()),
+              false,
+              announced.closed(),
+              announced.resolved(),
+              0,
+              changes,
+              announced.freeze());
+      inbox
+          .propose(batch)
+          .join()
+          .toOptional()
+          .ifPresent(
+              applied -> {
+                links.onApplied(peer.region.origin(), applied.cursor());
+                links.onResolved(peer.region.origin(), applied.resolved());
+              });
     }
 
     boolean isClean() {
@@ -160,8 +241,8 @@ final class TwoBanks implements AutoCloseable {
 
     @Override
     public CompletableFuture<Outcome<Reply>> toLeader(
-        RegionEntry region, int partition, Call call, TimeLimit deadline) {
-      Node to = region.region().equals(TwoRegions.EU) ? eu : asia;
+        RegionEntry target, int partition, Call call, TimeLimit deadline) {
+      Node to = target.region().equals(TwoRegions.EU) ? eu : asia;
       sent.add(call);
       CompletableFuture<Outcome<Reply>> reply = new CompletableFuture<>();
       Runnable deliver =
@@ -170,6 +251,9 @@ final class TwoBanks implements AutoCloseable {
           };
       switch (network.apply(call)) {
         case DELIVER -> deliver.run();
+        case DELAY -> {
+          var unused = after(TICK).thenRun(deliver);
+        }
         case REFUSE -> reply.complete(Outcome.refused(UNREACHABLE));
         case HOLD -> held.add(deliver);
         case LOSE_REPLY -> {
@@ -182,8 +266,8 @@ final class TwoBanks implements AutoCloseable {
 
     @Override
     public CompletableFuture<Outcome<Reply>> toNode(
-        RegionEntry region, NodeEntry node, Call call, TimeLimit deadline) {
-      return toLeader(region, 0, call, deadline);
+        RegionEntry target, NodeEntry node, Call call, TimeLimit deadline) {
+      return toLeader(target, 0, call, deadline);
     }
 
     private CompletableFuture<Outcome<Reply>> serve(int partition, Call call, TimeLimit deadline) {
@@ -229,6 +313,78 @@ final class TwoBanks implements AutoCloseable {
       for (Node node : List.of(eu, asia)) {
         node.replicas.forEach(PartitionReplica::tick);
         node.transactions.tick();
+      }
+      eu.replicateTo(asia);
+      asia.replicateTo(eu);
+    }
+  }
+
+  /** Gives Europe's accounts to Asia, and begins the cut. */
+  void failOverEurope() {
+    TableSpec table = directory.table(ACCOUNTS).orElseThrow();
+    HomeOverrides none = HomeOverrides.of(directory.cluster().id());
+    SortedMap<Region, Integer> lost = new TreeMap<>(Map.of(TwoRegions.EU, HomeVersions.FIRST));
+    SortedMap<Bytes, HomeOverrides.MovedHome> moved =
+        new TreeMap<>(
+            Map.of(
+                none.tokenOfRuleHome(table, TwoRegions.EU),
+                new HomeOverrides.MovedHome(TwoRegions.ASIA, HomeVersions.FIRST, lost)));
+    publish(
+        new HomeOverrides(
+            none.secret(),
+            new TreeMap<>(Map.of(table.id(), moved)),
+            new HomeVersions(HomeVersions.FIRST, lost)
+                .with(Cut.begin(TwoRegions.EU, HomeVersions.FIRST))));
+  }
+
+  Cut openCut() {
+    return directory.overrides().versions().openCut(TwoRegions.EU).orElseThrow();
+  }
+
+  /**
+   * Asks both of Asia's partitions about the open cut, as the controllers do, and records its next
+   * stage.
+   */
+  Optional<Refusal> advanceCut() {
+    Cut cut = openCut();
+    List<HlcTimestamp> times = new ArrayList<>();
+    for (int partition = 0; partition < 2; partition++) {
+      Outcome<CutAnswer> answer =
+          await(asia.transactions.serve(partition, cut, HomeVersions.FIRST));
+      if (answer instanceof Outcome.Refused<?> refused) {
+        return Optional.of(refused.refusal());
+      }
+      times.add(answer.toOptional().orElseThrow().time());
+    }
+    publish(
+        cut.at().isEmpty()
+            ? cut.withTime(Collections.min(times))
+            : cut.withEnd(Collections.max(times)));
+    return Optional.empty();
+  }
+
+  void publish(Cut cut) {
+    HomeOverrides before = directory.overrides();
+    publish(new HomeOverrides(before.secret(), before.byTable(), before.versions().with(cut)));
+  }
+
+  private void publish(HomeOverrides homes) {
+    directory =
+        new Directory(
+            directory.version() + 1,
+            directory.cluster(),
+            directory.regions(),
+            directory.tables(),
+            directory.domains(),
+            homes);
+    for (Node node : List.of(eu, asia)) {
+      for (int partition = 0; partition < 2; partition++) {
+        node.replicas
+            .get(partition)
+            .follow(
+                new Preambles(node.region, () -> node.region, Optional.empty())
+                    .of(partition, directory));
+        node.replicas.get(partition).tick();
       }
     }
   }

@@ -38,6 +38,13 @@ public final class HomeRefusals {
           "the row's home moves, and its partition has not logged that yet",
           DIRECTORY_DELAY);
 
+  /** For requests to inherited rows of transactional tables while their cut is open. */
+  public static final Refusal REVERTING =
+      Refusal.later(
+          RefusalCode.HOME_MOVING,
+          "the row's region was failed over, and its heirs still revert its last transactions; see 'isochrone status'",
+          Duration.ofMillis(100));
+
   /** For a repeated write of which the former home's log knows nothing. */
   public static final Refusal NEVER_WRITTEN =
       Refusal.of(

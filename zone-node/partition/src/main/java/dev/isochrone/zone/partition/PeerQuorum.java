@@ -1,5 +1,6 @@
 package dev.isochrone.zone.partition;
 
+import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.Origin;
 import dev.isochrone.zone.store.record.PeerProgress;
 import java.util.List;
@@ -10,8 +11,18 @@ import java.util.Map;
  *
  * @param peers the regions that count
  * @param required the number of them that must have applied it
+ * @param resolved they must also have promised that no failover reverts versions up to this time
  */
-public record PeerQuorum(List<Origin> peers, int required, long sequence) {
+public record PeerQuorum(List<Origin> peers, int required, long sequence, HlcTimestamp resolved) {
+  public PeerQuorum(List<Origin> peers, int required, long sequence) {
+    this(peers, required, sequence, HlcTimestamp.MIN);
+  }
+
+  /** Requires the promise of all these peers. */
+  public static PeerQuorum resolvedBy(List<Origin> peers, HlcTimestamp time) {
+    return new PeerQuorum(peers, peers.size(), 0, time);
+  }
+
   public PeerQuorum {
     peers = List.copyOf(peers);
   }

@@ -52,6 +52,8 @@ public interface StateView {
 
   ForgottenDeletions forgotten();
 
-  /** Whether the partition has a prepare, or a verdict that other partitions still need. */
+  /** Whether the partition has a prepare, a verdict or an intent. */
   boolean hasTransactions();
+
+  boolean hasPrepares();
 }

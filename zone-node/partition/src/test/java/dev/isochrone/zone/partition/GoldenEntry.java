@@ -16,6 +16,7 @@ import dev.isochrone.model.key.StoredKeyRange;
 import dev.isochrone.model.request.Condition;
 import dev.isochrone.model.request.SessionSequence;
 import dev.isochrone.model.row.CausalContext;
+import dev.isochrone.model.row.Cause;
 import dev.isochrone.model.row.Change;
 import dev.isochrone.model.row.ChangeBatch;
 import dev.isochrone.model.row.ConflictId;
@@ -40,10 +41,12 @@ import dev.isochrone.zone.partition.preamble.PreambleCommand;
 import dev.isochrone.zone.partition.retention.RetentionCommand;
 import dev.isochrone.zone.partition.rows.LateChanges;
 import dev.isochrone.zone.partition.rows.Mutation;
+import dev.isochrone.zone.partition.rows.Rewrite;
 import dev.isochrone.zone.partition.rows.RowCommand;
 import dev.isochrone.zone.partition.split.SlotCommand;
 import dev.isochrone.zone.partition.split.SplitStep;
 import dev.isochrone.zone.partition.state.LogEntry;
+import dev.isochrone.zone.partition.transaction.Deciders;
 import dev.isochrone.zone.partition.transaction.LockedRange;
 import dev.isochrone.zone.partition.transaction.TransactionCommand;
 import dev.isochrone.zone.store.Samples;
@@ -297,12 +300,17 @@ enum GoldenEntry {
       return new LogEntry(at(42), at(42), List.of(new LossCommand.Started(at(2))));
     }
   },
-  TRANSACTION("transaction", "4b540f7370f638741c988751a062524e89332f80be1676884f75a460980b9a9c") {
+  TRANSACTION("transaction", "2d534a1fa81fd56486dd6d57edc320fd761a5e5f76a6ccc09d20ef6ac07c9995") {
     @Override
     LogEntry entry() {
       TransactionId id = new TransactionId(at(7), new Origin(2), new NodeId("a"));
       Mutation check =
           Mutation.check(Entries.key(9), Condition.Absent.ABSENT, new Mutation.RoutedBy(2, 3, 0));
+      OriginPartition deputy = new OriginPartition(new Origin(3), 0);
+      Deciders deciders =
+          new Deciders(new OriginPartition(new Origin(2), 5), Optional.of(deputy), 4);
+      Rewrite rewrite =
+          new Rewrite(put(Condition.None.NONE), new RowVersion.CauseOf(Cause.RE_HOME, Bytes.EMPTY));
       return new LogEntry(
           at(42),
           at(45),
@@ -310,15 +318,17 @@ enum GoldenEntry {
               new TransactionCommand.Prepare(
                   id,
                   1,
-                  new OriginPartition(new Origin(2), 5),
+                  deciders,
                   List.of(put(Condition.None.NONE), check),
                   List.of(new LockedRange(StoredKeyRange.ofTable(7), 4))),
               new TransactionCommand.Commit(
-                  id, 2, at(40), List.of(new OriginPartition(new Origin(3), 0))),
+                  id, deciders, 2, at(40), List.of(deputy), /* hasAllIntents= */ true),
               new TransactionCommand.Decide(id, Optional.of(at(41))),
               TransactionCommand.Decide.abort(id),
               new TransactionCommand.Forget(id),
-              new TransactionCommand.Mark()));
+              new TransactionCommand.Mark(),
+              new TransactionCommand.Intent(id, 0, deciders, List.of(put(Condition.None.NONE))),
+              new TransactionCommand.Revert(List.of(rewrite), List.of())));
     }
   },
   UNVERIFIED("unverified", "5a1aa69feb72e96da0495b7e3af2017465ce3644e0529513c79fd2ca24e02547") {

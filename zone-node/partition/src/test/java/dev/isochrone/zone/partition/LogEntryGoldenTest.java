@@ -21,7 +21,6 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
-import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
@@ -130,7 +129,8 @@ class LogEntryGoldenTest {
 
     for (Class<?> command : covered) {
       Class<?> family = command.getDeclaringClass();
-      assertThat(covered).containsAll(Arrays.asList(family.getPermittedSubclasses()));
+      assertThat(covered)
+          .containsAll(Stream.of(family.getPermittedSubclasses()).filter(Class::isRecord).toList());
     }
     assertThat(PartitionState.COMMANDS.kinds())
         .extracting(CommandKind::name)

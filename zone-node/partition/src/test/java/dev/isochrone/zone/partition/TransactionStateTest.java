@@ -32,6 +32,7 @@ import dev.isochrone.zone.partition.rows.RowCommand;
 import dev.isochrone.zone.partition.rows.RowLocks;
 import dev.isochrone.zone.partition.split.SlotCommand;
 import dev.isochrone.zone.partition.split.SplitStep;
+import dev.isochrone.zone.partition.transaction.Deciders;
 import dev.isochrone.zone.partition.transaction.LockedRange;
 import dev.isochrone.zone.partition.transaction.TransactionCommand;
 import dev.isochrone.zone.store.record.PartitionIdentity;
@@ -51,6 +52,7 @@ import org.junit.jupiter.api.Test;
 class TransactionStateTest {
   private static final OriginPartition SELF = Entries.IDENTITY.self();
   private static final OriginPartition OTHER = new OriginPartition(Entries.REMOTE, 0);
+  private static final Deciders DECIDERS = new Deciders(SELF, Optional.empty(), 0);
   private static final TransactionId FIRST =
       new TransactionId(Entries.at(1), Entries.LOCAL, new NodeId("a"));
   private static final TransactionId SECOND =
@@ -109,7 +111,7 @@ class TransactionStateTest {
     timeOf(scanning(FIRST));
 
     assertThat(codeOf(write(put(77, 6)))).isEqualTo(RefusalCode.LOCKED);
-    timeOf(new TransactionCommand.Prepare(FIRST, 1, SELF, List.of(put(77, 5)), List.of()));
+    timeOf(new TransactionCommand.Prepare(FIRST, 1, DECIDERS, List.of(put(77, 5)), List.of()));
   }
 
   @Test
@@ -125,7 +127,8 @@ class TransactionStateTest {
   @Test
   void commit_repeated_keepsItsVerdictUntilForgotten() {
     HlcTimestamp prepared = timeOf(prepare(FIRST, put(1, 5)));
-    Command commit = new TransactionCommand.Commit(FIRST, 1, prepared, List.of(OTHER));
+    Command commit =
+        new TransactionCommand.Commit(FIRST, DECIDERS, 1, prepared, List.of(OTHER), false);
     HlcTimestamp committed = timeOf(commit);
     replica.restart();
 
@@ -143,9 +146,9 @@ class TransactionStateTest {
     timeOf(prepare(FIRST, put(1, 5)));
     apply(TransactionCommand.Decide.abort(FIRST));
     HlcTimestamp second =
-        timeOf(new TransactionCommand.Prepare(FIRST, 1, SELF, List.of(put(2, 5)), List.of()));
+        timeOf(new TransactionCommand.Prepare(FIRST, 1, DECIDERS, List.of(put(2, 5)), List.of()));
 
-    assertThat(apply(new TransactionCommand.Commit(FIRST, 2, second, List.of())))
+    assertThat(apply(new TransactionCommand.Commit(FIRST, DECIDERS, 2, second, List.of(), false)))
         .isEqualTo(ApplyResult.Acknowledged.NOTED);
     assertThat(row(2)).isEmpty();
   }
@@ -155,7 +158,7 @@ class TransactionStateTest {
     timeOf(prepare(FIRST, put(1, 5)));
     HlcTimestamp ahead = Entries.at(now.get() + 1_000);
 
-    assertThat(codeOf(new TransactionCommand.Commit(FIRST, 1, ahead, List.of())))
+    assertThat(codeOf(new TransactionCommand.Commit(FIRST, DECIDERS, 1, ahead, List.of(), false)))
         .isEqualTo(RefusalCode.CLOCK_BEHIND);
     assertThat(codeOf(new TransactionCommand.Decide(FIRST, Optional.of(ahead))))
         .isEqualTo(RefusalCode.CLOCK_BEHIND);
@@ -267,7 +270,7 @@ class TransactionStateTest {
     HlcTimestamp prepared = timeOf(prepare(FIRST, put(1, 5)));
     for (Command next :
         List.of(
-            new TransactionCommand.Commit(FIRST, 1, prepared, List.of(OTHER)),
+            new TransactionCommand.Commit(FIRST, DECIDERS, 1, prepared, List.of(OTHER), false),
             new TransactionCommand.Forget(FIRST))) {
       replica.apply(give(), depart);
       assertThat(replica.metadata().identity()).contains(Entries.IDENTITY);
@@ -343,11 +346,11 @@ class TransactionStateTest {
   }
 
   private static Command prepare(TransactionId id, Mutation... mutations) {
-    return new TransactionCommand.Prepare(id, 0, SELF, List.of(mutations), List.of());
+    return new TransactionCommand.Prepare(id, 0, DECIDERS, List.of(mutations), List.of());
   }
 
   private static Command scanning(TransactionId id) {
-    return new TransactionCommand.Prepare(id, 0, SELF, List.of(), List.of(TABLE));
+    return new TransactionCommand.Prepare(id, 0, DECIDERS, List.of(), List.of(TABLE));
   }
 
   private Optional<StoredRow> row(long id) {

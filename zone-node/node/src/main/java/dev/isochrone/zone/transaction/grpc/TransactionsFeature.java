@@ -1,5 +1,7 @@
 package dev.isochrone.zone.transaction.grpc;
 
+import dev.isochrone.api.internal.v1.CutRequest;
+import dev.isochrone.api.internal.v1.DeparturesGrpc;
 import dev.isochrone.api.internal.v1.ParticipantCall;
 import dev.isochrone.api.internal.v1.ParticipantReply;
 import dev.isochrone.api.internal.v1.ParticipantsGrpc;
@@ -8,8 +10,12 @@ import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.model.table.Cut;
 import dev.isochrone.server.Services;
+import dev.isochrone.wire.FieldPath;
 import dev.isochrone.wire.ProtoBytes;
+import dev.isochrone.wire.failover.CutAnswer;
+import dev.isochrone.wire.failover.CutWire;
 import dev.isochrone.zone.feature.NodeFeature;
 import dev.isochrone.zone.feature.NodeParts;
 import dev.isochrone.zone.feature.NodeTasks;
@@ -23,7 +29,9 @@ import dev.isochrone.zone.transaction.Reply;
 import dev.isochrone.zone.transaction.Transactions;
 import java.util.concurrent.CompletableFuture;
 
-/** Runs the transactions of a node, and serves {@code isochrone.internal.v1.Participants}. */
+/**
+ * Runs the transactions of a node, and serves {@code isochrone.internal.v1.Participants} and cuts.
+ */
 public final class TransactionsFeature implements NodeFeature {
   private final NodeParts node;
   private final GrpcEnvironment environment;
@@ -57,16 +65,26 @@ public final class TransactionsFeature implements NodeFeature {
             ParticipantReply.newBuilder()
                 .setReply(ProtoBytes.toProto(CallCodec.encode(reply)))
                 .build());
+    servers.add(DeparturesGrpc.getCutMethod(), this::cut, CutWire::toProto);
   }
 
-  private CompletableFuture<Outcome<Reply>> serve(ParticipantCall request) throws RefusedException {
-    if (!request.getClusterId().equals(node.cluster().toString())
-        || request.getOrigin() != node.region().origin().number()) {
+  private CompletableFuture<Outcome<CutAnswer>> cut(CutRequest request) throws RefusedException {
+    requireOwnRegion(request.getClusterId(), request.getOrigin());
+    Cut cut = FieldPath.of("cut").construct(() -> CutWire.read(request.getCut()));
+    return transactions.serve(request.getPartition(), cut, request.getHomeVersion());
+  }
+
+  private void requireOwnRegion(String cluster, int origin) throws RefusedException {
+    if (!cluster.equals(node.cluster().toString()) || origin != node.region().origin().number()) {
       throw Refusal.of(
               RefusalCode.WRONG_CLUSTER,
               "this node is in %s of cluster %s".formatted(node.region().region(), node.cluster()))
           .asException();
     }
+  }
+
+  private CompletableFuture<Outcome<Reply>> serve(ParticipantCall request) throws RefusedException {
+    requireOwnRegion(request.getClusterId(), request.getOrigin());
     try {
       Call call = CallCodec.decodeCall(ProtoBytes.fromProto(request.getCall()));
       return transactions.serve(request.getPartition(), call, CallDeadlines.of(node.ticker()));

@@ -41,9 +41,16 @@ public record LateChangeFinder(Region region, Directory directory) {
           "the sending region was failed over; its last changes are taken once its nodes have heard that from their controllers",
           Duration.ofMillis(200));
 
+  private static final Refusal CUT_OPEN =
+      Refusal.later(
+          RefusalCode.NOT_READY,
+          "the heirs take the last changes of a failed region once they have reverted its torn transactions",
+          Duration.ofMillis(200));
+
   /**
    * The command that applies a batch. Late changes are refused until their sender knows of its
-   * failover, because it would count the acknowledgement for write concerns.
+   * failover, because it would count the acknowledgement for write concerns. They are also refused
+   * during a cut, because the cursor would pass versions that are not in the rows.
    *
    * @param log the leader's applied state
    */
@@ -62,6 +69,10 @@ public record LateChangeFinder(Region region, Directory directory) {
       return Outcome.refused(
           Refusal.of(
               RefusalCode.INVALID_REQUEST, "invalid change from " + sender + ": " + e.problem()));
+    }
+    if (versions().openCuts().stream()
+        .anyMatch(cut -> candidates.stream().anyMatch(each -> each.lostAt() >= cut.since()))) {
+      return Outcome.refused(CUT_OPEN);
     }
     int senderFailedAt = failed(sender).map(this::failedAt).orElse(0);
     return !candidates.isEmpty() && batch.freeze().homeVersion() < senderFailedAt

@@ -1,9 +1,12 @@
 package dev.isochrone.zone.partition.homes;
 
 import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.Origin;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.refusal.Refusal;
+import dev.isochrone.model.table.Cut;
 import dev.isochrone.model.table.HomeVersions;
+import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.Home;
 import dev.isochrone.placement.RegionEntry;
@@ -35,6 +38,12 @@ public record Ownership(Region region, Directory directory, PartitionMetadata me
    * away, or have not arrived completely. Rows that have arrived stay so. But they can move away
    * before a write is applied, so apply checks that again.
    */
+  public Optional<Refusal> check(TableSpec table, Home home) {
+    return check(home)
+        .or(() -> awaitsCut(table, home) ? Optional.of(HomeRefusals.REVERTING) : Optional.empty());
+  }
+
+  /** The same without regard to an open cut. */
   public Optional<Refusal> check(Home home) {
     if (frozen() > versions().current()) {
       return Optional.of(HomeRefusals.ROUTED_BEFORE_FREEZE);
@@ -77,6 +86,33 @@ public record Ownership(Region region, Directory directory, PartitionMetadata me
           .forEach(writers::add);
     }
     return writers;
+  }
+
+  /**
+   * Whether the replica may have versions of the rows that a failover takes back, and so parts of
+   * transactions. Outside the heir, that lasts until the heir's rewrites have arrived.
+   */
+  public boolean mayHaveLostVersions(TableSpec table, Home home) {
+    if (!table.attributes().isTransactional()) {
+      return false;
+    } else if (isDirectoryBehind() || awaitsCut(table, home)) {
+      return true;
+    }
+    List<Cut> cuts = versions().cutsOf(home.former());
+    if (cuts.isEmpty() || home.region().equals(region)) {
+      return false;
+    }
+    Origin heir = directory.region(home.region()).orElseThrow().origin();
+    return cuts.stream()
+            .anyMatch(
+                cut ->
+                    cut.hasTaken(home.former()) && versions().failovers().containsKey(cut.region()))
+        || OriginFrontier.receivedFreeze(metadata.parts(), heir) < versions().current();
+  }
+
+  private boolean awaitsCut(TableSpec table, Home home) {
+    return table.attributes().isTransactional()
+        && versions().cutsOf(home.former()).stream().anyMatch(Cut::isOpen);
   }
 
   /** Whether the replica has heard of a move of homes that the directory lacks. */

@@ -90,6 +90,11 @@ public final class LinkedOutbox implements PeerAckListener {
   }
 
   @Override
+  public void onResolved(Origin peer, HlcTimestamp time) {
+    replica.onResolvedBy(peer, time);
+  }
+
+  @Override
   public void onChangesLost(Origin peer, long position) {
     long last = lineage().offset() + replica.metadata().time().announced().sequence();
     replica.reportLoss(peer, position, position <= last);

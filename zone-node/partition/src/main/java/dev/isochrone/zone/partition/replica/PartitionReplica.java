@@ -293,6 +293,11 @@ public final class PartitionReplica implements Replica, AutoCloseable {
     return stateMachine.peerWaits().await(quorum, deadline);
   }
 
+  /** Notes that no failover to this peer will revert the region's versions up to a time. */
+  void onResolvedBy(Origin peer, HlcTimestamp time) {
+    context.responseBatch().run(() -> stateMachine.peerWaits().onResolved(peer, time));
+  }
+
   /** Applies a batch without late changes; see {@link #receive(RowCommand.Remote)}. */
   public CompletableFuture<Outcome<ApplyResult.Received>> receive(ChangeBatch batch) {
     return receive(new RowCommand.Remote(batch, LateChanges.NONE, 0));
@@ -438,9 +443,9 @@ public final class PartitionReplica implements Replica, AutoCloseable {
         .await(() -> open.areDecided(prepares, metadata().time().last()));
   }
 
-  /** Prepares a part of a transaction, unless a split or merge waits for the earlier ones. */
+  /** Logs a prepare or an intent, unless a split or merge waits for the earlier ones. */
   public CompletableFuture<ApplyResult> prepare(
-      TransactionCommand.Prepare prepare, TimeLimit deadline) {
+      TransactionCommand.Part prepare, TimeLimit deadline) {
     boolean freesSpace = prepare.mutations().stream().allMatch(each -> each.document().isEmpty());
     Optional<Refusal> refusal =
         splitPlan().isGiveDue(metadata())
@@ -521,6 +526,8 @@ public final class PartitionReplica implements Replica, AutoCloseable {
         .forEach(commit::submitAndForget);
     if (stateMachine.isFarBehindLog() || checkStart().isPresent()) {
       commit.proposeClose();
+    } else if (stateMachine.peerWaits().awaitsResolved()) {
+      closeTimestamp(); // Peers name their resolved times only when they acknowledge a batch.
     }
   }
 

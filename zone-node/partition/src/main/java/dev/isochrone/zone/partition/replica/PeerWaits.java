@@ -1,13 +1,16 @@
 package dev.isochrone.zone.partition.replica;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.hlc.TimeLimit;
 import dev.isochrone.model.Origin;
 import dev.isochrone.zone.partition.PeerQuorum;
 import dev.isochrone.zone.store.record.PeerProgress;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
@@ -24,13 +27,16 @@ final class PeerWaits {
 
   @GuardedBy("this") private SortedMap<Origin, PeerProgress> progress = Collections.emptySortedMap();
 
+  /** What the links have heard of each peer. A promise holds for good, so it needs no log. */
+  @GuardedBy("this") private final Map<Origin, HlcTimestamp> resolved = new HashMap<>();
+
   /**
    * Returns the peers that have applied the changes: at least as many as required, or fewer if the
    * deadline has passed or this node no longer leads. The future completes on the log's threads or
    * in {@link #tick}.
    */
   synchronized CompletableFuture<List<Origin>> await(PeerQuorum quorum, TimeLimit deadline) {
-    List<Origin> reached = quorum.reached(progress);
+    List<Origin> reached = reached(quorum);
     if (reached.size() >= quorum.required()) {
       return CompletableFuture.completedFuture(reached);
     }
@@ -50,6 +56,27 @@ final class PeerWaits {
     endIf(wait -> false);
   }
 
+  /** Ends the waits that have needed a peer's resolved time. */
+  void onResolved(Origin peer, HlcTimestamp time) {
+    synchronized (this) {
+      resolved.merge(peer, time, HlcTimestamp::max);
+      if (!awaitsResolved()) {
+        return;
+      }
+    }
+    endIf(wait -> false);
+  }
+
+  synchronized boolean awaitsResolved() {
+    return waits.stream().anyMatch(wait -> wait.quorum().resolved().isAfter(HlcTimestamp.MIN));
+  }
+
+  private synchronized List<Origin> reached(PeerQuorum quorum) {
+    return quorum.reached(progress).stream()
+        .filter(peer -> !quorum.resolved().isAfter(resolved.getOrDefault(peer, HlcTimestamp.MIN)))
+        .toList();
+  }
+
   /** Ends the waits whose deadline has passed, or all of them if this node does not lead. */
   void tick(boolean isLeader) {
     endIf(wait -> !isLeader || wait.deadline().isExpired());
@@ -59,10 +86,9 @@ final class PeerWaits {
   private void endIf(Predicate<Wait> condition) {
     List<Runnable> ends = new ArrayList<>();
     synchronized (this) {
-      SortedMap<Origin, PeerProgress> current = progress;
       waits.removeIf(
           wait -> {
-            List<Origin> reached = wait.quorum().reached(current);
+            List<Origin> reached = reached(wait.quorum());
             boolean isEnd = reached.size() >= wait.quorum().required() || condition.test(wait);
             return isEnd && ends.add(() -> wait.reached().complete(reached));
           });

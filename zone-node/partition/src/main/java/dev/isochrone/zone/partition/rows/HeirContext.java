@@ -78,6 +78,7 @@ final class HeirContext {
     Stamp stamp = loser.version().stamp();
     return winner.context().upTo().containsKey(stamp.origin())
             && !winner.context().covers(stamp)
+            && !RepeatedVersions.isSameCommit(winner, loser)
             && !RepeatedVersions.isRewrite(loser) // No client wrote it.
         ? Optional.of(ConflictRecord.late(key, loser, winner.version(), now))
         : Optional.empty();

@@ -33,6 +33,11 @@ final class RepeatedVersions {
     return row.cause().cause() == Cause.RE_HOME;
   }
 
+  /** Whether one commit has written both versions of a row, as when an heir has completed it. */
+  static boolean isSameCommit(RowVersion one, RowVersion other) {
+    return one.cause().cause() == Cause.TRANSACTION && one.cause().equals(other.cause());
+  }
+
   /** Whether the row is a rewrite of this version, and so has not changed for its readers. */
   static boolean isRewriteOf(StoredKey key, StoredRow row, Version source) {
     return row.version().homeEpoch() > source.homeEpoch()

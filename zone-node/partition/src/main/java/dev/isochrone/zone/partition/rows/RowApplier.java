@@ -15,13 +15,16 @@ import dev.isochrone.model.row.CausalContext;
 import dev.isochrone.model.row.Change;
 import dev.isochrone.model.row.ChangeBatch;
 import dev.isochrone.model.row.ConflictCodec;
+import dev.isochrone.model.row.ConflictId;
 import dev.isochrone.model.row.ConflictRecord;
 import dev.isochrone.model.row.Freeze;
 import dev.isochrone.model.row.RecordCodec;
 import dev.isochrone.model.row.RowVersion;
 import dev.isochrone.model.row.Settlement;
 import dev.isochrone.zone.partition.ApplyResult;
+import dev.isochrone.zone.partition.OwnSlots;
 import dev.isochrone.zone.store.record.ActiveRule;
+import dev.isochrone.zone.store.record.KeyedRow;
 import dev.isochrone.zone.store.record.Lineage;
 import dev.isochrone.zone.store.record.PartitionMetadata;
 import dev.isochrone.zone.store.record.StoredRow;
@@ -178,15 +181,46 @@ public record RowApplier(PartitionRows rows, OutboxAppender outbox, RowLocks loc
       Optional<StoredRow> newest = rows.newest(key);
       StoredRow row = newRow(mutation, rules.versionAt(mutation, at), cause, newest, rules);
       if (newest.isPresent() && newest.get().version().homeEpoch() > row.version().homeEpoch()) {
-        changes.shareConflict(
-            ConflictRecord.late(
-                key, RepeatedVersions.decode(key, row), newest.get().version(), at));
+        RowVersion late = RepeatedVersions.decode(key, row);
+        if (!RepeatedVersions.isSameCommit(late, RepeatedVersions.decode(key, newest.get()))) {
+          changes.shareConflict(ConflictRecord.late(key, late, newest.get().version(), at));
+        }
       } else if (newest.isEmpty()
           || isUnchanged(key, newest.get(), rules.versionAt(mutation, validatedAt))) {
         changes.putLocalVersion(key, row, newest);
       }
     }
     changes.apply();
+  }
+
+  /** Writes rows for a cut, and records the versions that it takes back; all or none. */
+  public ApplyResult revert(
+      List<Rewrite> rewrites, List<KeyedRow> lost, RoutingRules rules, HlcTimestamp at) {
+    RowChangeSet changes = new RowChangeSet(rows, outbox, rules.hasPeers());
+    for (Rewrite rewrite : rewrites) {
+      RowCommand.Write write = new RowCommand.Write(Optional.empty(), List.of(rewrite.mutation()));
+      Optional<ApplyResult.Refused> refused =
+          addMutation(changes, write, 0, rules, at, rewrite.cause());
+      if (refused.isPresent()) {
+        return new ApplyResult.Refused(refused.get().refusal());
+      }
+    }
+    for (KeyedRow each : lost) {
+      RowVersion loser = RepeatedVersions.decode(each.key(), each.row());
+      Optional<Version> winner =
+          changes
+              .newest(each.key())
+              .map(StoredRow::version)
+              .filter(newest -> newest.compareTo(loser.version()) > 0);
+      if (winner.isEmpty() || !rules.identity().contains(each.key())) {
+        return new ApplyResult.Refused(OwnSlots.SPLITTING);
+      } else if (!RepeatedVersions.isRewrite(loser)
+          && changes.conflict(new ConflictId(each.key(), loser.version().stamp())).isEmpty()) {
+        changes.shareConflict(ConflictRecord.late(each.key(), loser, winner.get(), at));
+      }
+    }
+    changes.apply();
+    return new ApplyResult.At(at);
   }
 
   /** An heir rewrites a row with the same content when a late change arrives. */
@@ -369,8 +403,10 @@ public record RowApplier(PartitionRows rows, OutboxAppender outbox, RowLocks loc
       ConflictRecord conflict = ConflictCodec.decode(change.key(), change.record());
       if (conflict.arrivedLate().isPresent()) {
         changes.putConflict(conflict);
-        // This region may have applied the late version, which never was the row at the heir.
-        changes.skipHistory(change.key(), conflict.arrivedLate().get());
+        if (!conflict.winner().stamp().origin().equals(rules.identity().self().origin())) {
+          // This region may have applied the late version, which never was the row at the heir.
+          changes.skipHistory(change.key(), conflict.arrivedLate().get());
+        }
         return Optional.empty();
       }
     }

@@ -27,6 +27,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 
 /**
  * Applies the steps by which a partition takes the slots of a child back: it copies the child's
@@ -34,12 +35,14 @@ import java.util.TreeMap;
  * apply thread.
  *
  * @param before the partition's metadata before the step
+ * @param transactions takes the intents and verdicts that are copied
  */
 record MergeApplier(
     PartitionMetadata before,
     PartitionRows rows,
     OutboxAppender outbox,
     SessionTable sessions,
+    Consumer<StoredRecord> transactions,
     HlcTimestamp entryAt) {
 
   /** Applies the step; empty if it has no effect. */
@@ -74,6 +77,7 @@ record MergeApplier(
       }
       case OUTBOX -> copier.inherit(OutboxCodec.read(entry).change());
       case REQUESTS -> sessions.join(SessionCodec.read(entry), entryAt);
+      case LOCKS -> transactions.accept(Keyspaces.LOCKS.read(entry));
       default -> rows.put(Keyspaces.readRecord(family, entry));
     }
   }

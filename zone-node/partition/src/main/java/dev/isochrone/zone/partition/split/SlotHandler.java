@@ -8,7 +8,9 @@ import dev.isochrone.zone.partition.rows.PartitionRows;
 import dev.isochrone.zone.store.record.PartitionIdentity;
 import dev.isochrone.zone.store.record.PartitionMetadata;
 import dev.isochrone.zone.store.record.SplitProgress;
+import dev.isochrone.zone.store.record.StoredRecord;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /** Owns the progress of splits and merges. Only the apply thread may use it. */
 public final class SlotHandler {
@@ -26,6 +28,7 @@ public final class SlotHandler {
   private final PartitionRows rows;
   private final OutboxAppender outbox;
   private final SessionTable sessions;
+  private final Consumer<StoredRecord> transactions;
   private final Loader loader;
   private SplitProgress progress = SplitProgress.NONE;
 
@@ -34,11 +37,13 @@ public final class SlotHandler {
       PartitionRows rows,
       OutboxAppender outbox,
       SessionTable sessions,
+      Consumer<StoredRecord> transactions,
       Loader loader) {
     this.state = state;
     this.rows = rows;
     this.outbox = outbox;
     this.sessions = sessions;
+    this.transactions = transactions;
     this.loader = loader;
   }
 
@@ -52,10 +57,10 @@ public final class SlotHandler {
   }
 
   ApplyResult split(SlotCommand.Split command) {
-    if (command.step() instanceof SplitStep.Give && state.hasTransactions()) {
+    if (command.step() instanceof SplitStep.Give && state.hasPrepares()) {
       return ApplyResult.Acknowledged.NOTED; // The leader prepares no more, and proposes it again.
     }
-    new SplitApplier(state.current(), rows, outbox, sessions, state.entryAt())
+    new SplitApplier(state.current(), rows, outbox, sessions, transactions, state.entryAt())
         .apply(command.step())
         .ifPresent(result -> loader.load(result.identity(), result.time(), result.parts()));
     return ApplyResult.Acknowledged.NOTED;

@@ -41,7 +41,9 @@ public record SlotTransferReader(KvSnapshot store, SplitProgress.SlotTransfer tr
    * stored.
    */
   private static final List<Keyspace> RELEASED =
-      Stream.concat(Stream.of(Keyspaces.ROWS), Keyspaces.OF_RECORDS.stream()).toList();
+      Stream.concat(Stream.of(Keyspaces.ROWS), Keyspaces.OF_RECORDS.stream())
+          .filter(keyspace -> !keyspace.equals(Keyspaces.LOCKS))
+          .toList();
 
   /** An entry that is larger than this is a step of its own. */
   private static final int STEP_BYTES_MAX = 512 << 10;

@@ -15,6 +15,7 @@ import dev.isochrone.zone.store.kv.ColumnFamily;
 import dev.isochrone.zone.store.kv.KvChange;
 import dev.isochrone.zone.store.kv.KvEntry;
 import dev.isochrone.zone.store.record.Keyspaces;
+import dev.isochrone.zone.store.record.LockKeyspace;
 import dev.isochrone.zone.store.record.OutboxCodec;
 import dev.isochrone.zone.store.record.OutboxRecord;
 import dev.isochrone.zone.store.record.PartitionIdentity;
@@ -22,22 +23,26 @@ import dev.isochrone.zone.store.record.PartitionMetadata;
 import dev.isochrone.zone.store.record.PeerProgress;
 import dev.isochrone.zone.store.record.SessionCodec;
 import dev.isochrone.zone.store.record.SplitProgress;
+import dev.isochrone.zone.store.record.StoredRecord;
 import dev.isochrone.zone.store.record.StoredRow;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 
 /**
  * Applies a step of a split: the parent stops serving some slots, the child copies their rows and
  * begins, and the parent removes them (docs/adr/0038). Used by the apply thread.
  *
  * @param before the partition's metadata before the step
+ * @param transactions takes the intents and verdicts that are copied
  */
 record SplitApplier(
     PartitionMetadata before,
     PartitionRows rows,
     OutboxAppender outbox,
     SessionTable sessions,
+    Consumer<StoredRecord> transactions,
     HlcTimestamp entryAt) {
 
   /** The parts of the metadata that a step sets. Row counts follow from the rows. */
@@ -68,7 +73,7 @@ record SplitApplier(
   }
 
   private MergeApplier merger() {
-    return new MergeApplier(before, rows, outbox, sessions, entryAt);
+    return new MergeApplier(before, rows, outbox, sessions, transactions, entryAt);
   }
 
   private SplitProgress split() {
@@ -130,6 +135,11 @@ record SplitApplier(
         rows.replace(key.key(), row, Optional.empty(), RowObserver.Cause.TRANSFER);
       }
       case REQUESTS -> sessions.adopt(SessionCodec.read(entry), entryAt);
+      case LOCKS -> { // A verdict stays with the parent, which may still wait for its deputy.
+        if (LockKeyspace.numberOf(entry.key()) != LockKeyspace.VERDICT) {
+          transactions.accept(Keyspaces.LOCKS.read(entry));
+        }
+      }
       default -> rows.put(Keyspaces.readRecord(family, entry));
     }
   }

@@ -92,9 +92,10 @@ final class CommandDispatcher implements StateView {
     preamble = new PreambleHandler(outbox);
     losses = new LossHandler(this, applier, outbox, stored.lineage());
     homes = new OwnershipHandler(this, outbox, sessions);
-    splits = new SlotHandler(this, rows, appender, sessions, this::load);
-    retention = new RetentionHandler(this, rows);
     transactions = new TransactionHandler(this, applier, open, store);
+    splits = new SlotHandler(this, rows, appender, sessions, transactions::adopt, this::load);
+    retention = new RetentionHandler(this, rows);
+
     load(stored.identity(), stored.time(), stored.parts());
   }
 
@@ -269,6 +270,11 @@ final class CommandDispatcher implements StateView {
   @Override
   public boolean hasTransactions() {
     return !open.isEmpty();
+  }
+
+  @Override
+  public boolean hasPrepares() {
+    return open.hasPrepares();
   }
 
   OpenTransactions transactions() {

@@ -9,12 +9,12 @@ import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.model.key.StoredKeyRange;
+import dev.isochrone.model.row.OriginPartition;
 import dev.isochrone.model.row.TransactionId;
 import dev.isochrone.zone.partition.rows.Mutation;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -27,8 +27,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The prepares and verdicts of a partition, and the locks of the prepares: exclusive on written
- * rows, shared on checked rows and ranges. Only the apply thread changes them; any thread may read.
+ * The prepares, verdicts and intents of a partition, and the locks of the prepares: exclusive on
+ * written rows, shared on checked rows and ranges. Only the apply thread changes them; any thread
+ * may read.
  *
  * <p>A decision writes its rows before it unlocks them. So a reader looks for locks first, and then
  * reads the rows.
@@ -44,8 +45,15 @@ public final class OpenTransactions {
     }
   }
 
-  /** A transaction that its primary has committed at this time. */
-  public record Verdict(TransactionCommand.Commit command, HlcTimestamp at) {}
+  /** A commit, with the time of its command. */
+  public record Verdict(TransactionCommand.Commit command, HlcTimestamp at) {
+    public HlcTimestamp committedAt() {
+      return command.isForDeputy() ? command.after() : at;
+    }
+  }
+
+  /** An intent, with the time of its command. */
+  public record Intended(TransactionCommand.Intent command, HlcTimestamp at) {}
 
   /** How this partition ended a prepare, and the time of that command. */
   public record Decision(boolean isCommitted, HlcTimestamp at) {}
@@ -58,20 +66,23 @@ public final class OpenTransactions {
   private final Map<StoredKey, List<Prepared>> readers = new ConcurrentHashMap<>();
   private final NavigableMap<HlcTimestamp, Scanner> scanners = new ConcurrentSkipListMap<>();
   private final Map<TransactionId, Verdict> verdicts = new ConcurrentSkipListMap<>();
+  private final Map<TransactionId, List<Intended>> intents = new ConcurrentSkipListMap<>();
 
   @GuardedBy("decisions") private final Map<TransactionId, Decision> decisions = new LinkedHashMap<>();
 
   private volatile HlcTimestamp lastDecision = HlcTimestamp.MIN;
 
   public boolean isEmpty() {
-    return byTime.isEmpty() && verdicts.isEmpty();
+    return byTime.isEmpty() && verdicts.isEmpty() && intents.isEmpty();
   }
 
-  /** The time of the oldest prepare or verdict. */
+  public boolean hasPrepares() {
+    return !byTime.isEmpty();
+  }
+
+  /** The time of the oldest prepare. */
   public Optional<HlcTimestamp> oldest() {
-    return Stream.concat(
-            byTime.keySet().stream().limit(1), verdicts.values().stream().map(Verdict::at))
-        .min(Comparator.naturalOrder());
+    return Optional.ofNullable(byTime.firstEntry()).map(Map.Entry::getKey);
   }
 
   /** All prepares, the oldest first. */
@@ -82,6 +93,21 @@ public final class OpenTransactions {
   /** The prepares of one transaction. */
   public List<Prepared> prepares(TransactionId id) {
     return byId.getOrDefault(id, List.of());
+  }
+
+  public List<Intended> intents() {
+    return intents.values().stream().flatMap(List::stream).toList();
+  }
+
+  List<Intended> intents(TransactionId id) {
+    return intents.getOrDefault(id, List.of());
+  }
+
+  /** The verdict of a primary that must not write its rows before its deputy has committed. */
+  public Optional<Verdict> unconfirmed(OriginPartition self, TransactionId id) {
+    return prepares(id).isEmpty()
+        ? Optional.empty()
+        : verdict(id).filter(verdict -> verdict.command().deciders().primary().equals(self));
   }
 
   public Collection<Verdict> verdicts() {
@@ -203,11 +229,22 @@ public final class OpenTransactions {
     verdicts.put(verdict.command().id(), verdict);
   }
 
-  void removeVerdict(TransactionId id) {
-    verdicts.remove(id);
+  boolean has(TransactionCommand.Intent intent) {
+    return intents(intent.id()).stream().anyMatch(each -> each.command().part() == intent.part());
   }
 
-  private static List<Prepared> concat(List<Prepared> first, List<Prepared> second) {
+  void add(Intended intended) {
+    if (!has(intended.command())) {
+      intents.merge(intended.command().id(), List.of(intended), OpenTransactions::concat);
+    }
+  }
+
+  void forget(TransactionId id) {
+    verdicts.remove(id);
+    intents.remove(id);
+  }
+
+  private static <T> List<T> concat(List<T> first, List<T> second) {
     return Stream.concat(first.stream(), second.stream()).toList();
   }
 

@@ -5,13 +5,18 @@ import dev.isochrone.model.bytes.ByteReader;
 import dev.isochrone.model.bytes.ByteWriter;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.bytes.FormatException;
+import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.model.row.OriginPartition;
+import dev.isochrone.model.row.RecordCodec;
 import dev.isochrone.model.row.TransactionId;
 import dev.isochrone.zone.partition.ApplyResult;
 import dev.isochrone.zone.partition.Command;
 import dev.isochrone.zone.partition.CommandKind;
 import dev.isochrone.zone.partition.rows.Mutation;
 import dev.isochrone.zone.partition.rows.MutationCodec;
+import dev.isochrone.zone.partition.rows.Rewrite;
+import dev.isochrone.zone.store.record.KeyedRow;
+import dev.isochrone.zone.store.record.StoredRow;
 import java.util.List;
 import java.util.Optional;
 
@@ -21,34 +26,52 @@ import java.util.Optional;
  * was aborted, or all participants have its writes.
  *
  * <pre>
- *   state      where     entered by  left by
- *   prepared   any       PREPARE     DECIDE; at the primary, COMMIT
- *   committed  primary   COMMIT      FORGET, once all others have decided
+ *   state      where            entered by  left by
+ *   prepared   any participant  PREPARE     DECIDE; COMMIT, unless a deputy must commit first
+ *   committed  primary, deputy  COMMIT      FORGET, once no participant or heir can need it
+ *   intended   standby          INTENT      FORGET
  * </pre>
  */
 public sealed interface TransactionCommand extends Command {
-  List<CommandKind> KINDS = List.of(Prepare.KIND, Decide.KIND, Mark.KIND, Commit.KIND, Forget.KIND);
+  List<CommandKind> KINDS =
+      List.of(
+          Prepare.KIND, Decide.KIND, Mark.KIND, Commit.KIND, Forget.KIND, Intent.KIND, Revert.KIND);
 
   /** Calls the method of the handler that applies this command. */
   ApplyResult applyTo(TransactionHandler handler);
 
+  /** A part of a transaction that a partition keeps until the transaction is decided. */
+  sealed interface Part extends TransactionCommand {
+    /** The size of a part with several mutations or ranges. It is stored as one record. */
+    int BYTES_MAX = 512 << 10;
+
+    TransactionId id();
+
+    /** Numbers a transaction's prepares in one partition, or all its intents, from 0. */
+    int part();
+
+    Deciders deciders();
+
+    List<Mutation> mutations();
+
+    @Override
+    default boolean usesTimestamp() {
+      return true;
+    }
+  }
+
   /**
    * Validates and locks rows and ranges, and keeps the writes until the transaction is decided. It
    * is never sent again after an unknown outcome.
-   *
-   * @param part numbers the prepares of one transaction in one partition, from 0
    */
   record Prepare(
       TransactionId id,
       int part,
-      OriginPartition primary,
+      Deciders deciders,
       List<Mutation> mutations,
       List<LockedRange> ranges)
-      implements TransactionCommand {
+      implements Part {
     private static final CommandKind KIND = new CommandKind(10, "prepare", Prepare::read);
-
-    /** The size of a part with several mutations or ranges. It is stored as one record. */
-    public static final int BYTES_MAX = 512 << 10;
 
     public Prepare {
       mutations = List.copyOf(mutations);
@@ -56,13 +79,8 @@ public sealed interface TransactionCommand extends Command {
     }
 
     @Override
-    public boolean usesTimestamp() {
-      return true;
-    }
-
-    @Override
     public Bytes encode() {
-      ByteWriter out = primary.write(id.write(new ByteWriter(256)).u16(part));
+      ByteWriter out = deciders.write(id.write(new ByteWriter(256)).u16(part));
       MutationCodec.write(out, mutations).varint(ranges.size());
       ranges.forEach(range -> range.write(out));
       return KIND.frame(out);
@@ -72,7 +90,7 @@ public sealed interface TransactionCommand extends Command {
       return new Prepare(
           TransactionId.read(in),
           in.u16(),
-          OriginPartition.read(in),
+          Deciders.read(in),
           MutationCodec.read(in),
           in.list(6, LockedRange::read));
     }
@@ -84,19 +102,69 @@ public sealed interface TransactionCommand extends Command {
   }
 
   /**
-   * Commits a transaction at its primary, unless it was aborted there. The command's timestamp is
-   * the <b>commit time</b>.
+   * Keeps writes to rows of another region, for the case that this one inherits them. It locks
+   * nothing, and may be repeated.
+   */
+  record Intent(TransactionId id, int part, Deciders deciders, List<Mutation> mutations)
+      implements Part {
+    private static final CommandKind KIND =
+        new CommandKind(
+            39,
+            "intent",
+            in ->
+                new Intent(
+                    TransactionId.read(in), in.u16(), Deciders.read(in), MutationCodec.read(in)));
+
+    public Intent {
+      mutations = List.copyOf(mutations);
+    }
+
+    @Override
+    public Bytes encode() {
+      return KIND.frame(
+          MutationCodec.write(deciders.write(id.write(new ByteWriter(256)).u16(part)), mutations));
+    }
+
+    @Override
+    public ApplyResult applyTo(TransactionHandler handler) {
+      return handler.intend(this);
+    }
+  }
+
+  /**
+   * Commits a transaction, unless it was aborted in this partition. At the primary, the command's
+   * timestamp is the <b>commit time</b>.
    *
    * @param parts the number of the primary's prepares
-   * @param after the latest time of all prepares
-   * @param others the other participants, for which the primary keeps the verdict
+   * @param after the latest time of all prepares; at the deputy, the commit time
+   * @param others the other participants, for which this one keeps the verdict
+   * @param hasAllIntents whether heirs can complete all writes, so that the verdict need not wait
+   *     for the return of a failed region
    */
-  record Commit(TransactionId id, int parts, HlcTimestamp after, List<OriginPartition> others)
+  record Commit(
+      TransactionId id,
+      Deciders deciders,
+      int parts,
+      HlcTimestamp after,
+      List<OriginPartition> others,
+      boolean hasAllIntents)
       implements TransactionCommand {
     private static final CommandKind KIND = new CommandKind(37, "commit", Commit::read);
 
     public Commit {
       others = List.copyOf(others);
+    }
+
+    /** The command that follows this one of the primary at the deputy. */
+    public Commit forDeputy(HlcTimestamp committedAt) {
+      OriginPartition deputy = deciders.deputy().orElseThrow();
+      List<OriginPartition> rest =
+          others.stream().map(other -> other.equals(deputy) ? deciders.primary() : other).toList();
+      return new Commit(id, deciders, parts, committedAt, rest, hasAllIntents);
+    }
+
+    public boolean isForDeputy() {
+      return others.contains(deciders.primary());
     }
 
     @Override
@@ -106,14 +174,20 @@ public sealed interface TransactionCommand extends Command {
 
     @Override
     public Bytes encode() {
-      ByteWriter out = id.write(new ByteWriter()).u16(parts).hlc(after).varint(others.size());
+      ByteWriter out =
+          deciders.write(id.write(new ByteWriter())).u16(parts).hlc(after).varint(others.size());
       others.forEach(other -> other.write(out));
-      return KIND.frame(out);
+      return KIND.frame(out.u8(hasAllIntents ? 1 : 0));
     }
 
     private static Commit read(ByteReader in) throws FormatException {
       return new Commit(
-          TransactionId.read(in), in.u16(), in.hlc(), in.list(8, OriginPartition::read));
+          TransactionId.read(in),
+          Deciders.read(in),
+          in.u16(),
+          in.hlc(),
+          in.list(8, OriginPartition::read),
+          in.u8() != 0);
     }
 
     @Override
@@ -125,7 +199,7 @@ public sealed interface TransactionCommand extends Command {
   /**
    * Ends the prepares of a transaction, if there are any.
    *
-   * @param committedAt the commit time; empty drops the writes
+   * @param committedAt the commit time; empty drops the writes, unless the partition has a verdict
    */
   record Decide(TransactionId id, Optional<HlcTimestamp> committedAt)
       implements TransactionCommand {
@@ -158,7 +232,7 @@ public sealed interface TransactionCommand extends Command {
     }
   }
 
-  /** Removes a verdict that all participants have followed. */
+  /** Removes the verdict and the intents of a transaction. */
   record Forget(TransactionId id) implements TransactionCommand {
     private static final CommandKind KIND =
         new CommandKind(38, "forget", in -> new Forget(TransactionId.read(in)));
@@ -171,6 +245,48 @@ public sealed interface TransactionCommand extends Command {
     @Override
     public ApplyResult applyTo(TransactionHandler handler) {
       return handler.forget(this);
+    }
+  }
+
+  /**
+   * Writes inherited rows for a cut: docs/adr/0077.
+   *
+   * @param lost versions that get conflict records. This command or an earlier one rewrites their
+   *     rows
+   */
+  record Revert(List<Rewrite> rewrites, List<KeyedRow> lost) implements TransactionCommand {
+    private static final CommandKind KIND =
+        new CommandKind(
+            40, "revert", in -> new Revert(in.list(3, Rewrite::read), in.list(2, Revert::readRow)));
+
+    public Revert {
+      rewrites = List.copyOf(rewrites);
+      lost = List.copyOf(lost);
+    }
+
+    @Override
+    public boolean usesTimestamp() {
+      return true;
+    }
+
+    @Override
+    public Bytes encode() {
+      ByteWriter out = new ByteWriter(256).varint(rewrites.size());
+      rewrites.forEach(rewrite -> rewrite.write(out));
+      out.varint(lost.size());
+      lost.forEach(each -> out.bytes(each.key().bytes()).bytes(each.row().record()));
+      return KIND.frame(out);
+    }
+
+    private static KeyedRow readRow(ByteReader in) throws FormatException {
+      StoredKey key = StoredKey.decode(in.bytes());
+      Bytes record = in.bytes();
+      return new KeyedRow(key, new StoredRow(RecordCodec.decode(key, record).version(), record));
+    }
+
+    @Override
+    public ApplyResult applyTo(TransactionHandler handler) {
+      return handler.revert(this);
     }
   }
 

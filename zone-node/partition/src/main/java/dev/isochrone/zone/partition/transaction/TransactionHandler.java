@@ -1,5 +1,8 @@
 package dev.isochrone.zone.partition.transaction;
 
+import static dev.isochrone.zone.store.record.LockKeyspace.FIRST_INTENT;
+import static dev.isochrone.zone.store.record.LockKeyspace.VERDICT;
+
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.bytes.ByteReader;
 import dev.isochrone.model.bytes.ByteWriter;
@@ -24,6 +27,7 @@ import dev.isochrone.zone.store.PartitionStore;
 import dev.isochrone.zone.store.kv.ColumnFamily;
 import dev.isochrone.zone.store.kv.StoreException;
 import dev.isochrone.zone.store.record.Keyspaces;
+import dev.isochrone.zone.store.record.PartitionIdentity;
 import dev.isochrone.zone.store.record.PartitionMetadata;
 import dev.isochrone.zone.store.record.StoredRecord;
 import java.time.Duration;
@@ -31,15 +35,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Applies the commands of two-phase commit. It stores each prepare and verdict as its command with
- * that command's time. Apply never waits: a command that meets a lock is refused. Only the apply
- * thread may use it.
+ * Applies the commands of two-phase commit. It stores each prepare, verdict and intent as its
+ * command with that command's time. Apply never waits: a command that meets a lock is refused. Only
+ * the apply thread may use it.
  */
 public final class TransactionHandler {
   private static final CommandCodec CODEC = new CommandCodec(List.of(TransactionCommand.KINDS));
-
-  /** The number of a verdict among the records of its transaction; a prepare has its part's. */
-  private static final int VERDICT = 0xFFFF;
 
   public static final Refusal CLOCK_BEHIND =
       Refusal.later(
@@ -63,6 +64,12 @@ public final class TransactionHandler {
         .forEach(this::load);
   }
 
+  /** Takes an intent or verdict that a split or merge copies. */
+  public void adopt(StoredRecord record) {
+    rows.rows().put(record);
+    load(record);
+  }
+
   private void load(StoredRecord record) {
     try {
       ByteReader in = new ByteReader(record.body());
@@ -70,6 +77,8 @@ public final class TransactionHandler {
       Command command = CODEC.decode(in);
       if (command instanceof TransactionCommand.Prepare prepare) {
         open.add(new OpenTransactions.Prepared(prepare, at));
+      } else if (command instanceof TransactionCommand.Intent intent) {
+        open.add(new OpenTransactions.Intended(intent, at));
       } else {
         open.add(new OpenTransactions.Verdict((TransactionCommand.Commit) command, at));
       }
@@ -126,26 +135,69 @@ public final class TransactionHandler {
     return !prepares.isEmpty() && prepares.stream().anyMatch(prepared -> !prepared.id().equals(id));
   }
 
-  /** Returns the commit time, or NOTED if the transaction is not prepared and has no verdict. */
+  ApplyResult intend(TransactionCommand.Intent intent) {
+    if (state.identity().isEmpty()) {
+      return ApplyResult.notInitialized();
+    }
+    Optional<Refusal> refusal =
+        state.lineage().loss().map(LossRefusal::of).or(() -> validate(intent));
+    if (refusal.isPresent()) {
+      return new ApplyResult.Refused(refusal.get());
+    } else if (!open.has(intent)) {
+      store(intent.id(), FIRST_INTENT + intent.part(), intent);
+      open.add(new OpenTransactions.Intended(intent, state.commandAt()));
+    }
+    return new ApplyResult.At(state.commandAt());
+  }
+
+  /** A cut looks for intents once, after its freeze, in the partition that has their rows. */
+  private Optional<Refusal> validate(TransactionCommand.Intent intent) {
+    if (state.current().isDeparting()) {
+      return Optional.of(DepartureRefusals.HOME_MOVING);
+    } else if (intent.deciders().homeVersion() < state.freeze().homeVersion()) {
+      return Optional.of(HomeRefusals.ROUTED_BEFORE_FREEZE);
+    }
+    return intent.mutations().stream()
+            .map(Mutation::key)
+            .allMatch(state.identity().orElseThrow()::contains)
+        ? Optional.empty()
+        : Optional.of(OwnSlots.SPLITTING);
+  }
+
+  /**
+   * Returns the time of the verdict's command, or NOTED if the transaction is not prepared and has
+   * no verdict.
+   */
   ApplyResult commit(TransactionCommand.Commit commit) {
     Optional<OpenTransactions.Verdict> earlier = open.verdict(commit.id());
     if (earlier.isPresent()) {
       return new ApplyResult.At(earlier.get().at());
-    } else if (open.prepares(commit.id()).size() != commit.parts()) {
+    }
+    int parts = open.prepares(commit.id()).size();
+    // The partition into which a deputy has merged answers for its verdict, but decides nothing.
+    boolean isDeputy =
+        commit.deciders().deputy().equals(state.identity().map(PartitionIdentity::self));
+    if (commit.isForDeputy() ? parts == 0 || !isDeputy : parts != commit.parts()) {
       return ApplyResult.Acknowledged.NOTED; // It was aborted, perhaps between two parts.
     } else if (!state.commandAt().isAfter(commit.after())) {
       return new ApplyResult.Refused(CLOCK_BEHIND);
     }
+    OpenTransactions.Verdict verdict = new OpenTransactions.Verdict(commit, state.commandAt());
     if (!commit.others().isEmpty()) {
       store(commit.id(), VERDICT, commit);
-      open.add(new OpenTransactions.Verdict(commit, state.commandAt()));
+      open.add(verdict);
     }
-    return end(commit.id(), Optional.of(state.commandAt()));
+    boolean awaitsDeputy = commit.deciders().deputy().isPresent() && !commit.isForDeputy();
+    return awaitsDeputy
+        ? new ApplyResult.At(verdict.at())
+        : end(commit.id(), Optional.of(verdict.committedAt()));
   }
 
   /** Returns the time of the versions, or NOTED if the transaction is not prepared. */
   ApplyResult decide(TransactionCommand.Decide decide) {
-    if (open.prepares(decide.id()).isEmpty()) {
+    // An abort for lack of a coordinator can arrive after that coordinator's COMMIT.
+    boolean isOverruled = decide.committedAt().isEmpty() && open.verdict(decide.id()).isPresent();
+    if (isOverruled || open.prepares(decide.id()).isEmpty()) {
       return ApplyResult.Acknowledged.NOTED;
     }
     // The next writer of these rows must get a later time than this transaction.
@@ -155,9 +207,17 @@ public final class TransactionHandler {
   }
 
   ApplyResult forget(TransactionCommand.Forget forget) {
-    remove(forget.id(), VERDICT);
-    open.removeVerdict(forget.id());
+    open.verdict(forget.id()).ifPresent(any -> remove(forget.id(), VERDICT));
+    open.intents(forget.id())
+        .forEach(each -> remove(forget.id(), FIRST_INTENT + each.command().part()));
+    open.forget(forget.id());
     return ApplyResult.Acknowledged.NOTED;
+  }
+
+  ApplyResult revert(TransactionCommand.Revert revert) {
+    return state.identity().isEmpty()
+        ? ApplyResult.notInitialized()
+        : rows.revert(revert.rewrites(), revert.lost(), RoutingRules.of(state), state.commandAt());
   }
 
   private ApplyResult end(TransactionId id, Optional<HlcTimestamp> committedAt) {

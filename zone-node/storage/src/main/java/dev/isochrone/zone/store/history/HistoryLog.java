@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.IntFunction;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -330,13 +331,19 @@ public final class HistoryLog {
 
   /** Deletes the segments that have left their tables' windows. Blocks on the disk. */
   public void expire(HlcTimestamp now) {
+    expire(table -> now);
+  }
+
+  /** The same with the time at which each table's window ends. */
+  public void expire(IntFunction<HlcTimestamp> windowEnds) {
     synchronized (this) {
       if (!keepsAnyHistory()) {
         gap.ifPresent(this::abandonGap);
       }
       for (int id : tableIds()) {
         long windowMillis = config.windows().apply(id).toMillis();
-        HlcTimestamp begin = HlcTimestamp.of(Math.max(0, now.millis() - windowMillis), 0);
+        HlcTimestamp begin =
+            HlcTimestamp.of(Math.max(0, windowEnds.apply(id).millis() - windowMillis), 0);
         List<Segment> expired = table(id).series.endingBy(begin);
         if (windowMillis == 0) {
           raiseFloor(id, latest(id));

@@ -7,18 +7,38 @@ import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.model.row.TransactionId;
 import dev.isochrone.zone.store.kv.ColumnFamily;
+import dev.isochrone.zone.store.kv.KvEntry;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /**
- * The prepares and verdicts of transactions: docs/formats.md, section 11. They never move, because
- * a partition gives no slots away while it has any.
+ * The prepares, intents and verdicts of transactions: docs/formats.md, section 11. A partition
+ * gives no slots away while it has a prepare. The one that takes them copies all intents, and in a
+ * merge also the verdicts.
  */
 public final class LockKeyspace extends RecordKeyspace {
+  /**
+   * The numbers of a transaction's records are those of its prepares from 0, then those of its
+   * intents, and this.
+   */
+  public static final int VERDICT = 0xFFFF;
+
+  public static final int FIRST_INTENT = 0x8000;
+
   LockKeyspace() {}
 
   /** The key of one of a transaction's records. */
   public Bytes key(TransactionId transaction, int number) {
     return transaction.write(new ByteWriter()).u16(number).toBytes();
+  }
+
+  public static int numberOf(Bytes key) {
+    return key.at(key.length() - 2) << 8 | key.at(key.length() - 1);
+  }
+
+  @Override
+  public boolean goesWith(KvEntry entry, Predicate<StoredKey> rows) {
+    return numberOf(entry.key()) >= FIRST_INTENT;
   }
 
   @Override

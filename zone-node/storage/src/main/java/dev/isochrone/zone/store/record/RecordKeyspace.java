@@ -43,7 +43,7 @@ public abstract class RecordKeyspace implements Keyspace {
   }
 
   @Override
-  public final boolean goesWith(KvEntry entry, Predicate<StoredKey> rows) throws FormatException {
+  public boolean goesWith(KvEntry entry, Predicate<StoredKey> rows) throws FormatException {
     return rowOf(entry.key()).filter(rows).isPresent();
   }
 }

@@ -1,10 +1,7 @@
-package dev.isochrone.zone.scan;
+package dev.isochrone.placement;
 
 import dev.isochrone.model.Region;
 import dev.isochrone.model.table.TableSpec;
-import dev.isochrone.placement.Directory;
-import dev.isochrone.placement.Home;
-import dev.isochrone.placement.HomeOverrides;
 import java.util.Collections;
 import java.util.List;
 import java.util.SortedMap;

@@ -1,0 +1,151 @@
+package dev.isochrone.region.homes;
+
+import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.Region;
+import dev.isochrone.model.key.Slot;
+import dev.isochrone.model.refusal.Outcome;
+import dev.isochrone.model.refusal.Refusal;
+import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.model.row.OriginPartition;
+import dev.isochrone.model.table.Cut;
+import dev.isochrone.placement.Directory;
+import dev.isochrone.placement.Home;
+import dev.isochrone.placement.RegionEntry;
+import dev.isochrone.placement.TableHomes;
+import dev.isochrone.region.core.ControlPlane;
+import dev.isochrone.region.core.DepartureCalls;
+import dev.isochrone.region.directory.GlobalDirectoryState;
+import dev.isochrone.wire.failover.CutAnswer;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Takes open cuts through their stages while this controller leads the global directory:
+ * docs/adr/0077. Thread-safe; never blocks.
+ */
+final class CutDriver {
+  private static final Logger LOG = LoggerFactory.getLogger(CutDriver.class);
+
+  private final ControlPlane controlPlane;
+  private final DepartureCalls calls;
+  private final Set<Region> busy = ConcurrentHashMap.newKeySet();
+  private final Map<Region, String> waitsFor = new ConcurrentHashMap<>();
+
+  CutDriver(ControlPlane controlPlane, DepartureCalls calls) {
+    this.controlPlane = controlPlane;
+    this.calls = calls;
+  }
+
+  /** Asks the heirs about each open cut, unless the last question is still under way. */
+  void advance() {
+    if (!controlPlane.isGlobalLeader() || controlPlane.global().cluster().isEmpty()) {
+      return;
+    }
+    GlobalDirectoryState state = controlPlane.global();
+    for (Cut cut : state.homes().versions().openCuts()) {
+      if (busy.add(cut.region())) {
+        var unused =
+            advance(state.directory(), cut).whenComplete((done, failure) -> onEnd(cut, failure));
+      }
+    }
+  }
+
+  /** What the region's open cut waited for at the last look. */
+  Optional<String> waitsFor(Region region) {
+    return Optional.ofNullable(waitsFor.get(region));
+  }
+
+  private void onEnd(Cut cut, @Nullable Throwable failure) {
+    busy.remove(cut.region());
+    if (failure != null) {
+      LOG.error("the cut of {} failed unexpectedly; trying again", cut.region(), failure);
+    }
+  }
+
+  private CompletableFuture<?> advance(Directory directory, Cut cut) {
+    List<CompletableFuture<Outcome<List<HlcTimestamp>>>> heirs =
+        heirs(directory, cut).stream().map(heir -> ask(directory, heir, cut)).toList();
+    return all(heirs).thenCompose(answers -> record(directory, cut, answers));
+  }
+
+  /** An heir that is lost, or failed over in turn, would never answer. */
+  private static List<RegionEntry> heirs(Directory directory, Cut cut) {
+    Set<Region> homes =
+        directory.tables().values().stream()
+            .filter(table -> table.attributes().isTransactional())
+            .flatMap(table -> TableHomes.of(directory, table).stream())
+            .filter(home -> cut.hasTaken(home.former()))
+            .map(Home::region)
+            .filter(region -> !directory.overrides().versions().failovers().containsKey(region))
+            .collect(Collectors.toSet());
+    return DepartureCalls.survivors(directory).stream()
+        .filter(region -> homes.contains(region.region()))
+        .toList();
+  }
+
+  private CompletableFuture<Outcome<List<HlcTimestamp>>> ask(
+      Directory directory, RegionEntry heir, Cut cut) {
+    return all(heir.layout().partitions().stream()
+            .map(
+                partition ->
+                    calls.cut(directory, new OriginPartition(heir.origin(), partition.id()), cut))
+            .toList())
+        .thenApply(answers -> times(heir.region(), answers));
+  }
+
+  /** The times of answers that cover all slots. Splits and merges may be ahead of the layout. */
+  static Outcome<List<HlcTimestamp>> times(Region heir, List<Outcome<CutAnswer>> answers) {
+    BitSet slots = new BitSet();
+    List<HlcTimestamp> times = new ArrayList<>();
+    String obstacle = "a partition was split or merged meanwhile";
+    for (Outcome<CutAnswer> answer : answers) {
+      if (answer instanceof Outcome.Done<CutAnswer> done) {
+        done.value().slots().forEach(range -> slots.set(range.first(), range.last() + 1));
+        times.add(done.value().time());
+      } else {
+        obstacle = ((Outcome.Refused<CutAnswer>) answer).refusal().message();
+      }
+    }
+    return slots.cardinality() == Slot.COUNT
+        ? Outcome.done(times)
+        : Outcome.refused(Refusal.of(RefusalCode.NOT_READY, heir + ": " + obstacle));
+  }
+
+  private CompletableFuture<?> record(
+      Directory directory, Cut cut, List<Outcome<List<HlcTimestamp>>> heirs) {
+    List<HlcTimestamp> times = new ArrayList<>();
+    for (Outcome<List<HlcTimestamp>> heir : heirs) {
+      if (heir instanceof Outcome.Refused<?> refused) {
+        String obstacle = refused.refusal().message();
+        if (!obstacle.equals(waitsFor.put(cut.region(), obstacle))) {
+          LOG.info("the cut of {} waits for {}", cut.region(), obstacle);
+        }
+        return CompletableFuture.completedFuture(null);
+      }
+      heir.toOptional().ifPresent(times::addAll);
+    }
+    waitsFor.remove(cut.region());
+    HlcTimestamp time =
+        cut.at().isEmpty()
+            ? times.stream().reduce(HlcTimestamp.MAX, HlcTimestamp::min)
+            : times.stream().reduce(HlcTimestamp.MIN, HlcTimestamp::max);
+    LOG.info("the cut of {} {} at {}", cut.region(), cut.at().isEmpty() ? "is" : "ends", time);
+    return controlPlane.submit(
+        new HomeCommand.AdvanceCut(cut, directory.overrides().versions().current(), time));
+  }
+
+  private static <T> CompletableFuture<List<T>> all(List<CompletableFuture<T>> futures) {
+    return CompletableFuture.allOf(futures.toArray(CompletableFuture<?>[]::new))
+        .thenApply(done -> futures.stream().map(CompletableFuture::join).toList());
+  }
+}

@@ -1,0 +1,268 @@
+package dev.isochrone.zone.transaction;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.document.Document;
+import dev.isochrone.model.refusal.Outcome;
+import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.model.request.KeyForm;
+import dev.isochrone.model.request.ReadAnswer;
+import dev.isochrone.model.request.ReadLevel;
+import dev.isochrone.model.request.ReadRequest;
+import dev.isochrone.model.request.WriteConcern;
+import dev.isochrone.model.table.Cut;
+import dev.isochrone.model.table.HomeVersions;
+import dev.isochrone.zone.gateway.GatewayFixture;
+import dev.isochrone.zone.partition.TwoRegions;
+import dev.isochrone.zone.transaction.TwoBanks.Fate;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Europe fails, and Asia inherits its accounts: docs/adr/0077. */
+class FailoverTracesTest extends BankFixture {
+  @Test
+  void cut_heirHasADebitWithoutItsCredit_revertsAndRecordsIt() {
+    done(commit(transfer(banks.eu, ann, bob)));
+    banks.pass(Duration.ofSeconds(1));
+    banks.unlinked.add(banks.eu.replicas.get(1));
+    done(commit(transfer(banks.eu, ann, bob)));
+    done(commit(transfer(banks.eu, ann, amy))); // It has spent what the torn one left.
+    banks.pass(Duration.ofSeconds(1));
+
+    loseEurope();
+
+    assertThat(inAsia(ann, amy, bob)).containsExactly(9L, 10L, 11L);
+    assertThat(conflicts()).isEqualTo(3);
+    returnEurope();
+    assertThat(conflicts()).isEqualTo(4);
+    assertThat(inAsia(ann, amy, bob)).containsExactly(9L, 10L, 11L);
+  }
+
+  @Test
+  void cut_rowWasCreatedAfterIt_isDeleted() {
+    String added = banks.account(TwoRegions.EU, 0, 2);
+    banks.unlinked.add(banks.eu.replicas.get(1));
+    Transaction writer = banks.eu.begin();
+    List.of(added, bob).forEach(account -> put(writer, account, 5));
+    done(commit(writer));
+    banks.pass(Duration.ofSeconds(1));
+
+    loseEurope();
+
+    assertThat(scan(banks.asia.begin(), 0)).containsExactly(10L, 10L, 10L, 10L);
+  }
+
+  @Test
+  void cut_manyLargeVersionsAndRepeated_recordsEachOnce() {
+    banks.unlinked.add(banks.eu.replicas.get(1));
+    for (int i = 0; i < 150; i++) {
+      Transaction writer = banks.eu.begin();
+      Document large = Document.of(Map.of("amount", (long) i, "filler", "x".repeat(10_000)));
+      done(writer.write(name(ann), Optional.of(large), banks.deadline()));
+      done(commit(writer));
+    }
+    banks.pass(Duration.ofSeconds(1));
+    cutOffEurope();
+    banks.failOverEurope();
+    assertThat(banks.advanceCut()).isEmpty();
+    Cut cut = banks.openCut();
+    done(banks.asia.transactions.serve(0, cut, HomeVersions.FIRST));
+    Cut again = cut.withTime(new HlcTimestamp(cut.at().orElseThrow().packed() - 1));
+    banks.publish(again); // As a new leader would, this one begins anew.
+
+    assertThat(banks.advanceCut()).isEmpty();
+
+    assertThat(inAsia(ann)).containsExactly(10L);
+    assertThat(conflicts()).isEqualTo(150);
+  }
+
+  @Test
+  void rows_whileTheCutIsOpen_areNotServed() {
+    cutOffEurope();
+    banks.failOverEurope();
+
+    assertThat(codeOf(get(banks.asia.begin(), false, ann))).isEqualTo(RefusalCode.HOME_MOVING);
+    assertThat(inAsia(chen)).containsExactly(10L);
+    endCut();
+  }
+
+  @Test
+  void readAsOf_timeBetweenCutAndItsEnd_isRefused() {
+    HlcTimestamp before = done(commit(transfer(banks.eu, ann, bob))).time();
+    banks.pass(Duration.ofSeconds(1));
+    banks.unlinked.add(banks.eu.replicas.get(1));
+    HlcTimestamp torn = done(commit(transfer(banks.eu, ann, bob))).time();
+    banks.pass(Duration.ofSeconds(1));
+
+    loseEurope();
+
+    assertThat(done(asOf(bob, before)).document()).contains(money(11));
+    assertThat(codeOf(asOf(ann, torn))).isEqualTo(RefusalCode.HISTORY_GONE);
+  }
+
+  @Test
+  void get_afterReadingWhatTheCutTookBack_fails() {
+    banks.unlinked.add(banks.eu.replicas.get(1));
+    done(commit(transfer(banks.eu, ann, bob)));
+    Transaction reader = banks.asia.begin();
+    assertThat(done(get(reader, false, ann))).containsExactly(9L);
+
+    loseEurope();
+
+    assertThat(codeOf(get(reader, false, bob))).isEqualTo(RefusalCode.TRANSACTION_CONFLICT);
+  }
+
+  @Test
+  void cut_historyIsGone_waitsUntilAllIsKept() {
+    banks.unlinked.add(banks.eu.replicas.get(1));
+    done(commit(transfer(banks.eu, ann, bob)));
+    banks.pass(Duration.ofSeconds(1));
+    banks.asia.replicas.get(0).store().history().purge(1);
+    cutOffEurope();
+    banks.failOverEurope();
+    assertThat(banks.advanceCut()).isEmpty();
+
+    assertThat(banks.advanceCut().orElseThrow().message()).contains("--keep-all");
+    banks.publish(banks.openCut().withTime(HlcTimestamp.MAX));
+    assertThat(banks.advanceCut()).isEmpty();
+
+    assertThat(inAsia(ann, bob)).containsExactly(9L, 10L);
+  }
+
+  @Test
+  void concernAll_anotherPartitionLags_isNotConfirmed() {
+    banks.unlinked.add(banks.eu.replicas.get(1));
+
+    var commit = transfer(banks.eu, ann, amy).commit(WriteConcern.ALL, banks.deadline());
+    banks.pass(Duration.ofSeconds(2));
+    assertThat(commit).isNotDone();
+
+    banks.unlinked.clear();
+    done(commit);
+    loseEurope();
+    assertThat(inAsia(ann, amy)).containsExactly(9L, 11L);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"true,true", "true,false", "false,true", "false,false"})
+  void commitOverRegions_cutIsBeforeIt_isCompleted(boolean isPrimaryLost, boolean hasArrived) {
+    banks.unlinked.addAll(banks.eu.replicas.subList(hasArrived ? 1 : 0, 2));
+    done(commit(transfer(isPrimaryLost ? banks.eu : banks.asia, ann, chen)));
+    banks.pass(Duration.ofSeconds(5));
+
+    loseEurope();
+
+    assertThat(inAsia(ann, chen)).containsExactly(9L, 11L);
+    returnEurope();
+    assertThat(conflicts()).isZero();
+  }
+
+  @Test
+  void commitsOverRegions_writeOneRowBlindly_areCompletedInTheirOrder() {
+    banks.unlinked.addAll(banks.eu.replicas);
+    List<Transaction> writers = List.of(banks.eu.begin(), banks.eu.begin());
+    for (int i = 1; i >= 0; i--) {
+      put(writers.get(i), ann, i);
+      put(writers.get(i), chen, i);
+      done(commit(writers.get(i)));
+    }
+
+    loseEurope();
+
+    assertThat(inAsia(ann, chen)).containsExactly(0L, 0L);
+  }
+
+  /** The logged calls between the regions are PREPARE, INTENT, and COMMIT at the deputy. */
+  @ParameterizedTest
+  @CsvSource({"true,0", "true,1", "true,2", "true,3", "false,0", "false,1", "false,2", "false,3"})
+  void commitOverRegions_europeFailsAfterSoManyCalls_isAllOrNothing(
+      boolean isPrimaryLost, int delivered) {
+    Transaction transfer = transfer(isPrimaryLost ? banks.eu : banks.asia, ann, chen);
+    AtomicInteger calls = new AtomicInteger();
+    banks.network =
+        call -> call.isLogged() && calls.getAndIncrement() >= delivered ? Fate.HOLD : Fate.DELIVER;
+    var unused = commit(transfer);
+
+    loseEurope();
+
+    List<Long> expected =
+        delivered >= (isPrimaryLost ? 3 : 2) ? List.of(9L, 11L) : List.of(10L, 10L);
+    assertThat(inAsia(ann, chen)).isEqualTo(expected);
+    returnEurope();
+    assertThat(inAsia(ann, chen)).isEqualTo(expected);
+  }
+
+  @Test
+  void commitOverRegions_readsWhatACutCouldRevert_isRefused() {
+    banks.unlinked.add(banks.eu.replicas.get(1));
+    done(commit(transfer(banks.eu, bob, ann)));
+
+    Outcome<Transaction.Committed> spent = banks.await(commit(transfer(banks.eu, ann, chen)));
+
+    assertThat(((Outcome.Refused<?>) spent).refusal().message())
+        .contains(TwoRegions.ASIA + " lacks writes of " + TwoRegions.EU);
+    loseEurope();
+    assertThat(inAsia(ann, bob, chen)).containsExactly(10L, 10L, 10L);
+  }
+
+  private void cutOffEurope() {
+    banks.network = call -> Fate.REFUSE;
+    banks.unlinked.addAll(banks.eu.replicas);
+  }
+
+  private void loseEurope() {
+    cutOffEurope();
+    banks.failOverEurope();
+    endCut();
+  }
+
+  private void endCut() {
+    assertThat(banks.advanceCut()).isEmpty();
+    banks.pass(Duration.ofSeconds(4));
+    assertThat(banks.advanceCut()).isEmpty();
+  }
+
+  private void returnEurope() {
+    banks.heal();
+    banks.unlinked.clear();
+    banks.pass(Duration.ofSeconds(5));
+  }
+
+  private List<Long> inAsia(String... accounts) {
+    Transaction reader = banks.asia.begin();
+    List<Long> balances = done(get(reader, false, accounts));
+    done(commit(reader));
+    return balances;
+  }
+
+  private CompletableFuture<Outcome<ReadAnswer>> asOf(String account, HlcTimestamp time) {
+    return banks.asia.gateway.read(
+        new ReadRequest(
+            GatewayFixture.header(),
+            TwoBanks.ACCOUNTS,
+            new KeyForm.Text(account),
+            Optional.of(ReadLevel.asOf(time))),
+        banks.deadline());
+  }
+
+  private long conflicts() {
+    return banks.asia.replicas.stream()
+        .mapToLong(
+            replica ->
+                replica
+                    .records()
+                    .conflicts(1, Optional.empty(), 1_000)
+                    .toOptional()
+                    .orElseThrow()
+                    .size())
+        .sum();
+  }
+}

@@ -1,0 +1,83 @@
+package dev.isochrone.zone.partition.rows;
+
+import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.bytes.ByteReader;
+import dev.isochrone.model.bytes.ByteWriter;
+import dev.isochrone.model.bytes.FormatException;
+import dev.isochrone.model.key.StoredKey;
+import dev.isochrone.model.request.Condition;
+import dev.isochrone.model.row.Cause;
+import dev.isochrone.model.row.RowVersion;
+import dev.isochrone.model.row.TransactionId;
+import dev.isochrone.zone.store.record.StoredRow;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * A version that an heir writes for a cut: docs/adr/0077. Its mutation has the condition that the
+ * row has not changed since the leader read it.
+ */
+public record Rewrite(Mutation mutation, RowVersion.CauseOf cause) {
+  /**
+   * Takes a row back from its newest version.
+   *
+   * @param kept the version to return to; empty if there was no row
+   */
+  public static Rewrite undo(
+      StoredKey key, StoredRow newest, Optional<StoredRow> kept, Mutation.RoutedBy routedBy) {
+    Optional<RowVersion> source = kept.map(row -> RepeatedVersions.decode(key, row));
+    return new Rewrite(
+        new Mutation(
+            key,
+            source.filter(row -> !row.tombstone()).map(RowVersion::payload),
+            new Condition.IsVersion(newest.version()),
+            routedBy,
+            source.orElseGet(() -> RepeatedVersions.decode(key, newest)).writtenBy(),
+            Optional.empty()),
+        RepeatedVersions.rewriteOf(kept.map(StoredRow::version)));
+  }
+
+  /** Completes a write of a committed transaction; empty if the row has it, or a later one. */
+  public static Optional<Rewrite> redo(
+      Mutation write,
+      TransactionId id,
+      HlcTimestamp committedAt,
+      Optional<StoredRow> newest,
+      Mutation.RoutedBy routedBy) {
+    if (!committedAt.isAfter(
+        newest.map(row -> timeOfContent(write.key(), row)).orElse(HlcTimestamp.MIN))) {
+      return Optional.empty();
+    }
+    Condition unchanged = Condition.on(newest.map(StoredRow::version));
+    return Optional.of(
+        new Rewrite(
+            new Mutation(
+                write.key(),
+                write.document(),
+                unchanged,
+                routedBy,
+                write.writtenBy(),
+                Optional.empty()),
+            id.committedAt(committedAt)));
+  }
+
+  private static HlcTimestamp timeOfContent(StoredKey key, StoredRow stored) {
+    RowVersion row = RepeatedVersions.decode(key, stored);
+    return RepeatedVersions.isRewrite(row)
+        ? RepeatedVersions.content(row).map(source -> source.stamp().at()).orElse(HlcTimestamp.MIN)
+        : row.time();
+  }
+
+  public ByteWriter write(ByteWriter out) {
+    return MutationCodec.write(out, List.of(mutation)).u8(cause.cause().number()).bytes(cause.id());
+  }
+
+  public static Rewrite read(ByteReader in) throws FormatException {
+    List<Mutation> mutations = MutationCodec.read(in);
+    Optional<Cause> cause = Cause.numbered(in.u8());
+    if (mutations.size() != 1 || cause.isEmpty()) {
+      throw FormatException.malformed("a rewrite needs one row and a cause");
+    }
+    return new Rewrite(mutations.get(0), new RowVersion.CauseOf(cause.get(), in.bytes()));
+  }
+}
