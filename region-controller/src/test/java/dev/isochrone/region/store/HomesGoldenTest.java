@@ -3,6 +3,7 @@ package dev.isochrone.region.store;
 import static dev.isochrone.region.directory.Places.EU;
 import static dev.isochrone.region.directory.Places.US;
 
+import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.home.HomeChange;
@@ -10,6 +11,7 @@ import dev.isochrone.model.home.MoveReason;
 import dev.isochrone.model.home.MovedScope;
 import dev.isochrone.model.home.ScopeId;
 import dev.isochrone.model.home.ScopePath;
+import dev.isochrone.model.table.Cut;
 import dev.isochrone.model.table.HomeVersions;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.region.directory.GlobalDirectoryCommand;
@@ -18,6 +20,7 @@ import dev.isochrone.region.directory.MovedHomes;
 import dev.isochrone.region.directory.Places;
 import dev.isochrone.region.format.GlobalDirectoryCommandCodec;
 import dev.isochrone.region.format.GlobalStateCodec;
+import dev.isochrone.region.homes.HomeCommand;
 import dev.isochrone.region.homes.HomeCommand.EndFailover;
 import dev.isochrone.region.homes.HomeCommand.FailBack;
 import dev.isochrone.region.homes.HomeCommand.FailOver;
@@ -72,6 +75,28 @@ class HomesGoldenTest {
               next.cluster = Optional.of(Places.CLUSTER);
               next.formatLevel = 2;
               next.homes = MovedHomes.of(new HomeVersions(4, us), List.of(moved), List.of(change));
+            }));
+  }
+
+  @Test
+  void cuts() throws Exception {
+    Cut cut = Cut.begin(US, 4).withTime(new HlcTimestamp(5));
+    HlcTimestamp end = new HlcTimestamp(9);
+
+    require(
+        "fail-over-keeping-all",
+        new FailOver(new HomeRequest("r1", 3, TIME), US, Optional.of(EU), /* keepsAll= */ true));
+    require("advance-cut", new HomeCommand.AdvanceCut(cut, 4, end));
+    DirectoryGoldenTest.require(
+        "global-state-cuts",
+        new GlobalStateCodec(),
+        GlobalDirectoryState.EMPTY.copy(
+            next -> {
+              next.version = 12;
+              next.cluster = Optional.of(Places.CLUSTER);
+              next.formatLevel = 3;
+              next.homes =
+                  MovedHomes.NONE.with(new HomeVersions(4, new TreeMap<>()).with(cut.withEnd(end)));
             }));
   }
 
