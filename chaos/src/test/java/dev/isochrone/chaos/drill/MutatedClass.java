@@ -146,14 +146,27 @@ public enum MutatedClass {
   /** A commit is acknowledged before the other participants have its writes. */
   ANSWERED_BEFORE_DECISIONS(
       "transaction/Commit",
-      "return decide(plan, done.at());",
-      "decide(plan, done.at()); return Step.done(new Applied(plan, done.at(), Map.of()));"),
+      "each.equals(written) ? done : insist(each, decide)",
+      "each.equals(written) || insist(each, decide) != null ? done : done"),
   /** Recovery takes a partition that it can't reach for lost. */
-  DOUBTS_ABORTED("transaction/Recovery", "calls.routes().isFailedOver(to.origin())", "true"),
+  DOUBTS_ABORTED(
+      "Verdicts",
+      "return send(primary, new Call.Inquire(part.id(), 0))",
+      "return send(primary, new Call.Inquire(part.id(), 0)).orElse(any -> ABORTED)"),
   /** A partition gives slots away although it has prepares. */
-  PREPARES_LEFT_BY_SPLIT("SlotHandler", "&& state.hasTransactions()", "&& false"),
+  PREPARES_LEFT_BY_SPLIT("SlotHandler", "&& state.hasPrepares()", "&& false"),
   /** A region leaves although it has prepares or verdicts. */
   PREPARES_LEFT_BY_DEPARTURE("OwnershipHandler", "&& state.hasTransactions()", "&& false"),
+
+  /** Heirs keep the versions after the cut. */
+  CUT_NOT_REVERTED("CutRevert", "cut.at().orElseThrow().equals(HlcTimestamp.MAX)", "true"),
+  /** Heirs don't complete the commits over regions. */
+  INTENTS_NOT_COMPLETED(
+      "CutRevert", "for (Redo redo : redos)", "for (Redo redo : List.<Redo>of())"),
+  /** A commit over regions does not wait until the standbys have what it has read. */
+  READS_BEYOND_CUT("transaction/Commit", "read.equals(HlcTimestamp.MIN)", "true"),
+  /** A primary writes its rows before its deputy has the verdict. */
+  DEPUTY_NOT_AWAITED("TransactionHandler", "return awaitsDeputy", "return false"),
 
   /** Each region keeps the version it received first. */
   FIRST_ONE_WINS(

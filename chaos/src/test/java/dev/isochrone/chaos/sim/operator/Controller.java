@@ -108,6 +108,7 @@ final class Controller extends Server implements DepartureCalls {
       MemberMover voters) {}
 
   private final Site site;
+  private final Map<OriginPartition, String> cutAnswers = new TreeMap<>();
   private final RaftLog regionLog;
   private final Checkpoints<GlobalDirectoryState> globalDisk =
       new Checkpoints<>(GlobalDirectoryState.EMPTY);
@@ -293,7 +294,20 @@ final class Controller extends Server implements DepartureCalls {
                                     .serve(partition.partition(), cut, homeVersion))))
         .orElse(
             CompletableFuture.completedFuture(
-                Outcome.refused(Refusal.of(RefusalCode.NO_LEADER, "no leader answers"))));
+                Outcome.refused(Refusal.of(RefusalCode.NO_LEADER, "no leader answers"))))
+        .whenComplete((answer, failure) -> traceCut(partition, answer));
+  }
+
+  /** Whether an heir has last said that it can't revert. */
+  boolean isAskedToKeepAll() {
+    return cutAnswers.values().stream().anyMatch(text -> text.contains("--keep-all"));
+  }
+
+  private void traceCut(OriginPartition partition, Outcome<CutAnswer> answer) {
+    String text = answer.fold(done -> "it answers", Refusal::message);
+    if (!text.equals(cutAnswers.put(partition, text))) {
+      scheduler.trace("the cut at " + partition + ": " + text);
+    }
   }
 
   /**

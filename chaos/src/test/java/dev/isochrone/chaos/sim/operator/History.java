@@ -135,11 +135,12 @@ final class History {
         || !after.departures().equals(before.departures())
         || !after.leases().equals(before.leases())) {
       scheduler.trace(
-          "directory %s: home version %s, failovers %s, departures %s, leases %s%s"
+          "directory %s: home version %s, failovers %s, cuts %s, departures %s, leases %s%s"
               .formatted(
                   after.version(),
                   homes.current(),
                   homes.failovers(),
+                  homes.openCuts(),
                   after.departures().all().stream()
                       .map(each -> each.region() + " " + each.stage())
                       .toList(),

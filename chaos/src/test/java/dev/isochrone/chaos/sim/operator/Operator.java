@@ -21,6 +21,8 @@ import dev.isochrone.placement.PartitionEntry;
 import dev.isochrone.region.access.SetKeys;
 import dev.isochrone.region.directory.GlobalDirectoryCommand;
 import dev.isochrone.region.homes.FailoverHeirs;
+import dev.isochrone.region.homes.HomeCommand;
+import dev.isochrone.region.homes.HomeRequest;
 import dev.isochrone.region.nodes.LayoutCommand;
 import dev.isochrone.server.encryption.RegionKeys;
 import dev.isochrone.server.encryption.WrappingKeyUri;
@@ -38,6 +40,7 @@ import dev.isochrone.wire.home.ScopePaths;
 import dev.isochrone.zone.failover.UnreceivedCounter;
 import dev.isochrone.zone.links.LinkPauseHandler;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -138,6 +141,23 @@ final class Operator extends Server {
     if (world.global().homes().versions().cuts().isEmpty()) {
       failOver(site, Optional.empty());
     }
+  }
+
+  void keepAll(Site site) {
+    HomeRequest request =
+        new HomeRequest(
+            "keep-" + scheduler.millis(),
+            world.global().homes().versions().current(),
+            Instant.EPOCH);
+    order(
+        "keep all",
+        site,
+        parts ->
+            parts
+                .plane()
+                .submit(
+                    new HomeCommand.FailOver(
+                        request, site.region(), Optional.empty(), /* keepsAll= */ true)));
   }
 
   private FailoverPreview preview(Site site, FailoverSurvey survey) {

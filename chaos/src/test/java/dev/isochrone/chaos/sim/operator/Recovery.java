@@ -107,6 +107,14 @@ final class Recovery {
 
   /** An operator needs no status to complete the commands that it has begun. */
   private void finishOwnWork() {
+    if (world.findLeader().filter(Controller::isAskedToKeepAll).isPresent()) {
+      world
+          .global()
+          .homes()
+          .versions()
+          .openCuts()
+          .forEach(cut -> operator.keepAll(world.site(cut.region())));
+    }
     for (Site site : world.members()) {
       if (world.global().directory().region(site.region()).isEmpty()) {
         bringBack(site);

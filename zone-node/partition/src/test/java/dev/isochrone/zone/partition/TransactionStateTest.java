@@ -34,6 +34,7 @@ import dev.isochrone.zone.partition.split.SlotCommand;
 import dev.isochrone.zone.partition.split.SplitStep;
 import dev.isochrone.zone.partition.transaction.Deciders;
 import dev.isochrone.zone.partition.transaction.LockedRange;
+import dev.isochrone.zone.partition.transaction.OpenTransactions;
 import dev.isochrone.zone.partition.transaction.TransactionCommand;
 import dev.isochrone.zone.store.record.PartitionIdentity;
 import dev.isochrone.zone.store.record.PartitionMetadata;
@@ -264,23 +265,63 @@ class TransactionStateTest {
   }
 
   @Test
-  void giveAndDepart_withAPrepareOrVerdict_wait() {
+  void giveAndDepart_withAPrepare_waitAndOnlyTheDepartureForItsVerdict() {
     Command depart =
         new OwnershipCommand.Depart(Departure.leaving(new Region("eu"), Entries.LOCAL));
     HlcTimestamp prepared = timeOf(prepare(FIRST, put(1, 5)));
-    for (Command next :
-        List.of(
-            new TransactionCommand.Commit(FIRST, DECIDERS, 1, prepared, List.of(OTHER), false),
-            new TransactionCommand.Forget(FIRST))) {
-      replica.apply(give(), depart);
-      assertThat(replica.metadata().identity()).contains(Entries.IDENTITY);
-      assertThat(replica.metadata().isDeparting()).isFalse();
-      apply(next);
-    }
-
     replica.apply(give(), depart);
+    assertThat(replica.metadata().identity()).contains(Entries.IDENTITY);
+    assertThat(replica.metadata().isDeparting()).isFalse();
+
+    replica.apply(
+        new TransactionCommand.Commit(FIRST, DECIDERS, 1, prepared, List.of(OTHER), false),
+        give(),
+        depart);
     assertThat(replica.metadata().parts().split().transfer()).isPresent();
+    assertThat(replica.metadata().isDeparting()).isFalse();
+
+    replica.apply(new TransactionCommand.Forget(FIRST), depart);
     assertThat(replica.metadata().isDeparting()).isTrue();
+  }
+
+  @Test
+  void commit_withADeputy_writesNothingAndOverrulesAnAbort() {
+    Deciders both = new Deciders(SELF, Optional.of(OTHER), 0);
+    HlcTimestamp prepared =
+        timeOf(new TransactionCommand.Prepare(FIRST, 0, both, List.of(put(1, 5)), List.of()));
+    HlcTimestamp committed =
+        timeOf(new TransactionCommand.Commit(FIRST, both, 1, prepared, List.of(OTHER), true));
+
+    apply(TransactionCommand.Decide.abort(FIRST));
+    assertThat(row(1)).isEmpty();
+
+    apply(new TransactionCommand.Decide(FIRST, Optional.of(committed)));
+    assertThat(row(1).orElseThrow().time()).isEqualTo(committed);
+  }
+
+  @Test
+  void split_withAnIntentAndAVerdict_copiesOnlyTheIntent() {
+    TransactionCommand.Intent intent =
+        new TransactionCommand.Intent(SECOND, 0, DECIDERS, List.of(put(1, 5), put(100, 5)));
+    replica.apply(intent, intent);
+    HlcTimestamp prepared = timeOf(prepare(FIRST, put(1, 5)));
+    replica.apply(
+        new TransactionCommand.Commit(FIRST, DECIDERS, 1, prepared, List.of(OTHER), false), give());
+    MemoryReplica child = new MemoryReplica(now);
+
+    child.apply(new SlotCommand.Split(replica.readTransfer(reader -> reader.adopt(Bytes.EMPTY))));
+    replica.apply(
+        new SlotCommand.Split(replica.readTransfer(reader -> reader.release(Bytes.EMPTY).step())));
+
+    replica.restart();
+    for (MemoryReplica each : List.of(replica, child)) {
+      assertThat(each.state.transactions().intents())
+          .extracting(OpenTransactions.Intended::command)
+          .containsExactly(intent);
+    }
+    assertThat(replica.state.transactions().verdicts()).hasSize(1);
+    assertThat(child.state.transactions().verdicts()).isEmpty();
+    child.store.close();
   }
 
   @Test
