@@ -292,9 +292,14 @@ public record Directory(
     return Optional.ofNullable(tables.get(name));
   }
 
-  /** Finds a table by id. */
+  /** Finds a table by id. Called for every row of a transaction, so it creates no stream. */
   public Optional<TableSpec> table(int id) {
-    return tables.values().stream().filter(table -> table.id() == id).findAny();
+    for (TableSpec table : tables.values()) {
+      if (table.id() == id) {
+        return Optional.of(table);
+      }
+    }
+    return Optional.empty();
   }
 
   /** Whether a table with this id existed and was dropped. Table ids are never reused. */

@@ -105,16 +105,14 @@ final class HomeResolver {
 
   private static Outcome<Region> regionByName(Directory directory, TableSpec table, String name) {
     Set<Region> homes = directory.homes(table);
-    Optional<Region> region =
-        Region.isName(name)
-            ? Optional.of(new Region(name)).filter(homes::contains)
-            : Optional.empty();
+    for (Region home : homes) {
+      if (home.name().equals(name)) {
+        return Outcome.done(home);
+      }
+    }
     String domain =
         table.placement().residency().map(bound -> " of its domain " + bound).orElse("");
-    return region
-        .map(Outcome::done)
-        .orElseGet(
-            () -> noHome(table, "region " + name + "; the regions" + domain + " are " + homes));
+    return noHome(table, "region " + name + "; the regions" + domain + " are " + homes);
   }
 
   private static Outcome<Region> nearest(HomeRule.ByLocation rule, TableSpec table, Key key) {
