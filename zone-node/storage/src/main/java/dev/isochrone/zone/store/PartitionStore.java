@@ -326,6 +326,12 @@ public final class PartitionStore implements AutoCloseable {
     source.readableView().active().put(key, row, replaced, current);
   }
 
+  /** Apply thread: adds a record that the store does not have; see {@link Memtable#add}. */
+  public void addRecord(StoredRecord record) {
+    insideEntry = true;
+    source.readableView().active().add(record);
+  }
+
   /** Apply thread: adds, replaces or removes a record. */
   public void putRecord(StoredRecord record) {
     insideEntry = true;

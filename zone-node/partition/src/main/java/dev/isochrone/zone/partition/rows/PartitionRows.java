@@ -115,6 +115,12 @@ public final class PartitionRows {
     notifyObservers(key, newest, null, cause);
   }
 
+  /** Adds a record that the partition does not have. Unlike {@link #put}, it reads no disk. */
+  public void add(StoredRecord record) {
+    store.addRecord(record);
+    digest = digest.plus(record.digest());
+  }
+
   /** Adds or replaces a record of any keyspace, or removes it if there is one. */
   public void put(StoredRecord record) {
     Optional<StoredRecord> before = store.records(record.keyspace()).find(record.key());

@@ -238,7 +238,7 @@ public final class TransactionHandler {
 
   private void store(TransactionId id, int number, Command command) {
     Bytes body = new ByteWriter().hlc(state.commandAt()).raw(command.encode()).toBytes();
-    rows.rows().put(new StoredRecord(Keyspaces.LOCKS, Keyspaces.LOCKS.key(id, number), body));
+    rows.rows().add(new StoredRecord(Keyspaces.LOCKS, Keyspaces.LOCKS.key(id, number), body));
   }
 
   private void remove(TransactionId id, int number) {

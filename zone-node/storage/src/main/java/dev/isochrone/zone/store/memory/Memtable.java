@@ -1,6 +1,7 @@
 package dev.isochrone.zone.store.memory;
 
 import com.google.common.collect.Maps;
+import com.google.common.collect.Sets;
 import dev.isochrone.consensus.LogPosition;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.key.StoredKey;
@@ -19,6 +20,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentNavigableMap;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -46,6 +48,9 @@ public final class Memtable {
 
   private final Map<RecordKeyspace, NavigableMap<Bytes, StoredRecord>> records =
       Maps.toMap(Keyspaces.OF_RECORDS, keyspace -> new ConcurrentSkipListMap<>());
+
+  /** The records that hide no older state. Only for the apply thread. */
+  private final Set<StoredRecord> added = Sets.newIdentityHashSet();
 
   private final CompletableFuture<LogPosition> flushed = new CompletableFuture<>();
   private @Nullable PartitionMetadata metadata;
@@ -76,10 +81,28 @@ public final class Memtable {
     rows.put(key, row, replaced, entry);
   }
 
+  /**
+   * Adds a record that the store does not have. If it is removed before the freeze, it leaves no
+   * trace, and never reaches the engine.
+   */
+  public void add(StoredRecord record) {
+    if (replace(record) == null) {
+      added.add(record);
+    }
+  }
+
   /** Adds, replaces or removes a record. */
   public void put(StoredRecord record) {
+    if (added.remove(replace(record)) && record.isRemoved()) {
+      records(record.keyspace()).remove(record.key());
+      addBytes(-bytesOf(record));
+    }
+  }
+
+  private @Nullable StoredRecord replace(StoredRecord record) {
     StoredRecord before = records(record.keyspace()).put(record.key(), record);
     addBytes(bytesOf(record) - (before == null ? 0 : bytesOf(before)));
+    return before;
   }
 
   void append(OutboxRecord change) {
