@@ -284,12 +284,13 @@ final class StatementRunner {
           .thenApply(outcome -> outcome.map(committed -> toResult(committed, before)));
     }
 
-    /** Names a row. The answer tells the caller who leads the first row of a transaction. */
+    /** Names a row. The answer says so if another node leads the first row of a transaction. */
     private RowName row(TableName table, KeyForm key) {
       if (awaitsFirstRow) {
         awaitsFirstRow = false;
         gateway
             .findHomeLeader(table, key)
+            .filter(leader -> !leader.id().equals(node.self().id()))
             .map(leader -> EndpointWire.toProto(leader.client()))
             .ifPresent(answer.getHeaderBuilder()::setLeader);
       }

@@ -10,6 +10,7 @@ import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import java.time.Duration;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -25,6 +26,7 @@ final class StatementStream implements StreamObserver<TransactionRequest> {
       Refusal.later(RefusalCode.NOT_READY, "the server is stopping", Duration.ZERO);
 
   private final StatementRunner runner;
+  private final Executor turns;
   private final ServerCallStreamObserver<TransactionAnswer> caller;
   private final Consumer<StatementStream> onEnd;
 
@@ -45,9 +47,11 @@ final class StatementStream implements StreamObserver<TransactionRequest> {
 
   StatementStream(
       StatementRunner runner,
+      Executor turns,
       ServerCallStreamObserver<TransactionAnswer> caller,
       Consumer<StatementStream> onEnd) {
     this.runner = runner;
+    this.turns = turns;
     this.caller = caller;
     this.onEnd = onEnd;
     caller.disableAutoRequest();
@@ -63,6 +67,10 @@ final class StatementStream implements StreamObserver<TransactionRequest> {
       }
       state = State.RUNNING;
     }
+    turns.execute(() -> run(request));
+  }
+
+  private void run(TransactionRequest request) {
     var unused = runner.run(request).thenAccept(this::answer).exceptionally(this::fail);
   }
 

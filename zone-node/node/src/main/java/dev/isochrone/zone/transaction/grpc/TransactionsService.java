@@ -6,6 +6,7 @@ import dev.isochrone.api.v1.TransactionAnswer;
 import dev.isochrone.api.v1.TransactionRequest;
 import dev.isochrone.api.v1.TransactionsGrpc;
 import dev.isochrone.model.access.Action;
+import dev.isochrone.server.LoopTurns;
 import dev.isochrone.server.Services;
 import dev.isochrone.server.access.Caller;
 import dev.isochrone.server.access.Demand;
@@ -32,12 +33,14 @@ public final class TransactionsService extends TransactionsGrpc.TransactionsImpl
   private final NodeParts node;
   private final Gateway gateway;
   private final Transactions transactions;
+  private final LoopTurns turns;
   private final Set<StatementStream> streams = ConcurrentHashMap.newKeySet();
 
   public TransactionsService(NodeParts node, Gateway gateway, Transactions transactions) {
     this.node = node;
     this.gateway = gateway;
     this.transactions = transactions;
+    this.turns = new LoopTurns(node.replicaContext().responseBatch()::run);
   }
 
   @Override
@@ -57,6 +60,7 @@ public final class TransactionsService extends TransactionsGrpc.TransactionsImpl
     StatementStream stream =
         new StatementStream(
             new StatementRunner(node, gateway, transactions, caller),
+            turns,
             (ServerCallStreamObserver<TransactionAnswer>) answers,
             streams::remove);
     streams.add(stream);
