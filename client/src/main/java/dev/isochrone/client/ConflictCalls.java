@@ -59,10 +59,17 @@ record ConflictCalls(IsochroneClient client, ClientDirectoryCache directories, T
 
   SettledConflicts settleAll(Settlement settlement) throws RefusedException, InterruptedException {
     List<Lost> open = new ArrayList<>();
+    int ofTransactions = 0;
     Bytes next = Bytes.EMPTY;
     do {
       ConflictPage page = list(next, 0);
-      page.conflicts().stream().filter(Conflict::isOpen).map(Lost::new).forEach(open::add);
+      for (Conflict conflict : page.conflicts().stream().filter(Conflict::isOpen).toList()) {
+        if (settlement != Settlement.DROP && conflict.committedAt().isPresent()) {
+          ofTransactions++;
+        } else {
+          open.add(new Lost(conflict));
+        }
+      }
       next = page.next();
     } while (!next.isEmpty());
     open.sort(Comparator.comparing(Lost::version));
@@ -78,7 +85,7 @@ record ConflictCalls(IsochroneClient client, ClientDirectoryCache directories, T
         skipped.add(lost.id());
       }
     }
-    return new SettledConflicts(settled, skipped);
+    return new SettledConflicts(settled, skipped, ofTransactions);
   }
 
   Optional<Conflict> settle(Conflict conflict, Settlement settlement)

@@ -13,6 +13,8 @@ import dev.isochrone.placement.RegionEntry;
 import dev.isochrone.wire.cluster.NodeStatus;
 import dev.isochrone.wire.cluster.ReplicaStatus;
 import dev.isochrone.wire.failover.FailoverPlan;
+import dev.isochrone.wire.failover.RevertedQuery;
+import dev.isochrone.wire.failover.RevertedWrites;
 import dev.isochrone.wire.failover.UnreceivedQuery;
 import dev.isochrone.wire.failover.UnreceivedWrites;
 import java.util.ArrayList;
@@ -30,11 +32,22 @@ import java.util.stream.Stream;
  *
  * @param failed a region of the directory
  * @param nodes those that answered
+ * @param keepsAll whether the heirs revert nothing
  */
 public record FailoverSurvey(
-    Directory directory, RegionEntry failed, FailoverPlan plan, List<NodeStatus> nodes) {
+    Directory directory,
+    RegionEntry failed,
+    FailoverPlan plan,
+    List<NodeStatus> nodes,
+    boolean keepsAll) {
   /** The replica of a partition that knows most, and its node. */
-  private record Source(NodeId node, ReplicaStatus replica) {}
+  record Source(NodeId node, ReplicaStatus replica) {}
+
+  /** The survey for a failover that loses transactions whole. */
+  public FailoverSurvey(
+      Directory directory, RegionEntry failed, FailoverPlan plan, List<NodeStatus> nodes) {
+    this(directory, failed, plan, nodes, /* keepsAll= */ false);
+  }
 
   /** For each partition of the failed region that answered: the question, and the node to ask. */
   public Map<UnreceivedQuery, NodeId> queries() {
@@ -46,17 +59,40 @@ public record FailoverSurvey(
     return queries;
   }
 
+  /** The same for the partitions of heirs of transactional tables. */
+  public Map<RevertedQuery, NodeId> revertedQueries() {
+    return new CutSurvey(this).queries();
+  }
+
   /**
    * The preview.
    *
    * @param counts the answers to {@link #queries} that arrived, by partition
+   * @param reverted those to {@link #revertedQueries}
    */
-  public FailoverPreview preview(Map<Integer, UnreceivedWrites> counts) {
+  public FailoverPreview preview(
+      Map<Integer, UnreceivedWrites> counts, Map<RevertedQuery, RevertedWrites> reverted) {
+    CutSurvey cut = new CutSurvey(this);
+    CutSurvey.Losses losses = cut.losses(counts.values(), reverted);
+    List<FailoverPreview.TableChange> tables =
+        plan.tables().stream()
+            .map(
+                table ->
+                    new FailoverPreview.TableChange(
+                        table.table(),
+                        table.heir(),
+                        table.staysBecause(),
+                        frontier(table)
+                            .map(cut.time(table.table())::min)
+                            .filter(time -> !time.equals(HlcTimestamp.MIN)),
+                        losses.writes(table.table(), unreceived(table, counts))))
+            .toList();
     return new FailoverPreview(
         plan.stage() == FailoverPlan.Stage.DONE,
-        plan.tables().stream().map(table -> change(table, counts)).toList(),
+        tables,
         plan.lease(),
-        warnings());
+        Stream.concat(cut.warnings().stream(), warnings().stream()).toList(),
+        losses.transactions(tables));
   }
 
   /** The same survey with the moves of a later directory, and the heirs that it names. */
@@ -68,7 +104,7 @@ public record FailoverSurvey(
             plan.isControllerAnswering(),
             plan.lease(),
             plan.homeVersion());
-    return new FailoverSurvey(later, failed, actual, nodes);
+    return new FailoverSurvey(later, failed, actual, nodes, keepsAll);
   }
 
   /** Another order may have come first, or a change of the directory just before this order. */
@@ -159,21 +195,22 @@ public record FailoverSurvey(
     return positions;
   }
 
-  private FailoverPreview.TableChange change(
-      FailoverPlan.TableHeir table, Map<Integer, UnreceivedWrites> counts) {
+  /** The time up to which the table's heirs have all writes; empty if it has no heir. */
+  private Optional<HlcTimestamp> frontier(FailoverPlan.TableHeir table) {
     List<Region> heirs = heirs(table);
-    List<RegionEntry> earlier = earlierFailed(table);
+    return Stream.concat(Stream.of(failed), earlierFailed(table).stream())
+        .flatMap(writer -> heirs.stream().map(heir -> frontier(heir, writer)))
+        .min(Comparator.naturalOrder());
+  }
+
+  private FailoverPreview.Loss unreceived(
+      FailoverPlan.TableHeir table, Map<Integer, UnreceivedWrites> counts) {
     FailoverPreview.Loss uncounted =
-        new FailoverPreview.Loss(0, Optional.empty(), earlier.isEmpty() && !hasUnknownPartition());
-    return new FailoverPreview.TableChange(
-        table.table(),
-        table.heir(),
-        table.staysBecause(),
-        Stream.concat(Stream.of(failed), earlier.stream())
-            .flatMap(writer -> heirs.stream().map(heir -> frontier(heir, writer)))
-            .min(Comparator.naturalOrder())
-            .filter(time -> !time.equals(HlcTimestamp.MIN)),
-        heirs.isEmpty() ? FailoverPreview.Loss.NONE : loss(table.table(), counts).plus(uncounted));
+        new FailoverPreview.Loss(
+            0, Optional.empty(), earlierFailed(table).isEmpty() && !hasUnknownPartition());
+    return heirs(table).isEmpty()
+        ? FailoverPreview.Loss.NONE
+        : loss(table.table(), counts).plus(uncounted);
   }
 
   /** The failed region may have split a partition since it last reached the others. */
@@ -191,18 +228,13 @@ public record FailoverSurvey(
       Optional<UnreceivedWrites> count = Optional.ofNullable(counts.get(partition.id()));
       Optional<UnreceivedWrites.Writes> writes =
           table.flatMap(spec -> count.map(all -> all.byTable().get(spec.id())));
-      // A follower may not have applied the last acknowledged writes.
-      boolean isLeader =
-          source(failed.region(), partition.id())
-              .filter(source -> source.replica().leadership().leads())
-              .isPresent();
       loss =
           loss.plus(
               new FailoverPreview.Loss(
                   writes.map(UnreceivedWrites.Writes::count).orElse(0L),
                   writes.map(UnreceivedWrites.Writes::newest),
                   table.isPresent()
-                      && isLeader
+                      && hasLeader(failed.region(), partition.id())
                       && count.filter(UnreceivedWrites::isComplete).isPresent()));
     }
     return loss;
@@ -280,11 +312,18 @@ public record FailoverSurvey(
         .findAny();
   }
 
-  private List<PartitionEntry> partitions(Region region) {
+  /** A follower may not have applied the last acknowledged writes. */
+  boolean hasLeader(Region region, int partition) {
+    return source(region, partition)
+        .filter(source -> source.replica().leadership().leads())
+        .isPresent();
+  }
+
+  List<PartitionEntry> partitions(Region region) {
     return directory.region(region).map(entry -> entry.layout().partitions()).orElse(List.of());
   }
 
-  private Optional<Source> source(Region region, int partition) {
+  Optional<Source> source(Region region, int partition) {
     return nodes.stream()
         .filter(node -> node.region().equals(region))
         .flatMap(node -> node.replicas().stream().map(replica -> new Source(node.node(), replica)))

@@ -31,6 +31,8 @@ import dev.isochrone.wire.failover.FailoverRequest;
 import dev.isochrone.wire.failover.FailoverWire;
 import dev.isochrone.wire.failover.LeaseState;
 import dev.isochrone.wire.failover.LeaseWire;
+import dev.isochrone.wire.failover.RevertedQuery;
+import dev.isochrone.wire.failover.RevertedWrites;
 import dev.isochrone.wire.failover.UnreceivedQuery;
 import dev.isochrone.wire.failover.UnreceivedWrites;
 import io.grpc.MethodDescriptor;
@@ -44,7 +46,9 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
@@ -62,6 +66,9 @@ public final class Failovers {
   /** Shorter than the time that a node waits for a controller in a region that is gone. */
   private static final Duration ATTEMPT_MAX = Duration.ofMillis(2_500);
 
+  /** Most cuts end sooner, and each question about one is in the audit log. */
+  private static final Duration QUESTION_INTERVAL = Duration.ofSeconds(3);
+
   private final IsochroneClient client;
 
   Failovers(IsochroneClient client) {
@@ -77,12 +84,19 @@ public final class Failovers {
    */
   public FailoverPreview preview(Region region, Optional<Region> to)
       throws RefusedException, InterruptedException {
-    return preview(survey(new FailoverOrder(region, to, /* isIsolated= */ false)));
+    return preview(new FailoverOrder(region, to, /* isIsolated= */ false));
+  }
+
+  /** As {@link #preview(Region, Optional)}, for any order. */
+  public FailoverPreview preview(FailoverOrder order)
+      throws RefusedException, InterruptedException {
+    return preview(survey(order));
   }
 
   /**
    * Fails a region over, and waits until the other regions' nodes that answer know it. With region
-   * leases this takes up to a lease longer. Idempotent.
+   * leases this takes up to a lease longer. Transactional tables are served after {@link
+   * #awaitCut}. Idempotent.
    *
    * @return the preview from right before the failover
    * @throws RefusedException as {@link #preview}; or the order lacks a required statement; {@code
@@ -110,6 +124,50 @@ public final class Failovers {
         plan.homeVersion() > Math.max(HomeVersions.FIRST, survey.plan().homeVersion() + 1);
     FailoverSurvey after = survey.with(client.directory());
     return hasMoved || !after.plan().equals(survey.plan()) ? preview(after) : preview;
+  }
+
+  /**
+   * Waits until the heirs of a failed-over region have reverted its torn transactions. Until then,
+   * they serve no inherited rows of transactional tables.
+   *
+   * @param progress is told what the cut waits for, whenever that changes
+   * @return what it still waits for after the timeout; empty if it has ended, or there was none
+   */
+  public Optional<String> awaitCut(Region region, Duration timeout, Consumer<String> progress)
+      throws InterruptedException {
+    TimeLimit deadline = TimeLimit.in(timeout, client.newDeadline().ticker());
+    TimeLimit nextQuestion = TimeLimit.in(QUESTION_INTERVAL, deadline.ticker());
+    String waitsFor = "";
+    while (true) {
+      List<NodeEntry> nodes = refresh(client.nodes(other -> !other.equals(region)));
+      if (client.directory().overrides().versions().openCut(region).isEmpty()) {
+        return Optional.empty();
+      }
+      boolean isLast = deadline.isExpired();
+      if (isLast || nextQuestion.isExpired()) {
+        Optional<String> now = cutWaitsFor(region, nodes);
+        if (isLast) {
+          return now;
+        }
+        now.filter(Predicate.not(waitsFor::equals)).ifPresent(progress);
+        waitsFor = now.orElse(waitsFor);
+        nextQuestion = TimeLimit.in(QUESTION_INTERVAL, deadline.ticker());
+      }
+      pause(POLL_MILLIS);
+    }
+  }
+
+  private Optional<String> cutWaitsFor(Region region, List<NodeEntry> nodes)
+      throws InterruptedException {
+    try { // A request that was planned before the failover only asks.
+      return send(
+              new FailoverRequest(
+                  FailoverOrder.of(region), /* isDryRun= */ true, OptionalInt.of(0)),
+              nodes)
+          .cutWaitsFor();
+    } catch (RefusedException e) {
+      return Optional.of("the controllers: " + e.refusal().message());
+    }
   }
 
   /**
@@ -197,43 +255,68 @@ public final class Failovers {
                 () ->
                     Refusal.of(RefusalCode.REGION_BUSY, region + " has just joined; try again")
                         .asException());
-    return new FailoverSurvey(directory, failed, plan, nodes);
+    return new FailoverSurvey(directory, failed, plan, nodes, order.keepsAll());
   }
 
   private FailoverPreview preview(FailoverSurvey survey) {
     TimeLimit deadline = TimeLimit.in(ATTEMPT_MAX, client.newDeadline().ticker());
-    Map<Integer, CompletableFuture<UnreceivedWrites>> pending = new HashMap<>();
-    Map<NodeId, CompletableFuture<?>> lastOfNode = new HashMap<>();
-    for (Map.Entry<UnreceivedQuery, NodeId> query : survey.queries().entrySet()) {
-      NodeEntry node = survey.failed().nodes().get(query.getValue());
-      if (node != null) { // A node counts on one thread, with a short queue.
-        CompletableFuture<UnreceivedWrites> count =
-            lastOfNode
-                .getOrDefault(node.id(), CompletableFuture.completedFuture(null))
-                .handle((done, failure) -> query.getKey())
-                .thenCompose(next -> count(next, survey.directory(), node, deadline));
-        lastOfNode.put(node.id(), count);
-        pending.put(query.getKey().partition(), count);
-      }
-    }
-    Map<Integer, UnreceivedWrites> counts = new HashMap<>();
-    pending.forEach(
-        (partition, count) ->
-            answers(List.of(count)).forEach(answer -> counts.put(partition, answer)));
-    return survey.preview(counts);
+    var directory = DirectoryWire.toProto(survey.directory());
+    Map<UnreceivedQuery, CompletableFuture<UnreceivedWrites>> unreceived =
+        count(
+            survey.directory(),
+            survey.queries(),
+            query ->
+                client.failoverCall(
+                    FailoversGrpc.getCountUnreceivedMethod(),
+                    FailoverWire.toProto(query).toBuilder().setDirectory(directory).build(),
+                    FailoverWire::fromProto,
+                    deadline));
+    Map<RevertedQuery, CompletableFuture<RevertedWrites>> reverted =
+        count(
+            survey.directory(),
+            survey.revertedQueries(),
+            query ->
+                client.failoverCall(
+                    FailoversGrpc.getCountRevertedMethod(),
+                    FailoverWire.toProto(query),
+                    FailoverWire::fromProto,
+                    deadline));
+    return survey.preview(
+        arrived(unreceived, UnreceivedQuery::partition), arrived(reverted, query -> query));
   }
 
-  private CompletableFuture<UnreceivedWrites> count(
-      UnreceivedQuery query, Directory directory, NodeEntry node, TimeLimit deadline) {
-    return client
-        .failoverCall(
-            FailoversGrpc.getCountUnreceivedMethod(),
-            FailoverWire.toProto(query).toBuilder()
-                .setDirectory(DirectoryWire.toProto(directory))
-                .build(),
-            FailoverWire::fromProto,
-            deadline)
-        .send(address(node));
+  /**
+   * Sends each node its queries one by one, because it counts on one thread, with a short queue.
+   */
+  private static <Q, V> Map<Q, CompletableFuture<V>> count(
+      Directory directory, Map<Q, NodeId> queries, Function<Q, FailoverCall<?, ?, V>> calls) {
+    Map<NodeId, NodeEntry> nodes = new HashMap<>();
+    directory.regions().values().forEach(region -> nodes.putAll(region.nodes()));
+    Map<Q, CompletableFuture<V>> pending = new HashMap<>();
+    Map<NodeId, CompletableFuture<?>> lastOfNode = new HashMap<>();
+    queries.forEach(
+        (query, id) -> {
+          NodeEntry node = nodes.get(id);
+          if (node != null) {
+            CompletableFuture<V> count =
+                lastOfNode
+                    .getOrDefault(id, CompletableFuture.completedFuture(null))
+                    .handle((done, failure) -> calls.apply(query))
+                    .thenCompose(call -> call.send(address(node)));
+            lastOfNode.put(id, count);
+            pending.put(query, count);
+          }
+        });
+    return pending;
+  }
+
+  private static <Q, K, V> Map<K, V> arrived(
+      Map<Q, CompletableFuture<V>> pending, Function<Q, K> key) {
+    Map<K, V> counts = new HashMap<>();
+    pending.forEach(
+        (query, count) ->
+            answers(List.of(count)).forEach(answer -> counts.put(key.apply(query), answer)));
+    return counts;
   }
 
   private FailoverPlan send(FailoverRequest request, List<NodeEntry> nodes)
@@ -311,7 +394,10 @@ public final class Failovers {
 
   /** Fetches the newest directory. Returns the nodes that answered; all if none did. */
   private List<NodeEntry> refresh() {
-    List<NodeEntry> all = client.nodes();
+    return refresh(client.nodes());
+  }
+
+  private List<NodeEntry> refresh(List<NodeEntry> all) {
     Set<NodeId> answered = client.fetchDirectories(all, client.newDeadline()).keySet();
     return all.stream().filter(node -> answered.isEmpty() || answered.contains(node.id())).toList();
   }

@@ -9,9 +9,16 @@ import java.util.List;
  * @param settled the number of versions that were replayed or dropped
  * @param skipped the ids of conflicts whose row has changed, or that were settled otherwise
  *     meanwhile
+ * @param ofTransactions the number of records that were not replayed because their table is
+ *     transactional
  */
-public record SettledConflicts(int settled, List<Bytes> skipped) {
+public record SettledConflicts(int settled, List<Bytes> skipped, int ofTransactions) {
   public SettledConflicts {
     skipped = List.copyOf(skipped);
+  }
+
+  /** The result for a table that is not transactional. */
+  public SettledConflicts(int settled, List<Bytes> skipped) {
+    this(settled, skipped, 0);
   }
 }

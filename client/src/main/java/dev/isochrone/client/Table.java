@@ -550,7 +550,10 @@ public final class Table {
     return client.conflicts(name).settle(conflict, settlement);
   }
 
-  /** Settles all open conflicts one after the other, the oldest write first. */
+  /**
+   * Settles all open conflicts one after the other, the oldest write first. Replays none in a
+   * transactional table, because single rows would tear transactions.
+   */
   public SettledConflicts settleAll(Settlement settlement)
       throws RefusedException, InterruptedException {
     return client.conflicts(name).settleAll(settlement);

@@ -16,6 +16,7 @@ import dev.isochrone.model.table.HomeVersions;
 import dev.isochrone.model.table.KeyColumn;
 import dev.isochrone.model.table.KeyType;
 import dev.isochrone.model.table.Partitioning;
+import dev.isochrone.model.table.TableAttributes;
 import dev.isochrone.model.table.TableLocality;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
@@ -28,13 +29,17 @@ import dev.isochrone.placement.RegionEntry;
 import dev.isochrone.placement.SlotRange;
 import dev.isochrone.wire.cluster.NodeStatus;
 import dev.isochrone.wire.cluster.ReplicaStatus;
+import dev.isochrone.wire.failover.CommitWrites;
 import dev.isochrone.wire.failover.FailoverPlan;
+import dev.isochrone.wire.failover.RevertedQuery;
+import dev.isochrone.wire.failover.RevertedWrites;
 import dev.isochrone.wire.failover.UnreceivedQuery;
 import dev.isochrone.wire.failover.UnreceivedWrites;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
@@ -70,7 +75,7 @@ class FailoverSurveyTest {
     assertThat(survey.queries().keySet().iterator().next().heirs())
         .extracting(UnreceivedQuery.Heir::region)
         .containsExactly(HEIR.region(), OTHER.region());
-    FailoverPreview preview = survey.preview(NOTHING_COUNTED);
+    FailoverPreview preview = survey.preview(NOTHING_COUNTED, Map.of());
     assertThat(preview.tables().get(0).completeUpTo()).contains(new HlcTimestamp(20));
     assertThat(preview.warnings()).anyMatch(warning -> warning.contains("on their way to other"));
   }
@@ -83,7 +88,7 @@ class FailoverSurveyTest {
                 node(OLD),
                 node(HEIR, from(OLD, 90, 3)),
                 node(OTHER, from(OLD, 20, 3)))
-            .preview(NOTHING_COUNTED);
+            .preview(NOTHING_COUNTED, Map.of());
 
     assertThat(preview.tables().get(0).completeUpTo()).contains(new HlcTimestamp(90));
     assertThat(preview.lost()).isEqualTo(FailoverPreview.Loss.NONE);
@@ -96,7 +101,7 @@ class FailoverSurveyTest {
                 moved(OLD, OTHER, Map.of(OTHER.region(), 3)),
                 node(OLD),
                 node(HEIR, from(OLD, 90, 3), from(OTHER, 10, 0)))
-            .preview(NOTHING_COUNTED);
+            .preview(NOTHING_COUNTED, Map.of());
 
     assertThat(preview.tables().get(0).completeUpTo()).contains(new HlcTimestamp(10));
     assertThat(preview.lost().isExact()).isFalse();
@@ -108,10 +113,66 @@ class FailoverSurveyTest {
     Directory after = survey(moved(OTHER, OLD, Map.of(OLD.region(), 3)), nodes).directory();
 
     FailoverPreview preview =
-        survey(moved(HEIR, OTHER, Map.of()), nodes).with(after).preview(NOTHING_COUNTED);
+        survey(moved(HEIR, OTHER, Map.of()), nodes).with(after).preview(NOTHING_COUNTED, Map.of());
 
     assertThat(preview.heirs()).containsEntry(TABLE.name(), OTHER.region());
     assertThat(preview.tables().get(0).completeUpTo()).contains(new HlcTimestamp(20));
+  }
+
+  @Test
+  void preview_transactionalTable_joinsBothCountsWithoutCompletedCommits() {
+    FailoverSurvey survey = transactional(/* keepsAll= */ false, Map.of());
+    RevertedQuery query = survey.revertedQueries().keySet().iterator().next();
+    Map<Integer, UnreceivedWrites> unreceived =
+        Map.of(
+            0,
+            new UnreceivedWrites(
+                Map.of(), /* isComplete= */ true, List.of(write(1), write(2), write(3))));
+    RevertedWrites reverted =
+        new RevertedWrites(List.of(write(1)), Set.of(3L), /* isComplete= */ true);
+
+    FailoverPreview preview = survey.preview(unreceived, Map.of(query, reverted));
+
+    assertThat(preview.tables().get(0).completeUpTo()).contains(new HlcTimestamp(45));
+    assertThat(preview.lost()).isEqualTo(loss(3, 2, true));
+    assertThat(preview.lostTransactions()).contains(loss(2, 2, true));
+    assertThat(preview.warnings()).noneMatch(warning -> warning.contains("can tear"));
+    assertThat(survey.preview(unreceived, Map.of()).lostTransactions()).contains(loss(3, 3, false));
+    assertThat(survey.preview(Map.of(), Map.of(query, reverted)).lost())
+        .isEqualTo(loss(1, 1, false));
+  }
+
+  @Test
+  void preview_keepsAllWhileAnotherFailoverIsOpen_hasNoCutAndWarnsOfBoth() {
+    FailoverPreview preview =
+        transactional(/* keepsAll= */ true, Map.of(OTHER.region(), 3))
+            .preview(NOTHING_COUNTED, Map.of());
+
+    assertThat(preview.tables().get(0).completeUpTo()).contains(new HlcTimestamp(90));
+    assertThat(preview.warnings()).filteredOn(warning -> warning.contains("can tear")).hasSize(2);
+  }
+
+  private static FailoverSurvey transactional(boolean keepsAll, Map<Region, Integer> failovers) {
+    HomeOverrides homes =
+        new HomeOverrides(
+            Bytes.wrap(new byte[HomeOverrides.TOKEN_BYTES]),
+            new TreeMap<>(),
+            new HomeVersions(3, new TreeMap<>(failovers)));
+    return survey(
+        TABLE.with(TableAttributes.DEFAULT.transactional()),
+        keepsAll,
+        homes,
+        node(OLD),
+        node(HEIR, from(OLD, 90, 0)));
+  }
+
+  private static CommitWrites write(long commit) {
+    return new CommitWrites(
+        commit, TABLE.id(), new UnreceivedWrites.Writes(1, new HlcTimestamp(commit)));
+  }
+
+  private static FailoverPreview.Loss loss(long count, long newest, boolean isExact) {
+    return new FailoverPreview.Loss(count, Optional.of(new HlcTimestamp(newest)), isExact);
   }
 
   private static HomeOverrides moved(
@@ -126,12 +187,17 @@ class FailoverSurveyTest {
   }
 
   private static FailoverSurvey survey(HomeOverrides homes, NodeStatus... nodes) {
+    return survey(TABLE, /* keepsAll= */ false, homes, nodes);
+  }
+
+  private static FailoverSurvey survey(
+      TableSpec table, boolean keepsAll, HomeOverrides homes, NodeStatus... nodes) {
     return new FailoverSurvey(
         new Directory(
             1,
             new Directory.Cluster(new ClusterId("0".repeat(31) + "1"), "test"),
             new TreeMap<>(Map.of(OLD.region(), OLD, HEIR.region(), HEIR, OTHER.region(), OTHER)),
-            new TreeMap<>(Map.of(TABLE.name(), TABLE)),
+            new TreeMap<>(Map.of(TABLE.name(), table)),
             new TreeMap<>(),
             homes),
         OLD,
@@ -141,7 +207,8 @@ class FailoverSurveyTest {
             /* isControllerAnswering= */ false,
             Optional.empty(),
             3),
-        List.of(nodes));
+        List.of(nodes),
+        keepsAll);
   }
 
   private static RegionEntry region(String name, int origin) {
@@ -161,7 +228,9 @@ class FailoverSurveyTest {
         1,
         new HlcTimestamp(frontier),
         Duration.ZERO,
-        freeze);
+        freeze,
+        /* isFreezeWithheld= */ false,
+        new HlcTimestamp(frontier / 2));
   }
 
   private static NodeStatus node(RegionEntry region, ReplicaStatus.Arrived... arrived) {

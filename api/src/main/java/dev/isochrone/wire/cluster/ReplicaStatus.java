@@ -366,6 +366,7 @@ public record ReplicaStatus(
    * @param receivedFreeze the greatest home version whose freeze has arrived from all partitions of
    *     the region, with their earlier changes
    * @param isFreezeWithheld whether the next freeze waits until the origin's disks are verified
+   * @param resolved this partition has the transactions of the whole region up to this time
    */
   public record Arrived(
       Region region,
@@ -374,7 +375,28 @@ public record ReplicaStatus(
       HlcTimestamp frontier,
       Duration lag,
       int receivedFreeze,
-      boolean isFreezeWithheld) {
+      boolean isFreezeWithheld,
+      HlcTimestamp resolved) {
+    /** The progress of an origin of whose transactions nothing is known. */
+    public Arrived(
+        Region region,
+        OriginPartition origin,
+        long sequence,
+        HlcTimestamp frontier,
+        Duration lag,
+        int receivedFreeze,
+        boolean isFreezeWithheld) {
+      this(
+          region,
+          origin,
+          sequence,
+          frontier,
+          lag,
+          receivedFreeze,
+          isFreezeWithheld,
+          HlcTimestamp.MIN);
+    }
+
     /** The progress before any home has moved. */
     public Arrived(
         Region region, OriginPartition origin, long sequence, HlcTimestamp frontier, Duration lag) {

@@ -172,7 +172,8 @@ public final class StatusWire {
           .setFrontier(arrived.frontier().packed())
           .setLagMillis(arrived.lag().toMillis())
           .setReceivedFreeze(arrived.receivedFreeze())
-          .setFreezeWithheld(arrived.isFreezeWithheld());
+          .setFreezeWithheld(arrived.isFreezeWithheld())
+          .setResolved(arrived.resolved().packed());
     }
     for (RowCount rows : replica.rows()) {
       proto
@@ -301,7 +302,8 @@ public final class StatusWire {
         hlc(status.getFrontier(), path.field("frontier")),
         path.field("lag_millis").millis(status.getLagMillis()),
         path.field("received_freeze").nonNegative(status.getReceivedFreeze()),
-        status.getFreezeWithheld());
+        status.getFreezeWithheld(),
+        hlc(status.getResolved(), path.field("resolved")));
   }
 
   private static RowCount rows(PartitionStatus.RowCount count, FieldPath path)

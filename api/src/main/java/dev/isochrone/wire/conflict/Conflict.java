@@ -1,5 +1,6 @@
 package dev.isochrone.wire.conflict;
 
+import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.Version;
 import dev.isochrone.model.bytes.Bytes;
@@ -21,6 +22,8 @@ import java.util.Optional;
  * @param late whether the loser reached the heir of its row after a failover; the policy says
  *     nothing then
  * @param settled {@code DROP} or {@code REPLAY}, once an operator has done so
+ * @param committedAt in a transactional table: the time of the loser's commit. All records of a
+ *     transaction have the same
  */
 public record Conflict(
     Bytes id,
@@ -31,7 +34,21 @@ public record Conflict(
     Policy policy,
     boolean withdrawn,
     boolean late,
-    Optional<Settlement> settled) {
+    Optional<Settlement> settled,
+    Optional<HlcTimestamp> committedAt) {
+  /** Creates a conflict of a table that is not transactional. */
+  public Conflict(
+      Bytes id,
+      Key key,
+      Writing loser,
+      Optional<Document> document,
+      Writing winner,
+      Policy policy,
+      boolean withdrawn,
+      boolean late,
+      Optional<Settlement> settled) {
+    this(id, key, loser, document, winner, policy, withdrawn, late, settled, Optional.empty());
+  }
 
   /** Creates an unsettled conflict of a multi-master table. */
   public Conflict(
@@ -54,7 +71,7 @@ public record Conflict(
   public Conflict settledBy(Settlement settlement) {
     Settlement done = settlement == Settlement.DROP ? settlement : Settlement.REPLAY;
     return new Conflict(
-        id, key, loser, document, winner, policy, withdrawn, late, Optional.of(done));
+        id, key, loser, document, winner, policy, withdrawn, late, Optional.of(done), committedAt);
   }
 
   /**

@@ -190,6 +190,7 @@ public final class ConflictsWire {
             .setSettledValue(conflict.settled().map(Settlement::number).orElse(0));
     proto.getKeyBuilder().setPacked(ProtoBytes.toProto(KeyTuple.encode(conflict.key())));
     conflict.document().map(DocumentWire::packStored).ifPresent(proto::setDocument);
+    conflict.committedAt().map(HlcTimestamp::packed).ifPresent(proto::setCommittedAt);
     return proto.build();
   }
 
@@ -215,7 +216,12 @@ public final class ConflictsWire {
         conflict.getLate(),
         conflict.getSettledValue() == 0
             ? Optional.empty()
-            : Optional.of(settlement(conflict.getSettledValue(), path.field("settled"))));
+            : Optional.of(settlement(conflict.getSettledValue(), path.field("settled"))),
+        conflict.hasCommittedAt()
+            ? Optional.of(
+                path.field("committed_at")
+                    .construct(() -> new HlcTimestamp(conflict.getCommittedAt())))
+            : Optional.empty());
   }
 
   private static dev.isochrone.api.v1.Conflict.Writing writing(Conflict.Writing writing) {

@@ -13,14 +13,26 @@ import java.util.Optional;
  *     region leases are in force
  * @param previewedHeirs if present, the order is refused unless each table gets this heir; a table
  *     without an entry must get none
+ * @param keepsAll the heirs revert nothing, so they may keep parts of transactions. This also ends
+ *     the reverts of an earlier failover
  */
 public record FailoverOrder(
     Region region,
     Optional<Region> heir,
     boolean isIsolated,
-    Optional<Map<TableName, Region>> previewedHeirs) {
+    Optional<Map<TableName, Region>> previewedHeirs,
+    boolean keepsAll) {
   public FailoverOrder {
     previewedHeirs = previewedHeirs.map(Map::copyOf);
+  }
+
+  /** An order that loses transactions whole. */
+  public FailoverOrder(
+      Region region,
+      Optional<Region> heir,
+      boolean isIsolated,
+      Optional<Map<TableName, Region>> previewedHeirs) {
+    this(region, heir, isIsolated, previewedHeirs, /* keepsAll= */ false);
   }
 
   /** An order that follows no preview. */
@@ -35,16 +47,21 @@ public record FailoverOrder(
 
   /** The same with this heir. */
   public FailoverOrder to(Region preferred) {
-    return new FailoverOrder(region, Optional.of(preferred), isIsolated, previewedHeirs);
+    return new FailoverOrder(region, Optional.of(preferred), isIsolated, previewedHeirs, keepsAll);
   }
 
   /** The same with the statement that no client reaches the region. */
   public FailoverOrder isolated() {
-    return new FailoverOrder(region, heir, /* isIsolated= */ true, previewedHeirs);
+    return new FailoverOrder(region, heir, /* isIsolated= */ true, previewedHeirs, keepsAll);
+  }
+
+  /** The same, but the heirs keep all that they have, also parts of transactions. */
+  public FailoverOrder keepingAll() {
+    return new FailoverOrder(region, heir, isIsolated, previewedHeirs, /* keepsAll= */ true);
   }
 
   /** The same for these heirs only, because a preview counts what they lack. */
   public FailoverOrder expecting(Map<TableName, Region> heirs) {
-    return new FailoverOrder(region, heir, isIsolated, Optional.of(heirs));
+    return new FailoverOrder(region, heir, isIsolated, Optional.of(heirs), keepsAll);
   }
 }

@@ -16,15 +16,27 @@ import java.util.Optional;
  *     asks
  * @param lease the length of the region leases that fence the region; empty if none are in force
  * @param homeVersion the cluster's home version after the request
+ * @param cutWaitsFor for people; empty unless the region has an open cut
  */
 public record FailoverPlan(
     Stage stage,
     List<TableHeir> tables,
     boolean isControllerAnswering,
     Optional<Duration> lease,
-    int homeVersion) {
+    int homeVersion,
+    Optional<String> cutWaitsFor) {
   public FailoverPlan {
     tables = List.copyOf(tables);
+  }
+
+  /** The plan for a region without an open cut. */
+  public FailoverPlan(
+      Stage stage,
+      List<TableHeir> tables,
+      boolean isControllerAnswering,
+      Optional<Duration> lease,
+      int homeVersion) {
+    this(stage, tables, isControllerAnswering, lease, homeVersion, Optional.empty());
   }
 
   /**

@@ -1,5 +1,7 @@
 package dev.isochrone.wire.failover;
 
+import dev.isochrone.api.v1.CountRevertedAnswer;
+import dev.isochrone.api.v1.CountRevertedRequest;
 import dev.isochrone.api.v1.CountUnreceivedAnswer;
 import dev.isochrone.api.v1.CountUnreceivedRequest;
 import dev.isochrone.api.v1.FailBackAnswer;
@@ -13,6 +15,7 @@ import dev.isochrone.model.table.TableName;
 import dev.isochrone.wire.FieldPath;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -29,6 +32,7 @@ public final class FailoverWire {
             .setRegion(order.region().name())
             .setHeir(order.heir().map(Region::name).orElse(""))
             .setIsolated(order.isIsolated())
+            .setKeepAll(order.keepsAll())
             .setDryRun(request.isDryRun());
     request.plannedAt().ifPresent(proto::setPlannedAt);
     order.previewedHeirs().map(FailoverWire::heirs).ifPresent(proto::setPreviewedHeirs);
@@ -41,6 +45,7 @@ public final class FailoverWire {
             .setStage(FailOverAnswer.Stage.valueOf(plan.stage().name()))
             .setHomeVersion(plan.homeVersion())
             .setControllerAnswers(plan.isControllerAnswering());
+    plan.cutWaitsFor().ifPresent(answer::setCutWaitsFor);
     plan.lease().ifPresent(lease -> answer.setLeaseMillis(Math.toIntExact(lease.toMillis())));
     for (FailoverPlan.TableHeir table : plan.tables()) {
       answer
@@ -69,16 +74,27 @@ public final class FailoverWire {
   public static CountUnreceivedAnswer toProto(UnreceivedWrites unreceived) {
     CountUnreceivedAnswer.Builder answer =
         CountUnreceivedAnswer.newBuilder().setComplete(unreceived.isComplete());
-    unreceived
-        .byTable()
-        .forEach(
-            (table, writes) ->
-                answer
-                    .addWritesBuilder()
-                    .setTableId(table)
-                    .setCount(writes.count())
-                    .setNewest(writes.newest().packed()));
+    unreceived.byTable().forEach((table, writes) -> answer.addWrites(writes(table, writes)));
+    unreceived.commits().forEach(commit -> answer.addCommit(commit(commit)));
     return answer.build();
+  }
+
+  public static CountRevertedRequest toProto(RevertedQuery query) {
+    return CountRevertedRequest.newBuilder()
+        .setHeir(query.heir().name())
+        .setPartition(query.partition())
+        .setCut(CutWire.toProto(query.cut()))
+        .addAllTableId(query.tables())
+        .setApplied(query.applied())
+        .build();
+  }
+
+  public static CountRevertedAnswer toProto(RevertedWrites reverted) {
+    return CountRevertedAnswer.newBuilder()
+        .addAllCommit(reverted.commits().stream().map(FailoverWire::commit).toList())
+        .addAllCompleted(reverted.completed())
+        .setComplete(reverted.isComplete())
+        .build();
   }
 
   public static FailBackAnswer toProto(Failback failback) {
@@ -96,7 +112,8 @@ public final class FailoverWire {
                     FieldPath.of("region").region(request.getRegion()),
                     FieldPath.of("heir").optional(request.getHeir(), Region::new),
                     request.getIsolated(),
-                    FieldPath.of("previewed_heirs").construct(() -> previewedHeirs(request))),
+                    FieldPath.of("previewed_heirs").construct(() -> previewedHeirs(request)),
+                    request.getKeepAll()),
                 request.getDryRun(),
                 request.hasPlannedAt()
                     ? OptionalInt.of(FieldPath.of("planned_at").nonNegative(request.getPlannedAt()))
@@ -116,7 +133,8 @@ public final class FailoverWire {
                 answer.hasLeaseMillis()
                     ? Optional.of(Duration.ofMillis(answer.getLeaseMillis()))
                     : Optional.empty(),
-                answer.getHomeVersion()));
+                answer.getHomeVersion(),
+                Optional.of(answer.getCutWaitsFor()).filter(text -> !text.isEmpty())));
   }
 
   public static Outcome<Failback> fromProto(FailBackAnswer answer) {
@@ -139,16 +157,69 @@ public final class FailoverWire {
 
   public static Outcome<UnreceivedWrites> fromProto(CountUnreceivedAnswer answer) {
     return FieldPath.toOutcome(
+        "newest",
         () -> {
           Map<Integer, UnreceivedWrites.Writes> byTable = new HashMap<>();
           for (CountUnreceivedAnswer.Writes writes : answer.getWritesList()) {
-            HlcTimestamp newest =
-                FieldPath.of("newest").construct(() -> new HlcTimestamp(writes.getNewest()));
-            byTable.put(
-                writes.getTableId(), new UnreceivedWrites.Writes(writes.getCount(), newest));
+            byTable.put(writes.getTableId(), writes(writes));
           }
-          return new UnreceivedWrites(byTable, answer.getComplete());
+          return new UnreceivedWrites(
+              byTable, answer.getComplete(), commits(answer.getCommitList()));
         });
+  }
+
+  public static Outcome<RevertedQuery> fromProto(CountRevertedRequest request) {
+    return FieldPath.toOutcome(
+        () -> {
+          Region heir = FieldPath.of("heir").region(request.getHeir());
+          return FieldPath.of("cut")
+              .construct(
+                  () ->
+                      new RevertedQuery(
+                          heir,
+                          request.getPartition(),
+                          CutWire.read(request.getCut()),
+                          Set.copyOf(request.getTableIdList()),
+                          request.getApplied()));
+        });
+  }
+
+  public static Outcome<RevertedWrites> fromProto(CountRevertedAnswer answer) {
+    return FieldPath.toOutcome(
+        "commit",
+        () ->
+            new RevertedWrites(
+                commits(answer.getCommitList()),
+                Set.copyOf(answer.getCompletedList()),
+                answer.getComplete()));
+  }
+
+  private static CountUnreceivedAnswer.Writes writes(int tableId, UnreceivedWrites.Writes writes) {
+    return CountUnreceivedAnswer.Writes.newBuilder()
+        .setTableId(tableId)
+        .setCount(writes.count())
+        .setNewest(writes.newest().packed())
+        .build();
+  }
+
+  private static UnreceivedWrites.Writes writes(CountUnreceivedAnswer.Writes writes) {
+    return new UnreceivedWrites.Writes(writes.getCount(), new HlcTimestamp(writes.getNewest()));
+  }
+
+  private static dev.isochrone.api.v1.CommitWrites commit(CommitWrites commit) {
+    return dev.isochrone.api.v1.CommitWrites.newBuilder()
+        .setCommit(commit.commit())
+        .setWrites(writes(commit.tableId(), commit.writes()))
+        .build();
+  }
+
+  private static List<CommitWrites> commits(List<dev.isochrone.api.v1.CommitWrites> commits) {
+    return commits.stream()
+        .map(
+            each ->
+                new CommitWrites(
+                    each.getCommit(), each.getWrites().getTableId(), writes(each.getWrites())))
+        .toList();
   }
 
   private static FailOverRequest.Heirs heirs(Map<TableName, Region> heirs) {

@@ -1,6 +1,7 @@
 package dev.isochrone.wire.failover;
 
 import dev.isochrone.hlc.HlcTimestamp;
+import java.util.List;
 import java.util.Map;
 
 /**
@@ -8,10 +9,18 @@ import java.util.Map;
  *
  * @param byTable by table id; without tables that have none
  * @param isComplete false if there may be more
+ * @param commits the writes of transactional tables again, by commit
  */
-public record UnreceivedWrites(Map<Integer, Writes> byTable, boolean isComplete) {
+public record UnreceivedWrites(
+    Map<Integer, Writes> byTable, boolean isComplete, List<CommitWrites> commits) {
   public UnreceivedWrites {
     byTable = Map.copyOf(byTable);
+    commits = List.copyOf(commits);
+  }
+
+  /** An answer without writes of transactional tables. */
+  public UnreceivedWrites(Map<Integer, Writes> byTable, boolean isComplete) {
+    this(byTable, isComplete, List.of());
   }
 
   /** A number of puts and deletions of single rows, and the time of the last one. */

@@ -9,6 +9,7 @@ import dev.isochrone.model.key.KeyText;
 import dev.isochrone.model.row.Settlement;
 import dev.isochrone.wire.conflict.Conflict;
 import java.time.Instant;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
@@ -22,24 +23,32 @@ final class ConflictPrinter {
           .json("at", ConflictPrinter::time)
           .json("region", Conflict.Writing::region);
 
-  static final TableColumns<Conflict> COLUMNS =
-      new TableColumns<Conflict>()
-          .json("id", conflict -> TokenFormat.format(conflict.id()))
-          .add("KEY", "key", conflict -> KeyText.format(conflict.key()), KeyText::forTerminal)
-          .text("LOST", conflict -> time(conflict.loser()))
-          .text("OF REGION", conflict -> region(conflict.loser()))
-          .json("loser", conflict -> WRITING.toJson(conflict.loser()))
-          .json("deleted", conflict -> conflict.document().isEmpty())
-          .json("row", conflict -> conflict.document().map(DocumentJson::toJson))
-          .text("TO", conflict -> time(conflict.winner()))
-          .text("OF REGION", conflict -> region(conflict.winner()))
-          .json("winner", conflict -> WRITING.toJson(conflict.winner()))
-          .json("policy", ConflictPrinter::policy)
-          .json("policy_version", conflict -> conflict.policy().version())
-          .add("STATE", "state", ConflictPrinter::state)
-          .text("ID", conflict -> TokenFormat.format(conflict.id()));
-
   private ConflictPrinter() {}
+
+  /** The columns for conflicts of one table. */
+  static TableColumns<Conflict> columns(List<Conflict> conflicts) {
+    boolean isTransactional =
+        conflicts.stream().anyMatch(conflict -> conflict.committedAt().isPresent());
+    TableColumns<Conflict> columns =
+        new TableColumns<Conflict>()
+            .json("id", conflict -> TokenFormat.format(conflict.id()))
+            .add("KEY", "key", conflict -> KeyText.format(conflict.key()), KeyText::forTerminal)
+            .text("LOST", conflict -> time(conflict.loser()))
+            .text("OF REGION", conflict -> region(conflict.loser()))
+            .json("loser", conflict -> WRITING.toJson(conflict.loser()))
+            .json("deleted", conflict -> conflict.document().isEmpty())
+            .json("row", conflict -> conflict.document().map(DocumentJson::toJson))
+            .text("TO", conflict -> time(conflict.winner()))
+            .text("OF REGION", conflict -> region(conflict.winner()))
+            .json("winner", conflict -> WRITING.toJson(conflict.winner()))
+            .json("policy", ConflictPrinter::policy)
+            .json("policy_version", conflict -> conflict.policy().version())
+            .add("STATE", "state", ConflictPrinter::state);
+    return (isTransactional
+            ? columns.add("TRANSACTION", "committed_at", Conflict::committedAt)
+            : columns)
+        .text("ID", conflict -> TokenFormat.format(conflict.id()));
+  }
 
   static CommandOutput output(Optional<Conflict> found) {
     CommandOutput output = new CommandOutput();
@@ -58,7 +67,8 @@ final class ConflictPrinter {
                   ? LATE
                   : policy(conflict) + ", version " + conflict.policy().version())
           .text("state", state(conflict))
-          .json(COLUMNS.toJson(conflict));
+          .json(columns(List.of(conflict)).toJson(conflict));
+      conflict.committedAt().ifPresent(time -> output.text("transaction", time));
     }
     return output.json("found", found.isPresent());
   }

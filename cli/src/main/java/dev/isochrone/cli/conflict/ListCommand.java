@@ -71,7 +71,7 @@ final class ListCommand extends ClientCommand {
 
   private void print(List<Conflict> conflicts, Bytes next) {
     CommandOutput result =
-        new CommandOutput().table("conflicts", ConflictPrinter.COLUMNS, conflicts);
+        new CommandOutput().table("conflicts", ConflictPrinter.columns(conflicts), conflicts);
     if (!next.isEmpty()) {
       result
           .text("more", "--from " + TokenFormat.format(next))

@@ -70,7 +70,17 @@ abstract class SettleCommand extends ClientCommand {
               + table
               + "'");
     }
+    if (result.ofTransactions() > 0) {
+      lines
+          .text(
+              "skipped",
+              result.ofTransactions()
+                  + ", because the table is transactional: single rows would tear transactions, and what these read is gone. Run the transactions again and drop the records, or replay a record by its ID")
+          .json("skipped_of_transactions", result.ofTransactions());
+    }
     output.print(lines);
-    return result.skipped().isEmpty() ? ExitCode.DONE : ExitCode.READ_AGAIN;
+    return result.skipped().isEmpty() && result.ofTransactions() == 0
+        ? ExitCode.DONE
+        : ExitCode.READ_AGAIN;
   }
 }

@@ -10,10 +10,13 @@ import dev.isochrone.client.FailoverPreview;
 import dev.isochrone.client.FailoverPreview.Loss;
 import dev.isochrone.client.FailoverPreview.TableChange;
 import dev.isochrone.client.Failovers;
+import dev.isochrone.client.IsochroneClient;
 import dev.isochrone.diagnosis.OpenFailovers;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.model.table.Cut;
+import dev.isochrone.model.table.HomeVersions;
 import dev.isochrone.server.config.DurationText;
 import dev.isochrone.wire.failover.FailoverOrder;
 import java.io.Console;
@@ -32,7 +35,7 @@ import picocli.CommandLine.Parameters;
     name = "failover",
     description = {
       "Gives the rows of a region that does not answer to other regions.",
-      "Its writes that the new homes lack are lost, and become conflict records if it returns. The region stays in the cluster. For a region that works, 'home move' loses nothing."
+      "Its writes that the new homes lack are lost, and become conflict records if it returns. Transactions are lost whole. The region stays in the cluster. For a region that works, 'home move' loses nothing."
     },
     footer = {
       "  isochrone region failover us-east --to eu-west --dry-run",
@@ -58,27 +61,83 @@ final class FailoverCommand extends ClientCommand {
           "States that no client reaches the region. Without it and without region leases, the command asks.")
   private boolean isIsolated;
 
+  @Option(
+      names = "--keep-all",
+      description =
+          "The heirs revert nothing, so transactions can tear. Also ends the reverts of a failover that is under way.")
+  private boolean keepsAll;
+
+  @Option(
+      names = "--wait",
+      paramLabel = "SECONDS",
+      defaultValue = "60",
+      description =
+          "How long to wait until the heirs serve transactional tables (default: ${DEFAULT-VALUE}). Then the exit code is 3, and they go on.")
+  private int waitSeconds;
+
   @Override
   protected ExitCode run() throws Exception {
     Region region = Inputs.region("", name);
     Optional<Region> to = heir.isEmpty() ? Optional.empty() : Optional.of(Inputs.region("", heir));
-    Failovers failovers = connect().failovers();
+    if (waitSeconds < 0) {
+      throw new InputException("--wait " + waitSeconds + ": must not be negative");
+    }
+    FailoverOrder order = new FailoverOrder(region, to, isIsolated, Optional.empty(), keepsAll);
+    IsochroneClient client = connect();
+    Failovers failovers = client.failovers();
     if (isDryRun) {
-      FailoverPreview preview = failovers.preview(region, to);
+      FailoverPreview preview = failovers.preview(order);
       output.print(
           describe(region, preview)
               .text("dry run", "nothing has changed")
               .json("failed_over", preview.isAlreadyFailedOver()));
       return ExitCode.DONE;
     }
-    FailoverOrder order = new FailoverOrder(region, to, isIsolated);
     FailoverOrder confirmed = isIsolated ? order : ask(failovers, order, System.console());
-    output.print(
+    CommandOutput result =
         describe(region, failovers.failOver(confirmed))
             .text("failed over", region)
-            .json("failed_over", true)
-            .text("next", OpenFailovers.nextStep(region)));
+            .json("failed_over", true);
+    Optional<String> waitsFor =
+        failovers.awaitCut(region, Duration.ofSeconds(waitSeconds), this::printProgress);
+    if (waitsFor.isPresent()) {
+      output.print(
+          result
+              .add("cut waits for", "cut_waits_for", waitsFor.get())
+              .text("next", OpenFailovers.nextStepOfCut(region)));
+      return ExitCode.LATER;
+    }
+    findCut(client.directory().overrides().versions(), region).ifPresent(at -> addCut(result, at));
+    output.print(result.text("next", OpenFailovers.nextStep(region)));
     return ExitCode.DONE;
+  }
+
+  private void printProgress(String waitsFor) {
+    err().println("waiting for " + waitsFor);
+    err().flush();
+  }
+
+  /** The time of the cut of the region's open failover. */
+  private static Optional<HlcTimestamp> findCut(HomeVersions versions, Region region) {
+    return versions.cuts().stream()
+        .filter(
+            cut ->
+                cut.region().equals(region)
+                    && cut.since() == versions.failovers().getOrDefault(region, 0))
+        .findAny()
+        .flatMap(Cut::at);
+  }
+
+  private static void addCut(CommandOutput result, HlcTimestamp at) {
+    if (at.equals(HlcTimestamp.MAX)) {
+      result
+          .text("cut", "none; the heirs have kept all, also parts of transactions")
+          .json("kept_all", true);
+    } else {
+      result
+          .text("cut", "the heirs have reverted the transactions after " + time(at))
+          .json("cut", at);
+    }
   }
 
   /** Returns the order with what the operator has confirmed: the heirs, and the isolation. */
@@ -89,7 +148,7 @@ final class FailoverCommand extends ClientCommand {
       return order;
     }
     Region region = order.region();
-    FailoverPreview preview = failovers.preview(region, order.heir());
+    FailoverPreview preview = failovers.preview(order);
     if (preview.isAlreadyFailedOver()) {
       return order;
     }
@@ -123,12 +182,33 @@ final class FailoverCommand extends ClientCommand {
     preview.tables().stream()
         .filter(table -> table.heir().isEmpty())
         .forEach(table -> result.text("stays", table.table() + ": " + table.staysBecause()));
-    result.text("lost", summary(region, preview.lost())).text("fence", fence(region, preview));
+    result.text("lost", summary(region, preview));
+    preview
+        .lostTransactions()
+        .ifPresent(
+            lost ->
+                result
+                    .text("lost transactions", count(lost))
+                    .json("lost_transactions", lost.count())
+                    .json("lost_transactions_exact", lost.isExact()));
+    result.text("fence", fence(region, preview));
     preview.warnings().forEach(warning -> result.text("warning", warning));
     return result;
   }
 
-  private static String summary(Region region, Loss lost) {
+  private static String summary(Region region, FailoverPreview preview) {
+    Loss lost = preview.lost();
+    if (preview.lostTransactions().isPresent()) {
+      return lost.isExact()
+          ? count(lost)
+              + (lost.count() == 1 ? " write" : " writes")
+              + ", counted by "
+              + region
+              + " and its heirs"
+          : "all writes that the heirs lack or revert; only "
+              + region
+              + " can count those that they lack";
+    }
     return lost.isExact()
         ? count(lost) + (lost.count() == 1 ? " write" : " writes") + ", counted by " + region
         : "all writes that the heirs lack; "

@@ -15,6 +15,7 @@ import dev.isochrone.model.key.Key;
 import dev.isochrone.model.key.KeyPart;
 import dev.isochrone.model.table.ConflictPolicy;
 import dev.isochrone.wire.conflict.Conflict;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -25,7 +26,7 @@ class ConflictPrinterTest {
 
   @Test
   void columns_showBothVersionsAndTheId() {
-    assertThat(ConflictPrinter.COLUMNS.cells(conflict(Optional.of(LYON), false)))
+    assertThat(ConflictPrinter.columns(List.of()).cells(conflict(Optional.of(LYON), false)))
         .containsExactly(
             "FR/1",
             "1970-01-01T00:00:01Z",

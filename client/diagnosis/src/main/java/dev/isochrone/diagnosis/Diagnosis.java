@@ -12,6 +12,7 @@ import dev.isochrone.placement.Departure;
 import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.PartitionEntry;
 import dev.isochrone.placement.RegionEntry;
+import dev.isochrone.placement.Standbys;
 import dev.isochrone.wire.cluster.Measured;
 import dev.isochrone.wire.cluster.NodeStatus;
 import dev.isochrone.wire.cluster.ReplicaStatus;
@@ -102,8 +103,17 @@ public final class Diagnosis {
         directory.regions().size() == 1
             ? START_NODE
             : START_NODE
-                + ". To write its rows meanwhile: isochrone region failover %s. If it is lost for good: isochrone region forget %s --lost"
-                    .formatted(region.region(), region.region()));
+                + ". To write its rows meanwhile: isochrone region failover %s. If it is lost for good: %s"
+                    .formatted(region.region(), forget(region.region())));
+  }
+
+  /** A region with rows of transactional tables must be failed over before it is forgotten. */
+  private String forget(Region region) {
+    String first =
+        new Standbys(directory).of(region).isEmpty()
+            ? ""
+            : "isochrone region failover " + region + ", then: ";
+    return first + "isochrone region forget " + region + " --lost";
   }
 
   /** A region that doesn't respond was last seen when it acknowledged changes of another region. */
@@ -152,8 +162,7 @@ public final class Diagnosis {
           + ". It has the only replica of a partition; if its disk is lost for good, "
           + (directory.regions().size() == 1
               ? "create a new cluster, and import an export"
-              : "stop the region's servers, then: isochrone region forget %s --lost"
-                  .formatted(region.region()));
+              : "stop the region's servers, then: " + forget(region.region()));
     }
     String giveUp = "isochrone node " + (stores(region, node) ? "replace " : "remove ") + node;
     return responses.successor(region, node).isPresent()

@@ -108,7 +108,7 @@ public final class RegionFailovers {
                     round ->
                         then(
                             completedFuture(plan(round.state(), request)),
-                            plan -> execute(round, request.order(), plan))));
+                            plan -> execute(round, request, plan))));
   }
 
   /** Checks the failback and, unless this is a dry run, commits it. */
@@ -221,16 +221,31 @@ public final class RegionFailovers {
 
   private Outcome<FailoverPlan> plan(GlobalDirectoryState state, FailoverRequest request) {
     FailoverOrder order = request.order();
-    boolean isLate =
-        lastFailover(state, order.region()) > request.plannedAt().orElse(Integer.MAX_VALUE);
+    // A removal waits for an open cut, so it must not keep the operator from asking about the cut.
+    boolean isAboutCut =
+        hasOpenCut(state, order) && (order.keepsAll() || !state.departures().pending().isEmpty());
     Outcome<GlobalDirectoryState> tried =
-        isLate ? Outcome.done(state) : state.apply(command(state, order)).outcome();
+        isLate(state, request) || isAboutCut
+            ? Outcome.done(state)
+            : state.apply(command(state, order)).outcome();
     return tried.map(
         next ->
             next.version() == state.version()
-                ? describe(Stage.DONE, List.of(), state)
+                ? describe(order, Stage.DONE, List.of(), state)
                 : describe(
-                    Stage.PLANNED, FailoverHeirs.of(state, order.region(), order.heir()), state));
+                    order,
+                    Stage.PLANNED,
+                    FailoverHeirs.of(state, order.region(), order.heir()),
+                    state));
+  }
+
+  private static boolean isLate(GlobalDirectoryState state, FailoverRequest request) {
+    return lastFailover(state, request.order().region())
+        > request.plannedAt().orElse(Integer.MAX_VALUE);
+  }
+
+  private static boolean hasOpenCut(GlobalDirectoryState state, FailoverOrder order) {
+    return state.homes().versions().openCut(order.region()).isPresent();
   }
 
   private CompletableFuture<Outcome<FailoverPlan>> probe(
@@ -249,13 +264,18 @@ public final class RegionFailovers {
                         plan.tables(),
                         isAnswering,
                         plan.lease(),
-                        plan.homeVersion())));
+                        plan.homeVersion(),
+                        plan.cutWaitsFor())));
   }
 
   private CompletableFuture<Outcome<FailoverPlan>> execute(
-      Round round, FailoverOrder order, FailoverPlan plan) {
+      Round round, FailoverRequest request, FailoverPlan plan) {
     GlobalDirectoryState state = round.state();
-    if (plan.stage() == Stage.DONE) {
+    FailoverOrder order = request.order();
+    if (order.keepsAll() && hasOpenCut(state, order) && !isLate(state, request)) {
+      LOG.warn("the heirs of {} shall keep all that they have", order.region());
+      return then(submit(state, command(state, order)), after -> done(plan));
+    } else if (plan.stage() == Stage.DONE) {
       return done(plan);
     }
     Optional<Refusal> outdated = FailoverHeirs.checkPreviewed(state, order);
@@ -266,7 +286,7 @@ public final class RegionFailovers {
       round.ledger().revoke(order);
       Optional<FailoverOrder> fenced = round.ledger().findFenced(state.leases(), round.nowNanos());
       if (!fenced.equals(Optional.of(order))) {
-        return done(describe(Stage.FENCING, plan.tables(), state));
+        return done(describe(order, Stage.FENCING, plan.tables(), state));
       }
     } else if (!order.isIsolated()) {
       return refused(
@@ -276,7 +296,8 @@ public final class RegionFailovers {
                   .formatted(order.region())));
     }
     return commit(round, order)
-        .thenApply(outcome -> outcome.map(after -> describe(Stage.DONE, plan.tables(), after)));
+        .thenApply(
+            outcome -> outcome.map(after -> describe(order, Stage.DONE, plan.tables(), after)));
   }
 
   /** Runs with the renewals of the other regions, so it needs no timer. */
@@ -335,7 +356,7 @@ public final class RegionFailovers {
   }
 
   private FailOver command(GlobalDirectoryState state, FailoverOrder order) {
-    return new FailOver(newRequest(state), order.region(), order.heir());
+    return new FailOver(newRequest(state), order.region(), order.heir(), order.keepsAll());
   }
 
   /** Each change of homes raises the version, so no request in the history has this id. */
@@ -360,14 +381,20 @@ public final class RegionFailovers {
             .formatted(region, ender.waitsFor(region).orElse("the other regions")));
   }
 
-  private static FailoverPlan describe(
-      Stage stage, List<FailoverPlan.TableHeir> tables, GlobalDirectoryState state) {
+  private FailoverPlan describe(
+      FailoverOrder order,
+      Stage stage,
+      List<FailoverPlan.TableHeir> tables,
+      GlobalDirectoryState state) {
     return new FailoverPlan(
         stage,
         tables,
         /* isControllerAnswering= */ false,
         state.leases().fence(),
-        homeVersion(state));
+        homeVersion(state),
+        hasOpenCut(state, order)
+            ? cuts.waitsFor(order.region()).or(() -> Optional.of("the answers of the heirs"))
+            : Optional.empty());
   }
 
   private static int homeVersion(GlobalDirectoryState state) {

@@ -12,6 +12,7 @@ import dev.isochrone.model.NodeId;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.table.LeasePolicy;
+import dev.isochrone.model.table.TableAttributes;
 import dev.isochrone.placement.Departure;
 import dev.isochrone.region.core.ControlPlane;
 import dev.isochrone.region.core.GlobalDirectory;
@@ -134,6 +135,46 @@ class RegionFailoversTest {
     assertThat(send(order)).isInstanceOf(Outcome.Done.class);
   }
 
+  @Test
+  void failOver_keepAllFirst_beginsACutThatRevertsNothing() {
+    createTransactionalTable();
+    now = Duration.ofSeconds(11);
+
+    FailoverPlan plan = send(FailoverOrder.of(ASIA).keepingAll(), OptionalInt.empty());
+
+    assertThat(plan.cutWaitsFor()).isPresent();
+    assertThat(cutTime()).contains(HlcTimestamp.MAX);
+  }
+
+  @Test
+  void failOver_keepAllDuringCutAndRemoval_waitsForNoLeaseUnlessItIsLate() {
+    createTransactionalTable();
+    FailoverOrder order = FailoverOrder.of(ASIA);
+    apply(
+        new HomeCommand.FailOver(
+            new HomeRequest("first", 0, Instant.EPOCH), ASIA, Optional.empty()));
+    loseAsia();
+
+    assertThat(send(order, OptionalInt.empty()).cutWaitsFor()).isPresent();
+    assertThat(send(order.keepingAll(), OptionalInt.of(0)).stage())
+        .isEqualTo(FailoverPlan.Stage.DONE);
+    assertThat(cutTime()).isEmpty();
+
+    assertThat(send(order.keepingAll(), OptionalInt.empty()).stage())
+        .isEqualTo(FailoverPlan.Stage.DONE);
+    assertThat(cutTime()).contains(HlcTimestamp.MAX);
+  }
+
+  private void createTransactionalTable() {
+    apply(
+        new TableCommand.CreateTable(
+            "create", Places.pinned("rows", ASIA).with(TableAttributes.DEFAULT.transactional())));
+  }
+
+  private Optional<HlcTimestamp> cutTime() {
+    return state.homes().versions().openCut(ASIA).orElseThrow().at();
+  }
+
   /** Creates a table in Asia, and returns the order that follows a preview. */
   private FailoverOrder preview() {
     apply(new TableCommand.CreateTable("create", Places.pinned("rows", ASIA)));
@@ -156,6 +197,13 @@ class RegionFailoversTest {
     return failovers
         .failOver(CLUSTER, new FailoverRequest(sent, /* isDryRun= */ false, OptionalInt.empty()))
         .join();
+  }
+
+  private FailoverPlan send(FailoverOrder order, OptionalInt plannedAt) {
+    return failovers
+        .failOver(CLUSTER, new FailoverRequest(order, /* isDryRun= */ false, plannedAt))
+        .join()
+        .fold(plan -> plan, refusal -> fail(refusal.message()));
   }
 
   private void assertHeirHasChanged(Outcome<FailoverPlan> outcome) {

@@ -34,15 +34,20 @@ import dev.isochrone.wire.cluster.RemovalPreview;
 import dev.isochrone.wire.failover.FailoverOrder;
 import dev.isochrone.wire.failover.FailoverPlan;
 import dev.isochrone.wire.failover.FailoverRequest;
+import dev.isochrone.wire.failover.RevertedQuery;
+import dev.isochrone.wire.failover.RevertedWrites;
 import dev.isochrone.wire.failover.UnreceivedWrites;
 import dev.isochrone.wire.home.ScopeMove;
 import dev.isochrone.wire.home.ScopePaths;
+import dev.isochrone.zone.failover.RevertedCounter;
 import dev.isochrone.zone.failover.UnreceivedCounter;
 import dev.isochrone.zone.links.LinkPauseHandler;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.SortedMap;
@@ -182,7 +187,25 @@ final class Operator extends Server {
                                     TimeLimit.in(Duration.ofSeconds(1), scheduler::nanos))));
               }
             });
-    return survey.preview(counts);
+    Map<RevertedQuery, RevertedWrites> reverted = new HashMap<>();
+    survey
+        .revertedQueries()
+        .forEach(
+            (query, id) -> {
+              Node node = world.site(query.heir()).node(id);
+              if (reaches(node) && node.isOpen()) {
+                TimeLimit limit = TimeLimit.in(Duration.ofSeconds(1), scheduler::nanos);
+                node.replicas()
+                    .findReadable(query.partition())
+                    .map(
+                        replica ->
+                            new RevertedCounter(
+                                    survey.directory(), survey.failed(), replica, query, limit)
+                                .count())
+                    .ifPresent(count -> reverted.put(query, count));
+              }
+            });
+    return survey.preview(counts, reverted);
   }
 
   private void failOver(FailoverRequest request) {

@@ -252,7 +252,8 @@ public record ClusterView(
                                 lag(cursor.getValue().frontier()),
                                 OriginFrontier.receivedFreeze(
                                     metadata.parts(), cursor.getKey().origin()),
-                                cursor.getValue().isFreezeWithheld())))
+                                cursor.getValue().isFreezeWithheld(),
+                                OriginFrontier.resolved(metadata, cursor.getKey().origin()))))
         .toList();
   }
 

@@ -237,7 +237,12 @@ public final class ConflictView {
           record.arrivedLate().isPresent(),
           Stream.of(Settlement.DROP, Settlement.REPLAY)
               .filter(settlement -> settlement.state() == record.state())
-              .findAny());
+              .findAny(),
+          gateway
+              .directory()
+              .table(record.key().tableId())
+              .filter(table -> table.attributes().isTransactional())
+              .map(table -> loser.time()));
     } catch (FormatException e) {
       throw Refusal.of(
               RefusalCode.CORRUPT, "a stored conflict record is corrupt; read from another replica")

@@ -30,17 +30,20 @@ public final class UnreceivedCounter {
   private final Outbox outbox;
   private final TimeLimit limit;
   private final Map<Integer, UnreceivedWrites.Writes> byTable = new HashMap<>();
+  private final CommitTally tally;
 
   private UnreceivedCounter(Region region, Directory directory, Outbox outbox, TimeLimit limit) {
     this.region = region;
     this.directory = directory;
     this.outbox = outbox;
     this.limit = limit;
+    this.tally = new CommitTally(directory.region(region).orElseThrow().layout());
   }
 
   /**
    * Counts for all heirs.
    *
+   * @param directory has the region
    * @param replica of a partition of the failed region
    * @param limit the count ends then, and is incomplete
    */
@@ -64,7 +67,7 @@ public final class UnreceivedCounter {
               .filter(entry -> outbox.forPeer(entry.origin()).hasPeerAllRows())
               .isPresent();
     }
-    return new UnreceivedWrites(counter.byTable, isComplete);
+    return new UnreceivedWrites(counter.byTable, isComplete, counter.tally.commits());
   }
 
   /** Returns whether all were counted. */
@@ -108,6 +111,9 @@ public final class UnreceivedCounter {
         change.key().slot().map(slot -> heir.positions().get(layout.owner(slot).id()));
     if (received.isPresent() && change.sequence() > received.get()) {
       try {
+        if (isTransactional(change.key()) && !tally.add(change.key(), change.record())) {
+          return false;
+        }
         byTable.merge(
             change.key().tableId(),
             new UnreceivedWrites.Writes(1, change.subject().latest()),
@@ -117,5 +123,12 @@ public final class UnreceivedCounter {
       }
     }
     return received.isPresent();
+  }
+
+  private boolean isTransactional(StoredKey key) {
+    return directory
+        .table(key.tableId())
+        .filter(table -> table.attributes().isTransactional())
+        .isPresent();
   }
 }

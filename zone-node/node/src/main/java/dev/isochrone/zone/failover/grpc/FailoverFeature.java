@@ -11,17 +11,22 @@ import dev.isochrone.api.v1.CountUnreceivedRequest;
 import dev.isochrone.api.v1.FailoversGrpc;
 import dev.isochrone.api.v1.RegionsGrpc;
 import dev.isochrone.hlc.TimeLimit;
+import dev.isochrone.model.Region;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.placement.Directory;
+import dev.isochrone.placement.RegionEntry;
 import dev.isochrone.server.Services;
 import dev.isochrone.wire.cluster.DirectoryWire;
 import dev.isochrone.wire.failover.FailoverWire;
+import dev.isochrone.wire.failover.RevertedQuery;
+import dev.isochrone.wire.failover.RevertedWrites;
 import dev.isochrone.wire.failover.UnreceivedQuery;
 import dev.isochrone.wire.failover.UnreceivedWrites;
 import dev.isochrone.zone.admin.ClusterView;
 import dev.isochrone.zone.comparison.ComparisonThreads;
+import dev.isochrone.zone.failover.RevertedCounter;
 import dev.isochrone.zone.failover.UnreceivedCounter;
 import dev.isochrone.zone.feature.NodeFeature;
 import dev.isochrone.zone.feature.NodeParts;
@@ -37,7 +42,7 @@ import java.util.Optional;
  * {@code isochrone.v1.Failovers} and {@code Regions}: passes orders on to the controllers, answers
  * their calls about departing regions, and counts the writes that a failover would lose.
  *
- * @param threads read the outboxes
+ * @param threads read the outboxes and the history
  */
 public record FailoverFeature(
     NodeParts node,
@@ -52,6 +57,7 @@ public record FailoverFeature(
   @Override
   public void declare(Permissions permissions) {
     permissions.needs(FailoversGrpc.getCountUnreceivedMethod(), toInspect(MONITOR));
+    permissions.needs(FailoversGrpc.getCountRevertedMethod(), toInspect(MONITOR));
     permissions.needs(
         FailoversGrpc.getFailOverMethod(),
         q ->
@@ -60,6 +66,7 @@ public record FailoverFeature(
                 q.getRegion(),
                 q.getHeir(),
                 flag(q.getIsolated(), "isolated"),
+                flag(q.getKeepAll(), "keep-all"),
                 dryRun(q.getDryRun())));
     permissions.needs(
         FailoversGrpc.getFailBackMethod(),
@@ -93,6 +100,11 @@ public record FailoverFeature(
         FailoversGrpc.getCountUnreceivedMethod(),
         request -> threads.read(() -> count(request)),
         FailoverWire::toProto);
+    clients.add(
+        FailoversGrpc.getCountRevertedMethod(),
+        request ->
+            threads.read(() -> FailoverWire.fromProto(request).fold(this::count, Outcome::refused)),
+        FailoverWire::toProto);
     Relay regions =
         node.relay(clients, "this cluster has no controllers, so its regions can't change");
     regions.forward(RegionsGrpc.getRemoveRegionMethod());
@@ -115,10 +127,9 @@ public record FailoverFeature(
   private Outcome<UnreceivedWrites> count(UnreceivedQuery query, Directory directory) {
     Optional<PartitionReplica> replica = replicas.findReadable(query.partition());
     if (replica.isEmpty()) {
-      return Outcome.refused(
-          Refusal.of(
-              RefusalCode.INVALID_REQUEST,
-              "this node has no replica of partition " + query.partition()));
+      return noReplica(query.partition(), gateway.localRegion());
+    } else if (directory.region(gateway.localRegion()).isEmpty()) {
+      return noRegion(gateway.localRegion());
     }
     return Outcome.done(
         UnreceivedCounter.count(
@@ -127,5 +138,31 @@ public record FailoverFeature(
             replica.get(),
             query.heirs(),
             TimeLimit.in(COUNT_MAX, gateway.ticker())));
+  }
+
+  private Outcome<RevertedWrites> count(RevertedQuery query) {
+    Directory directory = gateway.directory();
+    Optional<RegionEntry> failed = directory.region(query.cut().region());
+    Optional<PartitionReplica> replica = replicas.findReadable(query.partition());
+    if (replica.isEmpty() || !query.heir().equals(gateway.localRegion())) {
+      return noReplica(query.partition(), query.heir());
+    } else if (failed.isEmpty()) {
+      return noRegion(query.cut().region());
+    }
+    TimeLimit limit = TimeLimit.in(COUNT_MAX, gateway.ticker());
+    return Outcome.done(
+        new RevertedCounter(directory, failed.get(), replica.get(), query, limit).count());
+  }
+
+  private static <T> Outcome<T> noReplica(int partition, Region region) {
+    return Outcome.refused(
+        Refusal.of(
+            RefusalCode.INVALID_REQUEST,
+            "this node has no replica of partition " + partition + " of " + region));
+  }
+
+  private static <T> Outcome<T> noRegion(Region region) {
+    return Outcome.refused(
+        Refusal.of(RefusalCode.INVALID_REQUEST, "the directory has no region " + region));
   }
 }

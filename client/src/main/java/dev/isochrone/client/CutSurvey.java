@@ -1,0 +1,231 @@
+package dev.isochrone.client;
+
+import dev.isochrone.client.FailoverPreview.Loss;
+import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.NodeId;
+import dev.isochrone.model.Region;
+import dev.isochrone.model.table.Cut;
+import dev.isochrone.model.table.HomeVersions;
+import dev.isochrone.model.table.TableName;
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.placement.PartitionEntry;
+import dev.isochrone.placement.RegionEntry;
+import dev.isochrone.placement.Standbys;
+import dev.isochrone.placement.TableHomes;
+import dev.isochrone.wire.cluster.ReplicaStatus;
+import dev.isochrone.wire.failover.CommitWrites;
+import dev.isochrone.wire.failover.FailoverPlan;
+import dev.isochrone.wire.failover.RevertedQuery;
+import dev.isochrone.wire.failover.RevertedWrites;
+import dev.isochrone.wire.failover.UnreceivedWrites;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** The part of a {@link FailoverSurvey} that concerns transactional tables: docs/adr/0077. Pure. */
+final class CutSurvey {
+  private final FailoverSurvey survey;
+  private final Region failed;
+  private final Cut cut;
+
+  /** The transactional tables that the failover takes from the region, by heir. */
+  private final SortedMap<Region, List<TableSpec>> inherited = new TreeMap<>();
+
+  CutSurvey(FailoverSurvey survey) {
+    this.survey = survey;
+    this.failed = survey.failed().region();
+    Cut begun = Cut.begin(failed, Math.max(HomeVersions.FIRST, survey.plan().homeVersion() + 1));
+    for (FailoverPlan.TableHeir table : survey.plan().tables()) {
+      Optional<TableSpec> spec =
+          survey.directory().table(table.table()).filter(each -> isCut(each, begun));
+      if (spec.isPresent() && table.heir().isPresent()) {
+        inherited.computeIfAbsent(table.heir().get(), any -> new ArrayList<>()).add(spec.get());
+      }
+    }
+    this.cut = begun.withTime(survey.keepsAll() ? HlcTimestamp.MAX : leastResolved());
+  }
+
+  /** The directory may be from before or after the failover. */
+  private boolean isCut(TableSpec table, Cut begun) {
+    return table.attributes().isTransactional()
+        && TableHomes.of(survey.directory(), table).stream()
+            .anyMatch(home -> home.region().equals(failed) || begun.hasTaken(home.former()));
+  }
+
+  private HlcTimestamp leastResolved() {
+    return inherited.keySet().stream()
+        .flatMap(
+            heir ->
+                survey.partitions(heir).stream()
+                    .map(partition -> survey.source(heir, partition.id())))
+        .map(
+            source ->
+                source.stream()
+                    .flatMap(this::arrived)
+                    .map(ReplicaStatus.Arrived::resolved)
+                    .findAny()
+                    .orElse(HlcTimestamp.MIN))
+        .reduce(HlcTimestamp.MAX, HlcTimestamp::min);
+  }
+
+  private Stream<ReplicaStatus.Arrived> arrived(FailoverSurvey.Source source) {
+    return source.replica().arrived().stream()
+        .filter(from -> from.origin().origin().equals(survey.failed().origin()));
+  }
+
+  /** The time after which the heirs revert the table's writes; MIN if it is not known. */
+  HlcTimestamp time(TableName table) {
+    return find(table).flatMap(any -> cut.at()).orElse(HlcTimestamp.MAX);
+  }
+
+  private Optional<TableSpec> find(TableName name) {
+    return inherited.values().stream()
+        .flatMap(List::stream)
+        .filter(table -> table.name().equals(name))
+        .findAny();
+  }
+
+  /** For each partition of the heirs that answered: the question, and the node to ask. */
+  Map<RevertedQuery, NodeId> queries() {
+    Map<RevertedQuery, NodeId> queries = new LinkedHashMap<>();
+    if (cut.at().equals(Optional.of(HlcTimestamp.MIN))) {
+      return queries;
+    }
+    inherited.forEach(
+        (heir, tables) -> {
+          Set<Integer> ids = tables.stream().map(TableSpec::id).collect(Collectors.toSet());
+          for (PartitionEntry partition : survey.partitions(heir)) {
+            survey
+                .source(heir, partition.id())
+                .ifPresent(
+                    source ->
+                        queries.put(
+                            new RevertedQuery(
+                                heir,
+                                partition.id(),
+                                cut,
+                                ids,
+                                arrived(source).mapToLong(ReplicaStatus.Arrived::sequence).sum()),
+                            source.node()));
+          }
+        });
+    return queries;
+  }
+
+  /** Joins the counts of the failed region and of the heirs. */
+  Losses losses(
+      Collection<UnreceivedWrites> unreceived, Map<RevertedQuery, RevertedWrites> reverted) {
+    Set<Long> completed =
+        reverted.values().stream()
+            .flatMap(count -> count.completed().stream())
+            .collect(Collectors.toSet());
+    List<CommitWrites> lost =
+        Stream.concat(
+                unreceived.stream().map(UnreceivedWrites::commits),
+                reverted.values().stream().map(RevertedWrites::commits))
+            .flatMap(List::stream)
+            .filter(writes -> !completed.contains(writes.commit()))
+            .toList();
+    long exact =
+        reverted.entrySet().stream()
+            .filter(
+                count ->
+                    count.getValue().isComplete()
+                        && survey.hasLeader(count.getKey().heir(), count.getKey().partition()))
+            .count();
+    return new Losses(
+        lost,
+        exact
+            == inherited.keySet().stream().mapToInt(heir -> survey.partitions(heir).size()).sum());
+  }
+
+  /** The lost commits. */
+  final class Losses {
+    private final List<CommitWrites> lost;
+    private final boolean haveHeirsCounted;
+
+    private Losses(List<CommitWrites> lost, boolean haveHeirsCounted) {
+      this.lost = lost;
+      this.haveHeirsCounted = haveHeirsCounted;
+    }
+
+    /** The lost writes of a table, given those that its heirs lack. */
+    Loss writes(TableName name, Loss unreceived) {
+      Loss none = new Loss(0, Optional.empty(), unreceived.isExact() && haveHeirsCounted);
+      return find(name)
+          .map(
+              table ->
+                  of(table)
+                      .map(
+                          each ->
+                              new Loss(
+                                  each.writes().count(),
+                                  Optional.of(each.writes().newest()),
+                                  /* isExact= */ true))
+                      .reduce(none, Loss::plus))
+          .orElse(unreceived);
+    }
+
+    /** The lost commits of these tables; empty if the cut concerns none of them. */
+    Optional<Loss> transactions(List<FailoverPreview.TableChange> tables) {
+      long count =
+          inherited.values().stream()
+              .flatMap(List::stream)
+              .flatMap(this::of)
+              .mapToLong(CommitWrites::commit)
+              .distinct()
+              .count();
+      return tables.stream()
+          .filter(table -> find(table.table()).isPresent())
+          .map(FailoverPreview.TableChange::lost)
+          .reduce(Loss::plus)
+          .map(writes -> new Loss(count, writes.newest(), writes.isExact()));
+    }
+
+    private Stream<CommitWrites> of(TableSpec table) {
+      return lost.stream().filter(writes -> writes.tableId() == table.id());
+    }
+  }
+
+  /** Names what can tear transactions. */
+  List<String> warnings() {
+    if (inherited.isEmpty()) {
+      return List.of();
+    }
+    List<String> warnings = new ArrayList<>();
+    if (survey.keepsAll()) {
+      warnings.add("the heirs keep all that they have, so transactions can tear");
+    }
+    Standbys standbys = new Standbys(survey.directory());
+    inherited.forEach(
+        (heir, tables) -> {
+          for (TableSpec table : tables) {
+            standbys
+                .of(table, failed)
+                .map(RegionEntry::region)
+                .filter(standby -> !standby.equals(heir))
+                .ifPresent(
+                    standby ->
+                        warnings.add(
+                            "the standby of %s is %s. With %s as its heir, transactions over regions can tear"
+                                .formatted(table.name(), standby, heir)));
+          }
+        });
+    survey.directory().overrides().versions().failovers().keySet().stream()
+        .filter(region -> !region.equals(failed))
+        .forEach(
+            region ->
+                warnings.add(
+                    "the failover of %s has not ended, so transactions can tear"
+                        .formatted(region)));
+    return warnings;
+  }
+}

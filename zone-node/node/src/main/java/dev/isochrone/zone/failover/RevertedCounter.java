@@ -1,0 +1,86 @@
+package dev.isochrone.zone.failover;
+
+import dev.isochrone.hlc.TimeLimit;
+import dev.isochrone.model.bytes.FormatException;
+import dev.isochrone.model.key.StoredKey;
+import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.placement.Directory;
+import dev.isochrone.placement.RegionEntry;
+import dev.isochrone.placement.Succession;
+import dev.isochrone.wire.failover.RevertedQuery;
+import dev.isochrone.wire.failover.RevertedWrites;
+import dev.isochrone.zone.partition.homes.LostVersions;
+import dev.isochrone.zone.partition.replica.PartitionReplica;
+import dev.isochrone.zone.store.record.KeyedRow;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+
+/**
+ * Counts the writes that a partition of an heir has, but that a cut would revert: docs/adr/0077.
+ * Reads the disk.
+ *
+ * @param failed the region of the query's cut
+ * @param limit the count ends then, and is incomplete
+ */
+public record RevertedCounter(
+    Directory directory,
+    RegionEntry failed,
+    PartitionReplica replica,
+    RevertedQuery query,
+    TimeLimit limit) {
+  public RevertedWrites count() {
+    CommitTally tally = new CommitTally(failed.layout());
+    boolean isComplete = true;
+    for (int tableId : new TreeSet<>(query.tables())) {
+      isComplete &= directory.table(tableId).map(table -> add(table, tally)).orElse(false);
+    }
+    Set<Long> completed =
+        replica.transactions().intents().stream()
+            .map(intent -> CommitTally.hash(intent.command().id()))
+            .collect(Collectors.toSet());
+    return new RevertedWrites(
+        tally.commits(), completed, isComplete && applied() == query.applied());
+  }
+
+  /** Returns whether all were counted. */
+  private boolean add(TableSpec table, CommitTally tally) {
+    LostVersions lost =
+        new LostVersions(
+            replica.store().history(),
+            table.id(),
+            failed.origin(),
+            query.cut(),
+            key -> isInherited(table, key));
+    try {
+      while (!limit.isExpired()) {
+        Optional<KeyedRow> next = lost.next();
+        if (next.isEmpty() || !tally.add(next.get().key(), next.get().row().record())) {
+          return next.isEmpty();
+        }
+      }
+      return false;
+    } catch (RefusedException | FormatException e) {
+      return false;
+    }
+  }
+
+  /** The failover may have happened meanwhile. */
+  private boolean isInherited(TableSpec table, StoredKey key) {
+    return Succession.locate(directory, table, key)
+        .filter(
+            home -> home.region().equals(failed.region()) || query.cut().hasTaken(home.former()))
+        .isPresent();
+  }
+
+  private long applied() {
+    return replica.metadata().parts().cursors().entrySet().stream()
+        .filter(
+            cursor ->
+                cursor.getKey().origin().equals(failed.origin()) && !cursor.getValue().isMerged())
+        .mapToLong(cursor -> cursor.getValue().sequence())
+        .sum();
+  }
+}
