@@ -103,11 +103,16 @@ public final class OpenTransactions {
     return intents.getOrDefault(id, List.of());
   }
 
-  /** The verdict of a primary that must not write its rows before its deputy has committed. */
+  /**
+   * The verdict of a primary that must not write its rows before its deputy has committed. A commit
+   * without a deputy has both records, too, but only while it is applied.
+   */
   public Optional<Verdict> unconfirmed(OriginPartition self, TransactionId id) {
     return prepares(id).isEmpty()
         ? Optional.empty()
-        : verdict(id).filter(verdict -> verdict.command().deciders().primary().equals(self));
+        : verdict(id)
+            .filter(verdict -> verdict.command().deciders().primary().equals(self))
+            .filter(verdict -> verdict.command().deciders().deputy().isPresent());
   }
 
   public Collection<Verdict> verdicts() {
