@@ -45,6 +45,11 @@ public record HomeVersions(
     }
   }
 
+  /** Versions without cuts. */
+  public HomeVersions(int current, SortedMap<Region, Integer> failovers, LeasePolicy leases) {
+    this(current, failovers, leases, List.of());
+  }
+
   /** Versions without region leases and cuts. */
   public HomeVersions(int current, SortedMap<Region, Integer> failovers) {
     this(current, failovers, LeasePolicy.NONE, List.of());
