@@ -314,7 +314,12 @@ final class Replicas implements LocalReplicas {
     node.scheduler.trace(node + " deletes log " + first.log());
     node.scheduler.count(first.isMerged() ? "merged replicas" : "moved replicas");
     for (int partition : sharing(first)) {
-      Optional.ofNullable(open.remove(partition)).ifPresent(this::stop);
+      Optional.ofNullable(open.remove(partition))
+          .ifPresent(
+              each -> {
+                each.links().close();
+                each.replica().close();
+              });
       stores.remove(partition);
     }
     node.site().log(first).group().erase(node.member());

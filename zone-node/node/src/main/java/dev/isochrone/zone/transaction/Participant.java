@@ -181,8 +181,11 @@ final class Participant {
 
   private Step<Reply> awaitStandbys(
       PartitionReplica leader, HlcTimestamp upTo, TimeLimit answerBy) {
-    List<RegionEntry> standbys =
-        new Standbys(homes.routes().directory()).of(homes.gateway().localRegion());
+    Routes routes = homes.routes();
+    if (routes.isFailedOver(homes.self().region().origin())) {
+      return Step.refused(FAILED_OVER); // Without rows it has no standbys, but its cut may be open.
+    }
+    List<RegionEntry> standbys = new Standbys(routes.directory()).of(homes.gateway().localRegion());
     PeerQuorum all = PeerQuorum.resolvedBy(Lists.transform(standbys, RegionEntry::origin), upTo);
     return new Step<>(leader.awaitPeers(all, answerBy).thenApply(Outcome::done))
         .then(

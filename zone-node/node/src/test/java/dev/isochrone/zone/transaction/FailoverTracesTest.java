@@ -165,6 +165,17 @@ class FailoverTracesTest extends BankFixture {
     assertThat(conflicts()).isZero();
   }
 
+  /** A node that has not heard of the failover would then forget a verdict that the heir needs. */
+  @Test
+  void awaitStandbys_regionIsFailedOver_confirmsNothing() {
+    banks.failOverEurope();
+
+    var reply =
+        banks.eu.transactions.serve(0, new Call.AwaitStandbys(HlcTimestamp.MAX), banks.deadline());
+
+    assertThat(codeOf(reply)).isEqualTo(RefusalCode.HOME_MOVING);
+  }
+
   @Test
   void commitsOverRegions_writeOneRowBlindly_areCompletedInTheirOrder() {
     banks.unlinked.addAll(banks.eu.replicas);

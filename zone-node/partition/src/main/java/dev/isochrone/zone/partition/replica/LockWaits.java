@@ -24,6 +24,8 @@ final class LockWaits {
 
   @GuardedBy("this") private final List<Wait> waits = new ArrayList<>();
 
+  @GuardedBy("this") private boolean isClosed;
+
   LockWaits(Ticker ticker) {
     this.ticker = ticker;
   }
@@ -32,10 +34,20 @@ final class LockWaits {
   synchronized CompletableFuture<Optional<Refusal>> await(BooleanSupplier isOver) {
     if (isOver.getAsBoolean()) {
       return CompletableFuture.completedFuture(Optional.empty());
+    } else if (isClosed) {
+      return CompletableFuture.completedFuture(Optional.of(RowLocks.LOCKED));
     }
     Wait wait = new Wait(isOver, TimeLimit.in(WAIT_MAX, ticker), new CompletableFuture<>());
     waits.add(wait);
     return wait.end();
+  }
+
+  /** Ends all waits, also later ones. */
+  void close() {
+    synchronized (this) {
+      isClosed = true;
+    }
+    endDue();
   }
 
   /**
@@ -50,7 +62,9 @@ final class LockWaits {
       }
       due = new ArrayList<>();
       waits.removeIf(
-          wait -> (wait.isOver().getAsBoolean() || wait.deadline().isExpired()) && due.add(wait));
+          wait ->
+              (isClosed || wait.isOver().getAsBoolean() || wait.deadline().isExpired())
+                  && due.add(wait));
     }
     for (Wait wait : due) { // Without the lock, because callers continue in here.
       wait.end()

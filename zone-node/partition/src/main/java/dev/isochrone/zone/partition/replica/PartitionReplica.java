@@ -549,7 +549,8 @@ public final class PartitionReplica implements Replica, AutoCloseable {
   @Override
   public void close() {
     group.close();
-    stateMachine.peerWaits().tick(/* isLeader= */ false);
+    stateMachine.peerWaits().close();
+    stateMachine.lockWaits().close();
     store.close();
   }
 

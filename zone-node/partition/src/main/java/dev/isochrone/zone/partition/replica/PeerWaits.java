@@ -30,6 +30,8 @@ final class PeerWaits {
   /** What the links have heard of each peer. A promise holds for good, so it needs no log. */
   @GuardedBy("this") private final Map<Origin, HlcTimestamp> resolved = new HashMap<>();
 
+  @GuardedBy("this") private boolean isClosed;
+
   /**
    * Returns the peers that have applied the changes: at least as many as required, or fewer if the
    * deadline has passed or this node no longer leads. The future completes on the log's threads or
@@ -37,7 +39,7 @@ final class PeerWaits {
    */
   synchronized CompletableFuture<List<Origin>> await(PeerQuorum quorum, TimeLimit deadline) {
     List<Origin> reached = reached(quorum);
-    if (reached.size() >= quorum.required()) {
+    if (isClosed || reached.size() >= quorum.required()) {
       return CompletableFuture.completedFuture(reached);
     }
     Wait wait = new Wait(quorum, deadline, new CompletableFuture<>());
@@ -80,6 +82,14 @@ final class PeerWaits {
   /** Ends the waits whose deadline has passed, or all of them if this node does not lead. */
   void tick(boolean isLeader) {
     endIf(wait -> !isLeader || wait.deadline().isExpired());
+  }
+
+  /** Ends all waits, also later ones. */
+  void close() {
+    synchronized (this) {
+      isClosed = true;
+    }
+    endIf(wait -> true);
   }
 
   /** Ends the waits that have what they need or that meet the condition. */
