@@ -41,6 +41,12 @@ final class TransferOptions {
         far.isEmpty()
             ? Optional.empty()
             : Optional.of(BenchCommand.region(client, "--transfer-to", far.get()));
+    if (region.equals(Optional.of(client.region()))) {
+      throw new InputException(
+          "--transfer-to "
+              + client.region()
+              + " is the region of the endpoint that answered; give --endpoints of another region");
+    }
     return new TransferWorkload.Accounts(count, hasHot, client.region(), region);
   }
 }
