@@ -242,6 +242,34 @@ public final class IsochroneClient implements AutoCloseable {
         TransactionWire::fromProto);
   }
 
+  /**
+   * Begins to replace all rows of these tables. When it returns, the tables take no writes in any
+   * region, and strong reads show their last rows.
+   *
+   * @throws RefusedException {@code LOCKED} if another load has a table; {@code REGION_BUSY} if a
+   *     region that may hold one does not answer, or is failed over
+   */
+  public Load load(String... tables) throws RefusedException, InterruptedException {
+    return Load.begin(this, dispatcher, List.of(tables));
+  }
+
+  /** Deletes all rows of these tables at once: a {@link #load} without rows. */
+  public void truncate(String... tables) throws RefusedException, InterruptedException {
+    try (Load load = load(tables)) {
+      load.commit();
+    }
+  }
+
+  /** Waits until this client and the nodes that answer have a change, or the timeout has passed. */
+  void awaitDirectory(Predicate<Directory> hasChange) throws InterruptedException {
+    TimeLimit deadline = newDeadline();
+    while (!(fetchDirectories(nodes(), deadline).values().stream().allMatch(hasChange)
+            && hasChange.test(directory()))
+        && !deadline.isExpired()) {
+      pause(POLL_MILLIS);
+    }
+  }
+
   /** Returns the table. Fetches a newer directory first if the current one lacks it. */
   TableSpec findTable(TableName name) throws RefusedException {
     Optional<TableSpec> table = directory().table(name);

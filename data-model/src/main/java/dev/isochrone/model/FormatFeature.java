@@ -52,7 +52,9 @@ public enum FormatFeature {
   /** A node that starts takes the format level from its disk. */
   REMEMBERED_LEVEL(3),
   /** Tables have attributes: replicas keep their history, and logs their transactions. */
-  HISTORY(3);
+  HISTORY(3),
+  /** Loads replace tables. */
+  LOADS(3);
 
   private final int level;
 

@@ -302,6 +302,13 @@ public record Directory(
     return Optional.empty();
   }
 
+  /** Finds a table by the id that it had before its first load. */
+  public Optional<TableSpec> tableByFirstId(int firstId) {
+    return tables.values().stream()
+        .filter(table -> table.firstId() == firstId && !table.isHidden())
+        .findAny();
+  }
+
   /** Whether a table with this id existed and was dropped. Table ids are never reused. */
   public boolean wasDropped(int tableId) {
     return tableId <= lastTableId && table(tableId).isEmpty();

@@ -37,6 +37,9 @@ import dev.isochrone.region.metrics.ControllerMetrics;
 import dev.isochrone.region.nodes.RegionNodes;
 import dev.isochrone.region.store.ReplicatedDirectory;
 import dev.isochrone.region.store.ReplicatedDirectory.MemberEndpoint;
+import dev.isochrone.region.tables.LoadDriver;
+import dev.isochrone.region.tables.grpc.GrpcFreezeSurvey;
+import dev.isochrone.region.tables.grpc.LoadsService;
 import dev.isochrone.region.votes.grpc.VotersService;
 import dev.isochrone.server.CloseOnFailure;
 import dev.isochrone.server.RpcServer;
@@ -75,6 +78,7 @@ public final class RegionController implements AutoCloseable {
   private final RegionRemover remover;
   private final FollowDriver follow;
   private final BalanceDriver balance;
+  private final LoadDriver loads;
   private final VoterReconciler voters;
   private final Monitoring monitoring;
   private final DirectoryWaits waits;
@@ -122,6 +126,7 @@ public final class RegionController implements AutoCloseable {
         new BalanceDriver(
             controlPlane, nodes, regionDirectory, loadCalls, config.balance(), ticker);
 
+    loads = new LoadDriver(controlPlane, new GrpcFreezeSurvey(host.channels), ticker);
     monitoring =
         Monitoring.of(config.self(), process, controlPlane, globalDirectory, regionDirectory);
     cleanup.add(monitoring.servers());
@@ -209,6 +214,7 @@ public final class RegionController implements AutoCloseable {
     new FencingService(
             failovers, () -> host.roster.voters().stream().map(MemberEndpoint::internal).toList())
         .serve(services);
+    new LoadsService(loads).serve(services);
     new AccessServices(controlPlane, nodes).serve(services);
     new FollowDirectoryService(new FollowRequests(controlPlane, follow::candidates))
         .serve(services);
@@ -236,6 +242,7 @@ public final class RegionController implements AutoCloseable {
           failovers.advance();
           follow.advance();
           balance.advance();
+          loads.advance(controlPlane.isGlobalLeader());
         });
   }
 

@@ -13,6 +13,7 @@ import dev.isochrone.model.table.FollowUsers;
 import dev.isochrone.model.table.HomeRule;
 import dev.isochrone.model.table.KeyColumn;
 import dev.isochrone.model.table.KeyType;
+import dev.isochrone.model.table.LoadState;
 import dev.isochrone.model.table.Partitioning;
 import dev.isochrone.model.table.TableAttributes;
 import dev.isochrone.model.table.TableLocality;
@@ -48,6 +49,9 @@ public final class TableWire {
     if (!table.attributes().equals(TableAttributes.NONE)) {
       proto.setAttributes(TableAttributesWire.toProto(table.attributes()));
     }
+    if (!table.load().equals(LoadState.NONE)) {
+      proto.setLoad(toProto(table.load()));
+    }
     Copies copies = table.placement().copies();
     if (!copies.isAll()) {
       proto.setCopiesElsewhere(copies.elsewhere());
@@ -62,6 +66,44 @@ public final class TableWire {
       proto.addColumn(toProto(column));
     }
     return proto.build();
+  }
+
+  private static dev.isochrone.api.v1.LoadState toProto(LoadState load) {
+    var proto =
+        dev.isochrone.api.v1.LoadState.newBuilder()
+            .setFirstId(load.firstId())
+            .setLoadedAtHlc(load.loadedAt().packed());
+    load.open()
+        .ifPresent(
+            open ->
+                proto
+                    .getOpenBuilder()
+                    .setId(open.id())
+                    .setTable(open.table().toString())
+                    .setHiddenId(open.hiddenId())
+                    .setHomeVersion(open.homeVersion())
+                    .setDepartures(open.departures())
+                    .setPrepared(open.isPrepared()));
+    return proto.build();
+  }
+
+  private static LoadState load(dev.isochrone.api.v1.LoadState load, FieldPath path)
+      throws RefusedException {
+    var open = load.getOpen();
+    return new LoadState(
+        load.getFirstId(),
+        path.field("loaded_at_hlc").hlc(load.getLoadedAtHlc()),
+        path.field("open")
+            .optional(
+                open.getTable(),
+                table ->
+                    new LoadState.Open(
+                        open.getId(),
+                        TableName.parse(table),
+                        open.getHiddenId(),
+                        open.getHomeVersion(),
+                        open.getDepartures(),
+                        open.getPrepared())));
   }
 
   /** Converts a declared column. */
@@ -90,6 +132,7 @@ public final class TableWire {
     TableAttributes attributes =
         TableAttributesWire.read(
             table.getAttributes(), TableAttributes.NONE, path.field("attributes"));
+    LoadState load = load(table.getLoad(), path.field("load"));
     return path.construct(
         () ->
             new TableSpec(
@@ -100,7 +143,8 @@ public final class TableWire {
                 columns,
                 placement,
                 versions,
-                attributes));
+                attributes,
+                load));
   }
 
   private static TableSpec.Placement placement(Table table, FieldPath path)

@@ -37,6 +37,7 @@ final class SampleCommands {
       table list:
       table describe: orders
       table alter: orders --follow-users off
+      table truncate: old_ROLE --yes
       table drop: old_ROLE --yes
       residency create: eu --regions eu-west
       residency list:

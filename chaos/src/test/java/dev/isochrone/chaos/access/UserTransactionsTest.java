@@ -18,6 +18,7 @@ import dev.isochrone.chaos.docs.JavaSnippets;
 import dev.isochrone.cli.command.ExitCode;
 import dev.isochrone.client.Access;
 import dev.isochrone.client.IsochroneClient;
+import dev.isochrone.client.Load;
 import dev.isochrone.client.ScanOptions;
 import dev.isochrone.client.Session;
 import dev.isochrone.client.Table;
@@ -292,6 +293,31 @@ class UserTransactionsTest {
           .containsKey("balance");
     }
     assertThat(accounts.get(ADA.key())).contains(ADA.plus(-93));
+  }
+
+  @Test
+  void load_followsTheGrantsAndResidencyOfItsTables_andIsAudited(@TempDir Path classes)
+      throws Exception {
+    var unused = cluster.issue("clerk", Optional.empty());
+    cluster.administer(
+        "grant schema on taxes to cert:clerk",
+        "grant writer on taxes to cert:clerk",
+        "grant reader on plain to cert:clerk");
+    try (IsochroneClient clerk = cluster.connect("clerk")) {
+      assertThat(refusalOf(() -> clerk.load("taxes", "plain"))).contains(RefusalCode.NOT_PERMITTED);
+      try (Load load = client.load("plain")) {
+        String put = "put " + load.hiddenTable("plain") + " 1 {}";
+        assertThat(cluster.runAs("clerk", put).output()).contains("NOT_PERMITTED");
+      }
+
+      JavaSnippets.run("docs/loads.md", classes, clerk);
+    }
+
+    assertThat(cluster.administer("scan taxes --region us-east")).contains("19", "1 row");
+    assertThat(cluster.runAs(LOCAL, "scan taxes --region eu-west").output())
+        .doesNotContain("served by eu-west");
+    assertThat(cluster.administer("audit export").lines())
+        .anySatisfy(line -> assertThat(line).contains("clerk", "Loads/Commit", "default.taxes"));
   }
 
   @Test

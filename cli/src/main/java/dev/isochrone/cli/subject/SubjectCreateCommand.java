@@ -124,7 +124,9 @@ final class SubjectCreateCommand extends ClientCommand {
     return new Rows(
         table,
         value.map(ScanRange::of).orElse(ScanRange.ALL),
-        value.map(first -> SubjectScope.of(spec.id(), first)).orElse(SubjectScope.all(spec.id())),
+        value
+            .map(first -> SubjectScope.of(spec.firstId(), first))
+            .orElse(SubjectScope.all(spec.firstId())),
         value.isPresent()
             && spec.partitionKeyColumns() == 1
             && spec.placement().locality().isHomed());

@@ -77,7 +77,7 @@ final class SubjectListCommand extends ClientCommand {
             .map(
                 scope ->
                     directory
-                            .table(scope.table())
+                            .tableByFirstId(scope.table())
                             .map(table -> table.name().toString())
                             .orElse("(dropped)")
                         + (scope.selector().isEmpty() ? "" : "/(one value)"))

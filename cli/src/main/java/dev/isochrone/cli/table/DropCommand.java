@@ -41,7 +41,7 @@ final class DropCommand extends ClientCommand {
     return ExitCode.DONE;
   }
 
-  private static void confirm(TableName table, @Nullable Console console) throws InputException {
+  static void confirm(TableName table, @Nullable Console console) throws InputException {
     if (console == null) {
       throw new InputException(
           "this deletes all rows of " + table + "; without a terminal, confirm with --yes");
@@ -51,7 +51,7 @@ final class DropCommand extends ClientCommand {
             "This deletes all rows of %s in all regions. To confirm, type the table's name: ",
             table);
     if (!isConfirmed(table, typed)) {
-      throw new InputException("the name does not match; the table was not dropped");
+      throw new InputException("the name does not match; nothing was deleted");
     }
   }
 

@@ -23,7 +23,13 @@ final class ListCommand extends ClientCommand {
     IsochroneClient client = connect();
     RowCounts live = RowCounts.of(StatusResponses.requestIfPermitted(client));
     output.print(
-        new CommandOutput().table("tables", columns(live), client.directory().tables().values()));
+        new CommandOutput()
+            .table(
+                "tables",
+                columns(live),
+                client.directory().tables().values().stream()
+                    .filter(table -> !table.isHidden())
+                    .toList()));
     return ExitCode.DONE;
   }
 

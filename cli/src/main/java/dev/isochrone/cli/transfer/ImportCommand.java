@@ -7,6 +7,7 @@ import dev.isochrone.cli.command.InterruptHandler;
 import dev.isochrone.cli.output.CommandOutput;
 import dev.isochrone.cli.row.WriteConcernOption;
 import dev.isochrone.client.IsochroneClient;
+import dev.isochrone.client.Load;
 import dev.isochrone.client.Table;
 import dev.isochrone.hlc.Ticker;
 import dev.isochrone.importer.ImportPlanner;
@@ -27,6 +28,7 @@ import dev.isochrone.importer.format.TabularRowReader;
 import dev.isochrone.model.key.KeyText;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalKind;
+import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.request.Condition;
 import dev.isochrone.model.request.KeyForm;
 import dev.isochrone.model.table.TableSpec;
@@ -53,6 +55,7 @@ import picocli.CommandLine.Parameters;
     footerHeading = "%nExamples:%n",
     footer = {
       "  isochrone import cities cities.tsv.gz",
+      "  isochrone import cities cities.tsv.gz --replace",
       "  isochrone import cities more.csv --key cc,geoname_id --ignore note --on-error skip"
           + " --rejects bad.jsonl",
       "  zcat cities.tsv.gz | tail -n +2 | isochrone import cities - --format tsv \\",
@@ -117,6 +120,12 @@ public final class ImportCommand extends ClientCommand {
   private long fromLine;
 
   @Option(
+      names = "--replace",
+      description =
+          "Replace all rows of the table at once, when the whole file is written. The table takes no other writes meanwhile, and keeps its rows if the import stops.")
+  private boolean replaces;
+
+  @Option(
       names = "--in-flight",
       paramLabel = "N",
       defaultValue = "256",
@@ -140,6 +149,9 @@ public final class ImportCommand extends ClientCommand {
               + IN_FLIGHT_MAX
               + ", --from-line at least 1, --max-errors at least 0");
     }
+    if (replaces && fromLine > 1) {
+      throw new InputException("--replace can't continue an import; leave out --from-line");
+    }
     Format form = format.resolve(file);
     IsochroneClient client = connect();
     try (InputFile input = InputFile.open(file)) {
@@ -148,8 +160,15 @@ public final class ImportCommand extends ClientCommand {
       RowValidator validator = new RowValidator(client.directory(), declared);
       ColumnMapping mapping = ColumnMapping.of(declared, columns.toOptions());
       RowReader rows = rows(form, new ByteLines(input.content()), mapping, validator);
-      try (Reporting reporting = reporting(input)) {
-        return importRows(target, rows, reporting);
+      try (Reporting reporting = reporting(input);
+          Load load = replaces ? client.load(table) : null) {
+        return load == null
+            ? importRows(target, rows, reporting, Optional.empty())
+            : importRows(
+                concern.applyTo(client.table(load.hiddenTable(table))),
+                rows,
+                reporting,
+                Optional.of(load));
       }
     }
   }
@@ -178,8 +197,9 @@ public final class ImportCommand extends ClientCommand {
     return new Reporting(ProgressLine.open(file, input.size(), quiet, err), errorsMax, kept, input);
   }
 
-  private ExitCode importRows(Table target, RowReader rows, Reporting reporting)
-      throws InterruptedException, IOException {
+  private ExitCode importRows(
+      Table target, RowReader rows, Reporting reporting, Optional<Load> load)
+      throws InterruptedException, IOException, RefusedException {
     Ticker ticker = Ticker.system();
     ImportPlanner planner =
         new ImportPlanner(new InFlightLimits(inFlight, BYTES_IN_FLIGHT_MAX), onError, fromLine);
@@ -196,6 +216,13 @@ public final class ImportCommand extends ClientCommand {
       Optional<IOException> readError = runner.run();
       reporting.close();
       readError.ifPresent(why -> err().println(file + ": " + why.getMessage()));
+      if (load.isPresent()) {
+        try (Load ending = load.get()) { // Before the handler lets the process end.
+          if (planner.summary().failure().isEmpty()) {
+            ending.commit();
+          }
+        }
+      }
       print(planner.summary(), (ticker.nanos() - began) / 1e9);
     } finally {
       interruptHandler.close();
@@ -226,7 +253,16 @@ public final class ImportCommand extends ClientCommand {
         .json("rows_unknown", summary.unknown());
     Throughput.addTo(result, summary.allWritten(), summary.bytes(), seconds);
     result.json("ended", summary.ending().name().toLowerCase(Locale.ROOT).replace('_', '-'));
-    if (summary.resumeLine().isPresent()) {
+    if (replaces) {
+      boolean isReplaced = summary.failure().isEmpty();
+      result
+          .text(
+              "table",
+              isReplaced
+                  ? "has only these rows now"
+                  : "is unchanged; the import ended " + ended(summary.ending()))
+          .json("table_replaced", isReplaced);
+    } else if (summary.resumeLine().isPresent()) {
       long line = summary.resumeLine().getAsLong();
       result
           .text("ended", ended(summary.ending()) + "; continue with --from-line " + line)

@@ -29,7 +29,10 @@ public record Target(
   /** Rows of a table. */
   public static Target of(TableSpec table, Supplier<Set<Region>> homes) {
     return new Target(
-        Optional.of(table.name()), table.placement().residency(), homes, /* isById= */ false);
+        Optional.of(table.visibleName()),
+        table.placement().residency(),
+        homes,
+        /* isById= */ false);
   }
 
   /** A table that does not exist. */

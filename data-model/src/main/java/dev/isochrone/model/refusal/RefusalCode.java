@@ -144,7 +144,7 @@ public enum RefusalCode {
   LOCKED(
       230,
       LATER,
-      "A transaction has locked the row, and did not end in time.",
+      "A transaction has locked the row, and did not end in time; or a load has closed its table.",
       "Try again; if it lasts, `isochrone transactions` says what the transaction waits for."),
   CONDITION_FAILED(
       300,
@@ -269,8 +269,8 @@ public enum RefusalCode {
   TRANSACTION_ENDED(
       430,
       NEVER,
-      "The transaction is not open: it was committed or rolled back, or took too long.",
-      "Begin a new transaction."),
+      "The transaction or load is not open: it was committed or rolled back, or took too long.",
+      "Begin a new one."),
   OUTCOME_UNKNOWN(
       500,
       UNKNOWN,

@@ -12,6 +12,7 @@ import java.util.Arrays;
  * The rows of one table that belong to a subject. It has a digest of their key value, because the
  * directory reaches all regions and outlives an erasure.
  *
+ * @param table the first id of the table, which loads don't change
  * @param selector empty for all rows, else the digest of the first key column's value
  */
 public record SubjectScope(int table, Bytes selector) {

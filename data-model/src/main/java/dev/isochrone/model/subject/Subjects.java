@@ -7,6 +7,7 @@ import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.model.table.TableSpec;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
@@ -17,6 +18,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /**
  * All subjects of a cluster, with indexes for requests. Erased ones stay, so that their rows read
@@ -35,7 +37,15 @@ public final class Subjects {
   private final Map<SubjectScope, Subject> byScope = new HashMap<>();
   private final Set<Integer> tables = new HashSet<>();
 
+  /** The first ids of a directory's tables by their present ids; empty without a directory. */
+  private final Map<Integer, Integer> firstIds;
+
   Subjects(Collection<Subject> subjects) {
+    this(subjects, Map.of());
+  }
+
+  private Subjects(Collection<Subject> subjects, Map<Integer, Integer> firstIds) {
+    this.firstIds = firstIds;
     for (Subject subject : subjects) {
       byName.put(subject.name(), subject);
       byId.put(subject.id(), subject);
@@ -44,6 +54,19 @@ public final class Subjects {
         tables.add(scope.table());
       }
     }
+  }
+
+  /** The same subjects for the rows of these tables, whose ids loads may have changed. */
+  public Subjects in(Collection<TableSpec> present) {
+    return isEmpty()
+        ? this
+        : new Subjects(
+            all(), present.stream().collect(Collectors.toMap(TableSpec::id, TableSpec::firstId)));
+  }
+
+  /** Whether the directory of these subjects lacks the table, so that its subjects are unknown. */
+  public boolean lacksTable(int id) {
+    return !firstIds.isEmpty() && !firstIds.containsKey(id);
   }
 
   /** Ascending by name. */
@@ -63,16 +86,20 @@ public final class Subjects {
     return Optional.ofNullable(byId.get(id));
   }
 
-  /** The subject of a row. For a table without subjects, this is one lookup. */
+  /** The subject of a row. For a table without subjects, this takes two lookups. */
   public Optional<Subject> ofRow(StoredKey key) throws FormatException {
-    if (isEmpty() || !tables.contains(key.tableId())) {
+    if (isEmpty()) {
       return Optional.empty();
     }
-    Subject ofTable = byScope.get(SubjectScope.all(key.tableId()));
+    int table = firstIds.getOrDefault(key.tableId(), key.tableId());
+    if (!tables.contains(table)) {
+      return Optional.empty();
+    }
+    Subject ofTable = byScope.get(SubjectScope.all(table));
     return Optional.ofNullable(
         ofTable != null
             ? ofTable
-            : byScope.get(SubjectScope.of(key.tableId(), KeyTuple.decode(key.tuple()))));
+            : byScope.get(SubjectScope.of(table, KeyTuple.decode(key.tuple()))));
   }
 
   /** Adds a subject. A repetition changes nothing, although it has another data key. */

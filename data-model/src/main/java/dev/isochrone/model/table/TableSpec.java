@@ -3,6 +3,7 @@ package dev.isochrone.model.table;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.request.ReadLevel;
+import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -27,7 +28,8 @@ public record TableSpec(
     List<Column> columns,
     Placement placement,
     Versions versions,
-    TableAttributes attributes) {
+    TableAttributes attributes,
+    LoadState load) {
 
   public static final int KEY_COLUMNS_MAX = 16;
 
@@ -222,6 +224,28 @@ public record TableSpec(
         "a multi-master table can't be transactional, because its rows have no home");
   }
 
+  /** A table that no load has touched. */
+  public TableSpec(
+      int id,
+      TableName name,
+      List<KeyColumn> key,
+      int partitionKeyColumns,
+      List<Column> columns,
+      Placement placement,
+      Versions versions,
+      TableAttributes attributes) {
+    this(
+        id,
+        name,
+        key,
+        partitionKeyColumns,
+        columns,
+        placement,
+        versions,
+        attributes,
+        LoadState.NONE);
+  }
+
   /** A table with {@link TableAttributes#NONE}. */
   public TableSpec(
       int id,
@@ -255,12 +279,76 @@ public record TableSpec(
 
   /** A copy with another placement. */
   public TableSpec with(Placement other) {
-    return new TableSpec(id, name, key, partitionKeyColumns, columns, other, versions, attributes);
+    return new TableSpec(
+        id, name, key, partitionKeyColumns, columns, other, versions, attributes, load);
   }
 
   /** A copy with other attributes. */
   public TableSpec with(TableAttributes other) {
-    return new TableSpec(id, name, key, partitionKeyColumns, columns, placement, versions, other);
+    return new TableSpec(
+        id, name, key, partitionKeyColumns, columns, placement, versions, other, load);
+  }
+
+  /** A copy with another state of loads. */
+  public TableSpec with(LoadState other) {
+    return as(id, name, other);
+  }
+
+  /** Another table with this definition. */
+  public TableSpec as(int otherId, TableName otherName, LoadState otherLoad) {
+    return new TableSpec(
+        otherId,
+        otherName,
+        key,
+        partitionKeyColumns,
+        columns,
+        placement,
+        versions,
+        attributes,
+        otherLoad);
+  }
+
+  /** The id that the table had before its first load. Subjects name the table by it. */
+  public int firstId() {
+    return load.firstId() == 0 ? id : load.firstId();
+  }
+
+  /** Whether the table has this id, or had it before a load. Only for ids given to its name. */
+  public boolean hasHadId(int other) {
+    return other >= firstId() && other <= id;
+  }
+
+  /** Whether a load fills this table to replace another one. */
+  public boolean isHidden() {
+    return load.open().isPresent() && load.open().get().hiddenId() == id;
+  }
+
+  /** The name to which grants apply: for a hidden table, that of the table it will replace. */
+  public TableName visibleName() {
+    return load.open().isPresent() ? load.open().get().table() : name;
+  }
+
+  /** Refuses a change of the table's definition or homes while a load is open. */
+  public Optional<Refusal> checkNoLoad() {
+    return load.open().isPresent() ? closed() : Optional.empty();
+  }
+
+  /** Refuses a write that a load would lose. */
+  public Optional<Refusal> checkWritable() {
+    return isHidden() ? checkReadable() : checkNoLoad();
+  }
+
+  /** Refuses a strong read if other nodes may know already that a load has committed. */
+  public Optional<Refusal> checkReadable() {
+    return load.open().isPresent() && load.open().get().isPrepared() ? closed() : Optional.empty();
+  }
+
+  private Optional<Refusal> closed() {
+    return Optional.of(
+        Refusal.later(
+            RefusalCode.LOCKED,
+            "a load is replacing the rows of " + visibleName() + "; try again when it has ended",
+            Duration.ofMillis(200)));
   }
 
   /** The columns of the partition key. */

@@ -3,14 +3,14 @@ package dev.isochrone.region.access;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.subject.Subject;
+import dev.isochrone.model.subject.SubjectScope;
 import dev.isochrone.model.subject.Subjects;
 import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.placement.Directory;
 import dev.isochrone.region.directory.CommandResult;
 import dev.isochrone.region.directory.GlobalDirectoryCommand;
 import dev.isochrone.region.directory.GlobalDirectoryState;
 import java.util.Optional;
-import java.util.Set;
-import java.util.stream.Collectors;
 
 /** A change of subjects. Controllers of the first release can't read it. */
 public sealed interface SubjectCommand extends GlobalDirectoryCommand.Feature {
@@ -29,11 +29,16 @@ public sealed interface SubjectCommand extends GlobalDirectoryCommand.Feature {
 
   private static CommandResult<GlobalDirectoryState> create(
       GlobalDirectoryState state, Subject subject) {
-    Set<Integer> tables =
-        state.tables().values().stream().map(TableSpec::id).collect(Collectors.toSet());
-    return subject.scopes().stream().allMatch(scope -> tables.contains(scope.table()))
-        ? result(state, state.subjects().add(subject))
-        : state.refused(RefusalCode.NO_SUCH_TABLE, "a table of the subject does not exist");
+    Directory directory = state.directory();
+    for (SubjectScope scope : subject.scopes()) {
+      Optional<TableSpec> table = directory.tableByFirstId(scope.table());
+      if (table.isEmpty()) {
+        return state.refused(RefusalCode.NO_SUCH_TABLE, "a table of the subject does not exist");
+      } else if (table.get().load().open().isPresent()) { // The hidden table may have plain rows.
+        return new CommandResult<>(state, table.get().checkNoLoad());
+      }
+    }
+    return result(state, state.subjects().add(subject));
   }
 
   private static CommandResult<GlobalDirectoryState> result(

@@ -67,6 +67,12 @@ public record DepartureRecords(SortedMap<Region, DepartureRecord> byRegion) {
                 : each);
   }
 
+  /** Gives a new table the heirs that another one has. */
+  public DepartureRecords withHeirsOf(int table, int newTable) {
+    return map(
+        each -> each.withHeirs(heirs -> heirs.compute(newTable, (id, none) -> heirs.get(table))));
+  }
+
   /** Forgets the heirs in all other tables. */
   public DepartureRecords retaining(Collection<TableSpec> tables) {
     Set<Integer> ids = tables.stream().map(TableSpec::id).collect(Collectors.toSet());

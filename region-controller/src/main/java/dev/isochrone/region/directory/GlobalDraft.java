@@ -49,6 +49,13 @@ public final class GlobalDraft {
     subjects = state.subjects();
   }
 
+  /** Forgets the heirs, copies and moved homes of tables that are gone. */
+  public void forgetDroppedTables() {
+    departures = departures.retaining(tables.values());
+    copyPlan = copyPlan.retaining(tables.values());
+    homes = homes.retaining(tables.keySet());
+  }
+
   GlobalDirectoryState build() {
     return new GlobalDirectoryState(
         version,

@@ -48,12 +48,17 @@ public record IdCounters(int origin, int table, List<CreatedTable> created) {
   }
 
   public IdCounters withCreatedTable(String request) {
+    return remembering(request, table).skippingTables(1);
+  }
+
+  /** Remembers the table that a request has brought about. */
+  public IdCounters remembering(String request, int id) {
     List<CreatedTable> next = new ArrayList<>(created);
     if (next.size() == CREATED_MAX) {
       next.remove(0);
     }
-    next.add(new CreatedTable(request, table));
-    return new IdCounters(origin, Math.addExact(table, 1), next);
+    next.add(new CreatedTable(request, id));
+    return new IdCounters(origin, table, next);
   }
 
   /** The id of the table that this request created, if the request is remembered. */

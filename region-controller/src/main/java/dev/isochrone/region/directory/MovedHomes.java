@@ -109,6 +109,11 @@ public record MovedHomes(
     return new MovedHomes(versions, kept, history);
   }
 
+  /** Raises the home version without a move, so that all partitions log a freeze. */
+  public MovedHomes withNextVersion() {
+    return new MovedHomes(versions.next(), byTable, history);
+  }
+
   MovedHomes skipping(int count) {
     return with(
         new HomeVersions(

@@ -37,6 +37,7 @@ public final class Overlaps {
     ADD("the addition of a region with data", Map.of(JOIN, FIXED_COPIES, DEPARTURE, FIXED_HEIRS)),
     REMOVE("the removal of a region with rows, also a lost one", Map.of(JOIN, FIXED_COPIES)),
     CREATE("the creation of a table, domain or witness", Map.of(DEPARTURE, FIXED_HEIRS)),
+    LOAD("a load or truncation", Map.of(DEPARTURE, FIXED_HEIRS, FAILOVER, LATE_WRITES)),
     LEASES("a change of leases", Map.of(FENCING, FIXED_LEASE)),
     KEYS("a change of keys", Map.of()),
     ACCEPT_LOSS("the acceptance of a loss", Map.of()),

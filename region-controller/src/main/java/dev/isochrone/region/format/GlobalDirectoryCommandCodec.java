@@ -19,6 +19,7 @@ import dev.isochrone.region.directory.InstanceId;
 import dev.isochrone.region.homes.HomeCommand;
 import dev.isochrone.region.homes.LeaseCommand;
 import dev.isochrone.region.store.Codec;
+import dev.isochrone.region.tables.LoadCommand;
 import dev.isochrone.region.tables.TableCommand;
 
 /** Encodes commands of the global directory; see docs/formats.md, section 19.3. */
@@ -106,6 +107,8 @@ public final class GlobalDirectoryCommandCodec implements Codec<GlobalDirectoryC
     } else if (command instanceof TableCommand.SetAttributes set) {
       TableCodecs.name(out.u8(SET_ATTRIBUTES), set.table());
       TableCodecs.attributes(out.u32(set.id()), set.attributes());
+    } else if (command instanceof LoadCommand load) {
+      LoadCodecs.command(out, load);
     } else if (command instanceof TableCommand.DropTable drop) {
       TableCodecs.name(out.u8(DROP_TABLE), drop.table());
       out.u32(drop.id());
@@ -146,6 +149,7 @@ public final class GlobalDirectoryCommandCodec implements Codec<GlobalDirectoryC
               TableCodecs.name(in), in.nonNegativeInt("table id"), TableCodecs.attributes(in));
       case DROP_TABLE ->
           new TableCommand.DropTable(TableCodecs.name(in), in.nonNegativeInt("table id"));
+      case LoadCodecs.LOAD -> LoadCodecs.command(in);
       case CREATE_DOMAIN -> new TableCommand.CreateDomain(TableCodecs.domain(in));
       case DROP_DOMAIN -> new TableCommand.DropDomain(new DomainName(in.string()));
       case BIND_CONTROLLER -> controller(in);

@@ -14,6 +14,7 @@ import dev.isochrone.model.table.FollowUsers;
 import dev.isochrone.model.table.HomeRule;
 import dev.isochrone.model.table.KeyColumn;
 import dev.isochrone.model.table.KeyType;
+import dev.isochrone.model.table.LoadState;
 import dev.isochrone.model.table.Partitioning;
 import dev.isochrone.model.table.TableAttributes;
 import dev.isochrone.model.table.TableLocality;
@@ -38,6 +39,9 @@ final class TableCodecs {
   /** Added to the number of partition key columns if attributes end the table. */
   private static final int HAS_ATTRIBUTES = 128;
 
+  /** Added to the same number if a state of loads follows. */
+  private static final int HAS_LOAD = 64;
+
   private TableCodecs() {}
 
   static void table(ByteWriter out, TableSpec table) {
@@ -46,13 +50,20 @@ final class TableCodecs {
     CodecSupport.<KeyColumn>list(
         out, table.key(), (to, column) -> to.string(column.name()).u8(column.type().number()));
     boolean hasAttributes = !table.attributes().equals(TableAttributes.NONE);
-    out.u8(table.partitionKeyColumns() | (hasAttributes ? HAS_ATTRIBUTES : 0));
+    boolean hasLoad = !table.load().equals(LoadState.NONE);
+    out.u8(
+        table.partitionKeyColumns()
+            | (hasAttributes ? HAS_ATTRIBUTES : 0)
+            | (hasLoad ? HAS_LOAD : 0));
     CodecSupport.<Column>list(out, table.columns(), TableCodecs::column);
     placement(out, table.placement());
     TableSpec.Versions versions = table.versions();
     out.u32(versions.rule()).u32(versions.schema()).u32(versions.policy());
     if (hasAttributes) {
       attributes(out, table.attributes());
+    }
+    if (hasLoad) {
+      LoadCodecs.state(out, table.load());
     }
   }
 
@@ -66,11 +77,12 @@ final class TableCodecs {
             id,
             name,
             key,
-            partitionKey & ~HAS_ATTRIBUTES,
+            partitionKey & ~(HAS_ATTRIBUTES | HAS_LOAD),
             CodecSupport.<Column>list(in, TableCodecs::column),
             placement(in),
             new TableSpec.Versions(in.u32(), in.u32(), in.u32()));
-    return (partitionKey & HAS_ATTRIBUTES) == 0 ? table : table.with(attributes(in));
+    table = (partitionKey & HAS_ATTRIBUTES) == 0 ? table : table.with(attributes(in));
+    return (partitionKey & HAS_LOAD) == 0 ? table : table.with(LoadCodecs.state(in));
   }
 
   private static KeyColumn keyColumn(ByteReader in) throws FormatException {

@@ -222,6 +222,7 @@ public final class DirectoriesWire {
             .setSchemaVersion(1)
             .setPolicyVersion(1)
             .clearAttributes()
+            .clearLoad()
             .build();
     TableSpec plain = TableWire.fromProto(definition).orThrow();
     FieldPath path = FieldPath.of("table").field("attributes");

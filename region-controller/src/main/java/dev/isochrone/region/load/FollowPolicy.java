@@ -79,6 +79,7 @@ public final class FollowPolicy {
   private static List<TableSpec> tables(Directory directory) {
     return directory.tables().values().stream()
         .filter(table -> table.placement().followUsers().isObserved())
+        .filter(table -> table.load().open().isEmpty())
         .toList();
   }
 

@@ -20,6 +20,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * Applies commands that change tables and residency domains. Pure functions that return the next
@@ -33,17 +34,11 @@ record TableChanges(GlobalDirectoryState state) {
     if (command instanceof TableCommand.CreateTable create) {
       return create(create.requestId(), create.definition());
     } else if (command instanceof TableCommand.AddColumn add) {
-      return find(add.table(), add.id())
-          .map(table -> addColumn(table, add.column()))
-          .orElseGet(() -> noSuchTable(add.table(), add.id()));
+      return alter(add.table(), add.id(), table -> addColumn(table, add.column()));
     } else if (command instanceof TableCommand.SetPlacement set) {
-      return find(set.table(), set.id())
-          .map(table -> setPlacement(table, set.placement()))
-          .orElseGet(() -> noSuchTable(set.table(), set.id()));
+      return alter(set.table(), set.id(), table -> setPlacement(table, set.placement()));
     } else if (command instanceof TableCommand.SetAttributes set) {
-      return find(set.table(), set.id())
-          .map(table -> setAttributes(table, set.attributes()))
-          .orElseGet(() -> noSuchTable(set.table(), set.id()));
+      return alter(set.table(), set.id(), table -> setAttributes(table, set.attributes()));
     } else if (command instanceof TableCommand.DropTable drop) {
       return drop(drop.table(), drop.id());
     } else if (command instanceof TableCommand.CreateDomain create) {
@@ -52,7 +47,7 @@ record TableChanges(GlobalDirectoryState state) {
     return dropDomain(((TableCommand.DropDomain) command).domain());
   }
 
-  private CommandResult<GlobalDirectoryState> create(String request, TableSpec definition) {
+  CommandResult<GlobalDirectoryState> create(String request, TableSpec definition) {
     if (state.numbers().tableCreatedBy(request).isPresent()) {
       return CommandResult.done(state); // Even if the table was changed or dropped since.
     }
@@ -85,6 +80,16 @@ record TableChanges(GlobalDirectoryState state) {
     return withTable(tableSpec, state.numbers().withCreatedTable(request));
   }
 
+  private CommandResult<GlobalDirectoryState> alter(
+      TableName name, int id, Function<TableSpec, CommandResult<GlobalDirectoryState>> change) {
+    Optional<TableSpec> table = find(name, id);
+    if (table.isEmpty()) {
+      return noSuchTable(name, id);
+    }
+    Optional<Refusal> loading = table.get().checkNoLoad();
+    return loading.isPresent() ? new CommandResult<>(state, loading) : change.apply(table.get());
+  }
+
   private CommandResult<GlobalDirectoryState> addColumn(TableSpec table, Column column) {
     if (table.columns().contains(column)) {
       return CommandResult.done(state);
@@ -108,7 +113,8 @@ record TableChanges(GlobalDirectoryState state) {
               columns,
               table.placement(),
               new TableSpec.Versions(old.rule(), old.schema() + 1, old.policy()),
-              table.attributes()),
+              table.attributes(),
+              table.load()),
           state.numbers());
     } catch (IllegalArgumentException e) {
       return state.refused(RefusalCode.INVALID_REQUEST, String.valueOf(e.getMessage()));
@@ -151,8 +157,14 @@ record TableChanges(GlobalDirectoryState state) {
   }
 
   private CommandResult<GlobalDirectoryState> drop(TableName name, int id) {
-    if (find(name, id).isPresent()) {
-      return withTables(tables -> tables.remove(name), state.numbers());
+    Optional<TableSpec> table = find(name, id);
+    if (table.isPresent()) {
+      return withTables(
+          tables -> {
+            table.get().load().open().ifPresent(open -> LoadChanges.rollBack(tables, open));
+            tables.remove(name);
+          },
+          state.numbers());
     }
     boolean existed = id >= 1 && id < state.numbers().table();
     return existed ? CommandResult.done(state) : noSuchTable(name, id);
@@ -204,9 +216,7 @@ record TableChanges(GlobalDirectoryState state) {
             next -> {
               change.accept(next.tables);
               next.numbers = idCounters;
-              next.departures = next.departures.retaining(next.tables.values());
-              next.copyPlan = next.copyPlan.retaining(next.tables.values());
-              next.homes = next.homes.retaining(next.tables.keySet());
+              next.forgetDroppedTables();
             }));
   }
 

@@ -55,10 +55,10 @@ import java.util.TreeMap;
 public final class HomeFixture {
   private static final Instant TIME = Instant.parse("2026-01-02T03:04:05Z");
 
-  GlobalDirectoryState state = Places.allPlaced().apply(new RaiseFormatLevel(2)).state();
+  public GlobalDirectoryState state = Places.allPlaced().apply(new RaiseFormatLevel(2)).state();
   private int requests;
 
-  static TableSpec.Placement placed(HomeRule rule) {
+  public static TableSpec.Placement placed(HomeRule rule) {
     return new TableSpec.Placement(TableLocality.REGIONAL_BY_ROW, rule, Partitioning.HASH);
   }
 
@@ -68,7 +68,7 @@ public final class HomeFixture {
             "place", new TreeMap<>(Map.of("NL", US, "US", US, "FR", EU, "IN", ASIA))));
   }
 
-  static Key key(String place, long x) {
+  public static Key key(String place, long x) {
     return Key.of(new KeyPart.Text(place), new KeyPart.Int64(x), new KeyPart.Int64(7));
   }
 
@@ -85,11 +85,11 @@ public final class HomeFixture {
             new TableSpec(1, table, key, 2, List.of(), placement, TableSpec.Versions.FIRST)));
   }
 
-  TableSpec table(String name) {
+  public TableSpec table(String name) {
     return state.directory().table(TableName.parse(name)).orElseThrow();
   }
 
-  Home home(String table, Key key) {
+  public Home home(String table, Key key) {
     return valueOf(Placement.place(state.directory(), table(table), key)).home();
   }
 
@@ -127,7 +127,7 @@ public final class HomeFixture {
         List.of(ARBITER));
   }
 
-  EndDepartures endDepartures() {
+  public EndDepartures endDepartures() {
     return new EndDepartures(state.departures().pending());
   }
 
@@ -148,7 +148,7 @@ public final class HomeFixture {
     return result.refusal();
   }
 
-  void assertRefused(GlobalDirectoryCommand command, RefusalCode code, String why) {
+  public void assertRefused(GlobalDirectoryCommand command, RefusalCode code, String why) {
     Refusal refusal = attempt(command).orElseThrow();
     assertThat(refusal.message()).contains(why);
     assertThat(refusal.code()).isEqualTo(code);

@@ -26,6 +26,7 @@ import dev.isochrone.model.table.HomeRule;
 import dev.isochrone.model.table.KeyColumn;
 import dev.isochrone.model.table.KeyType;
 import dev.isochrone.model.table.LeasePolicy;
+import dev.isochrone.model.table.LoadState;
 import dev.isochrone.model.table.Partitioning;
 import dev.isochrone.model.table.TableAttributes;
 import dev.isochrone.model.table.TableLocality;
@@ -63,6 +64,7 @@ import dev.isochrone.region.format.GlobalStateCodec;
 import dev.isochrone.region.format.RegionDirectoryCommandCodec;
 import dev.isochrone.region.format.RegionStateCodec;
 import dev.isochrone.region.nodes.LayoutCommand;
+import dev.isochrone.region.tables.LoadCommand;
 import dev.isochrone.region.tables.TableCommand;
 import java.io.IOException;
 import java.io.InputStream;
@@ -156,6 +158,16 @@ class DirectoryGoldenTest {
         "set-attributes",
         new TableCommand.SetAttributes(
             ORDERS, 7, TableAttributes.NONE.withHistory(Duration.ofMinutes(10)).transactional()));
+    LoadState.Open open = new LoadState.Open("wish-2", ORDERS, 9, 4, 1, /* isPrepared= */ true);
+    LoadState load = new LoadState(5, HlcTimestamp.of(1_000, 2), Optional.of(open));
+    requireGlobal("create-table-load", new TableCommand.CreateTable("wish-1", orders().with(load)));
+    requireGlobal(
+        "load",
+        new LoadCommand(
+            LoadCommand.Step.COMMIT,
+            "wish-2",
+            List.of(new LoadCommand.OldTable(7, ORDERS)),
+            load.loadedAt()));
     requireGlobal("drop-table", new TableCommand.DropTable(ORDERS, 7));
     requireGlobal("create-domain", new TableCommand.CreateDomain(domain(EU, SA)));
     requireGlobal("drop-domain", new TableCommand.DropDomain(new DomainName("eu")));

@@ -34,6 +34,7 @@ public record FetchedDirectory(
   }
 
   public FetchedDirectory {
+    subjects = subjects.in(directory.tables().values());
     if (globalVersion < 1 || regionVersion < 1) {
       throw new IllegalArgumentException(
           "directory versions must be positive: " + globalVersion + " and " + regionVersion);

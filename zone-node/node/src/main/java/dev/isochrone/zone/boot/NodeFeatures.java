@@ -17,6 +17,7 @@ import dev.isochrone.zone.admin.grpc.ClusterService;
 import dev.isochrone.zone.admin.grpc.DiagnosticsFeature;
 import dev.isochrone.zone.admin.grpc.HomesFeature;
 import dev.isochrone.zone.admin.grpc.LeadersFeature;
+import dev.isochrone.zone.admin.grpc.LoadsFeature;
 import dev.isochrone.zone.admin.grpc.NodesFeature;
 import dev.isochrone.zone.admin.grpc.TablesFeature;
 import dev.isochrone.zone.boot.grpc.MembershipFeature;
@@ -131,6 +132,7 @@ final class NodeFeatures {
             new MembershipFeature(node, security.audit()),
             new ClusterService(view, data.requestIds()),
             new TablesFeature(node),
+            new LoadsFeature(node, replicas::all),
             new HomesFeature(node),
             new NodesFeature(node, localNode::region, replicas),
             new LeadersFeature(new LeaderTransferHandler(localNode, replicas, node.disks())),

@@ -110,6 +110,7 @@ public record ConflictSettler(
         leader
             .checkWritable()
             .or(() -> row.checkOwned(leader))
+            .or(row.table()::checkWritable)
             .or(() -> new FencedAnswers(region, localNode.fence()).check(row));
     if (refusal.isPresent()) {
       throw refusal.get().asException();

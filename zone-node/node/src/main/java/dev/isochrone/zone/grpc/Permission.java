@@ -2,6 +2,7 @@ package dev.isochrone.zone.grpc;
 
 import dev.isochrone.server.access.Caller;
 import dev.isochrone.server.access.Demand;
+import java.util.List;
 import java.util.function.BiFunction;
 
 /** How access control treats one gRPC method; {@link Permissions} has one for each. */
@@ -21,10 +22,10 @@ public sealed interface Permission {
   /**
    * A method with one request.
    *
-   * @param demand says what a request needs
+   * @param demands says what a request needs: one demand or more, all of one audit level
    * @param filter removes what the caller may not see from each answer
    */
-  record OfRequest<Q, A>(BiFunction<RowDemands, Q, Demand> demand, Filter<A> filter)
+  record OfRequest<Q, A>(BiFunction<RowDemands, Q, List<Demand>> demands, Filter<A> filter)
       implements Permission {}
 
   /** Removes parts of an answer. */

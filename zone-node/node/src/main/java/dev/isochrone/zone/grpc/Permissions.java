@@ -21,7 +21,8 @@ import java.util.function.Function;
 public final class Permissions {
   private static final Permission UNDECLARED =
       new Permission.OfRequest<>(
-          (rows, request) -> Demand.toChange(Action.ADMIN), (answer, caller, rows) -> answer);
+          (rows, request) -> List.of(Demand.toChange(Action.ADMIN)),
+          (answer, caller, rows) -> answer);
 
   /** Every {@code RpcServer} has these methods. */
   private static final List<String> STANDARD =
@@ -67,13 +68,19 @@ public final class Permissions {
 
   /** Declares a demand that depends on the tables and rows that the request names. */
   public <Q> void declare(MethodDescriptor<Q, ?> method, BiFunction<RowDemands, Q, Demand> demand) {
-    put(method, new Permission.OfRequest<>(demand, (answer, caller, rows) -> answer));
+    declareAll(method, demand.andThen(List::of));
+  }
+
+  /** The same for a request with several tables. Each demand gets its own audit records. */
+  public <Q> void declareAll(
+      MethodDescriptor<Q, ?> method, BiFunction<RowDemands, Q, List<Demand>> demands) {
+    put(method, new Permission.OfRequest<>(demands, (answer, caller, rows) -> answer));
   }
 
   /** Declares a method whose answers lose what the caller may not see. */
   public <Q, A> void filtered(
       MethodDescriptor<Q, A> method, Demand demand, Permission.Filter<A> filter) {
-    put(method, new Permission.OfRequest<Q, A>((rows, request) -> demand, filter));
+    put(method, new Permission.OfRequest<Q, A>((rows, request) -> List.of(demand), filter));
   }
 
   /**

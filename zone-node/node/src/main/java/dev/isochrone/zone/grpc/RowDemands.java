@@ -186,12 +186,12 @@ public record RowDemands(Directory directory, PhysicalClock clock) {
 
   /**
    * All rows of the table with this name and id. If this node knows another table of that name, the
-   * table is unknown, because its residency and homes may differ.
+   * table is unknown, because its residency and homes may differ. Loads change neither.
    */
   public Target tableIfCurrent(String name, int id) {
     Optional<TableName> parsed = name(name);
     boolean isOther =
-        parsed.flatMap(directory::table).filter(table -> table.id() != id).isPresent();
+        parsed.flatMap(directory::table).filter(table -> !table.hasHadId(id)).isPresent();
     return isOther ? Target.ofUnknown(parsed.orElseThrow()) : table(name);
   }
 
@@ -218,6 +218,7 @@ public record RowDemands(Directory directory, PhysicalClock clock) {
             .setRuleVersion(1)
             .setSchemaVersion(1)
             .setPolicyVersion(1)
+            .clearLoad()
             .build();
     return valueOf(TableWire.fromProto(complete))
         .map(this::table)

@@ -58,7 +58,9 @@ public record LocatedRow(
   /** Refuses writes and strong reads that a leader in the row's home may not serve. */
   public Optional<Refusal> checkOwned(PartitionReplica leader) {
     return isHomed()
-        ? new Ownership(home().region(), directory, leader.metadata()).check(table, home())
+        ? new Ownership(home().region(), directory, leader.metadata())
+            .check(table, home())
+            .or(table::checkReadable)
         : Optional.empty();
   }
 

@@ -142,7 +142,7 @@ public final class Moments {
 
   private HlcTimestamp windowStart(TableSpec table) {
     long millis = clock.now().millis() - table.attributes().history().toMillis();
-    return HlcTimestamp.of(Math.max(0, millis), 0);
+    return HlcTimestamp.of(Math.max(0, millis), 0).max(table.load().loadedAt());
   }
 
   /** The moments that a replica can serve now. Call it before reading the rows. */

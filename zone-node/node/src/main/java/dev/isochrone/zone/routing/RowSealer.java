@@ -12,7 +12,9 @@ import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.row.RowVersion;
 import dev.isochrone.model.subject.SealedPayload;
 import dev.isochrone.model.subject.Subject;
+import dev.isochrone.model.subject.Subjects;
 import dev.isochrone.server.subject.SubjectKeys;
+import dev.isochrone.zone.partition.DroppedTable;
 import dev.isochrone.zone.partition.replica.WriteLimits;
 import java.time.Duration;
 import java.util.Optional;
@@ -35,8 +37,12 @@ public record RowSealer(SubjectKeys keys) {
   /** Returns the payload to store for an encoded document. */
   public Outcome<Bytes> seal(StoredKey row, Bytes document) {
     Optional<Subject> subject;
+    Subjects subjects = keys.subjects();
+    if (subjects.lacksTable(row.tableId())) {
+      return Outcome.refused(DroppedTable.REFUSAL); // Since the row was located.
+    }
     try {
-      subject = keys.subjects().ofRow(row);
+      subject = subjects.ofRow(row);
     } catch (FormatException e) {
       throw new IllegalArgumentException("the gateway has encoded this key itself", e);
     }

@@ -92,7 +92,8 @@ record ScanStaleness(ScanManager.Context context) {
         .filter(home -> isHomed(scan))
         .flatMap(
             home ->
-                new Ownership(localRegion(), scan.directory(), metadata).check(scan.table(), home));
+                new Ownership(localRegion(), scan.directory(), metadata).check(scan.table(), home))
+        .or(scan.table()::checkReadable);
   }
 
   /**

@@ -41,8 +41,13 @@ record Homes(LocalNode self, Gateway gateway) {
   /** The same for the rows of a command, which must have been routed to this very home. */
   void admit(List<Mutation> mutations, PartitionReplica leader) throws RefusedException {
     for (Mutation mutation : mutations) {
-      if (admit(mutation.key(), leader).home().epoch() != mutation.routedBy().homeEpoch()) {
+      LocatedRow row = admit(mutation.key(), leader);
+      // With a newer version, the mutation would pass the freeze of a load that is unknown here.
+      if (row.home().epoch() != mutation.routedBy().homeEpoch()
+          || row.homeVersion() < mutation.routedBy().homeVersion()) {
         throw Refusals.OTHER_DIRECTORY.asException();
+      } else if (!mutation.isCheck()) {
+        Step.require(row.table().checkWritable());
       }
     }
   }

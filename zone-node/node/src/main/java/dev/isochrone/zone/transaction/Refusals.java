@@ -9,6 +9,8 @@ import java.time.Duration;
 final class Refusals {
   static final Refusal CHANGED =
       conflict("another writer has changed rows that the transaction read");
+  static final Refusal TABLE_GONE =
+      conflict("a table of the transaction was dropped, or replaced by a load");
   static final Refusal RANGE_MOVED = conflict("rows that the transaction scanned have moved");
   static final Refusal ENDED =
       Refusal.of(RefusalCode.TRANSACTION_ENDED, "the transaction has ended");

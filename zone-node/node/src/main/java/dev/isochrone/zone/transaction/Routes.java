@@ -19,7 +19,6 @@ import dev.isochrone.placement.Placement;
 import dev.isochrone.placement.RegionEntry;
 import dev.isochrone.placement.RowPlace;
 import dev.isochrone.placement.Standbys;
-import dev.isochrone.zone.partition.DroppedTable;
 import dev.isochrone.zone.partition.rows.Mutation;
 import dev.isochrone.zone.routing.LocatedRow;
 import dev.isochrone.zone.scan.Scan;
@@ -49,7 +48,7 @@ record Routes(Directory directory) {
   TableSpec table(int id) throws RefusedException {
     Optional<TableSpec> table = directory.table(id);
     if (table.isEmpty()) {
-      throw (directory.wasDropped(id) ? DroppedTable.REFUSAL : Refusals.OTHER_DIRECTORY)
+      throw (directory.wasDropped(id) ? Refusals.TABLE_GONE : Refusals.OTHER_DIRECTORY)
           .asException();
     }
     return table.get();

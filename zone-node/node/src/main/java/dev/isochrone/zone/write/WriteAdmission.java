@@ -106,6 +106,7 @@ public final class WriteAdmission {
   public Optional<Refusal> checkAtHome(
       LocatedRow row, RequestHeader header, PartitionReplica leader) {
     return checkAtHome(row, leader)
+        .or(row.table()::checkWritable)
         .or(() -> row.checkSessionAfterMove(header, leader, clock.offsetMax()));
   }
 

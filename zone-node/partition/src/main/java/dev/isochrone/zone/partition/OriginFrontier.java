@@ -43,6 +43,22 @@ public final class OriginFrontier {
         .min(leastResolved(ofOrigin(metadata.parts().cursors(), origin)));
   }
 
+  /**
+   * Whether a region's writes up to its freezes of this home version are here, and so are the
+   * outcomes of its transactions up to the latest of these freezes. A failover then keeps them all.
+   * For the replica's own region, only its own partition counts.
+   */
+  public static boolean hasResolvedFreeze(PartitionMetadata metadata, Origin origin, int version) {
+    if (metadata.identity().filter(own -> own.self().origin().equals(origin)).isPresent()) {
+      Freeze own = metadata.parts().freeze();
+      return own.homeVersion() >= version && !own.at().isAfter(metadata.time().resolved());
+    }
+    HlcTimestamp resolved = resolved(metadata, origin);
+    return receivedFreeze(metadata.parts(), origin) >= version
+        && ofOrigin(metadata.parts().cursors(), origin).stream()
+            .noneMatch(cursor -> cursor.freezes().received().at().isAfter(resolved));
+  }
+
   private static HlcTimestamp leastResolved(Collection<Cursor> cursors) {
     return cursors.stream().map(Cursor::resolved).reduce(HlcTimestamp.MAX, HlcTimestamp::min);
   }

@@ -21,6 +21,7 @@ import io.grpc.ServerCallHandler;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -52,8 +53,8 @@ final class GuardedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
   private final Check<Q, A> check;
   private final AuditTrail audit;
 
-  /** The record of a change that has started. */
-  private volatile @Nullable AuditEvent started;
+  /** The records of a change that has started. */
+  private volatile List<AuditEvent> started = List.of();
 
   /**
    * How to check one call.
@@ -93,8 +94,8 @@ final class GuardedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
 
   @Override
   public void close(Status status, Metadata trailers) {
-    AuditEvent change = started;
-    if (change == null) {
+    List<AuditEvent> change = started;
+    if (change.isEmpty()) {
       super.close(status, trailers);
       return;
     }
@@ -104,14 +105,19 @@ final class GuardedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
             : GrpcRefusals.ofWrite(status.asRuntimeException(trailers), GrpcRefusals.SendState.SENT)
                 .code()
                 .name();
-    var unused =
-        recordIfPossible(change.withResult(result)).thenRun(() -> super.close(status, trailers));
+    var unused = recordIfPossible(change, result).thenRun(() -> super.close(status, trailers));
   }
 
-  private CompletableFuture<Boolean> recordIfPossible(AuditEvent event) {
-    return audit
-        .appendDurably(event)
-        .copy()
+  private CompletableFuture<Boolean> record(List<AuditEvent> events, String result) {
+    return events.stream()
+        .map(event -> audit.appendDurably(event.withResult(result)))
+        .reduce(
+            CompletableFuture.completedFuture(true),
+            (all, next) -> all.thenCombine(next, Boolean::logicalAnd));
+  }
+
+  private CompletableFuture<Boolean> recordIfPossible(List<AuditEvent> events, String result) {
+    return record(events, result)
         .completeOnTimeout(false, RECORD_MILLIS_MAX, TimeUnit.MILLISECONDS);
   }
 
@@ -143,29 +149,36 @@ final class GuardedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
         end(Refusal.of(RefusalCode.INVALID_REQUEST, "the request is missing"));
         return;
       }
-      Demand demand = check.permission().demand().apply(check.rows(), received);
-      Optional<Refusal> refusal = check.caller().admit(check.name(), demand);
-      if (refusal.isPresent()) {
-        end(refusal.get());
-      } else if (demand.level() == AuditLevel.ADMIN) {
-        AuditEvent event = check.caller().event(check.name(), demand, AuditEvent.STARTED);
+      List<Demand> demands = check.permission().demands().apply(check.rows(), received);
+      for (Demand demand : demands) {
+        Optional<Refusal> refusal = check.caller().admit(check.name(), demand);
+        if (refusal.isPresent()) {
+          end(refusal.get());
+          return;
+        }
+      }
+      if (demands.get(0).level() == AuditLevel.ADMIN) {
+        List<AuditEvent> events =
+            demands.stream()
+                .map(demand -> check.caller().event(check.name(), demand, AuditEvent.STARTED))
+                .toList();
         CompletableFuture<Boolean> mayStart =
             check.isRescue()
-                ? recordIfPossible(event).thenApply(isRecorded -> true)
-                : audit.appendDurably(event);
-        var unused = mayStart.thenAccept(may -> startChange(event, may, received));
+                ? recordIfPossible(events, AuditEvent.STARTED).thenApply(isRecorded -> true)
+                : record(events, AuditEvent.STARTED);
+        var unused = mayStart.thenAccept(may -> startChange(events, may, received));
       } else {
         serve(received);
       }
     }
 
-    private synchronized void startChange(AuditEvent event, boolean mayStart, Q received) {
+    private synchronized void startChange(List<AuditEvent> events, boolean mayStart, Q received) {
       if (!mayStart) {
         end(NOT_RECORDED);
       } else if (isEnded) {
-        var unused = audit.appendDurably(event.withResult(RefusalCode.DEADLINE_PASSED.name()));
+        var unused = record(events, RefusalCode.DEADLINE_PASSED.name());
       } else {
-        started = event;
+        started = events;
         try {
           serve(received);
         } catch (RuntimeException e) {

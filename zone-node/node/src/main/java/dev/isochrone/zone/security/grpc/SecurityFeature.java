@@ -94,7 +94,7 @@ public record SecurityFeature(
 
   private static boolean mayHold(Directory directory, Region region, Subject subject) {
     return subject.scopes().stream()
-        .flatMap(scope -> directory.table(scope.table()).stream())
+        .flatMap(scope -> directory.tableByFirstId(scope.table()).stream())
         .anyMatch(table -> directory.mayHold(table, region));
   }
 

@@ -194,7 +194,7 @@ public final class SubjectsService extends SubjectsGrpc.SubjectsImplBase {
     boolean mayHaveHadIt =
         keyring.isNeeded(subject)
             || subject.scopes().stream()
-                .anyMatch(scope -> directory.get().table(scope.table()).isEmpty());
+                .anyMatch(scope -> directory.get().tableByFirstId(scope.table()).isEmpty());
     try {
       if (keyring.wrappingKeyExists(subject)) {
         status.setKeyState(KeyState.EXISTS);

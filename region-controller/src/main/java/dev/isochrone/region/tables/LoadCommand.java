@@ -1,0 +1,81 @@
+package dev.isochrone.region.tables;
+
+import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.FormatFeature;
+import dev.isochrone.model.refusal.Refusal;
+import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.model.table.TableName;
+import dev.isochrone.region.directory.CommandResult;
+import dev.isochrone.region.directory.GlobalDirectoryCommand;
+import dev.isochrone.region.directory.GlobalDirectoryState;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * A step of a load. It changes all its tables or none, and a repetition changes nothing.
+ *
+ * @param load the id of the load
+ * @param loadedAt for a commit: a time that no row of the hidden tables is after
+ */
+public record LoadCommand(Step step, String load, List<OldTable> tables, HlcTimestamp loadedAt)
+    implements GlobalDirectoryCommand.Feature {
+  /** The directory must remember the begin and the commit of each table. */
+  public static final int TABLES_MAX = 100;
+
+  /** See {@link LoadChanges}. */
+  public enum Step {
+    BEGIN(1),
+    PREPARE(2),
+    COMMIT(3),
+    ROLL_BACK(4);
+
+    private final int number;
+
+    Step(int number) {
+      this.number = number;
+    }
+
+    public int number() {
+      return number;
+    }
+  }
+
+  /** A table that the load replaces, with any id that it has had. */
+  public record OldTable(int id, TableName name) {}
+
+  public LoadCommand {
+    tables = List.copyOf(tables);
+    if (load.isEmpty() || load.length() > REQUEST_CHARACTERS_MAX) {
+      throw new IllegalArgumentException(
+          "the id of a load must have 1 to " + REQUEST_CHARACTERS_MAX + " characters");
+    } else if (tables.isEmpty()
+        || tables.size() > TABLES_MAX
+        || tables.stream().map(OldTable::name).distinct().count() < tables.size()) {
+      throw new IllegalArgumentException("a load has 1 to " + TABLES_MAX + " different tables");
+    }
+  }
+
+  public LoadCommand(Step step, String load, List<OldTable> tables) {
+    this(step, load, tables, HlcTimestamp.MIN);
+  }
+
+  @Override
+  public CommandResult<GlobalDirectoryState> applyTo(GlobalDirectoryState state) {
+    return new LoadChanges(state, this).apply();
+  }
+
+  @Override
+  public Optional<Refusal> checkSupported(GlobalDirectoryState state) {
+    return FormatFeature.LOADS.isOn(state.formatLevel())
+        ? Optional.empty()
+        : Optional.of(
+            Refusal.of(
+                RefusalCode.NOT_SUPPORTED,
+                "servers may still go back to 0.2.0, which has no loads. Upgrade all servers, then run 'isochrone upgrade finalize'"));
+  }
+
+  @Override
+  public boolean isSizeLimited() {
+    return step == Step.BEGIN;
+  }
+}

@@ -1,0 +1,205 @@
+package dev.isochrone.region.tables;
+
+import static dev.isochrone.server.FutureOutcomes.done;
+import static dev.isochrone.server.FutureOutcomes.then;
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.hlc.Ticker;
+import dev.isochrone.model.ClusterId;
+import dev.isochrone.model.Origin;
+import dev.isochrone.model.key.Slot;
+import dev.isochrone.model.refusal.Outcome;
+import dev.isochrone.model.refusal.Refusal;
+import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.model.table.LoadState.Open;
+import dev.isochrone.model.table.TableName;
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.placement.Directory;
+import dev.isochrone.placement.RegionEntry;
+import dev.isochrone.placement.SlotRange;
+import dev.isochrone.region.core.ControlPlane;
+import dev.isochrone.region.directory.GlobalDirectoryState;
+import dev.isochrone.region.tables.LoadCommand.OldTable;
+import dev.isochrone.region.tables.LoadCommand.Step;
+import java.time.Duration;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Serves loads on the leader of the global directory: it commits a load once the regions have its
+ * rows, and rolls back loads that are silent or can't commit. Thread-safe; never blocks.
+ */
+public final class LoadDriver {
+  private static final Logger LOG = LoggerFactory.getLogger(LoadDriver.class);
+
+  static final Duration SILENCE_MAX = Duration.ofMinutes(1);
+
+  /** Asks the nodes of some regions for the freezes of these regions. Always completes. */
+  public interface Survey {
+    CompletableFuture<List<Frozen>> ask(
+        ClusterId cluster, List<RegionEntry> regions, int homeVersion);
+  }
+
+  /**
+   * The slots of which a node has all writes up to the freezes.
+   *
+   * @param time no version that its region wrote to them before its freezes is later
+   */
+  public record Frozen(Origin region, List<SlotRange> slots, HlcTimestamp time) {}
+
+  /**
+   * The state of a load.
+   *
+   * @param hidden empty once the load has ended
+   * @param waitsFor for people; empty if the load may go on
+   */
+  public record Progress(List<TableName> hidden, String waitsFor, boolean isCommitted) {}
+
+  private final ControlPlane controlPlane;
+  private final Survey survey;
+  private final Ticker ticker;
+
+  /** When this leader last heard of each load, by the id of its hidden table. */
+  private final Map<Integer, Long> heardNanos = new ConcurrentHashMap<>();
+
+  public LoadDriver(ControlPlane controlPlane, Survey survey, Ticker ticker) {
+    this.controlPlane = controlPlane;
+    this.survey = survey;
+    this.ticker = ticker;
+  }
+
+  /** Begins, prepares or rolls back a load. */
+  public CompletableFuture<Outcome<Progress>> change(ClusterId cluster, LoadCommand command) {
+    return then(
+        controlPlane.change(cluster, command),
+        state -> done(hear(new LoadChanges(state, command), /* waitsFor= */ "")));
+  }
+
+  /** Keeps the command's load open, and finds what it waits for. Applies nothing. */
+  public CompletableFuture<Outcome<Progress>> renew(ClusterId cluster, LoadCommand command) {
+    return controlPlane.withConfirmed(
+        cluster,
+        state -> {
+          LoadChanges load = new LoadChanges(state, command);
+          return load.isCommitted()
+              ? done(hear(load, ""))
+              : then(
+                  completedFuture(load.allOpen()),
+                  all ->
+                      checkFreezes(state, all)
+                          .thenApply(
+                              frozen ->
+                                  Outcome.done(
+                                      hear(load, frozen.fold(time -> "", Refusal::message)))));
+        });
+  }
+
+  /** Commits a prepared load, unless a region lacks rows. */
+  public CompletableFuture<Outcome<Progress>> commit(ClusterId cluster, LoadCommand command) {
+    return controlPlane.withConfirmed(
+        cluster,
+        state -> {
+          LoadChanges load = new LoadChanges(state, command);
+          return load.isCommitted()
+              ? done(hear(load, ""))
+              : then(
+                  then(completedFuture(load.allPrepared()), all -> checkFreezes(state, all)),
+                  time ->
+                      change(
+                          cluster,
+                          new LoadCommand(Step.COMMIT, command.load(), command.tables(), time)));
+        });
+  }
+
+  private Progress hear(LoadChanges load, String waitsFor) {
+    List<Open> all = load.open();
+    all.forEach(open -> heardNanos.put(open.hiddenId(), ticker.nanos()));
+    return new Progress(all.stream().map(Open::hiddenName).toList(), waitsFor, load.isCommitted());
+  }
+
+  /**
+   * Returns a time after all writes to the tables, if each region that may hold them obeys the last
+   * step and has all earlier writes.
+   */
+  private CompletableFuture<Outcome<HlcTimestamp>> checkFreezes(
+      GlobalDirectoryState state, List<Open> all) {
+    Directory directory = state.directory();
+    List<TableSpec> tables =
+        all.stream().map(open -> LoadChanges.get(state.tables(), open.table())).toList();
+    List<RegionEntry> regions =
+        directory.regions().values().stream()
+            .filter(
+                region ->
+                    tables.stream().anyMatch(table -> directory.mayHold(table, region.region())))
+            .toList();
+    int homeVersion = all.stream().mapToInt(Open::homeVersion).max().orElseThrow();
+    return survey
+        .ask(directory.cluster().id(), regions, homeVersion)
+        .thenApply(answers -> checkAllSlots(regions, answers));
+  }
+
+  /** Counts slots, not partitions, because these may split and merge meanwhile. */
+  private static Outcome<HlcTimestamp> checkAllSlots(
+      List<RegionEntry> regions, List<Frozen> answers) {
+    List<String> behind =
+        regions.stream()
+            .filter(region -> countSlots(region.origin(), answers) < Slot.COUNT)
+            .map(region -> region.region().name())
+            .toList();
+    return behind.isEmpty()
+        ? Outcome.done(
+            answers.stream().map(Frozen::time).reduce(HlcTimestamp.MIN, HlcTimestamp::max))
+        : Outcome.refused(
+            Refusal.later(
+                RefusalCode.REGION_BUSY,
+                "the load waits until %s have the writes of all regions; if that lasts, 'isochrone status' says why"
+                    .formatted(behind),
+                Duration.ofMillis(200)));
+  }
+
+  private static int countSlots(Origin region, List<Frozen> answers) {
+    BitSet slots = new BitSet(Slot.COUNT);
+    answers.stream()
+        .filter(answer -> answer.region().equals(region))
+        .flatMap(answer -> answer.slots().stream())
+        .forEach(range -> slots.set(range.first(), range.last() + 1));
+    return slots.cardinality();
+  }
+
+  /** Rolls back what is silent or can't commit. A new leader gives each load a whole minute. */
+  public void advance(boolean isLeader) {
+    if (!isLeader) {
+      heardNanos.clear();
+      return;
+    }
+    GlobalDirectoryState state = controlPlane.global();
+    List<Open> all =
+        state.tables().values().stream()
+            .filter(TableSpec::isHidden)
+            .flatMap(table -> table.load().open().stream())
+            .toList();
+    heardNanos.keySet().retainAll(all.stream().map(Open::hiddenId).toList());
+    for (Open open : all) {
+      long silentNanos =
+          ticker.nanos() - heardNanos.computeIfAbsent(open.hiddenId(), id -> ticker.nanos());
+      if (silentNanos > SILENCE_MAX.toNanos()) {
+        rollBack(state, open, "its caller is silent");
+      } else if (LoadChanges.mayLackRows(state, open)) {
+        rollBack(state, open, "a region was failed over or is being removed");
+      }
+    }
+  }
+
+  private void rollBack(GlobalDirectoryState state, Open open, String cause) {
+    LOG.warn("the load of {} is being rolled back, because {}", open.table(), cause);
+    OldTable old = new OldTable(LoadChanges.get(state.tables(), open.table()).id(), open.table());
+    // If this fails, the next round repeats it.
+    var unused = controlPlane.submit(new LoadCommand(Step.ROLL_BACK, open.id(), List.of(old)));
+  }
+}

@@ -1,0 +1,60 @@
+package dev.isochrone.region.tables.grpc;
+
+import dev.isochrone.api.internal.v1.FindFrozenAnswer;
+import dev.isochrone.api.internal.v1.FindFrozenRequest;
+import dev.isochrone.api.internal.v1.FreezesGrpc;
+import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.ClusterId;
+import dev.isochrone.model.Origin;
+import dev.isochrone.placement.RegionEntry;
+import dev.isochrone.placement.SlotRange;
+import dev.isochrone.region.tables.LoadDriver;
+import dev.isochrone.region.tables.LoadDriver.Frozen;
+import dev.isochrone.server.directory.ControllerClient;
+import dev.isochrone.wire.grpc.Address;
+import dev.isochrone.wire.grpc.Channels;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/** Calls {@code isochrone.internal.v1.Freezes}. Thread-safe; never blocks. */
+public record GrpcFreezeSurvey(Channels channels) implements LoadDriver.Survey {
+  /** Clients give a node two seconds for the whole call. */
+  private static final Duration ANSWER_MAX = Duration.ofSeconds(1);
+
+  @Override
+  public CompletableFuture<List<Frozen>> ask(
+      ClusterId cluster, List<RegionEntry> regions, int homeVersion) {
+    FindFrozenRequest request =
+        FindFrozenRequest.newBuilder()
+            .setClusterId(cluster.hex())
+            .setHomeVersion(homeVersion)
+            .addAllOrigin(regions.stream().map(region -> region.origin().number()).toList())
+            .build();
+    var answers =
+        regions.stream()
+            .flatMap(region -> region.nodes().values().stream())
+            .map(
+                node ->
+                    new ControllerClient(
+                        channels, List.of(Address.of(node.internal())), ANSWER_MAX))
+            .map(node -> node.callAny(FreezesGrpc.getFindFrozenMethod(), request))
+            .toList();
+    return CompletableFuture.allOf(answers.toArray(CompletableFuture[]::new))
+        .thenApply(
+            done ->
+                answers.stream()
+                    .flatMap(answer -> answer.join().toOptional().stream())
+                    .map(GrpcFreezeSurvey::read)
+                    .toList());
+  }
+
+  private static Frozen read(FindFrozenAnswer answer) {
+    return new Frozen(
+        new Origin(answer.getOrigin()),
+        answer.getSlotsList().stream()
+            .map(range -> new SlotRange(range.getFirst(), range.getLast()))
+            .toList(),
+        new HlcTimestamp(answer.getTimeHlc()));
+  }
+}

@@ -1,0 +1,101 @@
+package dev.isochrone.zone.admin.grpc;
+
+import dev.isochrone.api.internal.v1.FindFrozenAnswer;
+import dev.isochrone.api.internal.v1.FindFrozenRequest;
+import dev.isochrone.api.internal.v1.FreezesGrpc;
+import dev.isochrone.api.v1.LoadAnswer;
+import dev.isochrone.api.v1.LoadRequest;
+import dev.isochrone.api.v1.LoadsGrpc;
+import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.Origin;
+import dev.isochrone.model.access.Action;
+import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.placement.SlotRange;
+import dev.isochrone.server.FutureOutcomes;
+import dev.isochrone.server.Services;
+import dev.isochrone.server.access.Demand;
+import dev.isochrone.wire.FieldPath;
+import dev.isochrone.zone.feature.NodeFeature;
+import dev.isochrone.zone.feature.NodeParts;
+import dev.isochrone.zone.grpc.Permissions;
+import dev.isochrone.zone.grpc.Relay;
+import dev.isochrone.zone.grpc.RowDemands;
+import dev.isochrone.zone.partition.OriginFrontier;
+import dev.isochrone.zone.partition.replica.PartitionReplica;
+import dev.isochrone.zone.store.record.PartitionMetadata;
+import io.grpc.MethodDescriptor;
+import java.util.List;
+import java.util.function.Supplier;
+
+/**
+ * {@code isochrone.v1.Loads}: passes its calls on to the controllers, and tells them which replicas
+ * have all writes up to a freeze.
+ */
+public record LoadsFeature(NodeParts node, Supplier<List<PartitionReplica>> replicas)
+    implements NodeFeature {
+  private static final List<MethodDescriptor<LoadRequest, LoadAnswer>> CHANGES =
+      List.of(
+          LoadsGrpc.getBeginMethod(),
+          LoadsGrpc.getPrepareMethod(),
+          LoadsGrpc.getCommitMethod(),
+          LoadsGrpc.getRollBackMethod());
+
+  /** The controllers refuse more tables, so a longer request need not fill the audit log. */
+  private static final int TABLES_MAX = 100;
+
+  @Override
+  public void declare(Permissions permissions) {
+    for (MethodDescriptor<LoadRequest, LoadAnswer> method : CHANGES) {
+      permissions.declareAll(
+          method, (rows, q) -> onEachTable(Demand.toChange(Action.SCHEMA), rows, q));
+    }
+    permissions.declareAll(
+        LoadsGrpc.getRenewMethod(),
+        (rows, q) -> onEachTable(Demand.toInspect(Action.SCHEMA), rows, q));
+  }
+
+  private static List<Demand> onEachTable(Demand demand, RowDemands rows, LoadRequest request) {
+    return request.getTableCount() == 0 || request.getTableCount() > TABLES_MAX
+        ? List.of(demand)
+        : request.getTableList().stream()
+            .map(table -> demand.on(rows.tableIfCurrent(table.getName(), table.getId())))
+            .toList();
+  }
+
+  @Override
+  public void serve(Services clients, Services servers) {
+    Relay relay =
+        node.relay(clients, "this cluster has no controllers, so no load can replace its tables");
+    CHANGES.forEach(relay::forward);
+    relay.forward(LoadsGrpc.getRenewMethod());
+    servers.add(
+        FreezesGrpc.getFindFrozenMethod(),
+        request -> FutureOutcomes.done(findFrozen(request)),
+        answer -> answer);
+  }
+
+  private FindFrozenAnswer findFrozen(FindFrozenRequest request) throws RefusedException {
+    FieldPath.of("cluster_id")
+        .require(request.getClusterId().equals(node.cluster().hex()), "another cluster");
+    List<Origin> origins =
+        FieldPath.of("origin")
+            .construct(() -> request.getOriginList().stream().map(Origin::new).toList());
+    FindFrozenAnswer.Builder answer =
+        FindFrozenAnswer.newBuilder().setOrigin(node.region().origin().number());
+    HlcTimestamp time = HlcTimestamp.MIN;
+    for (PartitionReplica replica : replicas.get()) {
+      PartitionMetadata state = replica.metadata();
+      if (state.identity().isPresent()
+          && origins.stream()
+              .allMatch(
+                  origin ->
+                      OriginFrontier.hasResolvedFreeze(state, origin, request.getHomeVersion()))) {
+        for (SlotRange slots : state.identity().get().slots()) {
+          answer.addSlotsBuilder().setFirst(slots.first()).setLast(slots.last());
+        }
+        time = time.max(state.time().last());
+      }
+    }
+    return answer.setTimeHlc(time.packed()).build();
+  }
+}
