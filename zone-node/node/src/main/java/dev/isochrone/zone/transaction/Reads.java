@@ -110,6 +110,12 @@ final class Reads {
     return bytes;
   }
 
+  /** Lets the next read move the snapshot to this time, before which a table lacks loaded rows. */
+  void notBefore(HlcTimestamp time) {
+    latest = latest.max(time);
+    snapshot = isFixed() ? snapshot : snapshot.max(time);
+  }
+
   /** Reads rows at the snapshot. */
   Step<Map<StoredKey, StoredRow>> get(SortedSet<StoredKey> keys, TimeLimit deadline) {
     return calls

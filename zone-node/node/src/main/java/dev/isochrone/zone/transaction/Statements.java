@@ -49,7 +49,11 @@ record Statements(
     Directory directory = gateway.directory();
     TableSpec table =
         TableLookup.find(directory, gateway.localRegion(), name, Optional.empty()).orThrow();
-    if (!table.attributes().isTransactional()) {
+    if (table.isHidden()) {
+      throw Refusal.of(
+              RefusalCode.NOT_SUPPORTED, "the hidden table of a load takes only plain writes")
+          .asException();
+    } else if (!table.attributes().isTransactional()) {
       String why =
           table.placement().locality().isHomed()
               ? "; allow them with 'isochrone table alter " + name + " --transactional'"
@@ -64,6 +68,7 @@ record Statements(
       Endpoint node = inside.nodes().values().iterator().next().client();
       throw Refusal.notHome(inside.region(), 0, outside.get().message(), node).asException();
     }
+    reads.notBefore(table.load().loadedAt());
     return table;
   }
 
