@@ -10,6 +10,7 @@ import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.refusal.RefusalKind;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.table.TableName;
+import dev.isochrone.wire.grpc.Address;
 import io.grpc.MethodDescriptor;
 import java.time.Duration;
 import java.util.List;
@@ -32,9 +33,11 @@ import java.util.concurrent.TimeUnit;
  */
 public final class Load implements AutoCloseable {
   private static final long RENEW_SECONDS = 10;
-  private static final long POLL_MILLIS = 100;
+  private static final long POLL_MILLIS = 200;
+  private static final Duration ATTEMPT_MAX = Duration.ofSeconds(5);
 
   private final IsochroneClient client;
+  private final Dispatcher dispatcher;
   private final LoadRequest request;
   private final Future<?> renewals;
   private List<String> hidden = List.of();
@@ -42,6 +45,7 @@ public final class Load implements AutoCloseable {
 
   private Load(IsochroneClient client, Dispatcher dispatcher, LoadRequest request) {
     this.client = client;
+    this.dispatcher = dispatcher;
     this.request = request;
     Runnable renew =
         () -> {
@@ -70,7 +74,9 @@ public final class Load implements AutoCloseable {
       load.hidden = load.step(LoadsGrpc.getBeginMethod()).getHiddenTableList();
       client.awaitDirectory(
           known ->
-              load.hidden.stream().map(TableName::parse).allMatch(known.tables()::containsKey));
+              load.hidden.stream()
+                  .map(TableName::parse)
+                  .allMatch(name -> known.table(name).isPresent()));
       return load;
     } catch (RefusedException | InterruptedException | RuntimeException e) {
       load.close();
@@ -119,7 +125,8 @@ public final class Load implements AutoCloseable {
     hasEnded = true;
     renewals.cancel(/* mayInterruptIfRunning= */ false);
     client.awaitDirectory(
-        known -> hidden.stream().map(TableName::parse).noneMatch(known.tables()::containsKey));
+        known ->
+            hidden.stream().map(TableName::parse).allMatch(name -> known.table(name).isEmpty()));
   }
 
   /** Takes a step, and waits until all regions obey it. */
@@ -133,12 +140,21 @@ public final class Load implements AutoCloseable {
   /** Repeats a call until it succeeds, and the load waits for nothing. */
   private LoadAnswer repeat(MethodDescriptor<LoadRequest, LoadAnswer> method, TimeLimit deadline)
       throws RefusedException, InterruptedException {
-    while (true) {
+    List<Address> servers = dispatcher.directories().servers();
+    for (int next = 0; ; ) {
       try {
-        return client.askAnyNode(method, request, Load::unlessWaiting);
+        return IsochroneClient.join(
+            client
+                .failoverCall(
+                    method, request, Load::unlessWaiting, dispatcher.deadlineAfter(ATTEMPT_MAX))
+                .send(List.of(servers.get(next))));
       } catch (RefusedException e) {
-        if (e.refusal().kind() == RefusalKind.NEVER || deadline.isExpired()) {
+        Refusal refusal = e.refusal();
+        if (refusal.kind() == RefusalKind.NEVER || deadline.isExpired()) {
           throw e;
+        } else if (refusal.code() != RefusalCode.REGION_BUSY
+            && refusal.code() != RefusalCode.LOCKED) {
+          next = (next + 1) % servers.size(); // Those two are the same at every node.
         }
       }
       IsochroneClient.pause(POLL_MILLIS);

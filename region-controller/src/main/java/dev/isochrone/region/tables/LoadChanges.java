@@ -68,8 +68,7 @@ record LoadChanges(GlobalDirectoryState state, LoadCommand command) {
   }
 
   private Optional<TableSpec> find(OldTable old) {
-    return Optional.ofNullable(state.tables().get(old.name()))
-        .filter(table -> table.hasHadId(old.id()));
+    return new TableChanges(state).find(old.name(), old.id());
   }
 
   private Optional<Open> open(OldTable old) {

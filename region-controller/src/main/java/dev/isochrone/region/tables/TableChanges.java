@@ -174,8 +174,9 @@ record TableChanges(GlobalDirectoryState state) {
     return withTables(tables -> tables.put(table.name(), table), idCounters);
   }
 
-  private Optional<TableSpec> find(TableName name, int id) {
-    return Optional.ofNullable(state.tables().get(name)).filter(table -> table.id() == id);
+  /** A caller may still have the id that the table had before a load. */
+  Optional<TableSpec> find(TableName name, int id) {
+    return Optional.ofNullable(state.tables().get(name)).filter(table -> table.hasHadId(id));
   }
 
   private CommandResult<GlobalDirectoryState> noSuchTable(TableName name, int id) {

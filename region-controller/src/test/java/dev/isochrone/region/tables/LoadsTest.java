@@ -82,6 +82,8 @@ class LoadsTest {
     assertThat(directory.table("users").checkWritable()).isEmpty();
     List.of(BEGIN, PREPARE, ROLL_BACK).forEach(late -> directory.apply(step(late)));
     assertThat(directory.state).isSameAs(committed);
+    directory.apply(new TableCommand.DropTable(USERS.name(), USERS.id()));
+    assertThat(directory.state.tables()).containsOnlyKeys(ORDERS.name());
   }
 
   @Test

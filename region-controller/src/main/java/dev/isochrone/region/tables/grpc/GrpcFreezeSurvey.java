@@ -19,7 +19,7 @@ import java.util.concurrent.CompletableFuture;
 
 /** Calls {@code isochrone.internal.v1.Freezes}. Thread-safe; never blocks. */
 public record GrpcFreezeSurvey(Channels channels) implements LoadDriver.Survey {
-  /** Clients give a node two seconds for the whole call. */
+  /** A node that hangs must not use up the time that a client gives the whole call. */
   private static final Duration ANSWER_MAX = Duration.ofSeconds(1);
 
   @Override
