@@ -227,7 +227,13 @@ public final class IsochroneClient implements AutoCloseable {
    * at a node with its first request.
    */
   public Transaction begin() {
-    return new Transaction(this, new GatewayConnection(dispatcher, /* locksAll= */ false), 1);
+    return begin(Isolation.SERIALIZABLE);
+  }
+
+  /** The same with an isolation level. */
+  public Transaction begin(Isolation isolation) {
+    return new Transaction(
+        this, new GatewayConnection(dispatcher, isolation, /* locksAll= */ false), 1);
   }
 
   /**

@@ -18,6 +18,7 @@ import dev.isochrone.chaos.docs.JavaSnippets;
 import dev.isochrone.cli.command.ExitCode;
 import dev.isochrone.client.Access;
 import dev.isochrone.client.IsochroneClient;
+import dev.isochrone.client.Isolation;
 import dev.isochrone.client.Load;
 import dev.isochrone.client.ScanOptions;
 import dev.isochrone.client.Session;
@@ -326,6 +327,19 @@ class UserTransactionsTest {
 
     assertThat(accounts.list(ScanRange.ALL, STRONG))
         .containsExactlyInAnyOrder(ADA.plus(-30), BOB.plus(30), EVE);
+  }
+
+  @Test
+  void readCommitted_rowChangesAfterItsRead_seesThatAndCommits() throws Exception {
+    try (Transaction tx = client.begin(Isolation.READ_COMMITTED)) {
+      assertThat(tx.get(accounts, ADA.key())).contains(ADA);
+      accounts.put(ADA.plus(1));
+      assertThat(tx.get(accounts, ADA.key())).contains(ADA.plus(1));
+      tx.put(accounts, EVE);
+      tx.commit();
+    }
+
+    assertThat(shell("begin --read-committed\nget accounts eu-west/eve\ncommit\n").exit()).isZero();
   }
 
   @Test

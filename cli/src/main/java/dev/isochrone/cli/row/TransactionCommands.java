@@ -8,6 +8,7 @@ import dev.isochrone.cli.output.CommandOutput;
 import dev.isochrone.cli.output.DocumentJson;
 import dev.isochrone.cli.output.OutputOptions;
 import dev.isochrone.client.IsochroneClient;
+import dev.isochrone.client.Isolation;
 import dev.isochrone.client.RowScan;
 import dev.isochrone.client.ScanOptions;
 import dev.isochrone.client.Table;
@@ -78,12 +79,21 @@ public final class TransactionCommands implements AutoCloseable {
   }
 
   @Command(name = "begin", description = "Begins a transaction.")
-  void begin(@Mixin ConnectionOptions connection) throws InputException, RefusedException {
+  void begin(
+      @Mixin ConnectionOptions connection,
+      @Option(
+              names = "--read-committed",
+              description = "Give each read its own snapshot, and validate only locked rows.")
+          boolean isReadCommitted)
+      throws InputException, RefusedException {
     if (isActive()) {
       throw new InputException("a transaction has begun; end it with 'commit' or 'rollback'");
     }
     IsochroneClient client = connection.connect();
-    begun = new Begun(client, client.begin());
+    begun =
+        new Begun(
+            client,
+            client.begin(isReadCommitted ? Isolation.READ_COMMITTED : Isolation.SERIALIZABLE));
   }
 
   @Command(name = "get", description = "Reads a row.")

@@ -110,7 +110,7 @@ final class Reads {
     return bytes;
   }
 
-  /** Lets the next read move the snapshot to this time, before which a table lacks loaded rows. */
+  /** Lets the next read move the snapshot to this time, such as that of a table's load. */
   void notBefore(HlcTimestamp time) {
     latest = latest.max(time);
     snapshot = isFixed() ? snapshot : snapshot.max(time);

@@ -44,6 +44,10 @@ record Statements(
     Calls calls,
     Reads reads,
     WriteBuffer writes) {
+  Statements with(Reads other) {
+    return new Statements(gateway, sealer, caller, calls, other, writes);
+  }
+
   /** A table that transactions of this node may use. */
   TableSpec table(TableName name) throws RefusedException {
     Directory directory = gateway.directory();

@@ -70,10 +70,16 @@ public final class Transaction {
    * @param callerRegion fills empty region columns; by default the coordinator's
    * @param locksAll whether every get and write locks its row
    * @param waivesStandbys whether a failover may tear a commit over regions, which is then faster
+   * @param isReadCommitted whether each get or scan without locks has a snapshot of its own, which
+   *     the commit does not validate
    */
-  public record Options(Optional<Region> callerRegion, boolean locksAll, boolean waivesStandbys) {
+  public record Options(
+      Optional<Region> callerRegion,
+      boolean locksAll,
+      boolean waivesStandbys,
+      boolean isReadCommitted) {
     public Options(Optional<Region> callerRegion, boolean locksAll) {
-      this(callerRegion, locksAll, /* waivesStandbys= */ false);
+      this(callerRegion, locksAll, /* waivesStandbys= */ false, /* isReadCommitted= */ false);
     }
   }
 
@@ -110,6 +116,7 @@ public final class Transaction {
   private final Transactions node;
   private final TransactionId id;
   private final boolean locksAll;
+  private final boolean isReadCommitted;
   private final boolean waivesStandbys;
   private final RoundTrips trips;
   private final Locks locks;
@@ -122,6 +129,9 @@ public final class Transaction {
   /** What the node has counted of this transaction's memory. */
   private final AtomicLong countedBytes = new AtomicLong();
 
+  /** Reads the pages of the last scan. With READ COMMITTED, it has that scan's snapshot. */
+  private Statements lastScan;
+
   private volatile TimeLimit expiry;
   private volatile Refusal ended = Refusals.ENDED;
 
@@ -129,6 +139,7 @@ public final class Transaction {
     this.node = node;
     this.id = id;
     this.locksAll = options.locksAll();
+    this.isReadCommitted = options.isReadCommitted();
     this.waivesStandbys = options.waivesStandbys();
     this.trips = new RoundTrips(node.calls());
     this.locks = new Locks(id, node.calls(), trips);
@@ -142,6 +153,7 @@ public final class Transaction {
             node.calls(),
             reads,
             writes);
+    this.lastScan = unlocked();
     this.ageLimit = node.calls().in(AGE_MAX);
     this.expiry = ageLimit;
   }
@@ -179,9 +191,10 @@ public final class Transaction {
     if (rows.size() > ROWS_PER_STATEMENT_MAX) {
       throw Refusals.tooLarge(ROWS_PER_STATEMENT_MAX + " rows in one get").asException();
     }
+    Statements get = lock ? statements : unlocked();
     List<StoredKey> keys = new ArrayList<>(rows.size());
     for (RowName row : rows) {
-      keys.add(statements.key(row));
+      keys.add(get.key(row));
     }
     SortedSet<StoredKey> distinct = new TreeSet<>(keys);
     requireRoom(distinct.size(), 0, /* willWrite= */ lock);
@@ -191,9 +204,22 @@ public final class Transaction {
       found =
           locks.lock(distinct, deadline).then(replies -> reads.locked(distinct, replies, deadline));
     } else if (!distinct.isEmpty()) {
-      found = reads.get(distinct, deadline);
+      found = get.reads().get(distinct, deadline).map(byKey -> seen(get, byKey));
     }
     return found.then(byKey -> Step.done(statements.rows(keys, byKey)));
+  }
+
+  /** What a read without locks uses. With READ COMMITTED, the commit knows nothing of it. */
+  private Statements unlocked() {
+    return isReadCommitted
+        ? statements.with(new Reads(node.calls(), trips, node.latestSeen()))
+        : statements;
+  }
+
+  /** Keeps later snapshots from going back before a read. */
+  private <T> T seen(Statements read, T result) {
+    reads.notBefore(read.reads().latest());
+    return result;
   }
 
   /**
@@ -208,11 +234,14 @@ public final class Transaction {
     return statement(
         () -> {
           requireRoom(1, 0, /* willWrite= */ false);
+          Statements scan = resume.isEmpty() ? unlocked() : lastScan;
+          lastScan = scan;
           return node.calls()
               .repeat(
                   Refusals::isTransient,
                   deadline,
-                  () -> statements.scan(table, range, resume, limit, deadline));
+                  () -> scan.scan(table, range, resume, limit, deadline))
+              .map(page -> seen(scan, page));
         });
   }
 
@@ -318,7 +347,12 @@ public final class Transaction {
   private void afterStatement(@Nullable Outcome<?> outcome) {
     expiry = isReadOnly() ? node.calls().in(AGE_MAX) : ageLimit;
     node.onSeen(reads.latest());
-    count(reads.bytes() + writes.bytes() + Reads.ROW_BYTES * (writes.count() + locks.count()));
+    long scanBytes = isReadCommitted ? lastScan.reads().bytes() : 0;
+    count(
+        scanBytes
+            + reads.bytes()
+            + writes.bytes()
+            + Reads.ROW_BYTES * (writes.count() + locks.count()));
     if (outcome == null) {
       rollBack();
     } else if (outcome instanceof Outcome.Refused<?> refused

@@ -3,6 +3,7 @@ package dev.isochrone.zone.transaction;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.document.Document;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.RefusalCode;
@@ -13,6 +14,7 @@ import dev.isochrone.model.request.ReadRequest;
 import dev.isochrone.model.request.RowWrite;
 import dev.isochrone.model.request.WriteConcern;
 import dev.isochrone.model.request.WriteRequest;
+import dev.isochrone.model.scan.ScanRange;
 import dev.isochrone.zone.gateway.GatewayFixture;
 import dev.isochrone.zone.partition.TwoRegions;
 import dev.isochrone.zone.partition.replica.PartitionReplica;
@@ -72,6 +74,41 @@ class TransactionsTest extends BankFixture {
 
     assertThat(codeOf(commit(second))).isEqualTo(RefusalCode.TRANSACTION_CONFLICT);
     assertThat(balances(ann, other)).containsExactly(0L, 10L);
+  }
+
+  @Test
+  void readCommitted_seesEachCommitAndItsOwnWrites_andValidatesNoPlainRead() {
+    Transaction reader = banks.eu.beginReadCommitted();
+    assertThat(done(get(reader, false, ann, chen))).containsExactly(10L, 10L);
+    assertThat(scan(reader, 2)).containsOnly(10L);
+    put(reader, bob, 7);
+
+    done(commit(transfer(banks.asia, ann, chen)));
+
+    assertThat(done(get(reader, false, ann, chen, bob))).containsExactly(9L, 11L, 7L);
+    assertThat(scan(reader, 2)).containsExactlyInAnyOrder(9L, 10L, 7L, 11L);
+    done(commit(transfer(banks.asia, ann, chen)));
+    put(reader, ann, done(get(reader, true, ann)).get(0) + 100);
+    done(commit(reader));
+    assertThat(balances(ann, bob)).containsExactly(108L, 7L);
+  }
+
+  @Test
+  void readCommitted_commitBetweenPages_isNotInTheScan() {
+    Transaction reader = banks.eu.beginReadCommitted();
+    Bytes resume = Bytes.EMPTY;
+    List<Long> amounts = new ArrayList<>();
+    do {
+      Transaction.Page page =
+          done(reader.scan(TwoBanks.ACCOUNTS, ScanRange.ALL, resume, 1, banks.deadline()));
+      amounts.addAll(amounts(page.rows()));
+      resume = page.resume();
+      done(commit(transfer(banks.eu, bob, chen)));
+      assertThat(done(get(reader, false, bob)).get(0)).isLessThan(10);
+    } while (!resume.isEmpty());
+    done(commit(reader));
+
+    assertThat(amounts).containsExactly(10L, 10L, 10L, 10L);
   }
 
   @Test

@@ -177,7 +177,12 @@ final class TwoBanks implements AutoCloseable {
 
     Transaction begin(boolean waivesStandbys) {
       return transactions
-          .begin(new Transaction.Options(Optional.empty(), /* locksAll= */ false, waivesStandbys))
+          .begin(
+              new Transaction.Options(
+                  Optional.empty(),
+                  /* locksAll= */ false,
+                  waivesStandbys,
+                  /* isReadCommitted= */ false))
           .toOptional()
           .orElseThrow();
     }
@@ -232,6 +237,18 @@ final class TwoBanks implements AutoCloseable {
                 links.onApplied(peer.region.origin(), applied.cursor());
                 links.onResolved(peer.region.origin(), applied.resolved());
               });
+    }
+
+    Transaction beginReadCommitted() {
+      return transactions
+          .begin(
+              new Transaction.Options(
+                  Optional.empty(),
+                  /* locksAll= */ false,
+                  /* waivesStandbys= */ false,
+                  /* isReadCommitted= */ true))
+          .toOptional()
+          .orElseThrow();
     }
 
     boolean isClean() {

@@ -222,7 +222,14 @@ final class StatementRunner {
       Optional<Region> callerRegion =
           FieldPath.of("caller_region").optional(begin.getCallerRegion(), Region::new);
       Transaction next =
-          transactions.begin(new Transaction.Options(callerRegion, begin.getLocksAll())).orThrow();
+          transactions
+              .begin(
+                  new Transaction.Options(
+                      callerRegion,
+                      begin.getLocksAll(),
+                      /* waivesStandbys= */ false,
+                      begin.getReadCommitted()))
+              .orThrow();
       transaction = next;
       transactionId = next.id().toString();
       awaitsFirstRow = true;
