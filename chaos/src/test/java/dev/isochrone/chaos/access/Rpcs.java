@@ -4,6 +4,7 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import dev.isochrone.api.v1.GetRequest;
 import dev.isochrone.api.v1.Key;
+import dev.isochrone.api.v1.LoadRequest;
 import dev.isochrone.api.v1.OperationAnswers;
 import dev.isochrone.api.v1.Operations;
 import dev.isochrone.api.v1.SetEnabledRequest;
@@ -79,7 +80,9 @@ final class Rpcs {
     Message.Builder request =
         ((Message) Objects.requireNonNull(marshaller.getMessagePrototype())).toBuilder();
     FieldDescriptor field = request.getDescriptorForType().findFieldByName("table");
-    if (field != null) {
+    if (request instanceof LoadRequest.Builder load) {
+      load.addTableBuilder().setName(table);
+    } else if (field != null) {
       request.setField(
           field,
           field.getType() == FieldDescriptor.Type.STRING
