@@ -298,11 +298,6 @@ final class Controller extends Server implements DepartureCalls {
         .whenComplete((answer, failure) -> traceCut(partition, answer));
   }
 
-  /** Whether an heir has last said that it can't revert. */
-  boolean isAskedToKeepAll() {
-    return cutAnswers.values().stream().anyMatch(text -> text.contains("--keep-all"));
-  }
-
   private void traceCut(OriginPartition partition, Outcome<CutAnswer> answer) {
     String text = answer.fold(done -> "it answers", Refusal::message);
     if (!text.equals(cutAnswers.put(partition, text))) {

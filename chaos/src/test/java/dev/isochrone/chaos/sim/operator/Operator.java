@@ -21,8 +21,6 @@ import dev.isochrone.placement.PartitionEntry;
 import dev.isochrone.region.access.SetKeys;
 import dev.isochrone.region.directory.GlobalDirectoryCommand;
 import dev.isochrone.region.homes.FailoverHeirs;
-import dev.isochrone.region.homes.HomeCommand;
-import dev.isochrone.region.homes.HomeRequest;
 import dev.isochrone.region.nodes.LayoutCommand;
 import dev.isochrone.server.encryption.RegionKeys;
 import dev.isochrone.server.encryption.WrappingKeyUri;
@@ -43,7 +41,6 @@ import dev.isochrone.zone.failover.RevertedCounter;
 import dev.isochrone.zone.failover.UnreceivedCounter;
 import dev.isochrone.zone.links.LinkPauseHandler;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -148,21 +145,26 @@ final class Operator extends Server {
     }
   }
 
-  void keepAll(Site site) {
-    HomeRequest request =
-        new HomeRequest(
-            "keep-" + scheduler.millis(),
-            world.global().homes().versions().current(),
-            Instant.EPOCH);
+  /** Asks what the region's open cut waits for, and keeps all if the answer says so. */
+  void askAboutCut(Site site) {
+    FailoverOrder order = FailoverOrder.of(site.region());
     order(
-        "keep all",
+        "question about the cut",
         site,
         parts ->
             parts
-                .plane()
-                .submit(
-                    new HomeCommand.FailOver(
-                        request, site.region(), Optional.empty(), /* keepsAll= */ true)));
+                .failovers()
+                .failOver(
+                    World.CLUSTER,
+                    new FailoverRequest(order, /* isDryRun= */ true, OptionalInt.empty())),
+        plan -> {
+          if (plan.cutWaitsFor().filter(cause -> cause.contains("--keep-all")).isPresent()) {
+            scheduler.count("cuts that keep all");
+            failOver(
+                new FailoverRequest(
+                    order.keepingAll(), /* isDryRun= */ false, OptionalInt.of(plan.homeVersion())));
+          }
+        });
   }
 
   private FailoverPreview preview(Site site, FailoverSurvey survey) {

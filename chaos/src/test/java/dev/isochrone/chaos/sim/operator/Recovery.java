@@ -107,14 +107,7 @@ final class Recovery {
 
   /** An operator needs no status to complete the commands that it has begun. */
   private void finishOwnWork() {
-    if (world.findLeader().filter(Controller::isAskedToKeepAll).isPresent()) {
-      world
-          .global()
-          .homes()
-          .versions()
-          .openCuts()
-          .forEach(cut -> operator.keepAll(world.site(cut.region())));
-    }
+
     for (Site site : world.members()) {
       if (world.global().directory().region(site.region()).isEmpty()) {
         bringBack(site);
@@ -161,6 +154,9 @@ final class Recovery {
     switch (problem.kind()) {
       case REGION_SILENT -> bringBack(named.get(0));
       case REGION_FAILED_OVER -> {
+        if (problem.next().equals(OpenFailovers.nextStepOfCut(named.get(0).region()))) {
+          operator.askAboutCut(named.get(0));
+        }
         bringBack(named.get(0));
         failedOver.add(named.get(0));
       }

@@ -114,7 +114,10 @@ public record LocalPartitionDelivery(
     HomeVersions versions = current.overrides().versions();
     boolean mayBeCut =
         metadata.parts().freeze().homeVersion() > versions.current()
-            || current.regionName(sender).map(versions.failovers()::containsKey).orElse(true);
+            || current
+                .regionName(sender)
+                .map(name -> versions.isForced(name, HomeVersions.FIRST))
+                .orElse(true);
     return mayBeCut ? HlcTimestamp.MIN : OriginFrontier.resolved(metadata, sender);
   }
 

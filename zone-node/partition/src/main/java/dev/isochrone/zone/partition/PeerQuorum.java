@@ -27,9 +27,11 @@ public record PeerQuorum(List<Origin> peers, int required, long sequence, HlcTim
     peers = List.copyOf(peers);
   }
 
-  /** The peers that have applied the outbox up to the sequence. */
-  public List<Origin> reached(Map<Origin, PeerProgress> progress) {
+  /** The peers that have applied the outbox up to the sequence, and have promised the time. */
+  public List<Origin> reached(
+      Map<Origin, PeerProgress> progress, Map<Origin, HlcTimestamp> promised) {
     return peers.stream()
+        .filter(peer -> !resolved.isAfter(promised.getOrDefault(peer, HlcTimestamp.MIN)))
         .filter(
             peer -> {
               PeerProgress ofPeer = progress.get(peer);

@@ -24,7 +24,7 @@ final class LockWaits {
 
   @GuardedBy("this") private final List<Wait> waits = new ArrayList<>();
 
-  @GuardedBy("this") private boolean isClosed;
+  private volatile boolean isClosed;
 
   LockWaits(Ticker ticker) {
     this.ticker = ticker;
@@ -44,9 +44,7 @@ final class LockWaits {
 
   /** Ends all waits, also later ones. */
   void close() {
-    synchronized (this) {
-      isClosed = true;
-    }
+    isClosed = true;
     endDue();
   }
 

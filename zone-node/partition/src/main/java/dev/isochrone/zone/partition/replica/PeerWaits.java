@@ -38,7 +38,7 @@ final class PeerWaits {
    * in {@link #tick}.
    */
   synchronized CompletableFuture<List<Origin>> await(PeerQuorum quorum, TimeLimit deadline) {
-    List<Origin> reached = reached(quorum);
+    List<Origin> reached = quorum.reached(progress, resolved);
     if (isClosed || reached.size() >= quorum.required()) {
       return CompletableFuture.completedFuture(reached);
     }
@@ -73,12 +73,6 @@ final class PeerWaits {
     return waits.stream().anyMatch(wait -> wait.quorum().resolved().isAfter(HlcTimestamp.MIN));
   }
 
-  private synchronized List<Origin> reached(PeerQuorum quorum) {
-    return quorum.reached(progress).stream()
-        .filter(peer -> !quorum.resolved().isAfter(resolved.getOrDefault(peer, HlcTimestamp.MIN)))
-        .toList();
-  }
-
   /** Ends the waits whose deadline has passed, or all of them if this node does not lead. */
   void tick(boolean isLeader) {
     endIf(wait -> !isLeader || wait.deadline().isExpired());
@@ -96,9 +90,11 @@ final class PeerWaits {
   private void endIf(Predicate<Wait> condition) {
     List<Runnable> ends = new ArrayList<>();
     synchronized (this) {
+      SortedMap<Origin, PeerProgress> current = progress;
+      Map<Origin, HlcTimestamp> promised = resolved;
       waits.removeIf(
           wait -> {
-            List<Origin> reached = reached(wait.quorum());
+            List<Origin> reached = wait.quorum().reached(current, promised);
             boolean isEnd = reached.size() >= wait.quorum().required() || condition.test(wait);
             return isEnd && ends.add(() -> wait.reached().complete(reached));
           });
