@@ -52,7 +52,7 @@ final class GatewayConnection {
       Statement.newBuilder().setRollback(Statement.Rollback.getDefaultInstance()).build();
 
   private final Dispatcher dispatcher;
-  private final Isolation isolation;
+  private final Transaction.Options options;
   private final boolean locksAll;
   private final Set<TableName> tables = new HashSet<>();
   private List<Endpoint> preferred = List.of();
@@ -63,15 +63,15 @@ final class GatewayConnection {
   /** Null unless the gateway has an open transaction. */
   private @Nullable TransactionStream stream;
 
-  GatewayConnection(Dispatcher dispatcher, Isolation isolation, boolean locksAll) {
-    this.isolation = isolation;
+  GatewayConnection(Dispatcher dispatcher, Transaction.Options options, boolean locksAll) {
     this.dispatcher = dispatcher;
+    this.options = options;
     this.locksAll = locksAll;
   }
 
   /** A connection for the next attempt, which locks its rows and knows this attempt's tables. */
   GatewayConnection forRepetition() {
-    GatewayConnection next = new GatewayConnection(dispatcher, isolation, /* locksAll= */ true);
+    GatewayConnection next = new GatewayConnection(dispatcher, options, /* locksAll= */ true);
     next.tables.addAll(tables);
     return next;
   }
@@ -135,7 +135,8 @@ final class GatewayConnection {
     Statement.Begin.Builder begin =
         Statement.Begin.newBuilder()
             .setLocksAll(locksAll)
-            .setReadCommitted(isolation == Isolation.READ_COMMITTED);
+            .setWaivesStandbys(options.waivesStandbys())
+            .setReadCommitted(options.isolation() == Isolation.READ_COMMITTED);
     dispatcher.callerRegion().map(Region::name).ifPresent(begin::setCallerRegion);
     List<Statement> all = new ArrayList<>(statements);
     all.add(0, Statement.newBuilder().setBegin(begin).build());

@@ -193,7 +193,15 @@ public final class IsochroneClient implements AutoCloseable {
    */
   @CanIgnoreReturnValue
   public Transaction.Committed transact(Transaction.Body body) throws RefusedException {
+    return transact(Transaction.Options.DEFAULT, body);
+  }
+
+  /** Like {@link #transact(Transaction.Body)}, with options. */
+  @CanIgnoreReturnValue
+  public Transaction.Committed transact(Transaction.Options options, Transaction.Body body)
+      throws RefusedException {
     return repeat(
+        options,
         transaction -> {
           body.run(transaction);
           return transaction.commit();
@@ -202,7 +210,14 @@ public final class IsochroneClient implements AutoCloseable {
 
   /** Like {@link #transact}, but returns the result of the attempt that committed. */
   public <T> T transactAndGet(Transaction.Query<T> query) throws RefusedException {
+    return transactAndGet(Transaction.Options.DEFAULT, query);
+  }
+
+  /** Like {@link #transactAndGet(Transaction.Query)}, with options. */
+  public <T> T transactAndGet(Transaction.Options options, Transaction.Query<T> query)
+      throws RefusedException {
     return repeat(
+        options,
         transaction -> {
           T result = query.run(transaction);
           transaction.commit();
@@ -210,9 +225,10 @@ public final class IsochroneClient implements AutoCloseable {
         });
   }
 
-  private <T> T repeat(Transaction.Query<T> attempt) throws RefusedException {
+  private <T> T repeat(Transaction.Options options, Transaction.Query<T> attempt)
+      throws RefusedException {
     TimeLimit deadline = newDeadline();
-    Transaction next = begin();
+    Transaction next = begin(options);
     while (true) {
       try (Transaction transaction = next) {
         return attempt.run(transaction);
@@ -227,13 +243,18 @@ public final class IsochroneClient implements AutoCloseable {
    * at a node with its first request.
    */
   public Transaction begin() {
-    return begin(Isolation.SERIALIZABLE);
+    return begin(Transaction.Options.DEFAULT);
   }
 
   /** The same with an isolation level. */
   public Transaction begin(Isolation isolation) {
+    return begin(new Transaction.Options(isolation, /* waivesStandbys= */ false));
+  }
+
+  /** The same with options. */
+  public Transaction begin(Transaction.Options options) {
     return new Transaction(
-        this, new GatewayConnection(dispatcher, isolation, /* locksAll= */ false), 1);
+        this, new GatewayConnection(dispatcher, options, /* locksAll= */ false), 1);
   }
 
   /**

@@ -114,6 +114,19 @@ public final class Transaction implements AutoCloseable {
    */
   public record Committed(HlcTimestamp time, int roundTrips, int attempts, String sessionToken) {}
 
+  /**
+   * How a transaction runs.
+   *
+   * @param waivesStandbys a commit over regions is faster and needs no third region, but a failover
+   *     can tear it
+   */
+  public record Options(Isolation isolation, boolean waivesStandbys) {
+    public static final Options DEFAULT =
+        new Options(Isolation.SERIALIZABLE, /* waivesStandbys= */ false);
+    public static final Options WAIVE_STANDBYS =
+        new Options(Isolation.SERIALIZABLE, /* waivesStandbys= */ true);
+  }
+
   Transaction(IsochroneClient client, GatewayConnection gateway, int attempt) {
     this.client = client;
     this.gateway = gateway;

@@ -69,6 +69,20 @@ class TransactTest {
   }
 
   @Test
+  void transact_withWaiver_sendsItInEachAttempt() throws Exception {
+    leader.script.addAll(List.of(ACCEPT, CONFLICT));
+
+    client.transact(Transaction.Options.WAIVE_STANDBYS, this::readAndWrite);
+    client.transact(this::readAndWrite);
+
+    assertThat(leader.requests)
+        .map(request -> request.getStatement(0))
+        .filteredOn(Statement::hasBegin)
+        .map(first -> first.getBegin().getWaivesStandbys())
+        .containsExactly(true, true, false);
+  }
+
+  @Test
   void transact_nodeIsDown_beginsAtAnotherWithoutRepeating() throws Exception {
     cluster.crash("us-1");
 

@@ -336,7 +336,11 @@ public final class BenchCommand extends PrintingCommand {
         return ExitCode.DONE;
       }
       try (TransferWorkload transfers =
-          TransferWorkload.start(client, transferOptions.accounts(client), plan.maxConcurrency())) {
+          TransferWorkload.start(
+              client,
+              transferOptions.accounts(client),
+              transferOptions.transactions(),
+              plan.maxConcurrency())) {
         CommandOutput report = measure(plan, requestOptions, client, Optional.of(transfers));
         boolean isTotalKept = transfers.report(report);
         output.print(report);

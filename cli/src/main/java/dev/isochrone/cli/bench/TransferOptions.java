@@ -2,6 +2,7 @@ package dev.isochrone.cli.bench;
 
 import dev.isochrone.cli.command.InputException;
 import dev.isochrone.client.IsochroneClient;
+import dev.isochrone.client.Transaction;
 import dev.isochrone.model.Region;
 import java.util.Optional;
 import picocli.CommandLine.Option;
@@ -29,6 +30,15 @@ final class TransferOptions {
           "For transfer: the home of half of the accounts. Every transfer is then between this"
               + " region and that of the first endpoint.")
   private Optional<String> far = Optional.empty();
+
+  @Option(
+      names = "--waive-standbys",
+      description = "For transfer: a commit over regions is faster, but a failover can tear it.")
+  private boolean waivesStandbys;
+
+  Transaction.Options transactions() {
+    return waivesStandbys ? Transaction.Options.WAIVE_STANDBYS : Transaction.Options.DEFAULT;
+  }
 
   void check() throws InputException {
     if (count < 2 || count > ACCOUNTS_MAX) {

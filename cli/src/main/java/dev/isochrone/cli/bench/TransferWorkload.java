@@ -43,6 +43,7 @@ final class TransferWorkload implements AutoCloseable {
   private final IsochroneClient client;
   private final Table table;
   private final Accounts accounts;
+  private final Transaction.Options options;
   private final RandomGenerator random;
   private final ThreadPoolExecutor threads;
   private final Histogram commitMicros = new ConcurrentHistogram(DIGITS);
@@ -74,11 +75,16 @@ final class TransferWorkload implements AutoCloseable {
   }
 
   private TransferWorkload(
-      IsochroneClient client, Accounts accounts, RandomGenerator random, int outstandingMax)
+      IsochroneClient client,
+      Accounts accounts,
+      Transaction.Options options,
+      RandomGenerator random,
+      int outstandingMax)
       throws RefusedException {
     this.client = client;
     this.table = client.table(BenchTable.ACCOUNTS);
     this.accounts = accounts;
+    this.options = options;
     this.random = random;
     this.threads =
         new ThreadPoolExecutor(
@@ -91,7 +97,8 @@ final class TransferWorkload implements AutoCloseable {
   }
 
   /** Creates the table if it is missing, and gives each account its first balance. */
-  static TransferWorkload start(IsochroneClient client, Accounts accounts, int outstandingMax)
+  static TransferWorkload start(
+      IsochroneClient client, Accounts accounts, Transaction.Options options, int outstandingMax)
       throws RefusedException, InterruptedException {
     TableName name = BenchTable.accounts().name();
     if (client.directory().table(name).isEmpty()) {
@@ -99,7 +106,7 @@ final class TransferWorkload implements AutoCloseable {
       var unused = client.schema().awaitPropagation(copy -> copy.table(created.id()).isPresent());
     }
     TransferWorkload workload =
-        new TransferWorkload(client, accounts, BenchRunner.newRandom(), outstandingMax);
+        new TransferWorkload(client, accounts, options, BenchRunner.newRandom(), outstandingMax);
     PutWindow.putAll(
         accounts.count(),
         BenchRunner.PRELOAD_OUTSTANDING,
@@ -129,6 +136,7 @@ final class TransferWorkload implements AutoCloseable {
     AtomicLong commitStart = new AtomicLong();
     Transaction.Committed committed =
         client.transact(
+            options,
             tx -> {
               List<Optional<Document>> rows = tx.getAllForUpdate(table, pair);
               tx.put(table, pair.get(0), row(balance(rows.get(0)) - amount));

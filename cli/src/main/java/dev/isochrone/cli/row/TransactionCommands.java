@@ -84,16 +84,18 @@ public final class TransactionCommands implements AutoCloseable {
       @Option(
               names = "--read-committed",
               description = "Give each read its own snapshot, and validate only locked rows.")
-          boolean isReadCommitted)
+          boolean isReadCommitted,
+      @Option(
+              names = "--waive-standbys",
+              description = "A commit over regions is faster, but a failover can tear it.")
+          boolean waivesStandbys)
       throws InputException, RefusedException {
     if (isActive()) {
       throw new InputException("a transaction has begun; end it with 'commit' or 'rollback'");
     }
     IsochroneClient client = connection.connect();
-    begun =
-        new Begun(
-            client,
-            client.begin(isReadCommitted ? Isolation.READ_COMMITTED : Isolation.SERIALIZABLE));
+    Isolation isolation = isReadCommitted ? Isolation.READ_COMMITTED : Isolation.SERIALIZABLE;
+    begun = new Begun(client, client.begin(new Transaction.Options(isolation, waivesStandbys)));
   }
 
   @Command(name = "get", description = "Reads a row.")

@@ -10,6 +10,7 @@ import dev.isochrone.cli.Command;
 import dev.isochrone.cli.command.ExitCode;
 import dev.isochrone.client.ClientConfig;
 import dev.isochrone.client.IsochroneClient;
+import dev.isochrone.client.Transaction;
 import dev.isochrone.client.TypedTable;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.Region;
@@ -139,6 +140,12 @@ class TransactionFailoverTest {
   @Test
   void failover_heirIsDown_saysWhatTheCutWaitsForAndCanKeepAll() throws Exception {
     cluster.stopNode(heir);
+    client.transact(
+        Transaction.Options.WAIVE_STANDBYS,
+        tx -> { // It needs no standby.
+          tx.put(accounts, new Account(FAILED, 0, 0));
+          tx.put(accounts, new Account(third, 0, 0));
+        });
     cluster.stopNode(FAILED);
     for (String flags : List.of("--isolated", "--keep-all")) {
       Command waiting =
@@ -155,7 +162,7 @@ class TransactionFailoverTest {
     cluster.startNodes(heir);
 
     assertThat(done(run("region failover %s", FAILED))).contains("have kept all");
-    assertThat(balances()).hasSize(ACCOUNTS);
+    assertThat(balances()).hasSize(ACCOUNTS + 1);
     done(run("region forget %s --lost --yes --wait 60", FAILED));
   }
 

@@ -227,7 +227,7 @@ final class StatementRunner {
                   new Transaction.Options(
                       callerRegion,
                       begin.getLocksAll(),
-                      /* waivesStandbys= */ false,
+                      begin.getWaivesStandbys(),
                       begin.getReadCommitted()))
               .orThrow();
       transaction = next;
