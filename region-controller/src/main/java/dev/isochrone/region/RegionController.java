@@ -21,6 +21,7 @@ import dev.isochrone.region.directory.RegionDirectoryState;
 import dev.isochrone.region.format.GlobalStateCodec;
 import dev.isochrone.region.grpc.ControllerPeerService;
 import dev.isochrone.region.grpc.DirectoriesService;
+import dev.isochrone.region.grpc.GrpcSplitCalls;
 import dev.isochrone.region.homes.HomeMover;
 import dev.isochrone.region.homes.RegionFailovers;
 import dev.isochrone.region.homes.grpc.FencingService;
@@ -103,7 +104,13 @@ public final class RegionController implements AutoCloseable {
             regionDirectory,
             new GlobalStateCodec());
     voters = new VoterReconciler(host.groups, controlPlane, seats, ticker);
-    nodes = new RegionNodes(controlPlane, regionDirectory, ticker, config.replaceAfter());
+    nodes =
+        new RegionNodes(
+            controlPlane,
+            regionDirectory,
+            new GrpcSplitCalls(host.channels),
+            ticker,
+            config.replaceAfter());
 
     DepartureCalls departureCalls = new GrpcDepartureCalls(host.channels);
     failovers =

@@ -141,7 +141,7 @@ public final class PartitionSplits {
     return "there is no partition " + partition + "; see 'isochrone partition list'";
   }
 
-  private static int count(List<SlotRange> slots) {
+  static int count(List<SlotRange> slots) {
     return slots.stream().mapToInt(SlotRange::size).sum();
   }
 

@@ -52,6 +52,7 @@ public final class RegionNodes {
 
   private final ControlPlane controlPlane;
   private final ReplicatedDirectory<RegionDirectoryCommand, RegionDirectoryState> directory;
+  private final SlotHandover handover;
   private final NodePresence presence;
   private final Duration replaceAfter;
   private final LogReports logReports = new LogReports();
@@ -103,8 +104,10 @@ public final class RegionNodes {
   public RegionNodes(
       ControlPlane controlPlane,
       ReplicatedDirectory<RegionDirectoryCommand, RegionDirectoryState> directory,
+      SplitCalls calls,
       Ticker ticker,
       Duration replaceAfter) {
+    this.handover = new SlotHandover(calls);
     this.controlPlane = controlPlane;
     this.directory = directory;
     this.presence = new NodePresence(ticker);
@@ -320,7 +323,20 @@ public final class RegionNodes {
       ClusterId cluster, RegionDirectoryCommand command) {
     return unless(
         controlPlane.checkCluster(cluster).or(this::checkChangeable),
-        () -> directory.propose(command));
+        () -> propose(cluster, command));
+  }
+
+  private CompletableFuture<Outcome<RegionDirectoryState>> propose(
+      ClusterId cluster, RegionDirectoryCommand command) {
+    boolean mayMeetTransactions =
+        directory.isLeader()
+            && controlPlane.global().tables().values().stream()
+                .anyMatch(table -> table.attributes().isTransactional());
+    return !mayMeetTransactions
+        ? directory.propose(command)
+        : handover
+            .prepare(cluster, directory.state(), command)
+            .thenCompose(refusal -> unless(refusal, () -> directory.propose(command)));
   }
 
   /**

@@ -4,6 +4,7 @@ import dev.isochrone.chaos.sim.SimulatedClock;
 import dev.isochrone.consensus.LogPosition;
 import dev.isochrone.consensus.leadership.MemberMover;
 import dev.isochrone.hlc.PhysicalClock;
+import dev.isochrone.model.ClusterId;
 import dev.isochrone.model.NodeId;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.refusal.Outcome;
@@ -12,6 +13,7 @@ import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.row.OriginPartition;
 import dev.isochrone.model.table.Cut;
 import dev.isochrone.placement.Directory;
+import dev.isochrone.placement.NodeEntry;
 import dev.isochrone.region.core.ControlPlane;
 import dev.isochrone.region.core.DepartureCalls;
 import dev.isochrone.region.core.GlobalDirectory;
@@ -148,7 +150,12 @@ final class Controller extends Server implements DepartureCalls {
     parts =
         new Parts(
             plane,
-            new RegionNodes(plane, region, () -> PRESENCE_SPEED * scheduler.nanos(), REPLACE_AFTER),
+            new RegionNodes(
+                plane,
+                region,
+                this::pausePrepares,
+                () -> PRESENCE_SPEED * scheduler.nanos(),
+                REPLACE_AFTER),
             global,
             region,
             new RegionRemover(plane, failovers, () -> voters, this, new VirtualThread(this)),
@@ -303,6 +310,21 @@ final class Controller extends Server implements DepartureCalls {
     if (!text.equals(cutAnswers.put(partition, text))) {
       scheduler.trace("the cut at " + partition + ": " + text);
     }
+  }
+
+  /**
+   * Half of the calls do nothing, like a pause that ends too early, so that splits still meet
+   * transactions in their logs.
+   */
+  private CompletableFuture<Optional<Refusal>> pausePrepares(
+      ClusterId cluster, NodeEntry entry, int partition) {
+    if (scheduler.chance(50)) {
+      return CompletableFuture.completedFuture(Optional.empty());
+    }
+    Node node =
+        site.nodes().stream().filter(each -> each.id().equals(entry.id())).findAny().orElseThrow();
+    return call(node, () -> node.pausePrepares(partition))
+        .thenApply(outcome -> outcome.fold(refusal -> refusal, Optional::of));
   }
 
   /**

@@ -340,6 +340,16 @@ final class Node extends Server implements RequestForwarder, ClockBound.Store {
     return isOpen() ? request.get() : CompletableFuture.completedFuture(Outcome.refused(NOT_READY));
   }
 
+  CompletableFuture<Outcome<Optional<Refusal>>> pausePrepares(int partition) {
+    return ifOpen(
+        () ->
+            replicas()
+                .find(partition)
+                .map(PartitionReplica::pausePrepares)
+                .orElse(CompletableFuture.completedFuture(Optional.of(NOT_READY)))
+                .thenApply(Outcome::done));
+  }
+
   /**
    * Flushes a partition for the departures of a controller's directory, as {@code
    * DeparturesService} does.

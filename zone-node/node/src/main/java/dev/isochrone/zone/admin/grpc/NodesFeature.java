@@ -9,16 +9,22 @@ import static dev.isochrone.zone.grpc.Permissions.flag;
 
 import dev.isochrone.api.internal.v1.DirectoriesGrpc;
 import dev.isochrone.api.internal.v1.FinalizeUpgradeRequest;
+import dev.isochrone.api.internal.v1.PausePreparesAnswer;
+import dev.isochrone.api.internal.v1.PausePreparesRequest;
 import dev.isochrone.api.internal.v1.RemoveNodeRequest;
 import dev.isochrone.api.internal.v1.ReplaceNodeRequest;
+import dev.isochrone.api.internal.v1.SplitsGrpc;
 import dev.isochrone.api.v1.MergeRequest;
 import dev.isochrone.api.v1.NodesGrpc;
 import dev.isochrone.api.v1.SplitRequest;
 import dev.isochrone.api.v1.UpgradesGrpc;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
+import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.placement.PartitionEntry;
 import dev.isochrone.placement.RegionEntry;
+import dev.isochrone.server.FutureOutcomes;
 import dev.isochrone.server.Services;
 import dev.isochrone.wire.cluster.MoveWire;
 import dev.isochrone.wire.cluster.ReplicaMove;
@@ -68,6 +74,7 @@ public record NodesFeature(NodeParts node, Supplier<RegionEntry> region, LocalRe
   public void serve(Services clients, Services servers) {
     String cluster = node.cluster().hex();
     Relay relay = node.relay(clients, "this cluster has no controllers, so nothing moves");
+    servers.add(SplitsGrpc.getPausePreparesMethod(), this::pausePrepares, answer -> answer);
     relay.forward(NodesGrpc.getListMethod());
     relay.forward(NodesGrpc.getSplitMethod(), this::checkSplit);
     relay.forward(NodesGrpc.getMergeMethod(), this::checkMerge);
@@ -104,6 +111,22 @@ public record NodesFeature(NodeParts node, Supplier<RegionEntry> region, LocalRe
                     .addAllWithout(request.getWithoutList())
                     .setDryRun(request.getDryRun())
                     .build());
+  }
+
+  private CompletableFuture<Outcome<PausePreparesAnswer>> pausePrepares(
+      PausePreparesRequest request) throws RefusedException {
+    if (!node.cluster().hex().equals(request.getClusterId())) {
+      throw Refusal.of(RefusalCode.WRONG_CLUSTER, "this node belongs to cluster " + node.cluster())
+          .asException();
+    }
+    return replicas
+        .find(request.getPartition())
+        .orElseThrow(() -> Refusal.of(RefusalCode.NO_LEADER, "no replica is here").asException())
+        .pausePrepares()
+        .thenCompose(
+            refusal ->
+                FutureOutcomes.unless(
+                    refusal, () -> FutureOutcomes.done(PausePreparesAnswer.getDefaultInstance())));
   }
 
   private Optional<Refusal> checkSplit(SplitRequest request) {

@@ -31,13 +31,17 @@ final class LockWaits {
   }
 
   /** Completes in {@link #endDue}: empty once the condition holds, or with {@code LOCKED}. */
-  synchronized CompletableFuture<Optional<Refusal>> await(BooleanSupplier isOver) {
+  CompletableFuture<Optional<Refusal>> await(BooleanSupplier isOver) {
+    return await(isOver, WAIT_MAX);
+  }
+
+  synchronized CompletableFuture<Optional<Refusal>> await(BooleanSupplier isOver, Duration max) {
     if (isOver.getAsBoolean()) {
       return CompletableFuture.completedFuture(Optional.empty());
     } else if (isClosed) {
       return CompletableFuture.completedFuture(Optional.of(RowLocks.LOCKED));
     }
-    Wait wait = new Wait(isOver, TimeLimit.in(WAIT_MAX, ticker), new CompletableFuture<>());
+    Wait wait = new Wait(isOver, TimeLimit.in(max, ticker), new CompletableFuture<>());
     waits.add(wait);
     return wait.end();
   }

@@ -69,6 +69,12 @@ public final class PartitionReplica implements Replica, AutoCloseable {
 
   private static final long DOUBT_MILLIS = 5_000;
 
+  /** How long prepares wait for the directory that begins a split or merge. */
+  private static final Duration PREPARE_PAUSE = Duration.ofSeconds(5);
+
+  /** Below the controller's timeout, and enough for a commit over regions. */
+  private static final Duration DECISIONS_WAIT = Duration.ofSeconds(3);
+
   private static final Refusal NOT_CONFIRMED =
       Refusal.later(
           RefusalCode.NOT_CONFIRMED, "no majority confirmed the leader in time", RETRY_AFTER);
@@ -123,6 +129,7 @@ public final class PartitionReplica implements Replica, AutoCloseable {
   private final Context context;
   private volatile LogPreamble.Progress preambleProgress;
   private final DiskRoom disk;
+  private volatile TimeLimit preparePause;
 
   /** The peers whose frontiers were verified since this replica was opened. */
   private final Set<Origin> verified = ConcurrentHashMap.newKeySet();
@@ -141,6 +148,7 @@ public final class PartitionReplica implements Replica, AutoCloseable {
     this.context = context;
     this.preambleProgress = new LogPreamble.Progress(preamble);
     this.disk = disk;
+    this.preparePause = TimeLimit.in(Duration.ZERO, context.ticker());
     this.commit =
         new GroupCommit(
             GroupCommit.Limits.DEFAULT,
@@ -448,12 +456,46 @@ public final class PartitionReplica implements Replica, AutoCloseable {
       TransactionCommand.Part prepare, TimeLimit deadline) {
     boolean freesSpace = prepare.mutations().stream().allMatch(each -> each.document().isEmpty());
     Optional<Refusal> refusal =
-        splitPlan().isGiveDue(metadata())
+        !preparePause.isExpired() || splitPlan().isGiveDue(metadata())
             ? Optional.of(OwnSlots.SPLITTING)
             : checkWritable(freesSpace);
     return refusal.isPresent()
         ? CompletableFuture.completedFuture(new ApplyResult.Refused(refusal.get()))
         : commit.submit(prepare, deadline);
+  }
+
+  /**
+   * Refuses prepares until the directory begins a split or merge, or some seconds have passed. The
+   * result is empty once this replica leads, and has no prepare or verdict left.
+   */
+  public CompletableFuture<Optional<Refusal>> pausePrepares() {
+    Optional<Refusal> doubt = checkDecided();
+    if (doubt.isPresent()) {
+      return CompletableFuture.completedFuture(doubt);
+    }
+    pausePrepares(PREPARE_PAUSE);
+    // The entry follows the prepares that are queued.
+    return propose(new TransactionCommand.Mark())
+        .thenCompose(
+            marked ->
+                marked.fold(
+                    done -> awaitNoTransactions(),
+                    refusal -> CompletableFuture.completedFuture(Optional.of(refusal))));
+  }
+
+  private CompletableFuture<Optional<Refusal>> awaitNoTransactions() {
+    return stateMachine
+        .lockWaits()
+        .await(() -> transactions().isEmpty(), DECISIONS_WAIT)
+        .thenApply(
+            locked -> {
+              pausePrepares(locked.isEmpty() ? PREPARE_PAUSE : Duration.ZERO);
+              return locked.map(any -> DepartureRefusals.HAS_TRANSACTIONS);
+            });
+  }
+
+  private void pausePrepares(Duration time) {
+    preparePause = TimeLimit.in(time, context.ticker());
   }
 
   /**
@@ -506,6 +548,9 @@ public final class PartitionReplica implements Replica, AutoCloseable {
    */
   public void follow(LogPreamble preamble) {
     preambleProgress = new LogPreamble.Progress(preamble);
+    if (preamble.split().isGiveDue(metadata())) {
+      pausePrepares(Duration.ZERO); // From now on the plan refuses them.
+    }
   }
 
   /**

@@ -1,0 +1,81 @@
+package dev.isochrone.region.nodes;
+
+import static dev.isochrone.region.nodes.PartitionSplits.count;
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import dev.isochrone.model.ClusterId;
+import dev.isochrone.model.refusal.Refusal;
+import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.placement.Layout;
+import dev.isochrone.placement.PartitionEntry;
+import dev.isochrone.placement.RegionEntry;
+import dev.isochrone.region.directory.RegionDirectoryCommand;
+import dev.isochrone.region.directory.RegionDirectoryState;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Lets a partition end its transactions before the directory takes slots from it: docs/adr/0078.
+ * From that change on, the rows of these slots would wait for a transaction in doubt. Thread-safe.
+ */
+record SlotHandover(SplitCalls calls) {
+  /** Completes empty when the command may be proposed; at once if it takes no slots. */
+  CompletableFuture<Optional<Refusal>> prepare(
+      ClusterId cluster, RegionDirectoryState state, RegionDirectoryCommand command) {
+    Optional<PartitionEntry> giver =
+        state
+            .apply(command)
+            .state()
+            .layout()
+            .flatMap(after -> state.layout().flatMap(before -> findGiver(before, after)));
+    return giver.isEmpty()
+        ? completedFuture(Optional.empty())
+        : pause(cluster, state.entry().orElseThrow(), giver.get());
+  }
+
+  private static Optional<PartitionEntry> findGiver(Layout before, Layout after) {
+    return before.partitions().stream()
+        .filter(each -> count(after.partition(each.id()).slots()) < count(each.slots()))
+        .findFirst();
+  }
+
+  /** All replicas pause, because any of them may lead next. Only the leader's answer counts. */
+  private CompletableFuture<Optional<Refusal>> pause(
+      ClusterId cluster, RegionEntry region, PartitionEntry giver) {
+    List<CompletableFuture<Optional<Refusal>>> answers =
+        region.nodes().values().stream()
+            .filter(node -> region.hosts(giver.log()).contains(node.id()))
+            .map(node -> calls.pausePrepares(cluster, node, giver.id()))
+            .toList();
+    CompletableFuture<Optional<Refusal>> result = new CompletableFuture<>();
+    for (CompletableFuture<Optional<Refusal>> answer : answers) {
+      var unused = answer.thenApply(refusal -> refusal.isEmpty() && result.complete(refusal));
+    }
+    var unused =
+        CompletableFuture.allOf(answers.toArray(CompletableFuture[]::new))
+            .thenRun(() -> result.complete(summarize(giver, answers)));
+    return result;
+  }
+
+  private static Optional<Refusal> summarize(
+      PartitionEntry giver, List<CompletableFuture<Optional<Refusal>>> answers) {
+    List<Refusal> refusals = answers.stream().flatMap(each -> each.join().stream()).toList();
+    if (refusals.size() < answers.size()) {
+      return Optional.empty();
+    }
+    String cause =
+        refusals.stream()
+            .filter(refusal -> refusal.code() != RefusalCode.NO_LEADER)
+            .map(Refusal::message)
+            .distinct()
+            .reduce((first, second) -> first + "; " + second)
+            .orElse("it has no leader");
+    return Optional.of(
+        Refusal.later(
+            RefusalCode.NOT_READY,
+            "partition %s can't give its slots away now: %s".formatted(giver.id(), cause),
+            Duration.ofSeconds(1)));
+  }
+}
