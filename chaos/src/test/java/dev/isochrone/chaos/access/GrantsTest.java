@@ -142,6 +142,35 @@ class GrantsTest {
   }
 
   @Test
+  void past_olderThanFiveMinutes_needsTheActionHistoryForItsHome() throws Exception {
+    cluster.administer(
+        "put orders FR/40 {}", "put orders US/40 {}", "grant reader on orders to cert:analyst");
+    TlsConfig unused = cluster.issue("analyst", Optional.empty());
+    List<String> ofThePast =
+        List.of("get orders ?/40 --as-of -6m", "scan orders ? --as-of -6m", "history orders ?/40");
+
+    assertThat(asAnalyst("get orders FR/40 --as-of -0s")).contains("{}");
+    assertThat(asAnalyst("scan orders FR -c snapshot")).contains("as of");
+    for (String command : ofThePast) {
+      assertThat(asAnalyst(command.replace("?", "FR"))).contains("NOT_PERMITTED", "history");
+    }
+
+    cluster.administer(
+        "grant admin on orders where action in read,history and home in eu to cert:analyst");
+
+    await().atMost(DEADLINE).until(() -> asAnalyst("history orders FR/40").contains("{}"));
+    for (String command : ofThePast) {
+      assertThat(asAnalyst(command.replace("?", "FR"))).doesNotContain("NOT_PERMITTED");
+      assertThat(asAnalyst(command.replace("?", "US"))).contains("NOT_PERMITTED");
+    }
+    assertThat(asAnalyst("history purge orders --yes")).contains("NOT_PERMITTED");
+  }
+
+  private String asAnalyst(String command) {
+    return cluster.runAs("analyst", command).output();
+  }
+
+  @Test
   void forwardedRequests_andBatches_areCheckedAtTheFirstNode() throws Exception {
     cluster.administer("grant writer where action in write and home in us-east to cert:sensor");
     try (Channels channels =

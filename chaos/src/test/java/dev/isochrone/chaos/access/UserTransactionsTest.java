@@ -217,6 +217,34 @@ class UserTransactionsTest {
         .contains(ADA);
   }
 
+  /** Only the server's pings can notice it: the transaction could stay for five minutes. */
+  @Test
+  @Tag("full")
+  void vanishedMachine_leavesNoLockAndNoWrite() throws Exception {
+    TransactionRequest request =
+        TextFormat.parse(
+            """
+            statement { begin {} }
+            statement { get { table: "accounts" key { text: "eu-west/ada" } for_update: true } }
+            statement { delete { table: "accounts" key { text: "eu-west/ada" } } }
+            """,
+            TransactionRequest.class);
+    try (FreezingRelay relay = new FreezingRelay(cluster.node(EU).client().port());
+        Channels channels = cluster.channels(Optional.of(cluster.certificate(LOCAL)), "")) {
+      var stream = TransactionsGrpc.newBlockingV2Stub(channels.to(relay.address())).run();
+      stream.write(request);
+      assertThat(stream.read().getOpen()).isTrue();
+      assertThat(node(EU).metrics().metrics().text()).contains("isochrone_transactions_open 1.0");
+
+      relay.freeze();
+
+      await()
+          .atMost(DEADLINE)
+          .until(() -> node(EU).metrics().metrics().text().contains("transactions_open 0.0"));
+      client.transact(tx -> assertThat(tx.getForUpdate(accounts, ADA.key())).contains(ADA));
+    }
+  }
+
   @Test
   void statements_needTheGrantsOfPlainRequests_andAValidToken() throws Exception {
     Path password = Files.writeString(dir.resolve("password"), "correct horse battery");

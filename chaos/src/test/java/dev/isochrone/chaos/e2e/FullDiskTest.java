@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.isochrone.client.IsochroneClient;
 import dev.isochrone.client.Table;
+import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.local.InProcessCluster;
 import dev.isochrone.local.InProcessClusterConfig.RegionSettings;
 import dev.isochrone.model.NodeId;
@@ -15,6 +16,10 @@ import dev.isochrone.model.document.Value;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.model.request.KeyForm;
+import dev.isochrone.model.request.ReadLevel;
+import dev.isochrone.model.request.WriteAnswer;
+import dev.isochrone.model.table.TableAttributes;
 import dev.isochrone.placement.Directory;
 import dev.isochrone.wire.cluster.LeaderOrder;
 import dev.isochrone.zone.config.ZoneNodeConfig;
@@ -55,7 +60,7 @@ class FullDiskTest {
         ThreeRegionCluster.start(
             dir,
             new TreeMap<>(Map.of(EU_WEST, List.of(new Zone("a"), new Zone("b"), new Zone("c")))),
-            List.of(StrictTables.letters()),
+            List.of(StrictTables.letters().with(TableAttributes.DEFAULT.transactional())),
             RegionSettings.PLAIN,
             new Disks());
     table = cluster.client(EU_WEST).table("letters");
@@ -110,6 +115,40 @@ class FullDiskTest {
               return cluster.replica(A).group().logBytes() < 10 << 20;
             });
     assertThat(table.get("FR/1").document()).isEmpty();
+  }
+
+  @Test
+  void allDisksFull_refuseCommitsButNotDeletionsAndGiveUpTheOldestHistory() throws Exception {
+    HlcTimestamp first = timeOf(table.put("FR/1", ROW));
+    for (int i = 0; i < 60; i++) {
+      table.put("FR/1", ROW);
+    }
+    HlcTimestamp last = timeOf(table.put("FR/1", Document.EMPTY));
+    assertThat(table.get("FR/1", ReadLevel.asOf(first)).document()).contains(ROW);
+    IsochroneClient client = cluster.client(EU_WEST);
+    KeyForm key = new KeyForm.Text("FR/1");
+
+    for (NodeId node : List.of(A, B, C)) {
+      fill(node);
+    }
+
+    for (NodeId node : List.of(A, B, C)) {
+      ThreeRegionCluster.await()
+          .until(() -> cluster.replica(node).store().historyLog().bytes() < 10 << 20);
+    }
+    assertThatThrownBy(() -> client.transact(tx -> tx.put(table, key, ROW)))
+        .hasMessageContaining("disk");
+    client.transact(tx -> tx.delete(table, key));
+    assertThat(table.get("FR/1").document()).isEmpty();
+    assertThat(table.get("FR/1", ReadLevel.asOf(last)).document()).contains(Document.EMPTY);
+    assertThatThrownBy(() -> table.get("FR/1", ReadLevel.asOf(first)))
+        .isInstanceOfSatisfying(
+            RefusedException.class,
+            refused -> assertThat(refused.refusal().code()).isEqualTo(RefusalCode.HISTORY_GONE));
+  }
+
+  private static HlcTimestamp timeOf(WriteAnswer written) {
+    return written.header().version().orElseThrow().stamp().at();
   }
 
   private void fill(NodeId node) throws IOException {

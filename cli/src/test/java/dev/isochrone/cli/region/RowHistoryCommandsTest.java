@@ -6,6 +6,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.google.common.collect.ImmutableList;
+import dev.isochrone.api.v1.Consistency;
+import dev.isochrone.api.v1.DataGrpc;
+import dev.isochrone.api.v1.ScanPage;
+import dev.isochrone.api.v1.ScanRequest;
 import dev.isochrone.cli.Command;
 import dev.isochrone.cli.command.ExitCode;
 import dev.isochrone.client.ClientConfig;
@@ -22,6 +27,8 @@ import dev.isochrone.model.request.ReadLevel;
 import dev.isochrone.model.request.WriteAnswer;
 import dev.isochrone.model.scan.ScanRange;
 import dev.isochrone.server.encryption.WrappingKeys;
+import io.grpc.ManagedChannel;
+import io.grpc.ManagedChannelBuilder;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -34,6 +41,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The history of rows through commands and the Java client, in two regions with controllers. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -133,6 +142,38 @@ class RowHistoryCommandsTest {
       } finally {
         done(run(EU, "replication resume --from eu-west --to us-east"));
       }
+    }
+  }
+
+  /** The caller stays at a node that has no copy, or one that lacks the moment. */
+  @ParameterizedTest
+  @CsvSource({"uncopied, ' --copies none'", "lagging, ''"})
+  void asOf_scanIsRelayed_showsThatMomentOfAllPartitions(String name, String copies)
+      throws Exception {
+    done(run(EU, "table create " + name + " --key area,id:int64 --pinned eu-west" + copies));
+    done(run(EU, "replication pause --from eu-west --to us-east"));
+    ManagedChannel channel =
+        ManagedChannelBuilder.forTarget(cluster.endpoint(US)).usePlaintext().build();
+    try (IsochroneClient client = connect(EU)) {
+      Table table = client.table(name);
+      HlcTimestamp moment = putAll(table, 1);
+      putAll(table, 2);
+      table.put("eu-west/99", row(2));
+      table.delete("us-east/0");
+      ScanRequest.Builder scan = ScanRequest.newBuilder().setTable(name).setPageRows(3);
+      scan.getConsistencyBuilder().setLevel(Consistency.Level.AS_OF).setAsOfHlc(moment.packed());
+
+      List<ScanPage> pages =
+          ImmutableList.copyOf(DataGrpc.newBlockingStub(channel).scan(scan.build()));
+
+      assertThat(pages).extracting(page -> page.getHeader().getRegion()).containsOnly(EU);
+      assertThat(pages.stream().flatMap(page -> page.getRowList().stream()))
+          .extracting(row -> row.getDocument().getFields().getFieldOrThrow("balance").getInt64())
+          .hasSize(16)
+          .containsOnly(1L);
+    } finally {
+      channel.shutdownNow();
+      done(run(EU, "replication resume --from eu-west --to us-east"));
     }
   }
 

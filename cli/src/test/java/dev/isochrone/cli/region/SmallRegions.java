@@ -40,6 +40,7 @@ final class SmallRegions implements AutoCloseable {
   /** A region of this name only votes. */
   static final String WITNESS = "witness";
 
+  private static final int SECOND_NODE_PORTS = 5;
   private static final GroupConfig QUICK =
       new GroupConfig(
           Duration.ofMillis(400),
@@ -126,10 +127,21 @@ final class SmallRegions implements AutoCloseable {
     inParallel(regions, this::startNode);
   }
 
+  /** Adds the node {@code REGION-b} to the zone of the first one, and returns its endpoint. */
+  String startSecondNode(String region) throws Exception {
+    startNode(region + "-b", region + "-b", region, SECOND_NODE_PORTS);
+    return address(region, SECOND_NODE_PORTS);
+  }
+
   private void startNode(String region) throws Exception {
+    startNode(region, region + "-a", region, 0);
+  }
+
+  /** The key of a region's first node is the region's name. */
+  private void startNode(String key, String name, String region, int ports) throws Exception {
     String text =
         """
-        node: %s-a
+        node: %s
         region: %s
         data-dir: data-%s
         engine: {allow-ram-disk: true}
@@ -137,16 +149,16 @@ final class SmallRegions implements AutoCloseable {
         listen: {client: %s, internal: %s, raft: %s}
         """
             .formatted(
+                name,
                 region,
-                region,
-                region,
+                key,
                 address(region, 10),
-                endpoint(region),
-                address(region, 1),
-                address(region, 2));
+                address(region, ports),
+                address(region, ports + 1),
+                address(region, ports + 2));
     NodeFile.Settings settings =
         NodeFile.read(
-            Files.writeString(dir.resolve(region + ".yaml"), text), EnvironmentOverrides.NONE);
+            Files.writeString(dir.resolve(key + ".yaml"), text), EnvironmentOverrides.NONE);
     ZoneNodeConfig config = settings.config();
     var join = (NodeFile.DirectoryMode.FromControllers) settings.directoryMode();
     DataDirectory data = DataDirectory.open(config.dataDir(), config.node(), config.region());
@@ -157,10 +169,10 @@ final class SmallRegions implements AutoCloseable {
             join.controllers(),
             Ticker.system(),
             failures::add);
-    memberships.put(region, membership);
+    memberships.put(key, membership);
     data.bind(membership.awaitDirectory().cluster().id());
     nodes.put(
-        region,
+        key,
         ZoneNode.start(
             config,
             new NodeContext(data, join.self(), membership::directory, membership.controllers()),
@@ -249,6 +261,7 @@ final class SmallRegions implements AutoCloseable {
   @Override
   public void close() {
     stop(names.toArray(String[]::new));
+    List.copyOf(nodes.keySet()).forEach(this::stopNode);
     threads.shutdownNow();
   }
 }

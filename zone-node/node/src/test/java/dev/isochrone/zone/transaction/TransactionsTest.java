@@ -3,9 +3,11 @@ package dev.isochrone.zone.transaction;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.Origin;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.document.Document;
 import dev.isochrone.model.refusal.Outcome;
+import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.request.Condition;
 import dev.isochrone.model.request.Consistency;
@@ -15,8 +17,10 @@ import dev.isochrone.model.request.RowWrite;
 import dev.isochrone.model.request.WriteConcern;
 import dev.isochrone.model.request.WriteRequest;
 import dev.isochrone.model.scan.ScanRange;
+import dev.isochrone.placement.Departure;
 import dev.isochrone.zone.gateway.GatewayFixture;
 import dev.isochrone.zone.partition.TwoRegions;
+import dev.isochrone.zone.partition.homes.OwnershipCommand;
 import dev.isochrone.zone.partition.replica.PartitionReplica;
 import dev.isochrone.zone.partition.transaction.TransactionCommand;
 import dev.isochrone.zone.transaction.TwoBanks.Fate;
@@ -384,6 +388,104 @@ class TransactionsTest extends BankFixture {
     assertThat(banks.asia.replicas.get(0).checkSplittable()).isPresent();
     banks.heal();
     assertThat(balances(ann, chen)).containsExactly(9L, 11L);
+  }
+
+  @Test
+  void verdict_participantReturnsAfterADay_isStillThere() {
+    Transaction transfer = transfer(banks.eu, ann, chen);
+    banks.network = call -> call instanceof Call.Prepare ? Fate.DELIVER : Fate.REFUSE;
+    assertThat(codeOf(commit(transfer))).isEqualTo(RefusalCode.COMMITTED_NOT_APPLIED);
+
+    banks.skip(Duration.ofDays(1));
+    banks.pass(Duration.ofSeconds(5));
+    banks.heal();
+
+    assertThat(balances(ann, chen)).containsExactly(9L, 11L);
+  }
+
+  /** A conflict would make the client run the transaction a second time. */
+  @Test
+  void commit_repeatedAfterItsVerdictIsForgotten_hasAnUnknownOutcome() {
+    Transaction transfer = transfer(banks.asia, ann, bob);
+    AtomicInteger commits = new AtomicInteger();
+    banks.network =
+        call ->
+            call instanceof Call.Conclude
+                ? (commits.getAndIncrement() == 0 ? Fate.LOSE_REPLY : Fate.HOLD)
+                : Fate.DELIVER;
+    var commit = commit(transfer);
+    banks.pass(Duration.ofSeconds(2));
+    assertThat(banks.eu.isClean()).isTrue();
+    for (int others = 0; others < 4_096; others++) { // The primary remembers so many decisions.
+      done(commit(transfer(banks.eu, amy, bob)));
+    }
+
+    banks.heal();
+
+    assertThat(codeOf(commit)).isEqualTo(RefusalCode.OUTCOME_UNKNOWN);
+    assertThat(balances(ann)).containsExactly(9L);
+  }
+
+  @Test
+  void prepare_itsPrimaryHasAbortedAndDeparted_isAborted() {
+    Transaction transfer = transfer(banks.eu, ann, chen);
+    banks.network = call -> call instanceof Call.Prepare ? Fate.LOSE_REPLY : Fate.REFUSE;
+    assertThat(codeOf(commit(transfer))).isEqualTo(RefusalCode.TRANSACTION_CONFLICT);
+    PartitionReplica primary = banks.eu.replicas.get(0);
+    Origin leaving = banks.directory.region(TwoRegions.EU).orElseThrow().origin();
+    done(primary.propose(new OwnershipCommand.Depart(Departure.leaving(TwoRegions.EU, leaving))));
+    assertThat(banks.asia.isClean()).isFalse();
+
+    banks.heal();
+
+    assertThat(done(get(banks.asia.begin(), false, chen))).containsExactly(10L);
+  }
+
+  @Test
+  void pausePrepares_commitIsUnderWay_waitsForItAndRefusesNewOnesForAWhile() {
+    Transaction first = transfer(banks.eu, ann, chen);
+    banks.network = call -> call instanceof Call.Conclude ? Fate.HOLD : Fate.DELIVER;
+    var commit = commit(first);
+
+    var paused = banks.asia.replicas.get(0).pausePrepares();
+
+    assertThat(paused).isNotDone();
+    banks.heal();
+    done(commit);
+    assertThat(paused).isCompletedWithValue(Optional.empty());
+    assertThat(codeOf(commit(transfer(banks.eu, ann, chen))))
+        .isEqualTo(RefusalCode.TRANSACTION_CONFLICT);
+    banks.pass(Duration.ofSeconds(5));
+    done(commit(transfer(banks.eu, ann, chen)));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void commit_diskIsFull_namesItAndHasNoEffect(boolean isAtThePrimary) {
+    Transaction transfer = transfer(banks.eu, ann, chen);
+    (isAtThePrimary ? banks.eu : banks.asia).isDiskFull = true;
+
+    assertThat(banks.await(commit(transfer)).<String>fold(done -> "done", Refusal::message))
+        .contains("the disk of the leader is full");
+
+    assertThat(balances(ann, chen)).containsExactly(10L, 10L);
+    Transaction deleter = banks.eu.begin();
+    List.of(ann, chen)
+        .forEach(row -> done(deleter.write(name(row), Optional.empty(), banks.deadline())));
+    done(commit(deleter));
+  }
+
+  @Test
+  void commit_disksFillAfterItsPrepares_endsOnThem() {
+    Transaction transfer = transfer(banks.asia, ann, bob);
+    banks.network = call -> call instanceof Call.Conclude ? Fate.HOLD : Fate.DELIVER;
+    var commit = commit(transfer);
+
+    banks.eu.isDiskFull = true;
+    banks.heal();
+
+    done(commit);
+    assertThat(balances(ann, bob)).containsExactly(9L, 11L);
   }
 
   @Test

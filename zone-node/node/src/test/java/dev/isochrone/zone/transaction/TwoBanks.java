@@ -59,6 +59,7 @@ import dev.isochrone.zone.partition.TwoRegions;
 import dev.isochrone.zone.partition.loss.TimeGaps;
 import dev.isochrone.zone.partition.preamble.LogPreamble;
 import dev.isochrone.zone.partition.replica.LinkedOutbox;
+import dev.isochrone.zone.partition.replica.DiskRoom;
 import dev.isochrone.zone.partition.replica.PartitionReplica;
 import dev.isochrone.zone.partition.replica.ResponseBatch;
 import dev.isochrone.zone.replicas.Preambles;
@@ -136,6 +137,7 @@ final class TwoBanks implements AutoCloseable {
     final Gateway gateway;
     final Transactions transactions;
     long offsetMillis;
+    boolean isDiskFull;
 
     /** A dead node coordinates nothing; its replicas stand for their next leaders. */
     boolean isDead;
@@ -152,6 +154,7 @@ final class TwoBanks implements AutoCloseable {
         replicas.add(
             open(
                 context,
+                () -> isDiskFull,
                 new Preambles(region, () -> region, Optional.empty()).of(partition, directory)));
       }
       replicas.forEach(PartitionReplica::tick);
@@ -406,6 +409,11 @@ final class TwoBanks implements AutoCloseable {
     }
   }
 
+  /** Lets much time pass at once, without ticks. */
+  void skip(Duration time) {
+    millis += time.toMillis();
+  }
+
   /** Delivers the held calls, and all later ones. */
   void heal() {
     network = call -> Fate.DELIVER;
@@ -457,7 +465,8 @@ final class TwoBanks implements AutoCloseable {
     }
   }
 
-  private PartitionReplica open(PartitionReplica.Context context, LogPreamble preamble) {
+  private PartitionReplica open(
+      PartitionReplica.Context context, DiskRoom disk, LogPreamble preamble) {
     HistoryConfig history =
         HistoryConfig.inMemory(new MemoryHistoryFiles(), table -> Duration.ofDays(1));
     PartitionStore store =
@@ -481,12 +490,7 @@ final class TwoBanks implements AutoCloseable {
         };
     try {
       return PartitionReplica.open(
-          store,
-          context,
-          preamble,
-          group,
-          () -> false,
-          opened -> new TwoRegions.IgnoringListener());
+          store, context, preamble, group, disk, opened -> new TwoRegions.IgnoringListener());
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
