@@ -168,6 +168,38 @@ public enum MutatedClass {
   /** A primary writes its rows before its deputy has the verdict. */
   DEPUTY_NOT_AWAITED("TransactionHandler", "return awaitsDeputy", "return false"),
 
+  /**
+   * No bug. If the directory {@code -Dstops} has a file such as "before Commit in eu-west", the
+   * next such call renames it to "stopped", and waits until that is gone.
+   */
+  CALLS_STOP(
+      "transaction/Participant",
+      "Step<Reply> serve(int partition, Call call, TimeLimit deadline) {",
+      """
+      Step<Reply> serve(int partition, Call call, TimeLimit deadline) {
+        return stop("before", partition, call)
+            .then(any -> serveNow(partition, call, deadline))
+            .then(reply -> stop("after", partition, call).map(any -> reply));
+      }
+
+      private Step<Step.Ok> stop(String when, int partition, Call call) {
+        Object kind = call instanceof Call.Conclude conclude ? conclude.command() : call;
+        String step = when + " " + kind.getClass().getSimpleName() + " in " + homes.self().region().region();
+        var stopped = new java.io.File(System.getProperty("stops"), "stopped");
+        return replicas.findLeader(partition).isPresent()
+                && new java.io.File(System.getProperty("stops"), step).renameTo(stopped)
+            ? awaitGone(stopped)
+            : Step.OK;
+      }
+
+      private Step<Step.Ok> awaitGone(java.io.File file) {
+        return !file.exists()
+            ? Step.OK
+            : new Step<>(environment.after(Duration.ofMillis(5)).thenCompose(any -> awaitGone(file).future()));
+      }
+
+      private Step<Reply> serveNow(int partition, Call call, TimeLimit deadline) {
+      """),
   /** Each region keeps the version it received first. */
   FIRST_ONE_WINS(
       "VersionMerger",
