@@ -1,10 +1,13 @@
 package dev.isochrone.cli.chaos;
 
+import dev.isochrone.chaos.check.Figures;
 import dev.isochrone.chaos.operator.Commands;
 import dev.isochrone.chaos.operator.OperatorSoak;
 import dev.isochrone.chaos.operator.plan.Planner;
 import dev.isochrone.chaos.operator.plan.Story;
+import dev.isochrone.chaos.result.CheckResult;
 import dev.isochrone.chaos.result.RunRecord;
+import dev.isochrone.chaos.result.TransactionFigures;
 import dev.isochrone.cli.command.InputException;
 import dev.isochrone.cli.command.Inputs;
 import dev.isochrone.cli.command.Program;
@@ -21,6 +24,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -90,10 +94,12 @@ final class OperatorOptions {
           OperatorSoak soak = new OperatorSoak(params, planner);
           TimeLimit deadline = TimeLimit.in(length, Ticker.system());
           int passed = 0;
+          List<CheckResult> checks = new ArrayList<>();
           while (!deadline.isExpired() && !stopSignal.isRequested()) {
             OperatorSoak.Played played = soak.playRound();
             Path dir = runner.write(played.result(), view, json);
             Files.write(dir.resolve("steps.txt"), steps(played));
+            checks.addAll(played.result().record().checkResults());
             RunRecord.Result result = played.result().record().result();
             if (result == RunRecord.Result.PASSED) {
               passed++;
@@ -103,6 +109,9 @@ final class OperatorOptions {
             }
           }
           view.print(passed + " rounds passed, from seed " + seed);
+          TransactionFigures.addTo(Figures.NONE, checks)
+              .values()
+              .forEach((figure, sum) -> view.print("  " + figure + ": " + sum));
           return 0;
         });
   }

@@ -16,6 +16,7 @@ import dev.isochrone.chaos.recording.RecorderLimits;
 import dev.isochrone.chaos.result.CheckResult;
 import dev.isochrone.chaos.result.Phase;
 import dev.isochrone.chaos.result.RunRecord;
+import dev.isochrone.chaos.result.TransactionFigures;
 import dev.isochrone.chaos.run.ClusterObserver;
 import dev.isochrone.chaos.run.ConvergenceWait;
 import dev.isochrone.chaos.run.DrillRun;
@@ -95,6 +96,7 @@ final class RoundRun {
     if (params.upgradeTo().isEmpty()
         && round.stories().keySet().stream().allMatch(Story::keepsWrites)) {
       all.add(DrillWorkloads.create("bank", clients).orElseThrow());
+      all.add(DrillWorkloads.create("lists", clients).orElseThrow());
     }
     try (WorkloadGroup workloads = new WorkloadGroup(all)) {
       workloads.prepare();
@@ -113,10 +115,7 @@ final class RoundRun {
             phases,
             /* lags= */ List.of(),
             results,
-            results
-                .get(0)
-                .verdict()
-                .figures()
+            TransactionFigures.addTo(results.get(0).verdict().figures(), results)
                 .with("unavail_ms", TimeUnit.NANOSECONDS.toMillis(waitNanos)));
     return new OperatorSoak.Played(
         round, new DrillRun.DrillResult(record, history, List.of()), journal);

@@ -14,6 +14,7 @@ import dev.isochrone.chaos.result.CheckResult;
 import dev.isochrone.chaos.result.LagSample;
 import dev.isochrone.chaos.result.Phase;
 import dev.isochrone.chaos.result.RunRecord;
+import dev.isochrone.chaos.result.TransactionFigures;
 import dev.isochrone.chaos.scenario.Drill;
 import dev.isochrone.chaos.scenario.Schedule;
 import dev.isochrone.chaos.workload.WorkloadParams;
@@ -295,7 +296,7 @@ public final class DrillRun {
     }
     workloads.check().forEach(this::addCheckResult);
     figures =
-        figures
+        TransactionFigures.addTo(figures, checkResults)
             .with(
                 "unavail_ms",
                 Math.round(waitTimes.longestWaitNanosOfAll(drill.workloads()) / NANOS_PER_MILLI))

@@ -18,10 +18,6 @@ import dev.isochrone.model.Region;
 import dev.isochrone.model.document.Document;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.request.KeyForm;
-import dev.isochrone.model.table.HomeRule;
-import dev.isochrone.model.table.Partitioning;
-import dev.isochrone.model.table.TableAttributes;
-import dev.isochrone.model.table.TableLocality;
 import dev.isochrone.model.table.TableSpec;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -64,15 +60,7 @@ final class BankWorkload implements WorkloadDefinition {
 
   @Override
   public TableSpec table() {
-    return context
-        .spec(
-            new TableSpec.Placement(
-                TableLocality.REGIONAL_BY_ROW,
-                new HomeRule.ByRegionColumn(HomeRule.REGION_COLUMN),
-                Partitioning.HASH),
-            HomeRule.REGION_COLUMN,
-            "id")
-        .with(TableAttributes.DEFAULT.transactional());
+    return context.transactionalSpec();
   }
 
   @Override
@@ -127,10 +115,7 @@ final class BankWorkload implements WorkloadDefinition {
 
   @Override
   public synchronized List<CheckResult> check(History history) throws RefusedException {
-    List<ReplicaDump> dumps = new ArrayList<>();
-    for (Region region : context.remainingRegions()) {
-      dumps.add(FinalState.in(region, context).scanAll());
-    }
+    List<ReplicaDump> dumps = FinalState.scanAllRegions(context);
     SortedMap<String, String> rows = new TreeMap<>();
     for (ReplicaDump.Row row : dumps.get(0).rows()) {
       rows.put(context.tableKey(row.key()), row.versions().get(0).value().orElseThrow());
@@ -148,7 +133,8 @@ final class BankWorkload implements WorkloadDefinition {
             BankChecker.check((long) FIRST_BALANCE * accounts.size(), audits)),
         context.checkResult("no transfer is lost", SetChecker.check(history, receipts)),
         context.checkResult("receipts explain the balances", explain(balances, rows)),
-        context.checkResult("regions are identical", ConvergenceChecker.check(dumps)));
+        context.checkResult("regions are identical", ConvergenceChecker.check(dumps)),
+        LeftTransactions.check(context));
   }
 
   private Verdict explain(SortedMap<String, Long> balances, Map<String, String> receipts) {

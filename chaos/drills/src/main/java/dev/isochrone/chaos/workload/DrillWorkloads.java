@@ -17,7 +17,8 @@ public final class DrillWorkloads {
               "siblings",
               4_000,
               context -> new MultiMasterWorkload(context, ConflictPolicy.VECTOR)),
-          new Kind("bank", 6_000, BankWorkload::new));
+          new Kind("bank", 6_000, BankWorkload::new),
+          new Kind("lists", 7_000, ListWorkload::new));
 
   /**
    * A kind of workload.

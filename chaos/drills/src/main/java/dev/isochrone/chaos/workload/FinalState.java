@@ -31,6 +31,15 @@ record FinalState(WorkloadContext context, Region region, Table table) {
     return new FinalState(context, region, context.table(region));
   }
 
+  /** Scans all rows in each region that has not left. */
+  static List<ReplicaDump> scanAllRegions(WorkloadContext context) throws RefusedException {
+    List<ReplicaDump> dumps = new ArrayList<>();
+    for (Region region : context.remainingRegions()) {
+      dumps.add(in(region, context).scanAll());
+    }
+    return dumps;
+  }
+
   /** Scans all rows. A row that the scan returns twice stays twice, so that checkers find it. */
   ReplicaDump scanAll() throws RefusedException {
     List<ReplicaDump.Row> rows = new ArrayList<>();

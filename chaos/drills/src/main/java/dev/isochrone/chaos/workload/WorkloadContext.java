@@ -12,8 +12,12 @@ import dev.isochrone.hlc.Ticker;
 import dev.isochrone.model.Endpoint;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.model.table.HomeRule;
 import dev.isochrone.model.table.KeyColumn;
 import dev.isochrone.model.table.KeyType;
+import dev.isochrone.model.table.Partitioning;
+import dev.isochrone.model.table.TableAttributes;
+import dev.isochrone.model.table.TableLocality;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.Directory;
@@ -96,6 +100,18 @@ final class WorkloadContext implements AutoCloseable {
         List.of(),
         placement,
         TableSpec.Versions.FIRST);
+  }
+
+  /** The same for a transactional table whose keys begin with their home region. */
+  TableSpec transactionalSpec() {
+    return spec(
+            new TableSpec.Placement(
+                TableLocality.REGIONAL_BY_ROW,
+                new HomeRule.ByRegionColumn(HomeRule.REGION_COLUMN),
+                Partitioning.HASH),
+            HomeRule.REGION_COLUMN,
+            "id")
+        .with(TableAttributes.DEFAULT.transactional());
   }
 
   TableName table() {

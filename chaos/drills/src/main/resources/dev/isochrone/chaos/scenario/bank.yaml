@@ -1,7 +1,7 @@
 drill: bank
 about: >-
   Clients move money between regions while leaders are killed and suspended, and a partition splits. Every audit finds the same total, and each transfer takes effect whole or not at all.
-loads: [bank]
+loads: [bank, lists]
 calibrate: 5s
 faults:
   - after 2s, for 8s, kill leader of A

@@ -1,0 +1,146 @@
+package dev.isochrone.chaos.workload;
+
+import com.google.common.base.Splitter;
+import dev.isochrone.chaos.check.ConvergenceChecker;
+import dev.isochrone.chaos.check.ReplicaDump;
+import dev.isochrone.chaos.check.transaction.ListAppendChecker;
+import dev.isochrone.chaos.check.transaction.ListTransaction;
+import dev.isochrone.chaos.check.transaction.ListTransaction.Access;
+import dev.isochrone.chaos.check.transaction.ListTransaction.Outcome;
+import dev.isochrone.chaos.history.Action;
+import dev.isochrone.chaos.history.History;
+import dev.isochrone.chaos.result.CheckResult;
+import dev.isochrone.client.Table;
+import dev.isochrone.client.Transaction;
+import dev.isochrone.hlc.Ticker;
+import dev.isochrone.model.Region;
+import dev.isochrone.model.refusal.RefusalKind;
+import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.model.request.KeyForm;
+import dev.isochrone.model.table.TableSpec;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * Reads lists of all regions and appends to them in transactions, for the {@link
+ * ListAppendChecker}. No transaction is repeated, so the checker also sees the reads of aborted
+ * ones. Like {@link BankWorkload}, it needs drills that lose no writes.
+ */
+final class ListWorkload implements WorkloadDefinition {
+  private static final Duration INTERVAL = Duration.ofMillis(200);
+  private static final int LISTS_PER_REGION = 3;
+  private static final int LISTS_PER_TRANSACTION_MAX = 4;
+  private static final int TRANSACTIONS_MAX = 50_000;
+
+  /** After so many elements, new lists begin. */
+  private static final int ELEMENTS_PER_GENERATION = 200;
+
+  private final WorkloadContext context;
+  private final AtomicLong ids = new AtomicLong();
+  private final AtomicLong elements = new AtomicLong();
+  private final Queue<ListTransaction> transactions = new ConcurrentLinkedQueue<>();
+
+  ListWorkload(WorkloadContext context) {
+    this.context = context;
+  }
+
+  @Override
+  public TableSpec table() {
+    return context.transactionalSpec();
+  }
+
+  @Override
+  public List<WorkerPool.Worker> workers() {
+    List<WorkerPool.Worker> workers = new ArrayList<>();
+    for (Region region : context.regions()) {
+      WorkerContext writer = context.newWorker(region);
+      WorkerContext reader = context.newWorker(region);
+      workers.add(new WorkerPool.Worker(INTERVAL, () -> append(writer)));
+      workers.add(new WorkerPool.Worker(INTERVAL, () -> read(reader)));
+    }
+    return workers;
+  }
+
+  private void append(WorkerContext worker) {
+    if (ids.get() < TRANSACTIONS_MAX) {
+      Action action = new Action.Add(worker.newValue());
+      worker.commit("appends", action, () -> run(worker, /* appends= */ true));
+    }
+  }
+
+  private void read(WorkerContext worker) throws RefusedException {
+    if (ids.get() < TRANSACTIONS_MAX) {
+      Transaction.Committed unused = run(worker, /* appends= */ false);
+    }
+  }
+
+  private Transaction.Committed run(WorkerContext worker, boolean appends) throws RefusedException {
+    Table table = context.table(worker.region());
+    boolean locks = appends && worker.pick(3) == 0;
+    List<Access> accesses = new ArrayList<>();
+    long invokedNanos = Ticker.system().nanos();
+    long acknowledgedNanos = ListTransaction.NEVER;
+    Outcome outcome = Outcome.ABORTED;
+    try (Transaction transaction = context.client(worker.region()).begin()) {
+      for (int left = 1 + worker.pick(LISTS_PER_TRANSACTION_MAX); left > 0; left--) {
+        String list = anyList(worker);
+        KeyForm key = new KeyForm.Text(list);
+        String found =
+            (locks ? transaction.getForUpdate(table, key) : transaction.get(table, key))
+                .map(AnswerConverter::value)
+                .orElse("");
+        accesses.add(new ListTransaction.Read(list, parse(found)));
+        if (appends && (left == 1 || worker.pick(2) == 0)) {
+          long element = elements.incrementAndGet();
+          accesses.add(new ListTransaction.Append(list, element));
+          transaction.put(table, key, AnswerConverter.document(found + " " + element));
+        }
+      }
+      outcome = Outcome.UNKNOWN;
+      Transaction.Committed committed = transaction.commit();
+      acknowledgedNanos = Ticker.system().nanos();
+      outcome = Outcome.COMMITTED;
+      return committed;
+    } catch (RefusedException e) {
+      outcome = e.refusal().kind() == RefusalKind.UNKNOWN ? outcome : Outcome.ABORTED;
+      throw e;
+    } finally {
+      transactions.add(
+          new ListTransaction(
+              ids.incrementAndGet(), locks, invokedNanos, acknowledgedNanos, outcome, accesses));
+    }
+  }
+
+  private String anyList(WorkerContext worker) {
+    return "%s/list-%s-%s"
+        .formatted(
+            context.regions().get(worker.pick(context.regions().size())),
+            elements.get() / ELEMENTS_PER_GENERATION,
+            worker.pick(LISTS_PER_REGION));
+  }
+
+  @Override
+  public List<CheckResult> check(History history) throws RefusedException {
+    List<ReplicaDump> dumps = FinalState.scanAllRegions(context);
+    Map<String, List<Long>> lists = new TreeMap<>();
+    for (ReplicaDump.Row row : dumps.get(0).rows()) {
+      lists.put(context.tableKey(row.key()), parse(row.versions().get(0).value().orElseThrow()));
+    }
+    return List.of(
+        context.checkResult(
+            "transactions are serializable",
+            ListAppendChecker.check(List.copyOf(transactions), lists)),
+        context.checkResult("regions are identical", ConvergenceChecker.check(dumps)),
+        LeftTransactions.check(context));
+  }
+
+  private static List<Long> parse(String list) {
+    return Splitter.on(' ').omitEmptyStrings().splitToStream(list).map(Long::valueOf).toList();
+  }
+}
