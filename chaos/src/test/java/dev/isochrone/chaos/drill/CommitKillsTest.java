@@ -24,7 +24,9 @@ import dev.isochrone.model.Zone;
 import dev.isochrone.model.document.Document;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.RefusalKind;
+import dev.isochrone.model.request.Consistency;
 import dev.isochrone.model.request.KeyForm;
+import dev.isochrone.model.request.ReadAnswer;
 import dev.isochrone.wire.RefusalWire;
 import io.grpc.ManagedChannel;
 import io.grpc.ManagedChannelBuilder;
@@ -53,7 +55,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * Kills each role of a commit at each of its steps, with {@code kill -9}. A step is too short to be
  * hit from outside, so the nodes run with {@link MutatedClass#CALLS_STOP}.
  *
- * <p>The primary's region has three nodes, so another one takes over. The other participant and the
+ * <p>The primary's region has three nodes, so another one takes over. The deputy and the
  * coordinator have a region of one node each, and start again from their disks.
  */
 @Tag("full")
@@ -68,12 +70,16 @@ class CommitKillsTest {
   enum Step {
     BEFORE_PRIMARY_PREPARES("before Prepare in ap-south"),
     AFTER_PRIMARY_PREPARES("after Prepare in ap-south"),
-    BEFORE_OTHER_PREPARES("before Prepare in eu-west"),
-    AFTER_OTHER_PREPARES("after Prepare in eu-west"),
+    BEFORE_DEPUTY_PREPARES("before Prepare in eu-west"),
+    AFTER_DEPUTY_PREPARES("after Prepare in eu-west"),
+    BEFORE_INTENT("before Intend in a standby"),
+    AFTER_INTENT("after Intend in a standby"),
     BEFORE_COMMIT("before Commit in ap-south"),
     AFTER_COMMIT("after Commit in ap-south"),
-    BEFORE_DECIDE("before Decide in eu-west"),
-    AFTER_DECIDE("after Decide in eu-west"),
+    BEFORE_DEPUTY_COMMITS("before Commit in eu-west"),
+    AFTER_DEPUTY_COMMITS("after Commit in eu-west"),
+    BEFORE_DECIDE("before Decide in ap-south"),
+    AFTER_DECIDE("after Decide in ap-south"),
     BEFORE_FORGET("before Forget in ap-south"),
     AFTER_FORGET("after Forget in ap-south");
 
@@ -140,7 +146,7 @@ class CommitKillsTest {
 
   @ParameterizedTest
   @EnumSource(Step.class)
-  void leaderOfOther_killed_leavesAllOrNothing(Step step) throws Exception {
+  void leaderOfDeputy_killed_leavesAllOrNothing(Step step) throws Exception {
     killAt(step, EU_WEST);
   }
 
@@ -170,8 +176,10 @@ class CommitKillsTest {
 
       cluster.kill(victim);
       Files.delete(stops.resolve("stopped"));
-      if (region.equals(US_EAST)) { // The others must settle it without the coordinator.
-        awaitNoTransactions(victim);
+      if (region.equals(US_EAST)) { // The others must unlock the rows without the coordinator.
+        for (KeyForm key : KEYS) {
+          ReadAnswer unused = table.get(key, Consistency.STRONG);
+        }
       }
       cluster.start(victim);
 
@@ -221,15 +229,11 @@ class CommitKillsTest {
   }
 
   private void awaitNoTransactions() {
-    awaitNoTransactions(List.of());
-  }
-
-  private void awaitNoTransactions(List<NodeId> down) {
     await()
         .during(Duration.ofSeconds(1)) // Nodes list prepares with a delay.
         .untilAsserted(
             () ->
-                assertThat(client.transactions(node -> !down.contains(node)).values())
+                assertThat(client.transactions(node -> true).values())
                     .containsOnly(Outcome.done(List.of())));
   }
 

@@ -184,7 +184,8 @@ public enum MutatedClass {
 
       private Step<Step.Ok> stop(String when, int partition, Call call) {
         Object kind = call instanceof Call.Conclude conclude ? conclude.command() : call;
-        String step = when + " " + kind.getClass().getSimpleName() + " in " + homes.self().region().region();
+        String place = call instanceof Call.Intend ? "a standby" : homes.self().region().region().name();
+        String step = when + " " + kind.getClass().getSimpleName() + " in " + place;
         var stopped = new java.io.File(System.getProperty("stops"), "stopped");
         return replicas.findLeader(partition).isPresent()
                 && new java.io.File(System.getProperty("stops"), step).renameTo(stopped)

@@ -20,10 +20,12 @@ import dev.isochrone.placement.Layout;
 import dev.isochrone.placement.RegionEntry;
 import dev.isochrone.zone.partition.ApplyResult;
 import dev.isochrone.zone.partition.replica.PartitionReplica;
+import dev.isochrone.zone.partition.transaction.Deciders;
 import dev.isochrone.zone.partition.transaction.TransactionCommand;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -89,7 +91,8 @@ class SplitInDoubtTest {
         new TransactionCommand.Prepare(
             new TransactionId(leader.lastChange(), away.origin(), away.nodes().firstKey()),
             /* part= */ 0,
-            new OriginPartition(away.origin(), 0),
+            new Deciders(
+                new OriginPartition(away.origin(), 0), Optional.empty(), /* homeVersion= */ 0),
             List.of(),
             List.of());
     TimeLimit deadline = TimeLimit.in(Duration.ofMinutes(1), Ticker.system());

@@ -11,7 +11,7 @@ import java.util.concurrent.CompletableFuture;
 public interface SplitCalls {
   /**
    * Keeps a replica from preparing transactions for some seconds. Only the leader succeeds, once
-   * the partition has no prepare or verdict left.
+   * the partition has no prepare left.
    */
   CompletableFuture<Optional<Refusal>> pausePrepares(
       ClusterId cluster, NodeEntry node, int partition);

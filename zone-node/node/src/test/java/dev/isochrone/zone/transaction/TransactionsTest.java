@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.Origin;
-import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.document.Document;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
@@ -16,7 +15,6 @@ import dev.isochrone.model.request.ReadRequest;
 import dev.isochrone.model.request.RowWrite;
 import dev.isochrone.model.request.WriteConcern;
 import dev.isochrone.model.request.WriteRequest;
-import dev.isochrone.model.scan.ScanRange;
 import dev.isochrone.placement.Departure;
 import dev.isochrone.zone.gateway.GatewayFixture;
 import dev.isochrone.zone.partition.TwoRegions;
@@ -392,7 +390,7 @@ class TransactionsTest extends BankFixture {
 
   @Test
   void verdict_participantReturnsAfterADay_isStillThere() {
-    Transaction transfer = transfer(banks.eu, ann, chen);
+    Transaction transfer = transfer(banks.eu.begin(/* waivesStandbys= */ true), ann, chen);
     banks.network = call -> call instanceof Call.Prepare ? Fate.DELIVER : Fate.REFUSE;
     assertThat(codeOf(commit(transfer))).isEqualTo(RefusalCode.COMMITTED_NOT_APPLIED);
 
@@ -428,7 +426,7 @@ class TransactionsTest extends BankFixture {
 
   @Test
   void prepare_itsPrimaryHasAbortedAndDeparted_isAborted() {
-    Transaction transfer = transfer(banks.eu, ann, chen);
+    Transaction transfer = transfer(banks.eu.begin(/* waivesStandbys= */ true), ann, chen);
     banks.network = call -> call instanceof Call.Prepare ? Fate.LOSE_REPLY : Fate.REFUSE;
     assertThat(codeOf(commit(transfer))).isEqualTo(RefusalCode.TRANSACTION_CONFLICT);
     PartitionReplica primary = banks.eu.replicas.get(0);
@@ -443,7 +441,7 @@ class TransactionsTest extends BankFixture {
 
   @Test
   void pausePrepares_commitIsUnderWay_waitsForItAndRefusesNewOnesForAWhile() {
-    Transaction first = transfer(banks.eu, ann, chen);
+    Transaction first = transfer(banks.eu.begin(/* waivesStandbys= */ true), ann, chen);
     banks.network = call -> call instanceof Call.Conclude ? Fate.HOLD : Fate.DELIVER;
     var commit = commit(first);
 

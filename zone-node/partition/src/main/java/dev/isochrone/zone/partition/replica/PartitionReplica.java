@@ -466,7 +466,7 @@ public final class PartitionReplica implements Replica, AutoCloseable {
 
   /**
    * Refuses prepares until the directory begins a split or merge, or some seconds have passed. The
-   * result is empty once this replica leads, and has no prepare or verdict left.
+   * result is empty once this replica leads, and has no prepare left.
    */
   public CompletableFuture<Optional<Refusal>> pausePrepares() {
     Optional<Refusal> doubt = checkDecided();
@@ -479,14 +479,14 @@ public final class PartitionReplica implements Replica, AutoCloseable {
         .thenCompose(
             marked ->
                 marked.fold(
-                    done -> awaitNoTransactions(),
+                    done -> awaitNoPrepares(),
                     refusal -> CompletableFuture.completedFuture(Optional.of(refusal))));
   }
 
-  private CompletableFuture<Optional<Refusal>> awaitNoTransactions() {
+  private CompletableFuture<Optional<Refusal>> awaitNoPrepares() {
     return stateMachine
         .lockWaits()
-        .await(() -> transactions().isEmpty(), DECISIONS_WAIT)
+        .await(() -> !transactions().hasPrepares(), DECISIONS_WAIT)
         .thenApply(
             locked -> {
               pausePrepares(locked.isEmpty() ? PREPARE_PAUSE : Duration.ZERO);
