@@ -156,6 +156,7 @@ class WorkloadsOnClusterTest {
     Table inserts = client.table("drill.inserts");
     Operation victim =
         recorder.history(new Provenance("loads", 17, "")).operations().stream()
+            .filter(operation -> operation.key().startsWith("inserts/"))
             .filter(operation -> operation.action() instanceof Action.Add)
             .filter(Operation::isAcknowledgedWrite)
             .findFirst()
