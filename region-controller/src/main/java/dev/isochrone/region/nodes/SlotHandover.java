@@ -17,7 +17,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Lets a partition end its transactions before the directory takes slots from it: docs/adr/0078.
+ * Lets a partition end its transactions before the directory takes slots from it: docs/adr/0079.
  * From that change on, the rows of these slots would wait for a transaction in doubt. Thread-safe.
  */
 record SlotHandover(SplitCalls calls) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.Origin;
+import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.document.Document;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
@@ -15,6 +16,7 @@ import dev.isochrone.model.request.ReadRequest;
 import dev.isochrone.model.request.RowWrite;
 import dev.isochrone.model.request.WriteConcern;
 import dev.isochrone.model.request.WriteRequest;
+import dev.isochrone.model.scan.ScanRange;
 import dev.isochrone.placement.Departure;
 import dev.isochrone.zone.gateway.GatewayFixture;
 import dev.isochrone.zone.partition.TwoRegions;
