@@ -90,7 +90,10 @@ final class Losses {
             .anyMatch(region -> hasOtherHeirs(before, after, region));
   }
 
-  /** Whether rows have left the region before its failover, or have not gone to their standby. */
+  /**
+   * Whether rows have left the region before its failover, or have not gone to a region that was
+   * their standby throughout.
+   */
   private static boolean hasOtherHeirs(
       GlobalDirectoryState before, GlobalDirectoryState after, Region failed) {
     int version = after.homes().versions().current();
@@ -100,6 +103,8 @@ final class Losses {
         .anyMatch(
             moved ->
                 moved.epoch() < version
+                    || before.homes().versions().cuts().stream()
+                        .anyMatch(cut -> cut.region().equals(moved.home()))
                     || !standbys
                         .heir(
                             before.directory().table(moved.table()).orElseThrow(),
