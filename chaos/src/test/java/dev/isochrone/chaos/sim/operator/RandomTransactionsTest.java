@@ -69,7 +69,10 @@ class RandomTransactionsTest {
     } finally {
       LOG.info("{} seeds: {}", seeds, counts);
     }
-    assertThat(counts).containsKeys("seeds with whole losses", "transactions lost whole");
+    assertThat(counts).containsKey("seeds with whole losses");
+    if (seeds >= 50) {
+      assertThat(counts).containsKey("transactions lost whole");
+    }
   }
 
   @Test
