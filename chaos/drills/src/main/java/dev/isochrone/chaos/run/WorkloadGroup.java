@@ -59,10 +59,11 @@ public final class WorkloadGroup implements AutoCloseable {
     workloads.forEach(workload -> workload.onRemoved(region, lostAfter));
   }
 
-  /** Returns the workloads whose rows have homes. */
+  /** Returns the workloads whose single rows have homes; transactions have their own checks. */
   List<DrillWorkload> homed() {
     return workloads.stream()
         .filter(workload -> workload.table().placement().locality().isHomed())
+        .filter(workload -> !workload.table().attributes().isTransactional())
         .toList();
   }
 

@@ -2,6 +2,7 @@ package dev.isochrone.chaos.workload;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.isochrone.chaos.check.ConvergenceChecker;
+import dev.isochrone.chaos.check.FailoverChecker;
 import dev.isochrone.chaos.check.Figures;
 import dev.isochrone.chaos.check.ReplicaDump;
 import dev.isochrone.chaos.check.SetChecker;
@@ -24,8 +25,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.IntStream;
 
 /**
@@ -33,7 +36,8 @@ import java.util.stream.IntStream;
  * transfer also inserts a receipt, so the history is a set of receipts, and the receipts explain
  * each final balance. An account without a row has its first balance.
  *
- * <p>A failover can tear transactions, so drills with this workload must not lose writes.
+ * <p>The receipt of a transfer that a failover has lost must be in the conflict log, and explains
+ * no balance.
  */
 final class BankWorkload implements WorkloadDefinition {
   private static final Duration TRANSFER_INTERVAL = Duration.ofMillis(100);
@@ -125,13 +129,18 @@ final class BankWorkload implements WorkloadDefinition {
       balances.put(
           account, balance(Optional.ofNullable(rows.remove(account)).map(BankWorkload::document)));
     }
+    Set<String> recorded = new TreeSet<>(rows.keySet());
+    FinalState.in(context.remainingRegions().get(0), context).lateWrites(context::tableKey).stream()
+        .map(FailoverChecker.LateWrite::key)
+        .filter(key -> !accounts.contains(key))
+        .forEach(recorded::add);
     Map<String, List<String>> receipts =
-        Map.of(context.historyKey(RECEIPTS), List.copyOf(rows.keySet()));
+        Map.of(context.historyKey(RECEIPTS), List.copyOf(recorded));
     return List.of(
         context.checkResult(
             "all audits find the total",
             BankChecker.check((long) FIRST_BALANCE * accounts.size(), audits)),
-        context.checkResult("no transfer is lost", SetChecker.check(history, receipts)),
+        context.checkResult("no transfer vanishes", SetChecker.check(history, receipts)),
         context.checkResult("receipts explain the balances", explain(balances, rows)),
         context.checkResult("regions are identical", ConvergenceChecker.check(dumps)),
         LeftTransactions.check(context));

@@ -1,0 +1,11 @@
+drill: bank-failover
+about: >-
+  Clients move money between regions while one loses a leader, is cut off, and is failed over. Every audit finds the same total, and each transfer is whole in the rows or lost whole.
+loads: [registers, bank]
+calibrate: 5s
+faults:
+  - for 23s, use leases of 8s
+  - after 2s, for 4s, kill leader of A
+  - after 3s, for 13s, cut A from others
+  - after 4s, for 12500ms, fail over A to B
+  - after 21s, for 1s, fail back A
