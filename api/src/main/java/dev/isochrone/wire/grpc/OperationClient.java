@@ -268,15 +268,17 @@ public final class OperationClient<Q> {
     void open() {
       call.start(this, new Metadata());
       call.request(Integer.MAX_VALUE); // The operations in flight bound the number of answers.
-      var unused =
-          loop.schedule(
-              () -> {
-                if (!isConnected) {
-                  call.cancel("the connection took too long", null);
-                }
-              },
-              CONNECT_MAX.toMillis(),
-              TimeUnit.MILLISECONDS);
+      checkConnected(TimeLimit.in(CONNECT_MAX, channels.ticker()));
+    }
+
+    private void checkConnected(TimeLimit limit) {
+      if (isConnected || stream != this) {
+        return;
+      } else if (limit.isExpired()) {
+        call.cancel("the connection took too long", null);
+        return;
+      }
+      var unused = loop.schedule(() -> checkConnected(limit), SWEEP_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     void send() {

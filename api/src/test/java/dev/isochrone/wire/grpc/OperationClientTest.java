@@ -200,7 +200,9 @@ class OperationClientTest {
 
       assertThat(send(client, "short", Duration.ZERO).get())
           .isEqualTo("DEADLINE_EXCEEDED not sent");
-      assertThat(send(client, "long", AMPLE).get()).isEqualTo("CANCELLED not sent");
+      RecordedReply waiting = send(client, "long", AMPLE);
+      nowNanos.addAndGet(Duration.ofSeconds(2).toNanos());
+      assertThat(waiting.get()).isEqualTo("CANCELLED not sent");
     }
   }
 
@@ -209,7 +211,7 @@ class OperationClientTest {
     try (ServerSocket silentServer = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
       OperationClient<Operations> client = operationClient(silentServer.getLocalPort());
       CompletableFuture<Void> release = new CompletableFuture<>();
-      channels.eventLoop().execute(release::join); // Or a timeout of connecting empties the queue.
+      channels.eventLoop().execute(release::join);
       for (int i = 0; i < OperationClient.UNSENT_MAX; i++) {
         send(client, "waits", AMPLE);
       }

@@ -4,8 +4,8 @@ about: >-
 loads: [registers, bank]
 calibrate: 5s
 faults:
-  - for 23s, use leases of 8s
+  - for 16s, use leases of 3s
   - after 2s, for 4s, kill leader of A
-  - after 3s, for 13s, cut A from others
-  - after 4s, for 12500ms, fail over A to B
-  - after 21s, for 1s, fail back A
+  - after 3s, for 8s, cut A from others
+  - after 4s, for 7500ms, fail over A to B
+  - after 14s, for 1s, fail back A
