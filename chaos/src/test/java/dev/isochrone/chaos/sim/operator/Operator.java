@@ -42,7 +42,7 @@ import dev.isochrone.zone.failover.UnreceivedCounter;
 import dev.isochrone.zone.links.LinkPauseHandler;
 import java.time.Duration;
 import java.util.Comparator;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -189,7 +189,7 @@ final class Operator extends Server {
                                     TimeLimit.in(Duration.ofSeconds(1), scheduler::nanos))));
               }
             });
-    Map<RevertedQuery, RevertedWrites> reverted = new HashMap<>();
+    Map<RevertedQuery, RevertedWrites> reverted = new LinkedHashMap<>();
     survey
         .revertedQueries()
         .forEach(
