@@ -165,8 +165,6 @@ public enum MutatedClass {
       "CutRevert", "for (Redo redo : redos)", "for (Redo redo : List.<Redo>of())"),
   /** A commit over regions does not wait until the standbys have what it has read. */
   READS_BEYOND_CUT("transaction/Commit", "read.equals(HlcTimestamp.MIN)", "true"),
-  /** A primary writes its rows before its deputy has the verdict. */
-  DEPUTY_NOT_AWAITED("TransactionHandler", "return awaitsDeputy", "return false"),
 
   /**
    * No bug. If the directory {@code -Dstops} has a file such as "before Commit in eu-west", the

@@ -199,8 +199,10 @@ class FailoverTracesTest extends BankFixture {
     Transaction transfer = transfer(isPrimaryLost ? banks.eu : banks.asia, ann, chen);
     AtomicInteger calls = new AtomicInteger();
     banks.network =
-        call -> call.isLogged() && calls.getAndIncrement() >= delivered ? Fate.HOLD : Fate.DELIVER;
+        call ->
+            call.isLogged() && calls.getAndIncrement() >= delivered ? Fate.REFUSE : Fate.DELIVER;
     var unused = commit(transfer);
+    banks.pass(Duration.ofSeconds(1)); // The links deliver what Europe has written.
 
     loseEurope();
 
