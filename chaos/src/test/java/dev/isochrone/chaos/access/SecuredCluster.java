@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.isochrone.cli.Main;
+import dev.isochrone.cli.command.ExitCode;
 import dev.isochrone.client.ClientConfig;
 import dev.isochrone.client.IsochroneClient;
 import dev.isochrone.hlc.Ticker;
@@ -197,12 +198,20 @@ public final class SecuredCluster implements AutoCloseable {
   }
 
   /**
-   * Runs commands with the certificate {@link #LOCAL}; they must succeed. Returns the last output.
+   * Runs commands with the certificate {@link #LOCAL}; they must succeed. A command that is refused
+   * for now, as during an election, is repeated. Returns the last output.
    */
   public String administer(String... commands) {
     String output = "";
     for (String command : commands) {
-      Result result = runAs(LOCAL, command + " --timeout " + DEADLINE.toSeconds());
+      Result result =
+          await(command)
+              .atMost(DEADLINE.multipliedBy(2))
+              .pollDelay(Duration.ZERO)
+              .pollInSameThread()
+              .until(
+                  () -> runAs(LOCAL, command + " --timeout " + DEADLINE.toSeconds()),
+                  last -> last.exit() != ExitCode.LATER.number());
       assertThat(result.exit()).as("%s: %s", command, result.output()).isZero();
       output = result.output();
     }
