@@ -130,8 +130,8 @@ public final class Failovers {
    * Waits until the heirs of a failed-over region have reverted its torn transactions. Until then,
    * they serve no inherited rows of transactional tables.
    *
-   * @param progress is told what the cut waits for, whenever that changes
-   * @return what it still waits for after the timeout; empty if it has ended, or there was none
+   * @param progress receives each new reason for which the cut waits
+   * @return the last reason after a timeout; empty if the region has no open cut
    */
   public Optional<String> awaitCut(Region region, Duration timeout, Consumer<String> progress)
       throws InterruptedException {

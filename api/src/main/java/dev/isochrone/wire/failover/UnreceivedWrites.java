@@ -9,7 +9,7 @@ import java.util.Map;
  *
  * @param byTable by table id; without tables that have none
  * @param isComplete false if there may be more
- * @param commits the writes of transactional tables again, by commit
+ * @param commits the same writes grouped by commit, for transactional tables only
  */
 public record UnreceivedWrites(
     Map<Integer, Writes> byTable, boolean isComplete, List<CommitWrites> commits) {

@@ -9,9 +9,9 @@ import java.util.Optional;
 /**
  * The participants that keep the verdict of a transaction.
  *
- * @param deputy in another region than the primary; empty if a failover may lose the verdict
- * @param homeVersion that of the coordinator's directory. Only later failovers concern the
- *     transaction
+ * @param primary the participant that prepares first and commits first
+ * @param deputy a participant in another region; empty within one region, or with the waiver
+ * @param homeVersion the coordinator's home version; recovery ignores failovers up to it
  */
 public record Deciders(OriginPartition primary, Optional<OriginPartition> deputy, int homeVersion) {
   public boolean includes(OriginPartition partition) {
