@@ -137,7 +137,7 @@ class WorkloadsOnClusterTest {
       }
     }
     assertThat(verdicts)
-        .hasSize(25)
+        .hasSize(28)
         .allSatisfy((checkName, verdict) -> assertThat(verdict).isInstanceOf(Verdict.Passed.class));
     assertThat(
             List.of(

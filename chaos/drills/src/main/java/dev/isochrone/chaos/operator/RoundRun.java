@@ -95,8 +95,9 @@ final class RoundRun {
     }
     if (params.upgradeTo().isEmpty()
         && round.stories().keySet().stream().allMatch(Story::keepsWrites)) {
-      all.add(DrillWorkloads.create("bank", clients).orElseThrow());
-      all.add(DrillWorkloads.create("lists", clients).orElseThrow());
+      for (String name : List.of("bank", "lists", "loads")) {
+        all.add(DrillWorkloads.create(name, clients).orElseThrow());
+      }
     }
     try (WorkloadGroup workloads = new WorkloadGroup(all)) {
       workloads.prepare();

@@ -18,7 +18,8 @@ public final class DrillWorkloads {
               4_000,
               context -> new MultiMasterWorkload(context, ConflictPolicy.VECTOR)),
           new Kind("bank", 6_000, BankWorkload::new),
-          new Kind("lists", 7_000, ListWorkload::new));
+          new Kind("lists", 7_000, ListWorkload::new),
+          new Kind("loads", 8_000, LoadWorkload::new));
 
   /**
    * A kind of workload.

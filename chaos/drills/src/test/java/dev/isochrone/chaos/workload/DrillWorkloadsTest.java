@@ -22,7 +22,7 @@ class DrillWorkloadsTest {
   @Test
   void create_knownName_returnsWorkload() {
     assertThat(DrillWorkloads.names())
-        .containsExactly("registers", "inserts", "documents", "siblings", "bank", "lists")
+        .containsExactly("registers", "inserts", "documents", "siblings", "bank", "lists", "loads")
         .allSatisfy(
             name ->
                 assertThat(DrillWorkloads.create(name, unreachableCluster()).orElseThrow().name())
