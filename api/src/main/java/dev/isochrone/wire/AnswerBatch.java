@@ -41,7 +41,7 @@ public final class AnswerBatch {
         ownPart = AnswerHeaderWire.withSessionToken(ownPart, seen.get().after(done.value()));
       }
       OperationAnswer.Builder answer = OperationAnswer.newBuilder().setId(operation.getId());
-      if (operation.hasPut()) {
+      if (operation.hasPut() || operation.hasPatch()) {
         answer.setPut(AnswerWire.toPut(done.value(), ownPart));
       } else if (operation.hasDelete()) {
         answer.setDelete(AnswerWire.toDelete(done.value(), ownPart));

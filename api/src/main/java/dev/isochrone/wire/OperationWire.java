@@ -60,9 +60,9 @@ public final class OperationWire {
   }
 
   /**
-   * Converts a write without a request id; a write of one row becomes a put or a delete. Refuses
-   * with {@code TOO_LARGE} or {@code INVALID_DOCUMENT} if a document, or the write as a whole,
-   * can't be sent.
+   * Converts a write without a request id; a write of one row becomes a put, patch or delete.
+   * Refuses with {@code TOO_LARGE} or {@code INVALID_DOCUMENT} if a document, or the write as a
+   * whole, can't be sent.
    */
   public static Outcome<Operation.Builder> toProto(WriteRequest request) {
     return toProto(request, HeaderWire.toOperationHeader(request.header()));
@@ -71,17 +71,24 @@ public final class OperationWire {
   private static Outcome<Operation.Builder> toProto(
       WriteRequest request, dev.isochrone.api.v1.RequestHeader header) {
     if (request.rows().size() > 1) {
-      return RequestWire.toWrite(request, header).flatMap(OperationWire::checkSize);
+      return RequestWire.toWrite(request, header)
+          .flatMap(
+              write ->
+                  checkSize(write.getSerializedSize(), Operation.newBuilder().setWrite(write)));
+    } else if (request.rows().get(0).patch().isPresent()) {
+      return RequestWire.toPatch(request, header)
+          .flatMap(
+              patch ->
+                  checkSize(patch.getSerializedSize(), Operation.newBuilder().setPatch(patch)));
     } else if (request.rows().get(0).document().isPresent()) {
       return RequestWire.toPut(request, header).map(put -> Operation.newBuilder().setPut(put));
     }
     return Outcome.done(Operation.newBuilder().setDelete(RequestWire.toDelete(request, header)));
   }
 
-  private static Outcome<Operation.Builder> checkSize(dev.isochrone.api.v1.WriteRequest write) {
-    int bytes = write.getSerializedSize();
+  private static Outcome<Operation.Builder> checkSize(int bytes, Operation.Builder write) {
     return bytes <= WRITE_BYTES_MAX
-        ? Outcome.done(Operation.newBuilder().setWrite(write))
+        ? Outcome.done(write)
         : Outcome.refused(
             Refusal.of(
                 RefusalCode.TOO_LARGE,
@@ -158,6 +165,7 @@ public final class OperationWire {
   public static String requestId(Operation operation) {
     return switch (operation.getOperationCase()) {
       case PUT -> operation.getPut().getHeader().getRequestId();
+      case PATCH -> operation.getPatch().getHeader().getRequestId();
       case DELETE -> operation.getDelete().getHeader().getRequestId();
       case GET -> operation.getGet().getHeader().getRequestId();
       case WRITE -> operation.getWrite().getHeader().getRequestId();

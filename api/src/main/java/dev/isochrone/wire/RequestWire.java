@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import dev.isochrone.api.v1.DeleteRequest;
 import dev.isochrone.api.v1.GetRequest;
 import dev.isochrone.api.v1.OpenSessionRequest;
+import dev.isochrone.api.v1.PatchRequest;
 import dev.isochrone.api.v1.PutRequest;
 import dev.isochrone.model.document.Document;
 import dev.isochrone.model.refusal.Outcome;
@@ -11,6 +12,7 @@ import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.request.Condition;
 import dev.isochrone.model.request.ContextToken;
 import dev.isochrone.model.request.KeyForm;
+import dev.isochrone.model.request.Patch;
 import dev.isochrone.model.request.ReadLevel;
 import dev.isochrone.model.request.ReadRequest;
 import dev.isochrone.model.request.RequestHeader;
@@ -91,6 +93,27 @@ public final class RequestWire {
     return delete.build();
   }
 
+  /** Converts a write whose only row is a patch. Refuses like {@link #toPut}. */
+  static Outcome<PatchRequest> toPatch(
+      WriteRequest request, dev.isochrone.api.v1.RequestHeader header) {
+    RowWrite row = singleRow(request);
+    Patch patch = row.patch().orElseThrow();
+    return FieldPath.toOutcome(
+        () -> {
+          PatchRequest.Builder proto =
+              PatchRequest.newBuilder()
+                  .setHeader(header)
+                  .setTable(request.table().toString())
+                  .setKey(KeyWire.toProto(row.key()))
+                  .setSet(DocumentWire.toPacked(patch.assigned()).orThrow())
+                  .setRemove(DocumentWire.toPacked(patch.removed()).orThrow())
+                  .setAdd(DocumentWire.toPacked(patch.added()).orThrow());
+          condition(row.condition()).ifPresent(proto::setCondition);
+          WriteConcernWire.toProto(request.concern()).ifPresent(proto::setConcern);
+          return proto.build();
+        });
+  }
+
   /**
    * Converts a write of any number of rows. Refuses with {@code TOO_LARGE} or {@code
    * INVALID_DOCUMENT} if a document can't be encoded.
@@ -109,6 +132,7 @@ public final class RequestWire {
                   .setTable(request.table().toString());
           WriteConcernWire.toProto(request.concern()).ifPresent(write::setConcern);
           for (RowWrite row : request.rows()) {
+            ROW.require(row.patch().isEmpty(), "a patch can't be part of a batch; send it alone");
             dev.isochrone.api.v1.RowWrite.Builder proto =
                 write.addRowBuilder().setKey(KeyWire.toProto(row.key()));
             condition(row.condition()).ifPresent(proto::setCondition);
@@ -170,6 +194,32 @@ public final class RequestWire {
               List.of(row),
               WriteConcernWire.read(put.getConcern()));
         });
+  }
+
+  public static Outcome<WriteRequest> fromProto(PatchRequest request, Supplier<String> requestIds) {
+    return FieldPath.toOutcome(
+        () -> {
+          Patch patch =
+              new Patch(
+                  fields(request.getSet(), "set"),
+                  fields(request.getRemove(), "remove"),
+                  fields(request.getAdd(), "add"));
+          RowWrite row =
+              RowWrite.patch(KeyWire.read(request.getKey(), KEY), patch)
+                  .onlyIf(condition(request.getCondition(), CONDITION));
+          return new WriteRequest(
+              HeaderWire.readWithSessionToken(request.getHeader(), HEADER, requestIds),
+              table(request.getTable()),
+              List.of(row),
+              WriteConcernWire.read(request.getConcern()));
+        });
+  }
+
+  private static Document fields(dev.isochrone.api.v1.Document part, String name)
+      throws RefusedException {
+    return part.getSerializedSize() == 0
+        ? Document.EMPTY
+        : DocumentWire.read(part, FieldPath.of(name));
   }
 
   public static Outcome<WriteRequest> fromProto(DeleteRequest delete, Supplier<String> requestIds) {

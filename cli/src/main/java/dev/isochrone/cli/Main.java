@@ -39,6 +39,7 @@ import dev.isochrone.cli.row.DeleteCommand;
 import dev.isochrone.cli.row.GetCommand;
 import dev.isochrone.cli.row.HistoryCommand;
 import dev.isochrone.cli.row.LevelOption;
+import dev.isochrone.cli.row.PatchCommand;
 import dev.isochrone.cli.row.PutCommand;
 import dev.isochrone.cli.row.RowPrinter;
 import dev.isochrone.cli.row.ScanCommand;
@@ -91,6 +92,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
     subcommands = {
       DemoCommand.class,
       PutCommand.class,
+      PatchCommand.class,
       GetCommand.class,
       DeleteCommand.class,
       BatchCommand.class,

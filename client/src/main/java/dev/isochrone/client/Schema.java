@@ -14,6 +14,7 @@ import dev.isochrone.model.NodeId;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.table.Column;
+import dev.isochrone.model.table.ConflictPolicy;
 import dev.isochrone.model.table.DomainName;
 import dev.isochrone.model.table.FollowUsers;
 import dev.isochrone.model.table.TableAttributes;
@@ -75,6 +76,9 @@ public final class Schema {
                 .setRequest(client.nextRequestId())
                 .setTable(
                     TableWire.toProto(table).toBuilder()
+                        // Older controllers must refuse the policy merge, not take it for vector.
+                        .setConflictPolicyValue(
+                            table.placement().policy().map(ConflictPolicy::number).orElse(0))
                         .setAttributes(TableAttributesWire.toProto(attributes)))
                 .build(),
             Schema::table);
@@ -83,7 +87,7 @@ public final class Schema {
   }
 
   /**
-   * Changes a table's window of history, or makes the table transactional.
+   * Changes a table's window of history or its ttl, or makes the table transactional.
    *
    * @throws RefusedException {@code NO_SUCH_TABLE}; {@code NOT_SUPPORTED} until an upgrade from
    *     0.2.0 is finalized; or the attributes don't fit the table

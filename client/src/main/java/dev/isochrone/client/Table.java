@@ -13,6 +13,7 @@ import dev.isochrone.model.request.Condition;
 import dev.isochrone.model.request.Consistency;
 import dev.isochrone.model.request.ContextToken;
 import dev.isochrone.model.request.KeyForm;
+import dev.isochrone.model.request.Patch;
 import dev.isochrone.model.request.ReadAnswer;
 import dev.isochrone.model.request.ReadLevel;
 import dev.isochrone.model.request.RowWrite;
@@ -133,6 +134,9 @@ public final class Table {
    * @throws RefusedException {@code UNREAD} if the row has siblings; otherwise as {@link #update}
    */
   public WriteAnswer merge(KeyForm key, Document fields) throws RefusedException {
+    if (client.findTable(name).placement().isMerging()) {
+      return patch(key, Patch.assigning(fields));
+    }
     return rewrite(
         key,
         read -> {
@@ -148,6 +152,24 @@ public final class Table {
 
   public WriteAnswer merge(String key, Document fields) throws RefusedException {
     return merge(new KeyForm.Text(key), fields);
+  }
+
+  /**
+   * Changes fields of a row without reading it, in a table with the policy {@code merge}. Creates
+   * the row if it does not exist. The client's own repetitions count once. After a refusal of kind
+   * {@code UNKNOWN}, another call may count a second time.
+   */
+  public WriteAnswer patch(KeyForm key, Patch patch) throws RefusedException {
+    return execute(singleRow(RowWrite.patch(key, patch)));
+  }
+
+  public WriteAnswer patch(String key, Patch patch) throws RefusedException {
+    return patch(new KeyForm.Text(key), patch);
+  }
+
+  /** Like {@link #patch(KeyForm, Patch)}, but does not block. */
+  public CompletableFuture<WriteAnswer> patchAsync(KeyForm key, Patch patch) {
+    return executeAsync(singleRow(RowWrite.patch(key, patch)));
   }
 
   /**

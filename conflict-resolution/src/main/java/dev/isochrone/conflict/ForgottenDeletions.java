@@ -11,7 +11,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * What a partition remembers of all deleted rows that it removed from {@code vector} tables:
+ * What a partition remembers of all deleted rows that it removed from tables with siblings:
  * docs/adr/0033.
  *
  * <p>Other regions may still have these deletions. A write that finds no row must replace them

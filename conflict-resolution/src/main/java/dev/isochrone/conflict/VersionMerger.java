@@ -15,9 +15,10 @@ import java.util.TreeMap;
 /**
  * Merges versions of a multi-master row according to the table's conflict policy.
  *
- * <p>Under {@link ConflictPolicy#VECTOR} the row consists of all versions that no other version
- * covers. Under {@link ConflictPolicy#LWW} it is the version with the greatest stamp. Both depend
- * only on the set of versions, so {@link #mergeRemote} is commutative, associative and idempotent.
+ * <p>Under {@link ConflictPolicy#VECTOR} and {@link ConflictPolicy#MERGE} the row consists of all
+ * versions that no other version covers. Under {@link ConflictPolicy#LWW} it is the version with
+ * the greatest stamp. Both depend only on the set of versions, so {@link #mergeRemote} is
+ * commutative, associative and idempotent.
  *
  * <p>This relies on an invariant that {@link SiblingSet} enforces: a version's stamp is greater
  * than every stamp in its context. Therefore two versions never replace each other, and a version
@@ -73,7 +74,7 @@ public final class VersionMerger {
     }
     all.put(newVersion.stamp(), version);
     MergedRow merged = merge(policy, all);
-    return policy == ConflictPolicy.VECTOR ? checkLimits(merged, version, limits) : merged;
+    return policy.keepsSiblings() ? checkLimits(merged, version, limits) : merged;
   }
 
   /**
@@ -87,7 +88,7 @@ public final class VersionMerger {
   }
 
   private static MergedRow merge(ConflictPolicy policy, SortedMap<Stamp, RowVersion> all) {
-    if (policy == ConflictPolicy.VECTOR) {
+    if (policy.keepsSiblings()) {
       SortedMap<Stamp, RowVersion> uncovered = new TreeMap<>(all);
       uncovered.keySet().removeIf(stamp -> isCovered(stamp, all));
       return new MergedRow(new SiblingSet(uncovered), List.of());

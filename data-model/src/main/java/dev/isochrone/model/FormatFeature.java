@@ -54,7 +54,9 @@ public enum FormatFeature {
   /** Tables have attributes: replicas keep their history, and logs their transactions. */
   HISTORY(3),
   /** Loads replace tables. */
-  LOADS(3);
+  LOADS(3),
+  /** Tables have the policy {@code merge}. */
+  MERGEABLE_ROWS(3);
 
   private final int level;
 

@@ -5,6 +5,7 @@ import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.table.TableAttributes;
+import dev.isochrone.model.table.Ttl;
 import dev.isochrone.wire.FieldPath;
 import java.time.Duration;
 import java.util.Optional;
@@ -18,13 +19,22 @@ public final class TableAttributesWire {
     return toProto(
         new TableAttributes.Change(
             Optional.of(attributes.history()).filter(window -> !window.isZero()),
-            Optional.of(attributes.isTransactional()).filter(isOn -> isOn)));
+            Optional.of(attributes.isTransactional()).filter(isOn -> isOn),
+            Optional.of(attributes.ttl()).filter(ttl -> !ttl.isNone())));
   }
 
   public static dev.isochrone.api.v1.TableAttributes toProto(TableAttributes.Change change) {
     var proto = dev.isochrone.api.v1.TableAttributes.newBuilder();
     change.history().map(Duration::toSeconds).ifPresent(proto::setHistorySeconds);
     change.isTransactional().ifPresent(proto::setTransactional);
+    change
+        .ttl()
+        .ifPresent(
+            ttl ->
+                proto
+                    .getTtlBuilder()
+                    .setSeconds(ttl.length().toSeconds())
+                    .setColumn(ttl.column().orElse("")));
     return proto.build();
   }
 
@@ -55,6 +65,13 @@ public final class TableAttributesWire {
                 proto.hasHistorySeconds()
                     ? Duration.ofSeconds(proto.getHistorySeconds())
                     : before.history(),
-                proto.hasTransactional() ? proto.getTransactional() : before.isTransactional()));
+                proto.hasTransactional() ? proto.getTransactional() : before.isTransactional(),
+                proto.hasTtl() ? ttl(proto.getTtl()) : before.ttl()));
+  }
+
+  private static Ttl ttl(dev.isochrone.api.v1.Ttl ttl) {
+    return new Ttl(
+        Duration.ofSeconds(ttl.getSeconds()),
+        Optional.of(ttl.getColumn()).filter(name -> !name.isEmpty()));
   }
 }

@@ -14,6 +14,7 @@ import dev.isochrone.model.table.HomeRule;
 import dev.isochrone.model.table.KeyColumn;
 import dev.isochrone.model.table.KeyType;
 import dev.isochrone.model.table.LoadState;
+import dev.isochrone.model.table.MergeType;
 import dev.isochrone.model.table.Partitioning;
 import dev.isochrone.model.table.TableAttributes;
 import dev.isochrone.model.table.TableLocality;
@@ -40,7 +41,12 @@ public final class TableWire {
             .setSchemaVersion(table.versions().schema())
             .setPolicyVersion(table.versions().policy())
             .setPartitioningValue(table.placement().partitioning().number());
-    table.placement().policy().ifPresent(policy -> proto.setConflictPolicyValue(policy.number()));
+    if (table.placement().isMerging()) {
+      // Older clients would refuse the whole directory for a policy that they don't know.
+      proto.setConflictPolicyValue(ConflictPolicy.VECTOR.number()).setMerges(true);
+    } else {
+      table.placement().policy().ifPresent(policy -> proto.setConflictPolicyValue(policy.number()));
+    }
     table.placement().residency().ifPresent(domain -> proto.setResidency(domain.name()));
     table.placement().chosenReads().map(ReadLevelWire::toProto).ifPresent(proto::setConsistency);
     if (!table.placement().followUsers().equals(FollowUsers.OFF)) {
@@ -111,6 +117,7 @@ public final class TableWire {
     return dev.isochrone.api.v1.Column.newBuilder()
         .setName(column.name())
         .setTypeValue(column.type().tag())
+        .setMergeValue(column.merge().map(MergeType::number).orElse(0))
         .build();
   }
 
@@ -167,7 +174,9 @@ public final class TableWire {
                     .enumConstant(
                         ConflictPolicy.values(),
                         ConflictPolicy::number,
-                        table.getConflictPolicyValue()));
+                        table.getMerges()
+                            ? ConflictPolicy.MERGE.number()
+                            : table.getConflictPolicyValue()));
     Optional<DomainName> residency =
         path.field("residency").optional(table.getResidency(), DomainName::new);
     Copies copies =
@@ -204,6 +213,12 @@ public final class TableWire {
       throws RefusedException {
     ValueType type =
         path.field("type").enumConstant(ValueType.values(), ValueType::tag, column.getTypeValue());
-    return path.construct(() -> new Column(column.getName(), type));
+    Optional<MergeType> merge =
+        column.getMergeValue() == 0
+            ? Optional.empty()
+            : Optional.of(
+                path.field("merge")
+                    .enumConstant(MergeType.values(), MergeType::number, column.getMergeValue()));
+    return path.construct(() -> new Column(column.getName(), type, merge));
   }
 }

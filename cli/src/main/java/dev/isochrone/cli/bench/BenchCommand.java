@@ -133,11 +133,12 @@ public final class BenchCommand extends PrintingCommand {
 
   @Option(
       names = "--workload",
-      paramLabel = "put|get|mix|conditional-put|scan|transfer",
+      paramLabel = "put|get|mix|conditional-put|patch|scan|transfer",
       split = ",",
       defaultValue = "put",
       description = {
         "The workloads, measured one after another (default: ${DEFAULT-VALUE}).",
+        "patch adds to the counter n of the table bench_counters(id); compare it with puts to --table bench_lww.",
         "scan reads the rows after a random row, in the table's order, with eventual"
             + " consistency. A node runs at most 64 scans at a time; more of them wait.",
         "transfer moves money between two accounts in a transaction, in the table "
@@ -355,6 +356,9 @@ public final class BenchCommand extends PrintingCommand {
       IsochroneClient client,
       Optional<TransferWorkload> transfers)
       throws Exception {
+    if (workloads.contains(Workload.PATCH)) {
+      Table unused = client.table(BenchTable.COUNTERS); // Refuses if it is missing.
+    }
     boolean usesTable = workloads.stream().anyMatch(workload -> workload != Workload.TRANSFER);
     String name = usesTable ? table : BenchTable.ACCOUNTS;
     // The last attempt of a transfer can begin just before the timeout, and has two requests.

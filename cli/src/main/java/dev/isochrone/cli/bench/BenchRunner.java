@@ -59,13 +59,17 @@ final class BenchRunner implements AutoCloseable {
       int outstandingMax)
       throws RefusedException {
     Table measured = client.table(table);
+    Optional<Table> counters =
+        client.directory().table(BenchTable.counters().name()).isPresent()
+            ? Optional.of(client.table(BenchTable.COUNTERS))
+            : Optional.empty();
     RandomGenerator random = newRandom();
     BenchRows rows = new BenchRows(requestOptions.keys(), requestOptions.valueBytes(), random);
     ScanWorkload scans =
         ScanWorkload.start(measured, client.directory(), requestOptions.scanRows(), outstandingMax);
     return new BenchRunner(
         rows,
-        new RequestFactory(measured, rows, requestOptions.consistency(), random, scans),
+        new RequestFactory(measured, counters, rows, requestOptions.consistency(), random, scans),
         new ClosedLoop(
             Ticker.system(), random, rows.count(), answerMax.plus(Duration.ofSeconds(5))),
         scans);

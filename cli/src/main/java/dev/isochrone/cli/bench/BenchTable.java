@@ -5,9 +5,12 @@ import dev.isochrone.local.InProcessClusterConfig;
 import dev.isochrone.local.InProcessClusterConfig.RegionSettings;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.Zone;
+import dev.isochrone.model.table.Column;
+import dev.isochrone.model.table.ConflictPolicy;
 import dev.isochrone.model.table.HomeRule;
 import dev.isochrone.model.table.KeyColumn;
 import dev.isochrone.model.table.KeyType;
+import dev.isochrone.model.table.MergeType;
 import dev.isochrone.model.table.Partitioning;
 import dev.isochrone.model.table.TableAttributes;
 import dev.isochrone.model.table.TableLocality;
@@ -26,6 +29,8 @@ public final class BenchTable {
   public static final String NAME = "bench";
 
   static final String ACCOUNTS = "bench_accounts";
+  static final String COUNTERS = "bench_counters";
+  static final String COUNTER = "n";
 
   private BenchTable() {}
 
@@ -63,6 +68,24 @@ public final class BenchTable {
         .with(TableAttributes.DEFAULT.transactional());
   }
 
+  /** Returns the table {@code bench_counters(id)}, which takes patches. */
+  static TableSpec counters() {
+    return multiMaster(
+        3, COUNTERS, ConflictPolicy.MERGE, List.of(Column.merging(COUNTER, MergeType.COUNTER)));
+  }
+
+  private static TableSpec multiMaster(
+      int id, String name, ConflictPolicy policy, List<Column> columns) {
+    return new TableSpec(
+        id,
+        TableName.parse(name),
+        List.of(new KeyColumn("id", KeyType.STRING)),
+        /* partitionKeyColumns= */ 1,
+        columns,
+        TableSpec.Placement.multiMaster(policy),
+        TableSpec.Versions.FIRST);
+  }
+
   /** Returns a cluster with this region and these tables, on free ports. */
   static InProcessClusterConfig cluster(Path dir, int partitions, TableAttributes ofTable)
       throws IOException {
@@ -72,7 +95,11 @@ public final class BenchTable {
         dir,
         FreePorts.baseFor(nodes),
         regions(),
-        List.of(table().with(ofTable), accounts()),
+        List.of(
+            table().with(ofTable),
+            accounts(),
+            counters(),
+            multiMaster(4, "bench_lww", ConflictPolicy.LWW, List.of())),
         RegionSettings.partitioned(HOME, partitions),
         /* tls= */ false);
   }

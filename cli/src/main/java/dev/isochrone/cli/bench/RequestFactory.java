@@ -4,6 +4,7 @@ import dev.isochrone.client.Table;
 import dev.isochrone.model.Version;
 import dev.isochrone.model.request.Condition;
 import dev.isochrone.model.request.Consistency;
+import dev.isochrone.model.request.Patch;
 import dev.isochrone.model.request.WriteAnswer;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -19,7 +20,10 @@ final class RequestFactory {
     CompletableFuture<?> send(int row);
   }
 
+  private static final Patch INCREMENT = Patch.EMPTY.add(BenchTable.COUNTER, 1);
+
   private final Table table;
+  private final Optional<Table> counters;
   private final BenchRows rows;
   private final Consistency consistency;
   private final RandomGenerator random;
@@ -32,11 +36,13 @@ final class RequestFactory {
 
   RequestFactory(
       Table table,
+      Optional<Table> counters,
       BenchRows rows,
       Consistency consistency,
       RandomGenerator random,
       ScanWorkload scans) {
     this.table = table;
+    this.counters = counters;
     this.rows = rows;
     this.consistency = consistency;
     this.random = random;
@@ -50,6 +56,7 @@ final class RequestFactory {
       case GET -> this::get;
       case MIX -> row -> random.nextBoolean() ? put(row) : get(row);
       case CONDITIONAL_PUT -> this::putIfUnchanged;
+      case PATCH -> row -> counters.orElseThrow().patchAsync(rows.key(row), INCREMENT);
       case SCAN -> row -> scans.scanAfter(rows.key(row).key());
       case TRANSFER -> row -> transfers.orElseThrow().send();
     };

@@ -12,6 +12,9 @@ public enum Workload {
   MIX,
   /** Puts that expect the version written by the previous put of the row. */
   CONDITIONAL_PUT,
+  /** Patches that add to a counter, in a table of their own. */
+  PATCH,
+
   /** Eventual scans of the rows after an existing row. */
   SCAN,
   /** Transactions that move money between two accounts. */

@@ -9,15 +9,18 @@ import dev.isochrone.model.document.Document;
 import dev.isochrone.model.document.Value;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.request.Consistency;
+import dev.isochrone.model.request.Patch;
 import dev.isochrone.model.request.ReadAnswer;
+import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.wire.cluster.LinkOrder;
 import dev.isochrone.wire.conflict.Conflict;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
 /**
- * Shows a conflict between two regions that write the same row of a multi-master table before they
- * receive each other's write.
+ * Shows two regions that write the same row of a multi-master table before they receive each
+ * other's write: a conflict, and a row that merges.
  */
 final class ConflictDemo {
   private static final String TABLE = "profiles";
@@ -60,6 +63,37 @@ final class ConflictDemo {
             + conflict.loser().region().map(Object::toString).orElse("another region")
             + ", by version "
             + conflict.winner().version());
+  }
+
+  void showCart() throws RefusedException, InterruptedException {
+    TableSpec spec = DemoTable.carts();
+    output.chapter(
+        "The same with the policy merge: Ada's cart in " + spec.name() + " merges by itself");
+    try {
+      DemoCluster.createMissing(clients.europe(), List.of(spec));
+    } catch (RefusedException e) { // A demo that continues with the data of 0.2.0.
+      output.line("left out: " + e.refusal().message());
+      return;
+    }
+    Table europe = clients.europe().table(spec.name().toString());
+    Table asia = clients.asia().table(spec.name().toString());
+    setPaused(/* paused= */ true);
+    try {
+      europe.patch(KEY, Patch.EMPTY.add("items", "tea").add("cents", 450));
+      output.line("patched in eu-west   " + format(readLocal(europe)));
+      asia.patch(KEY, Patch.EMPTY.add("items", "mango").add("cents", 120));
+      output.line("patched in ap-south  " + format(readLocal(asia)));
+    } finally {
+      setPaused(/* paused= */ false);
+    }
+    String merged =
+        DemoWait.until(
+            "the carts did not merge",
+            () -> {
+              String inAsia = format(readLocal(asia));
+              return Optional.of(format(readLocal(europe))).filter(inAsia::equals);
+            });
+    output.line("replication is resumed, and both regions have   " + merged);
   }
 
   private static Document city(String name) {

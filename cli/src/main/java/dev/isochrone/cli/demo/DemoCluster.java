@@ -41,7 +41,7 @@ record DemoCluster(
     cleanup.add(cluster::close);
     cluster.start(config.regions().keySet());
     List<TableSpec> tables = new ArrayList<>(config.tables());
-    tables.add(DemoTable.carts());
+    tables.add(DemoTable.trips());
     return new DemoCluster(tables, cluster::hasLeaders, Optional.of(cluster));
   }
 

@@ -9,6 +9,7 @@ import dev.isochrone.model.table.FollowUsers;
 import dev.isochrone.model.table.HomeRule;
 import dev.isochrone.model.table.KeyColumn;
 import dev.isochrone.model.table.KeyType;
+import dev.isochrone.model.table.MergeType;
 import dev.isochrone.model.table.Partitioning;
 import dev.isochrone.model.table.TableAttributes;
 import dev.isochrone.model.table.TableLocality;
@@ -24,7 +25,8 @@ import java.util.TreeMap;
 
 /**
  * The regions and tables of the demo: {@code cities}, whose home regions depend on the country,
- * {@code profiles}, which all regions write, and {@code carts}, whose rows follow their users.
+ * {@code profiles}, which all regions write, {@code shop.carts}, whose rows merge, and {@code
+ * trips}, whose rows follow their users.
  */
 public final class DemoTable {
   public static final Region EU_WEST = new Region("eu-west");
@@ -70,8 +72,8 @@ public final class DemoTable {
         TableSpec.Versions.FIRST);
   }
 
-  /** Returns the table {@code carts(user)}, whose rows follow their users within seconds. */
-  static TableSpec carts() {
+  /** Returns the table {@code trips(user)}, whose rows follow their users within seconds. */
+  static TableSpec trips() {
     FollowUsers quickly =
         FollowUsers.OFF
             .with(FollowUsers.Mode.ON)
@@ -82,13 +84,25 @@ public final class DemoTable {
             .withMovesPerHourMax(3_600);
     return new TableSpec(
         3,
-        TableName.parse("carts"),
+        TableName.parse("trips"),
         List.of(new KeyColumn("user", KeyType.STRING)),
         /* partitionKeyColumns= */ 1,
         List.of(),
         new TableSpec.Placement(
                 TableLocality.REGIONAL_BY_TABLE, new HomeRule.Pinned(EU_WEST), Partitioning.HASH)
             .with(quickly),
+        TableSpec.Versions.FIRST);
+  }
+
+  /** Returns the table {@code shop.carts(user)}, whose rows merge by themselves. */
+  static TableSpec carts() {
+    return new TableSpec(
+        5,
+        TableName.parse("shop.carts"),
+        List.of(new KeyColumn("user", KeyType.STRING)),
+        /* partitionKeyColumns= */ 1,
+        List.of(Column.merging("items", MergeType.SET), Column.merging("cents", MergeType.COUNTER)),
+        TableSpec.Placement.multiMaster(ConflictPolicy.MERGE),
         TableSpec.Versions.FIRST);
   }
 

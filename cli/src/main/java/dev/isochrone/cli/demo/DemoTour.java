@@ -64,7 +64,7 @@ final class DemoTour {
   /**
    * Shows all chapters.
    *
-   * @param cluster empty to leave out those in which money and homes move
+   * @param cluster empty to leave out those that need controllers
    */
   void run(List<City> cities, Optional<InProcessCluster> cluster)
       throws IOException, RefusedException, InterruptedException {
@@ -77,6 +77,7 @@ final class DemoTour {
     writeFromAsia(key, lyon);
     new ConflictDemo(output, clients).run();
     if (cluster.isPresent()) {
+      new ConflictDemo(output, clients).showCart();
       new TransferDemo(output, clients.europe()).run();
       new FollowDemo(output, clients).run();
       new FailoverDemo(output, clients, cluster.get()).run();

@@ -11,12 +11,12 @@ import java.util.Optional;
 
 /** Shows a row that moves to the region from which its user writes it. */
 final class FollowDemo {
-  private static final String TABLE = "carts";
+  private static final String TABLE = "trips";
   private static final String KEY = "ada";
 
   private final DemoOutput output;
   private final Clients clients;
-  private int items;
+  private int stops;
 
   FollowDemo(DemoOutput output, Clients clients) {
     this.output = output;
@@ -34,12 +34,12 @@ final class FollowDemo {
         DemoWait.until(
             "the row did not move",
             () -> Optional.of(write(far)).filter(answer -> isAtHome(answer, far)));
-    output.line("she keeps writing there, so the row moves; after " + items + " writes:");
+    output.line("she keeps writing there, so the row moves; after " + stops + " writes:");
     output.line("from " + far.region() + "  " + DemoOutput.written(near));
   }
 
   private WriteAnswer write(IsochroneClient client) throws RefusedException {
-    return client.table(TABLE).put(KEY, Document.of(Map.of("items", new Value.Int64(++items))));
+    return client.table(TABLE).put(KEY, Document.of(Map.of("stops", new Value.Int64(++stops))));
   }
 
   private static boolean isAtHome(WriteAnswer answer, IsochroneClient client) {

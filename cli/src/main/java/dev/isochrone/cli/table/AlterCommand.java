@@ -24,7 +24,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "alter",
     description = {
-      "Adds columns to a table, sets its history, makes it transactional, or changes whether its rows follow their users.",
+      "Adds columns to a table, sets its history or ttl, makes it transactional, or changes whether its rows follow their users.",
       "Existing rows don't have new columns. A column that already exists with the same type is"
           + " left unchanged, and so is every --follow option that is not given."
     },
@@ -32,6 +32,7 @@ import picocli.CommandLine.Parameters;
     footer = {
       "  isochrone table alter cities --add-column mayor:string",
       "  isochrone table alter cities --history 3d",
+      "  isochrone table alter users --ttl 365d",
       "  isochrone table alter users --follow-users dry-run --follow-period 30m"
     })
 final class AlterCommand extends ClientCommand {
@@ -44,7 +45,7 @@ final class AlterCommand extends ClientCommand {
       paramLabel = "COLUMN[:TYPE]",
       description =
           "The new columns. Types: string (default), int64, double, decimal, bool, bytes,"
-              + " uuid, timestamp, date, list or map.")
+              + " uuid, timestamp, date, list or map; with the policy merge also counter, set, max[:TYPE] and min[:TYPE].")
   private List<String> added = List.of();
 
   @Mixin private FollowOptions follow = new FollowOptions();
@@ -60,7 +61,7 @@ final class AlterCommand extends ClientCommand {
     TableAttributes.Change change = attributes.toChange();
     if (columns.isEmpty() && following.isEmpty() && attributes.isEmpty()) {
       throw new InputException(
-          "nothing to change: give --add-column, --history, --transactional or --follow-users");
+          "nothing to change: give --add-column, --history, --ttl, --transactional or --follow-users");
     }
     IsochroneClient client = connect();
     TableName table = client.table(name).name();

@@ -23,11 +23,19 @@ final class AttributeOptions {
           "Allow transactions on the table, for good. It needs homes, and a history of at least 10m.")
   @Nullable Boolean transactional;
 
+  @Option(
+      names = "--ttl",
+      paramLabel = "DURATION|COLUMN[+DURATION]|none",
+      description =
+          "When rows expire: some time after their last write, such as 30d, or at or after the time in a timestamp column, such as created+90d (default: none).")
+  @Nullable String ttl;
+
   boolean isEmpty() {
-    return history == null && transactional == null;
+    return history == null && transactional == null && ttl == null;
   }
 
   TableAttributes.Change toChange() throws InputException {
-    return Inputs.parse("--history: ", () -> TablePart.attributes(history, transactional));
+    var unused = Inputs.parse("--ttl: ", () -> TablePart.attributes(null, null, ttl));
+    return Inputs.parse("--history: ", () -> TablePart.attributes(history, transactional, ttl));
   }
 }

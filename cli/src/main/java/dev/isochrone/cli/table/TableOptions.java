@@ -3,7 +3,6 @@ package dev.isochrone.cli.table;
 import dev.isochrone.cli.command.InputException;
 import dev.isochrone.cli.command.Inputs;
 import dev.isochrone.model.request.Consistency;
-import dev.isochrone.model.table.Column;
 import dev.isochrone.model.table.ConflictPolicy;
 import dev.isochrone.model.table.KeyColumn;
 import dev.isochrone.model.table.Partitioning;
@@ -46,7 +45,7 @@ final class TableOptions {
       split = ",",
       description =
           "Declared columns, such as name,born:timestamp. Types: string (default), int64,"
-              + " double, decimal, bool, bytes, uuid, timestamp, date, list or map. Without this option,"
+              + " double, decimal, bool, bytes, uuid, timestamp, date, list or map. With --policy merge also counter, set, max[:TYPE] and min[:TYPE]. Without this option,"
               + " rows are arbitrary documents.")
   private List<String> columns = List.of();
 
@@ -82,11 +81,12 @@ final class TableOptions {
 
   @Option(
       names = "--policy",
-      paramLabel = "lww|vector",
+      paramLabel = "lww|vector|merge",
       description = {
         "How to resolve concurrent writes to a row of a multi-master table (default: lww).",
         "lww: the last write wins; the others are recorded as conflicts.",
-        "vector: all versions are kept until a client merges them."
+        "vector: all versions are kept until a client merges them.",
+        "merge: rows merge field by field, and take patches."
       })
   private @Nullable ConflictPolicy policy;
 
@@ -177,7 +177,8 @@ final class TableOptions {
                 maxStaleness,
                 follow.toPart().orElse(null),
                 attributes.history,
-                attributes.transactional));
+                attributes.transactional,
+                attributes.ttl));
   }
 
   /** Returns null to use the default home rule of the locality. */
@@ -205,8 +206,7 @@ final class TableOptions {
   private List<TablePart.ColumnPart> columnParts() throws InputException {
     List<TablePart.ColumnPart> parts = new ArrayList<>();
     for (String text : columns) {
-      Column column = ColumnText.column("--columns", text);
-      parts.add(new TablePart.ColumnPart(column.name(), column.type()));
+      parts.add(TablePart.ColumnPart.of(ColumnText.column("--columns", text)));
     }
     return parts;
   }

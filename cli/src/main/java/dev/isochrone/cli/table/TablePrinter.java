@@ -30,7 +30,8 @@ final class TablePrinter {
   private static final TableColumns<Column> COLUMNS =
       new TableColumns<Column>()
           .json("name", Column::name)
-          .json("type", column -> OptionValues.format(column.type()));
+          .json("type", column -> OptionValues.format(column.type()))
+          .json("merge", column -> column.merge().map(OptionValues::format));
 
   private TablePrinter() {}
 
@@ -80,7 +81,10 @@ final class TablePrinter {
         .text("history", TablePart.formatHistory(attributes.history()))
         .json("history_millis", attributes.history().toMillis())
         .text("transactional", attributes.isTransactional() ? "yes" : "no")
-        .json("transactional", attributes.isTransactional());
+        .json("transactional", attributes.isTransactional())
+        .text("ttl", TablePart.formatTtl(attributes.ttl()))
+        .json("ttl_millis", attributes.ttl().length().toMillis())
+        .json("ttl_column", attributes.ttl().column());
   }
 
   /** Adds whether and when rows follow their users. */
@@ -126,7 +130,12 @@ final class TablePrinter {
         ? "any document"
         : OutputValue.text(
             table.columns().stream()
-                .map(column -> column.name() + " " + OptionValues.format(column.type()))
+                .map(
+                    column ->
+                        column.name()
+                            + " "
+                            + OptionValues.format(column.type())
+                            + column.merge().map(merge -> " (" + merge + ")").orElse(""))
                 .toList());
   }
 

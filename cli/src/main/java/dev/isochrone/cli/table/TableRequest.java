@@ -94,7 +94,7 @@ record TableRequest(TableName name, TablePart part, String source) {
   List<String> unmetBy(TableSpec table, TableSpec requested) {
     List<String> differences = new ArrayList<>(differences(table, requested));
     if (!part.attributes().isMetBy(table.attributes())) {
-      differences.add("history or transactional");
+      differences.add("history, ttl or transactional");
     }
     return differences;
   }

@@ -65,6 +65,20 @@ public final class DocumentCodec {
     return new Document(null, bytes);
   }
 
+  /**
+   * Encodes the value of one field.
+   *
+   * @throws FormatException MALFORMED if it is nested too deeply
+   */
+  public static void encode(ByteWriter out, Value value) throws FormatException {
+    value(out, value, 0);
+  }
+
+  /** Decodes the value of one field. */
+  public static Value decodeValue(ByteReader in) throws FormatException {
+    return value(in, 0);
+  }
+
   static SortedMap<String, Value> decodeFields(Bytes checked) {
     try {
       return read(checked);

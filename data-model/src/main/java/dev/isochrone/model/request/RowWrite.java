@@ -6,14 +6,34 @@ import java.util.Optional;
 /**
  * A write of one row.
  *
- * @param document the new content; empty to delete the row
+ * @param document the new content; empty to delete or patch the row
  * @param condition must hold, or the whole write request has no effect
  * @param context multi-master tables: the causal context of the read that this write is based on.
  *     The write replaces the versions that the read returned. Without a context it replaces the
  *     versions it finds in its region.
+ * @param patch only in a write of one row
  */
 public record RowWrite(
-    KeyForm key, Optional<Document> document, Condition condition, Optional<ContextToken> context) {
+    KeyForm key,
+    Optional<Document> document,
+    Condition condition,
+    Optional<ContextToken> context,
+    Optional<Patch> patch) {
+  public RowWrite {
+    if (patch.isPresent() && (document.isPresent() || context.isPresent())) {
+      throw new IllegalArgumentException("a patch has no document and no causal context");
+    }
+  }
+
+  /** A put or a delete. */
+  public RowWrite(
+      KeyForm key,
+      Optional<Document> document,
+      Condition condition,
+      Optional<ContextToken> context) {
+    this(key, document, condition, context, Optional.empty());
+  }
+
   /** A write without a causal context. */
   public RowWrite(KeyForm key, Optional<Document> document, Condition condition) {
     this(key, document, condition, Optional.empty());
@@ -29,19 +49,25 @@ public record RowWrite(
     return new RowWrite(key, Optional.empty(), Condition.None.NONE);
   }
 
+  /** An unconditional patch. */
+  public static RowWrite patch(KeyForm key, Patch patch) {
+    return new RowWrite(
+        key, Optional.empty(), Condition.None.NONE, Optional.empty(), Optional.of(patch));
+  }
+
   /** A copy with this condition. */
   public RowWrite onlyIf(Condition other) {
-    return new RowWrite(key, document, other, context);
+    return new RowWrite(key, document, other, context, patch);
   }
 
   /** A copy with the row's key in another form. */
   public RowWrite withKey(KeyForm other) {
-    return new RowWrite(other, document, condition, context);
+    return new RowWrite(other, document, condition, context, patch);
   }
 
   /** A copy with the causal context of an earlier read. */
   public RowWrite withContext(ContextToken read) {
-    return new RowWrite(key, document, condition, Optional.of(read));
+    return new RowWrite(key, document, condition, Optional.of(read), patch);
   }
 
   /**

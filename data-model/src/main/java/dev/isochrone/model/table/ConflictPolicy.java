@@ -17,7 +17,14 @@ public enum ConflictPolicy {
   /**
    * All concurrent versions are kept as siblings until a client that has read them writes the row.
    */
-  VECTOR(2);
+  VECTOR(2),
+
+  /**
+   * Concurrent versions are stored like those of {@link #VECTOR}, and readers get them merged field
+   * by field. Columns with a {@link MergeType} combine their values. In any other field the last
+   * write wins, and the value that loses is recorded.
+   */
+  MERGE(3);
 
   private final int number;
 
@@ -27,6 +34,11 @@ public enum ConflictPolicy {
 
   public int number() {
     return number;
+  }
+
+  /** Whether a row stores all its concurrent versions. */
+  public boolean keepsSiblings() {
+    return this != LWW;
   }
 
   /** Finds the policy with this number; empty for 0, and if a newer release added the number. */

@@ -11,14 +11,14 @@ import java.util.Optional;
  *     no history
  * @param isTransactional whether transactions may use the table
  */
-public record TableAttributes(Duration history, boolean isTransactional) {
+public record TableAttributes(Duration history, boolean isTransactional, Ttl ttl) {
   /** A failover reverts half-replicated transactions from history, so it must reach this far. */
   public static final Duration TRANSACTIONAL_HISTORY_MIN = Duration.ofMinutes(10);
 
   public static final Duration HISTORY_MAX = Duration.ofDays(3_650);
 
   /** The attributes of all tables that were created before format level 3. */
-  public static final TableAttributes NONE = new TableAttributes(Duration.ZERO, false);
+  public static final TableAttributes NONE = new TableAttributes(Duration.ZERO, false, Ttl.NONE);
 
   /** The attributes of a new table that names none. */
   public static final TableAttributes DEFAULT = NONE.withHistory(Duration.ofDays(1));
@@ -46,17 +46,24 @@ public record TableAttributes(Duration history, boolean isTransactional) {
 
   /** A copy with this window. */
   public TableAttributes withHistory(Duration window) {
-    return new TableAttributes(window, isTransactional);
+    return new TableAttributes(window, isTransactional, ttl);
   }
 
   /** A copy that allows transactions. */
   public TableAttributes transactional() {
-    return new TableAttributes(history, true);
+    return new TableAttributes(history, true, ttl);
+  }
+
+  /** A copy whose rows expire like this. */
+  public TableAttributes with(Ttl other) {
+    return new TableAttributes(history, isTransactional, other);
   }
 
   /** The attributes that a request names. The others keep their values, or get their defaults. */
-  public record Change(Optional<Duration> history, Optional<Boolean> isTransactional) {
-    public static final Change NONE = new Change(Optional.empty(), Optional.empty());
+  public record Change(
+      Optional<Duration> history, Optional<Boolean> isTransactional, Optional<Ttl> ttl) {
+    public static final Change NONE =
+        new Change(Optional.empty(), Optional.empty(), Optional.empty());
 
     public Change {
       history.ifPresent(TableAttributes::checkWindow);
@@ -64,23 +71,30 @@ public record TableAttributes(Duration history, boolean isTransactional) {
 
     /** Names every attribute. */
     public static Change to(TableAttributes all) {
-      return new Change(Optional.of(all.history), Optional.of(all.isTransactional));
+      return new Change(
+          Optional.of(all.history), Optional.of(all.isTransactional), Optional.of(all.ttl));
     }
 
     /** A copy that sets the window; zero for no history. */
     public Change withHistory(Duration window) {
-      return new Change(Optional.of(window), isTransactional);
+      return new Change(Optional.of(window), isTransactional, ttl);
     }
 
     /** A copy that allows transactions. */
     public Change transactional() {
-      return new Change(history, Optional.of(true));
+      return new Change(history, Optional.of(true), ttl);
+    }
+
+    /** A copy that sets when rows expire. */
+    public Change with(Ttl other) {
+      return new Change(history, isTransactional, Optional.of(other));
     }
 
     /** Whether these attributes have all values that the change names. */
     public boolean isMetBy(TableAttributes attributes) {
       return history.orElse(attributes.history).equals(attributes.history)
-          && isTransactional.orElse(attributes.isTransactional) == attributes.isTransactional;
+          && isTransactional.orElse(attributes.isTransactional) == attributes.isTransactional
+          && ttl.orElse(attributes.ttl).equals(attributes.ttl);
     }
 
     /**
@@ -90,7 +104,9 @@ public record TableAttributes(Duration history, boolean isTransactional) {
      */
     public TableAttributes applyTo(TableAttributes before) {
       return new TableAttributes(
-          history.orElse(before.history), isTransactional.orElse(before.isTransactional));
+          history.orElse(before.history),
+          isTransactional.orElse(before.isTransactional),
+          ttl.orElse(before.ttl));
     }
   }
 }

@@ -1,5 +1,6 @@
 package dev.isochrone.model.table;
 
+import dev.isochrone.model.document.ValueType;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.request.ReadLevel;
@@ -126,6 +127,11 @@ public record TableSpec(
           Optional.empty());
     }
 
+    /** Whether the policy is {@link ConflictPolicy#MERGE}. */
+    public boolean isMerging() {
+      return policy.orElse(null) == ConflictPolicy.MERGE;
+    }
+
     /** A copy with this residency domain. */
     public Placement withResidency(DomainName domain) {
       return new Placement(
@@ -222,6 +228,15 @@ public record TableSpec(
         !attributes.isTransactional() || placement.locality().isHomed(),
         name,
         "a multi-master table can't be transactional, because its rows have no home");
+    for (Column column : columns) {
+      require(
+          column.merge().isEmpty() || placement.isMerging(),
+          name,
+          "column " + column.name() + " merges, so the table needs the policy merge");
+    }
+    if (attributes.ttl().column().isPresent()) {
+      checkTimestamp(name, key, columns, attributes.ttl().column().get());
+    }
   }
 
   /** A table that no load has touched. */
@@ -379,6 +394,23 @@ public record TableSpec(
             + partitionKey.stream()
                 .map(keyColumn -> keyColumn.name() + " (" + keyColumn.type() + ")")
                 .toList());
+  }
+
+  /** Without declared columns, any field may be a timestamp. */
+  private static void checkTimestamp(
+      TableName table, List<KeyColumn> key, List<Column> columns, String name) {
+    boolean isTimestamp =
+        key.stream().anyMatch(column -> column.name().equals(name))
+            ? key.contains(new KeyColumn(name, KeyType.TIMESTAMP))
+            : columns.isEmpty()
+                || columns.stream()
+                    .anyMatch(
+                        column ->
+                            column.name().equals(name) && column.type() == ValueType.TIMESTAMP);
+    require(
+        isTimestamp,
+        table,
+        "rows can't expire by " + name + ", because it is no column of type timestamp");
   }
 
   private static void require(boolean condition, TableName table, String message) {

@@ -34,6 +34,11 @@ public sealed interface SubjectCommand extends GlobalDirectoryCommand.Feature {
       Optional<TableSpec> table = directory.tableByFirstId(scope.table());
       if (table.isEmpty()) {
         return state.refused(RefusalCode.NO_SUCH_TABLE, "a table of the subject does not exist");
+      } else if (table.get().placement().isMerging()) {
+        return state.refused(
+            RefusalCode.NOT_SUPPORTED,
+            table.get().name()
+                + " has the policy merge, and encrypted rows can't merge; use the policy lww or vector");
       } else if (table.get().load().open().isPresent()) { // The hidden table may have plain rows.
         return new CommandResult<>(state, table.get().checkNoLoad());
       }

@@ -15,6 +15,7 @@ import dev.isochrone.model.table.HomeRule;
 import dev.isochrone.model.table.KeyColumn;
 import dev.isochrone.model.table.KeyType;
 import dev.isochrone.model.table.LoadState;
+import dev.isochrone.model.table.MergeType;
 import dev.isochrone.model.table.Partitioning;
 import dev.isochrone.model.table.TableAttributes;
 import dev.isochrone.model.table.TableLocality;
@@ -107,13 +108,19 @@ final class TableCodecs {
   }
 
   static void column(ByteWriter out, Column column) {
-    out.string(column.name()).u8(column.type().tag());
+    out.string(column.name())
+        .u8(column.merge().map(MergeType::number).orElse(0) << 4 | column.type().tag());
   }
 
   static Column column(ByteReader in) throws FormatException {
-    return new Column(
-        in.string(),
-        CodecSupport.enumConstant(in, ValueType.values(), ValueType::tag, "column type"));
+    String name = in.string();
+    int types = in.u8();
+    Optional<ValueType> type = ValueType.tagged(types & 0xF);
+    Optional<MergeType> merge = MergeType.numbered(types >> 4);
+    if (type.isEmpty() || (types > 0xF && merge.isEmpty())) {
+      throw new FormatException(FormatException.Problem.NEWER_FORMAT, "column type " + types);
+    }
+    return new Column(name, type.get(), merge);
   }
 
   static void placement(ByteWriter out, TableSpec.Placement placement) {

@@ -50,6 +50,9 @@ final class TableCheck {
 
   private static Optional<Refusal> check(
       GlobalDirectoryState state, TableSpec.Placement placement) {
+    if (placement.isMerging() && !FormatFeature.MERGEABLE_ROWS.isOn(state.formatLevel())) {
+      return needsFinalize("which has no policy merge");
+    }
     return placement.followUsers().equals(FollowUsers.OFF)
             || FormatFeature.HOME_MOVES.isOn(state.formatLevel())
         ? Optional.empty()
@@ -79,11 +82,16 @@ final class TableCheck {
   private static Optional<Refusal> checkAttributesOn(GlobalDirectoryState state) {
     return FormatFeature.HISTORY.isOn(state.formatLevel())
         ? Optional.empty()
-        : Optional.of(
-            Refusal.of(
-                RefusalCode.NOT_SUPPORTED,
-                "servers may still go back to 0.2.0, which has neither history nor transactions."
-                    + " Upgrade all servers, then run 'isochrone upgrade finalize'"));
+        : needsFinalize("which has no history, transactions or expiry");
+  }
+
+  private static Optional<Refusal> needsFinalize(String reason) {
+    return Optional.of(
+        Refusal.of(
+            RefusalCode.NOT_SUPPORTED,
+            "servers may still go back to 0.2.0, "
+                + reason
+                + ". Upgrade all servers, then run 'isochrone upgrade finalize'"));
   }
 
   private static Optional<Refusal> check(GlobalDirectoryState state, KeyColumn column) {

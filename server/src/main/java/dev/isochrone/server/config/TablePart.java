@@ -15,11 +15,13 @@ import dev.isochrone.model.table.FollowUsers;
 import dev.isochrone.model.table.HomeRule;
 import dev.isochrone.model.table.KeyColumn;
 import dev.isochrone.model.table.KeyType;
+import dev.isochrone.model.table.MergeType;
 import dev.isochrone.model.table.Partitioning;
 import dev.isochrone.model.table.TableAttributes;
 import dev.isochrone.model.table.TableLocality;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.model.table.Ttl;
 import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.RegionEntry;
 import dev.isochrone.placement.ResidencyDomain;
@@ -30,6 +32,8 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -53,6 +57,7 @@ import org.jspecify.annotations.Nullable;
  * @param history a duration or {@code none}; absent: the default of new tables, and none in a
  *     cluster file
  * @param transactional absent: false
+ * @param ttl a duration, a timestamp column, {@code COLUMN+DURATION} or {@code none}; absent: none
  */
 public record TablePart(
     @Nullable Integer id,
@@ -69,7 +74,10 @@ public record TablePart(
     @Nullable String maxStaleness,
     @Nullable FollowUsersPart followUsers,
     @Nullable String history,
-    @Nullable Boolean transactional) {
+    @Nullable Boolean transactional,
+    @Nullable String ttl) {
+
+  private static final Pattern TTL = Pattern.compile("(?:(.+)\\+)?(\\d.*)");
 
   /** A key column. */
   public record KeyPart(String name, KeyType type) {
@@ -79,11 +87,26 @@ public record TablePart(
     }
   }
 
-  /** A declared column. */
-  public record ColumnPart(String name, ValueType type) {
+  /**
+   * A declared column.
+   *
+   * @param type may be absent if the column merges
+   */
+  public record ColumnPart(String name, ValueType type, @Nullable MergeType merge) {
     public ColumnPart {
       required(name, "name");
-      required(type, "type");
+      type =
+          merge == null
+              ? required(type, "type")
+              : Objects.requireNonNullElse(type, merge.defaultType());
+    }
+
+    public static ColumnPart of(Column column) {
+      return new ColumnPart(column.name(), column.type(), column.merge().orElse(null));
+    }
+
+    Column column() {
+      return new Column(name, type, Optional.ofNullable(merge));
     }
   }
 
@@ -120,7 +143,7 @@ public record TablePart(
         require(
             home == null,
             "multi-master tables are written in every region and can't have a 'home'");
-        require(policy != null, "a multi-master table needs a 'policy': lww or vector");
+        require(policy != null, "a multi-master table needs a 'policy': lww, vector or merge");
       }
       case REGIONAL_BY_TABLE, GLOBAL ->
           require(
@@ -145,11 +168,7 @@ public record TablePart(
         table.id(),
         table.key().stream().map(column -> new KeyPart(column.name(), column.type())).toList(),
         table.partitionKeyColumns(),
-        table.columns().isEmpty()
-            ? null
-            : table.columns().stream()
-                .map(column -> new ColumnPart(column.name(), column.type()))
-                .toList(),
+        table.columns().isEmpty() ? null : table.columns().stream().map(ColumnPart::of).toList(),
         table.placement().locality(),
         HomePart.of(table.placement().rule()),
         table.placement().partitioning(),
@@ -160,7 +179,27 @@ public record TablePart(
         table.placement().reads().stalenessMax().map(DurationText::of).orElse(null),
         FollowUsersPart.of(table.placement().followUsers()),
         table.attributes().hasHistory() ? formatHistory(table.attributes().history()) : null,
-        table.attributes().isTransactional() ? true : null);
+        table.attributes().isTransactional() ? true : null,
+        table.attributes().ttl().isNone() ? null : formatTtl(table.attributes().ttl()));
+  }
+
+  /** Formats a ttl as files and options have it. */
+  public static String formatTtl(Ttl ttl) {
+    String length = formatHistory(ttl.length());
+    return ttl.column()
+        .map(column -> ttl.length().isZero() ? column : column + "+" + length)
+        .orElse(length);
+  }
+
+  private static Ttl parseTtl(String text) {
+    Matcher parts = TTL.matcher(text);
+    if (!parts.matches()) {
+      return text.equals("none") ? Ttl.NONE : Ttl.at(text);
+    }
+    Ttl ttl = new Ttl(DurationText.parse(parts.group(2)), Optional.ofNullable(parts.group(1)));
+    require(
+        !ttl.isNone(), "a ttl of " + text + " would delete every row; for no expiry, write none");
+    return ttl;
   }
 
   /** Formats a window of history as files and options have it. */
@@ -171,19 +210,20 @@ public record TablePart(
   /**
    * Parses attributes as files and options have them.
    *
-   * @throws IllegalArgumentException the window is invalid
+   * @throws IllegalArgumentException the window or the ttl is invalid
    */
   public static TableAttributes.Change attributes(
-      @Nullable String history, @Nullable Boolean transactional) {
+      @Nullable String history, @Nullable Boolean transactional, @Nullable String ttl) {
     return new TableAttributes.Change(
         Optional.ofNullable(history)
             .map(text -> text.equals("none") ? Duration.ZERO : DurationText.parse(text)),
-        Optional.ofNullable(transactional));
+        Optional.ofNullable(transactional),
+        Optional.ofNullable(ttl).map(TablePart::parseTtl));
   }
 
   /** The attributes that this part names. */
   public TableAttributes.Change attributes() {
-    return attributes(history, transactional);
+    return attributes(history, transactional, ttl);
   }
 
   /** The same table without its id, to create another table like it. */
@@ -203,7 +243,8 @@ public record TablePart(
         maxStaleness,
         followUsers,
         history,
-        transactional);
+        transactional,
+        ttl);
   }
 
   /**
@@ -227,9 +268,7 @@ public record TablePart(
         name,
         keyColumns,
         partitionKeyColumns == null ? key.size() : partitionKeyColumns,
-        columns == null
-            ? List.of()
-            : columns.stream().map(part -> new Column(part.name(), part.type())).toList(),
+        columns == null ? List.of() : columns.stream().map(ColumnPart::column).toList(),
         placement(rule(keyColumns, places(regions, domains))),
         TableSpec.Versions.FIRST,
         attributes()

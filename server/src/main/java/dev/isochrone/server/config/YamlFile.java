@@ -25,6 +25,7 @@ import dev.isochrone.model.request.Consistency;
 import dev.isochrone.model.table.ConflictPolicy;
 import dev.isochrone.model.table.FollowUsers;
 import dev.isochrone.model.table.KeyType;
+import dev.isochrone.model.table.MergeType;
 import dev.isochrone.model.table.Partitioning;
 import dev.isochrone.model.table.TableLocality;
 import dev.isochrone.wire.file.FileReplacement;
@@ -232,6 +233,7 @@ public final class YamlFile {
     registerEnum(module, TableLocality.class);
     registerEnum(module, Partitioning.class);
     registerEnum(module, ConflictPolicy.class);
+    registerEnum(module, MergeType.class);
     registerEnum(module, Consistency.class);
     registerEnum(module, FollowUsers.Mode.class);
     registerEnum(module, FollowUsers.Unit.class);

@@ -90,8 +90,11 @@ final class RoundRun {
     WorkloadParams clients = clients(directory, REQUEST_MAX);
     OperatedRows rows = new OperatedRows(clients, Recovery.nodes(directory));
     List<DrillWorkload> all = new ArrayList<>(List.of(rows.toWorkload()));
-    if (!round.main().endsRegion()) { // Its checker needs every region and all its writes.
+    if (!round.main().endsRegion()) { // Their checkers need every region and all its writes.
       all.add(DrillWorkloads.create("documents", clients).orElseThrow());
+      if (params.upgradeTo().isEmpty()) {
+        all.add(DrillWorkloads.create("counters", clients).orElseThrow());
+      }
     }
     if (params.upgradeTo().isEmpty()
         && round.stories().keySet().stream().allMatch(Story::keepsWrites)) {

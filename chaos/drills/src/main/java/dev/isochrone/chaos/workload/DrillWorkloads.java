@@ -19,7 +19,8 @@ public final class DrillWorkloads {
               context -> new MultiMasterWorkload(context, ConflictPolicy.VECTOR)),
           new Kind("bank", 6_000, BankWorkload::new),
           new Kind("lists", 7_000, ListWorkload::new),
-          new Kind("loads", 8_000, LoadWorkload::new));
+          new Kind("loads", 8_000, LoadWorkload::new),
+          new Kind("counters", 9_000, CounterWorkload::new));
 
   /**
    * A kind of workload.

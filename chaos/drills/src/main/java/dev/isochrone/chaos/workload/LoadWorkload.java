@@ -7,12 +7,16 @@ import dev.isochrone.chaos.check.Findings;
 import dev.isochrone.chaos.check.Violation;
 import dev.isochrone.chaos.history.Action;
 import dev.isochrone.chaos.history.History;
+import dev.isochrone.chaos.history.Level;
 import dev.isochrone.chaos.result.CheckResult;
 import dev.isochrone.client.IsochroneClient;
 import dev.isochrone.client.Load;
 import dev.isochrone.client.Table;
+import dev.isochrone.hlc.Ticker;
+import dev.isochrone.hlc.TimeLimit;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.model.refusal.RefusalKind;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.request.KeyForm;
 import dev.isochrone.model.request.WriteAnswer;
@@ -31,8 +35,12 @@ final class LoadWorkload implements WorkloadDefinition {
   private static final Duration LOAD_INTERVAL = Duration.ofSeconds(8);
   private static final Duration READ_INTERVAL = Duration.ofMillis(500);
 
+  /** Outlasts the minute after which an abandoned load is rolled back. */
+  private static final Duration LAST_LOAD_MAX = Duration.ofMinutes(2);
+
   private final WorkloadContext context;
   private final List<KeyForm.Text> keys;
+  private final WorkerContext loader;
 
   @GuardedBy("this") private final Findings findings = new Findings();
 
@@ -44,10 +52,11 @@ final class LoadWorkload implements WorkloadDefinition {
   /** The last load that was acknowledged or read. */
   @GuardedBy("this") private int newest;
 
-  private int begun; // Only the loading worker uses it.
+  private int begun; // Only one thread at a time loads.
 
   LoadWorkload(WorkloadContext context) {
     this.context = context;
+    this.loader = context.newWorker(context.regions().get(0));
     this.keys = context.regions().stream().map(home -> new KeyForm.Text(home + "/row")).toList();
   }
 
@@ -59,25 +68,29 @@ final class LoadWorkload implements WorkloadDefinition {
   @Override
   public List<WorkerPool.Worker> workers() {
     List<WorkerPool.Worker> workers = new ArrayList<>();
-    WorkerContext loader = context.newWorker(context.regions().get(0));
-    workers.add(new WorkerPool.Worker(LOAD_INTERVAL, () -> load(loader)));
+    workers.add(new WorkerPool.Worker(LOAD_INTERVAL, this::load));
     context
         .regions()
         .forEach(region -> workers.add(new WorkerPool.Worker(READ_INTERVAL, () -> read(region))));
     return workers;
   }
 
-  private void load(WorkerContext worker) throws RefusedException {
+  private void load() throws RefusedException {
     int number = ++begun;
     IsochroneClient client = context.client(context.regions().get(number % keys.size()));
     String name = context.table().toString();
+    // The history shows whether the table is served, also while no load can begin.
+    loader.read(
+        keys.get(0).text(),
+        new Action.Read(Level.STRONG),
+        () -> client.table(name).get(keys.get(0)));
     try (Load load = client.load(name)) {
       Table hidden = client.table(load.hiddenTable(name));
       String value = Integer.toString(number);
       for (KeyForm.Text key : keys) {
         RecordingExecutor.Request<WriteAnswer> put =
             () -> hidden.put(key, AnswerConverter.document(value));
-        if (worker.write(key.text(), new Action.Write(value), put).isEmpty()) {
+        if (loader.write(key.text(), new Action.Write(value), put).isEmpty()) {
           return;
         }
       }
@@ -99,6 +112,24 @@ final class LoadWorkload implements WorkloadDefinition {
         synchronized (this) {
           possible.add(number);
         }
+      }
+    }
+  }
+
+  /** Nothing that a fault has left behind may prevent loads for good. */
+  private synchronized void loadOnceMore() throws RefusedException {
+    TimeLimit deadline = TimeLimit.in(LAST_LOAD_MAX, Ticker.system());
+    for (int before = begun; newest <= before; ) {
+      try {
+        load();
+      } catch (RefusedException e) {
+        if (e.refusal().kind() == RefusalKind.NEVER) {
+          throw e;
+        }
+      }
+      if (newest <= before && deadline.isExpired()) {
+        findings.add(Violation.UNAVAILABLE, context.name(), "no load commits after the faults");
+        return;
       }
     }
   }
@@ -130,6 +161,7 @@ final class LoadWorkload implements WorkloadDefinition {
 
   @Override
   public synchronized List<CheckResult> check(History history) throws RefusedException {
+    loadOnceMore();
     for (Region region : context.regions()) {
       read(region);
     }

@@ -12,6 +12,7 @@ import dev.isochrone.hlc.Ticker;
 import dev.isochrone.model.Endpoint;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.model.table.Column;
 import dev.isochrone.model.table.HomeRule;
 import dev.isochrone.model.table.KeyColumn;
 import dev.isochrone.model.table.KeyType;
@@ -92,12 +93,17 @@ final class WorkloadContext implements AutoCloseable {
    * @param key string columns, which all belong to the partition key
    */
   TableSpec spec(TableSpec.Placement placement, String... key) {
+    return spec(placement, List.of(), key);
+  }
+
+  /** The same with declared columns. */
+  TableSpec spec(TableSpec.Placement placement, List<Column> columns, String... key) {
     return new TableSpec(
         /* id= */ 1,
         table(),
         Arrays.stream(key).map(column -> new KeyColumn(column, KeyType.STRING)).toList(),
         /* partitionKeyColumns= */ key.length,
-        List.of(),
+        columns,
         placement,
         TableSpec.Versions.FIRST);
   }

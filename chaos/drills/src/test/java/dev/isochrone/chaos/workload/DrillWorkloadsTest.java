@@ -22,7 +22,8 @@ class DrillWorkloadsTest {
   @Test
   void create_knownName_returnsWorkload() {
     assertThat(DrillWorkloads.names())
-        .containsExactly("registers", "inserts", "documents", "siblings", "bank", "lists", "loads")
+        .containsExactly(
+            "registers", "inserts", "documents", "siblings", "bank", "lists", "loads", "counters")
         .allSatisfy(
             name ->
                 assertThat(DrillWorkloads.create(name, unreachableCluster()).orElseThrow().name())

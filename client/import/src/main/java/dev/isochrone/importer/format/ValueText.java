@@ -12,6 +12,7 @@ import java.time.LocalDate;
 import java.time.temporal.ChronoUnit;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.UUID;
 
 /** Converts typed values to and from text, as used in fields and JSON strings. */
 public final class ValueText {
@@ -53,6 +54,19 @@ public final class ValueText {
       };
     } catch (IllegalArgumentException e) {
       throw new InvalidLineException(String.valueOf(e.getMessage()));
+    }
+  }
+
+  /**
+   * The same for a value outside a file.
+   *
+   * @throws IllegalArgumentException the text is no value of this type
+   */
+  public static Value parse(ValueType type, String word) {
+    try {
+      return value(type, word);
+    } catch (InvalidLineException e) {
+      throw new IllegalArgumentException(e.getMessage(), e);
     }
   }
 

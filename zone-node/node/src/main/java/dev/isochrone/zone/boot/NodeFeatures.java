@@ -29,6 +29,7 @@ import dev.isochrone.zone.conflicts.ConflictSettler;
 import dev.isochrone.zone.conflicts.ConflictView;
 import dev.isochrone.zone.conflicts.grpc.ConflictsService;
 import dev.isochrone.zone.encryption.grpc.EncryptionFeature;
+import dev.isochrone.zone.expiry.ExpiryFeature;
 import dev.isochrone.zone.failover.grpc.FailoverFeature;
 import dev.isochrone.zone.feature.NodeFeature;
 import dev.isochrone.zone.feature.NodeParts;
@@ -114,6 +115,8 @@ final class NodeFeatures {
     var transactions = new TransactionsFeature(node, localNode, gateway, replicas);
     TransactionMeters.bind(metrics.registry(), transactions.transactions());
     this.historyUpkeep = new HistoryUpkeep(node, replicas, gateway::directory);
+    var expiry = new ExpiryFeature(localNode, gateway, node.clock(), replicas::all);
+    expiry.bind(metrics.registry());
     this.features =
         List.of(
             security,
@@ -123,6 +126,7 @@ final class NodeFeatures {
             new ClocksFeature(node),
             new ReplicasFeature(node, replicas),
             historyUpkeep,
+            expiry,
             new IdleFeature(node, replicas::all, gateway.replicaStaleness()::onIdleNotice),
             links,
             comparisons,

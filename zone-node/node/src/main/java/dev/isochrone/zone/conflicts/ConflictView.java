@@ -1,5 +1,6 @@
 package dev.isochrone.zone.conflicts;
 
+import dev.isochrone.conflict.merge.Elements;
 import dev.isochrone.hlc.HybridClock;
 import dev.isochrone.model.Origin;
 import dev.isochrone.model.Region;
@@ -18,6 +19,8 @@ import dev.isochrone.model.row.ConflictId;
 import dev.isochrone.model.row.ConflictRecord;
 import dev.isochrone.model.row.RowVersion;
 import dev.isochrone.model.row.Settlement;
+import dev.isochrone.model.row.SiblingSet;
+import dev.isochrone.model.table.ConflictPolicy;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.Layout;
@@ -225,14 +228,20 @@ public final class ConflictView {
   private Conflict toConflict(ConflictRecord record) throws RefusedException {
     RowVersion loser = record.loser();
     try {
-      Optional<Document> document = localNode.sealer().document(record.key(), loser);
+      boolean isMergeable = record.policy() == ConflictPolicy.MERGE;
+      Optional<Document> document =
+          isMergeable
+              ? Elements.document(SiblingSet.of(loser))
+              : localNode.sealer().document(record.key(), loser);
+      // The last write of a field has won. Older clients know no other name for that.
+      ConflictPolicy policy = isMergeable ? ConflictPolicy.LWW : record.policy();
       return new Conflict(
           ConflictPageToken.encode(record.id()),
           KeyTuple.decode(record.key().tuple()),
           writing(loser.version()),
           document,
           writing(record.winner()),
-          new Conflict.Policy(record.policy(), record.policyVersion()),
+          new Conflict.Policy(policy, record.policyVersion()),
           record.state() == ConflictRecord.State.WITHDRAWN,
           record.arrivedLate().isPresent(),
           Stream.of(Settlement.DROP, Settlement.REPLAY)

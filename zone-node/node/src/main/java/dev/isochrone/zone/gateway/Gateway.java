@@ -110,7 +110,7 @@ public final class Gateway {
     WriteAdmission admission =
         new WriteAdmission(localNode, router, replicaStaleness, clocks.clock());
     this.writes = new RowWrites(localNode, router, admission, answers, traffic, budget);
-    this.fieldUpdater = new FieldUpdater(reads, writes);
+    this.fieldUpdater = new FieldUpdater(directory, reads, writes);
     this.redirects = new Redirects(localNode.node(), router);
   }
 

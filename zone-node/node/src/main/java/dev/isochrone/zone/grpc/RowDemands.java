@@ -6,6 +6,7 @@ import dev.isochrone.api.v1.DeleteRequest;
 import dev.isochrone.api.v1.GetRequest;
 import dev.isochrone.api.v1.Key;
 import dev.isochrone.api.v1.ListVersionsRequest;
+import dev.isochrone.api.v1.PatchRequest;
 import dev.isochrone.api.v1.PutRequest;
 import dev.isochrone.api.v1.RowWrite;
 import dev.isochrone.api.v1.ScanRequest;
@@ -98,6 +99,15 @@ public record RowDemands(Directory directory, PhysicalClock clock) {
 
   public Demand merge(PutRequest merge) {
     return rows(READ_AND_WRITE, AuditLevel.WRITES, merge.getTable(), List.of(merge.getKey()));
+  }
+
+  public Demand patch(PatchRequest patch) {
+    return rows(
+            reads(patch.getCondition()) ? READ_AND_WRITE : WRITE,
+            AuditLevel.WRITES,
+            patch.getTable(),
+            List.of(patch.getKey()))
+        .inSession(patch.getHeader().getSession());
   }
 
   public Demand delete(DeleteRequest delete) {

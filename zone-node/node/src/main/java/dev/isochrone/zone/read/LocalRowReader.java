@@ -1,5 +1,6 @@
 package dev.isochrone.zone.read;
 
+import dev.isochrone.conflict.merge.Elements;
 import dev.isochrone.model.Version;
 import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.model.document.Document;
@@ -66,7 +67,7 @@ record LocalRowReader(RowSealer sealer) {
       RowContent content =
           table.placement().locality().isHomed()
               ? homedContent(key, replica.records().row(key).orThrow())
-              : multiMasterContent(key, replica.records().siblings(key).orThrow());
+              : multiMasterContent(table, key, replica.records().siblings(key).orThrow());
       return OwnSlots.check(replica.metadata(), key)
           .<Outcome<RowContent>>map(Outcome::refused)
           .orElse(Outcome.done(content));
@@ -103,7 +104,8 @@ record LocalRowReader(RowSealer sealer) {
             Optional.empty());
   }
 
-  private RowContent multiMasterContent(StoredKey key, Optional<SiblingSet> siblingSet)
+  private RowContent multiMasterContent(
+      TableSpec table, StoredKey key, Optional<SiblingSet> siblingSet)
       throws FormatException, RefusedException {
     if (siblingSet.isEmpty()) {
       // Without a context, the reader's write would replace a version that it has not seen.
@@ -114,7 +116,9 @@ record LocalRowReader(RowSealer sealer) {
     SiblingSet row = siblingSet.get();
     Optional<Version> newest = Optional.of(row.newest().version());
     Optional<ContextToken> context = Optional.of(ContextTokenCodec.encode(key, row.context()));
-    if (row.isSingle()) {
+    if (table.placement().isMerging()) {
+      return new RowContent(newest, Elements.document(row), List.of(), context);
+    } else if (row.isSingle()) {
       return new RowContent(newest, sealer.document(key, row.newest()), List.of(), context);
     }
     List<Sibling> siblings = new ArrayList<>(row.versions().size());

@@ -36,6 +36,14 @@ record RegionReads(RowRouter router, LocalReader localReader) {
   /** Reads the row from as many regions as the request's level requires. */
   CompletableFuture<Outcome<ReadAnswer>> read(
       LocatedRow row, ReadRequest request, TimeLimit deadline) {
+    if (row.table().placement().isMerging()) {
+      return CompletableFuture.completedFuture(
+          Outcome.refused(
+              Refusal.of(
+                  RefusalCode.NOT_SUPPORTED,
+                  row.table().name()
+                      + " has the policy merge, so a read can't combine regions; use consistency session or bounded-staleness")));
+    }
     int required = request.levelFor(row.table()).regions();
     Directory current = router.directory();
     List<Region> holders =

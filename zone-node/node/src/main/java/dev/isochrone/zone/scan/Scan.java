@@ -1,15 +1,18 @@
 package dev.isochrone.zone.scan;
 
+import dev.isochrone.conflict.merge.Elements;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.hlc.TimeLimit;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.bytes.FormatException;
+import dev.isochrone.model.document.DocumentCodec;
 import dev.isochrone.model.key.Slot;
 import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.model.request.ContextToken;
 import dev.isochrone.model.row.RecordCodec;
 import dev.isochrone.model.row.RowVersion;
 import dev.isochrone.model.row.SiblingCodec;
@@ -257,6 +260,12 @@ public final class Scan implements AutoCloseable {
 
   private Optional<EncodedRow> encode(StoredKey key, SiblingSet set)
       throws FormatException, RefusedException {
+    Optional<ContextToken> context = Optional.of(ContextTokenCodec.encode(key, set.context()));
+    if (set.versions().values().stream().map(RowVersion::payload).anyMatch(Elements::isEncoded)) {
+      Bytes merged = DocumentCodec.encode(Elements.of(set).toDocument());
+      return Optional.of(
+          new EncodedRow(key.tuple(), merged, set.newest().version(), List.of(), context));
+    }
     List<EncodedSibling> versions = new ArrayList<>();
     for (RowVersion version : set.versions().values()) {
       versions.add(new EncodedSibling(version.version(), params.sealer().open(key, version)));
@@ -270,7 +279,7 @@ public final class Scan implements AutoCloseable {
             set.isSingle() ? versions.get(0).document().orElseThrow() : Bytes.EMPTY,
             set.newest().version(),
             set.isSingle() ? List.of() : versions,
-            Optional.of(ContextTokenCodec.encode(key, set.context()))));
+            context));
   }
 
   private Optional<EncodedRow> encode(StoredKey key, RowVersion version)

@@ -6,22 +6,25 @@ import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.request.Condition;
+import dev.isochrone.model.request.Patch;
 import dev.isochrone.model.request.ReadAnswer;
 import dev.isochrone.model.request.ReadRequest;
 import dev.isochrone.model.request.RowWrite;
 import dev.isochrone.model.request.WriteAnswer;
 import dev.isochrone.model.request.WriteRequest;
+import dev.isochrone.placement.Directory;
 import dev.isochrone.zone.read.RowReads;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 
 /**
  * Changes some fields of a row and keeps the others: reads the row and writes it if it has not
  * changed meanwhile, until that succeeds or the deadline passes. Each failure means that another
  * write succeeded. Thread-safe; never blocks.
  */
-public record FieldUpdater(RowReads reads, RowWrites writes) {
+public record FieldUpdater(Supplier<Directory> directory, RowReads reads, RowWrites writes) {
 
   /**
    * Merges the fields of the request's document into the row, which is created if it does not
@@ -38,7 +41,15 @@ public record FieldUpdater(RowReads reads, RowWrites writes) {
           RefusalCode.INVALID_REQUEST,
           "a merge takes no condition, causal context or session; read the row and put it instead");
     }
-    return read(request, row.document().orElseThrow(), deadline);
+    Document fields = row.document().orElseThrow();
+    return directory
+            .get()
+            .table(request.table())
+            .filter(table -> table.placement().isMerging())
+            .isPresent()
+        ? writes.write(
+            request.withRows(List.of(RowWrite.patch(row.key(), Patch.assigning(fields)))), deadline)
+        : read(request, fields, deadline);
   }
 
   private CompletableFuture<Outcome<WriteAnswer>> read(

@@ -1,5 +1,6 @@
 package dev.isochrone.zone.write;
 
+import dev.isochrone.conflict.merge.Edits;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.model.document.Document;
@@ -47,8 +48,8 @@ public final class WriteCommandBuilder {
     for (int i = 0; i < places.size(); i++) {
       RowWrite row = request.rows().get(i);
       Optional<Bytes> document = Optional.empty();
-      if (row.document().isPresent()) {
-        Outcome<Bytes> encoded = payload(table, places.get(i).key(), row.document().get(), sealer);
+      if (row.document().isPresent() || row.patch().isPresent()) {
+        Outcome<Bytes> encoded = payload(table, places.get(i).key(), row, sealer);
         if (encoded instanceof Outcome.Refused<Bytes> refused) {
           return Outcome.refused(withRowIndex(i, request, refused.refusal()));
         }
@@ -108,6 +109,25 @@ public final class WriteCommandBuilder {
     }
   }
 
+  private static Outcome<Bytes> payload(
+      TableSpec table, StoredKey key, RowWrite row, RowSealer sealer) {
+    if (table.placement().isMerging()) {
+      Edits edits = new Edits(table);
+      return row.patch()
+          .map(edits::ofPatch)
+          .orElseGet(() -> edits.ofPut(row.document().orElseThrow()))
+          .flatMap(edit -> checkSize(edit.encode()));
+    }
+    return row.patch().isEmpty()
+        ? payload(table, key, row.document().orElseThrow(), sealer)
+        : Outcome.refused(
+            Refusal.of(
+                RefusalCode.INVALID_REQUEST,
+                "a patch needs a table with the policy merge; change fields of "
+                    + table.name()
+                    + " with a merge, or in a transaction"));
+  }
+
   /** Validates, encodes and seals the document of a row. */
   public static Outcome<Bytes> payload(
       TableSpec table, StoredKey key, Document document, RowSealer sealer) {
@@ -119,18 +139,22 @@ public final class WriteCommandBuilder {
     if (refusal.isPresent()) {
       return Outcome.refused(refusal.get());
     }
-    int bytesMax = WriteLimits.DEFAULT.documentBytesMax();
     try {
-      Bytes bytes = DocumentCodec.encode(document);
-      return bytes.length() <= bytesMax
-          ? Outcome.done(bytes)
-          : Outcome.refused(
-              Refusal.of(
-                  RefusalCode.TOO_LARGE,
-                  "the document has " + bytes.length() + " bytes; the maximum is " + bytesMax));
+      return checkSize(DocumentCodec.encode(document));
+
     } catch (FormatException e) {
       return Outcome.refused(
           Refusal.of(RefusalCode.INVALID_DOCUMENT, String.valueOf(e.getMessage())));
     }
+  }
+
+  private static Outcome<Bytes> checkSize(Bytes document) {
+    int bytesMax = WriteLimits.DEFAULT.documentBytesMax();
+    return document.length() <= bytesMax
+        ? Outcome.done(document)
+        : Outcome.refused(
+            Refusal.of(
+                RefusalCode.TOO_LARGE,
+                "the document has " + document.length() + " bytes; the maximum is " + bytesMax));
   }
 }

@@ -1,5 +1,6 @@
 package dev.isochrone.zone.partition;
 
+import dev.isochrone.conflict.merge.Elements;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.Version;
 import dev.isochrone.model.bytes.Bytes;
@@ -61,12 +62,15 @@ public sealed interface ApplyResult {
         return new Refusal.CurrentRow(Optional.empty(), Optional.empty());
       }
       RowVersion row = RecordCodec.decode(key, newest.get().record());
-      Optional<Document> document =
-          row.tombstone() ? Optional.empty() : Optional.of(document(row.payload()));
+      Optional<Document> document = row.tombstone() ? Optional.empty() : Optional.of(document(row));
       return new Refusal.CurrentRow(Optional.of(newest.get().version()), document);
     }
 
-    private Document document(Bytes payload) throws FormatException {
+    private Document document(RowVersion row) throws FormatException {
+      Bytes payload = row.payload();
+      if (Elements.isEncoded(payload)) {
+        return Elements.of(row).toDocument();
+      }
       return SealedPayload.isSealed(payload)
           ? SealedPayload.toPlaceholder(key, payload)
           : DocumentCodec.decode(payload);

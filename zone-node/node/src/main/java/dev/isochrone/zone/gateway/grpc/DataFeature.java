@@ -53,6 +53,7 @@ public final class DataFeature implements NodeFeature {
     permissions.declare(DataGrpc.getScanMethod(), RowDemands::scan);
     permissions.declare(DataGrpc.getPutMethod(), RowDemands::put);
     permissions.declare(DataGrpc.getMergeMethod(), RowDemands::merge);
+    permissions.declare(DataGrpc.getPatchMethod(), RowDemands::patch);
     permissions.declare(DataGrpc.getDeleteMethod(), RowDemands::delete);
     permissions.declare(DataGrpc.getWriteMethod(), RowDemands::write);
   }

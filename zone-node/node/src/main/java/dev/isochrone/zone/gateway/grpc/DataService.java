@@ -9,6 +9,7 @@ import dev.isochrone.api.v1.OpenSessionAnswer;
 import dev.isochrone.api.v1.OpenSessionRequest;
 import dev.isochrone.api.v1.OperationAnswers;
 import dev.isochrone.api.v1.Operations;
+import dev.isochrone.api.v1.PatchRequest;
 import dev.isochrone.api.v1.PutAnswer;
 import dev.isochrone.api.v1.PutRequest;
 import dev.isochrone.api.v1.RequestHeader;
@@ -91,6 +92,17 @@ public final class DataService extends DataGrpc.DataImplBase {
         observer,
         id,
         answer -> AnswerWire.toPut(answer, sessionToken(merge.map(WriteRequest::header))));
+  }
+
+  @Override
+  public void patch(PatchRequest request, StreamObserver<PutAnswer> observer) {
+    String id = requestId(request.getHeader());
+    Outcome<WriteRequest> patch = RequestWire.fromProto(request, () -> id);
+    UnaryResponses.send(
+        write(RequestKind.PATCH, id, patch, gateway::write),
+        observer,
+        id,
+        answer -> AnswerWire.toPut(answer, sessionToken(patch.map(WriteRequest::header))));
   }
 
   @Override

@@ -183,6 +183,11 @@ final class OperationStream {
                 operation,
                 RequestWire.fromProto(operation.getPut(), this::requestId),
                 arrivalNanos);
+        case PATCH ->
+            write(
+                operation,
+                RequestWire.fromProto(operation.getPatch(), this::requestId),
+                arrivalNanos);
         case DELETE ->
             write(
                 operation,

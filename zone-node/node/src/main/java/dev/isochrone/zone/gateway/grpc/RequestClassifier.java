@@ -15,6 +15,7 @@ final class RequestClassifier {
     return switch (operation.getOperationCase()) {
       case PUT -> ofPut(operation.getPut().getCondition());
       case DELETE -> ofDelete(operation.getDelete().getCondition());
+      case PATCH -> RequestKind.PATCH;
       case WRITE -> RequestKind.BATCH;
       case GET -> ofGet(operation.getGet().getConsistency());
       case OPERATION_NOT_SET -> RequestKind.OTHER;

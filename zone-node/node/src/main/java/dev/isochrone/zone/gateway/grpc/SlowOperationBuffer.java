@@ -79,6 +79,8 @@ final class SlowOperationBuffer {
     return switch (operation.getOperationCase()) {
       case PUT ->
           writePartition(RequestWire.fromProto(operation.getPut(), SlowOperationBuffer::anyId));
+      case PATCH ->
+          writePartition(RequestWire.fromProto(operation.getPatch(), SlowOperationBuffer::anyId));
       case DELETE ->
           writePartition(RequestWire.fromProto(operation.getDelete(), SlowOperationBuffer::anyId));
       case WRITE ->

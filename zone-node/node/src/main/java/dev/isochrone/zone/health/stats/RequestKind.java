@@ -9,6 +9,7 @@ public enum RequestKind {
   CONDITIONAL_PUT,
   /** A put of some of a row's fields. */
   MERGE,
+  PATCH,
   DELETE,
   CONDITIONAL_DELETE,
   /** A write of a list of rows, even if it has only one, with or without conditions. */

@@ -26,6 +26,7 @@ public record OperationGuard(Caller caller, Supplier<Directory> directory) {
     return switch (operation.getOperationCase()) {
       case GET -> caller.admit("Data/Get", rows.get(operation.getGet()));
       case PUT -> caller.admit("Data/Put", rows.put(operation.getPut()));
+      case PATCH -> caller.admit("Data/Patch", rows.patch(operation.getPatch()));
       case DELETE -> caller.admit("Data/Delete", rows.delete(operation.getDelete()));
       case WRITE -> caller.admit("Data/Write", rows.write(operation.getWrite()));
       case OPERATION_NOT_SET -> caller.authenticate("Data/Converse");

@@ -10,7 +10,6 @@ import dev.isochrone.zone.partition.rows.MultiMasterRows;
 import dev.isochrone.zone.partition.rows.RowObserver;
 import dev.isochrone.zone.store.record.ActiveRule;
 import dev.isochrone.zone.store.record.StoredRow;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -47,7 +46,7 @@ public final class ForgottenDeletionsTracker implements RowObserver {
     // Rows of dropped tables go before the horizon, so their stamps could cover live versions.
     if (rule != null
         && !rule.isDropped()
-        && rule.policy().equals(Optional.of(ConflictPolicy.VECTOR))) {
+        && rule.policy().filter(ConflictPolicy::keepsSiblings).isPresent()) {
       forgotten = forgotten.with(MultiMasterRows.decode(key, before), regions());
     }
   }

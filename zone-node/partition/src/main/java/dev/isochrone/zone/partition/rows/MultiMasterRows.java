@@ -43,7 +43,7 @@ import java.util.Optional;
  * @param self the origin of versions that this partition creates
  * @param limits limits for versions that this region adds to a row
  * @param departures regions that can't decide any more which of their versions were lost
- * @param forgotten deletions that this partition removed from {@code vector} tables
+ * @param forgotten deletions that this partition removed from tables with siblings
  */
 public record MultiMasterRows(
     Origin self, SiblingLimits limits, Departures departures, ForgottenDeletions forgotten) {
@@ -60,8 +60,21 @@ public record MultiMasterRows(
       NewVersion newVersion,
       Optional<StoredRow> newest) {
     Optional<SiblingSet> stored = decodeVersions(key, newest);
+    return policy(rule) == ConflictPolicy.MERGE
+        ? MergeableRows.edit(newVersion, stored)
+            .fold(edited -> write(changes, rule, key, edited, newest, stored), Optional::of)
+        : write(changes, rule, key, newVersion, newest, stored);
+  }
+
+  private Optional<Refusal> write(
+      RowChangeSet changes,
+      ActiveRule rule,
+      StoredKey key,
+      NewVersion newVersion,
+      Optional<StoredRow> newest,
+      Optional<SiblingSet> stored) {
     NewVersion written =
-        policy(rule) == ConflictPolicy.VECTOR ? forgotten.addTo(newVersion, stored) : newVersion;
+        policy(rule).keepsSiblings() ? forgotten.addTo(newVersion, stored) : newVersion;
     LocalWriteResult result = VersionMerger.mergeLocal(policy(rule), stored, written, limits);
     if (result instanceof MergedRow merged) {
       changes.putLocalVersion(key, row(key, merged.row()), newest);
@@ -166,7 +179,7 @@ public record MultiMasterRows(
       throws FormatException {
     Optional<SiblingSet> stored = decodeVersions(change.key(), changes.newest(change.key()));
     SiblingSet copied = SiblingCodec.decode(change.key(), change.record());
-    if (policy(rule) == ConflictPolicy.VECTOR && forgotten.isRestoredBy(copied, stored)) {
+    if (policy(rule).keepsSiblings() && forgotten.isRestoredBy(copied, stored)) {
       return Optional.empty();
     }
     List<RowVersion> taken =
@@ -220,7 +233,9 @@ public record MultiMasterRows(
   private static Optional<Refusal> applyConflict(
       RowChangeSet changes, ConflictRecord conflictRecord) {
     Optional<ConflictRecord> existing = changes.conflict(conflictRecord.id());
-    if (existing.isPresent() && !existing.get().loser().equals(conflictRecord.loser())) {
+    if (existing.isPresent()
+        && conflictRecord.policy() != ConflictPolicy.MERGE
+        && !existing.get().loser().equals(conflictRecord.loser())) {
       return refused(
           "a conflict record of " + conflictRecord.id().origin() + " differs from the stored one");
     }
@@ -251,8 +266,17 @@ public record MultiMasterRows(
     for (RowVersion lost : merged.lostVersions(self)) {
       changes.recordConflict(conflict(rule, key, lost, merged));
     }
-    if (policy(rule) != ConflictPolicy.LWW) {
-      return; // VECTOR tables never lose versions.
+    if (policy(rule) == ConflictPolicy.MERGE) {
+      for (ConflictRecord loss : MergeableRows.findLosses(rule, key, before, merged.row())) {
+        if (loss.id().origin().equals(self)) {
+          changes.recordConflict(loss);
+        } else {
+          keep(changes, loss, /* isDisplacedRow= */ true);
+        }
+      }
+    }
+    if (policy(rule).keepsSiblings()) {
+      return; // No version is displaced.
     }
     Optional<RowVersion> replaced = before.map(SiblingSet::newest);
     if (replaced.isPresent() && mayBeLost(replaced.get(), merged)) {

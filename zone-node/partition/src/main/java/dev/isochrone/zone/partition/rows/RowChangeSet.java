@@ -1,5 +1,6 @@
 package dev.isochrone.zone.partition.rows;
 
+import dev.isochrone.conflict.merge.LostValues;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.model.row.Change;
@@ -116,7 +117,11 @@ public final class RowChangeSet {
   /** Merges a conflict record with the stored one, without sending it to peers. */
   void putConflict(ConflictRecord conflict) {
     conflicts.put(
-        conflict.id(), Optional.of(conflict(conflict.id()).map(conflict::merged).orElse(conflict)));
+        conflict.id(),
+        Optional.of(
+            conflict(conflict.id())
+                .map(stored -> LostValues.merged(conflict, stored))
+                .orElse(conflict)));
   }
 
   /** Removes an undecided record. */

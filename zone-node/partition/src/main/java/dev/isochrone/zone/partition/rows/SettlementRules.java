@@ -1,12 +1,16 @@
 package dev.isochrone.zone.partition.rows;
 
+import dev.isochrone.conflict.merge.Edit;
+import dev.isochrone.conflict.merge.LostValues;
 import dev.isochrone.model.Version;
+import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.request.Condition;
 import dev.isochrone.model.row.ConflictRecord;
 import dev.isochrone.model.row.RowVersion;
 import dev.isochrone.model.row.Settlement;
+import dev.isochrone.model.table.ConflictPolicy;
 import dev.isochrone.zone.store.record.StoredRow;
 import java.util.Locale;
 import java.util.Optional;
@@ -18,9 +22,13 @@ final class SettlementRules {
   /** The write that repeats the lost version. */
   static Mutation replay(ConflictRecord conflict, Mutation.RoutedBy routedBy) {
     RowVersion loser = conflict.loser();
+    Bytes payload =
+        isMergeable(conflict)
+            ? Edit.repeating(LostValues.values(conflict)).encode()
+            : loser.payload();
     return new Mutation(
         conflict.key(),
-        loser.tombstone() ? Optional.empty() : Optional.of(loser.payload()),
+        loser.tombstone() ? Optional.empty() : Optional.of(payload),
         Condition.None.NONE,
         routedBy,
         loser.writtenBy(),
@@ -33,6 +41,11 @@ final class SettlementRules {
     if (conflict.state() != ConflictRecord.State.RECORDED) {
       String state = conflict.state().name().toLowerCase(Locale.ROOT);
       return failed("the conflict was " + state + " before; to restore its version, put it");
+    } else if (settlement != Settlement.DROP
+        && isMergeable(conflict)
+        && LostValues.values(conflict).hasCounter()) {
+      return failed(
+          "the version has a counter, which a replay would count twice; add what the row lacks, and drop the conflict");
     }
     return settlement != Settlement.REPLAY
             || row.filter(it -> isUnchanged(conflict, it)).isPresent()
@@ -43,12 +56,20 @@ final class SettlementRules {
 
   /** A late version may replace what was there before it, also if that is a replayed one. */
   private static boolean isUnchanged(ConflictRecord conflict, StoredRow row) {
-    if (conflict.arrivedLate().isEmpty()) {
+    if (isMergeable(conflict) && !conflict.loser().tombstone()) {
+      // A lost value stays hidden in the row until its field is written again.
+      return MergeableRows.elements(Optional.of(MultiMasterRows.decode(conflict.key(), row)))
+          .containsAll(LostValues.values(conflict));
+    } else if (conflict.arrivedLate().isEmpty()) {
       return row.version().equals(conflict.winner());
     }
     Optional<Version> content =
         RepeatedVersions.content(RepeatedVersions.decode(conflict.key(), row));
     return content.isEmpty() || content.get().compareTo(conflict.loser().version()) < 0;
+  }
+
+  private static boolean isMergeable(ConflictRecord conflict) {
+    return conflict.policy() == ConflictPolicy.MERGE;
   }
 
   private static Optional<Refusal> failed(String message) {

@@ -1,0 +1,162 @@
+package dev.isochrone.conflict.merge;
+
+import dev.isochrone.model.Stamp;
+import dev.isochrone.model.bytes.ByteReader;
+import dev.isochrone.model.bytes.ByteWriter;
+import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.model.bytes.FormatException;
+import dev.isochrone.model.document.DocumentCodec;
+import dev.isochrone.model.document.Value;
+import dev.isochrone.model.refusal.Outcome;
+import dev.isochrone.model.refusal.Refusal;
+import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.model.table.MergeType;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/**
+ * A put or patch of a mergeable row, as the log has it: docs/formats.md, section 8. {@link Edits}
+ * creates it, and apply turns it into the row's next elements. Immutable.
+ */
+public final class Edit {
+  /** Each write stores and sends the whole row, so sets must stay small. */
+  public static final int MEMBERS_MAX = 1_000;
+
+  private static final int FORMAT = 0x83;
+  private static final int CHANGE_BYTES_MIN = 6;
+
+  private final boolean replacesRow;
+  private final List<Change> changes;
+
+  /** Clears a field or not, then removes values from it, and then adds values. */
+  record Change(Field field, boolean clears, List<Value> removed, List<Value> added) {
+    Change {
+      removed = List.copyOf(removed);
+      added = List.copyOf(added);
+    }
+  }
+
+  /**
+   * Creates an edit.
+   *
+   * @param replacesRow whether it first clears all fields but counters
+   */
+  Edit(boolean replacesRow, List<Change> changes) {
+    this.replacesRow = replacesRow;
+    this.changes = List.copyOf(changes);
+  }
+
+  /** The edit that writes lost values again. They must not have a counter. */
+  public static Edit repeating(Elements lost) {
+    List<Change> changes = new ArrayList<>();
+    lost.byField()
+        .forEach(
+            (field, elements) ->
+                changes.add(
+                    new Change(
+                        field,
+                        field.type().isEmpty(),
+                        List.of(),
+                        field.type().isEmpty()
+                            ? List.of(elements.get(elements.size() - 1).value())
+                            : elements.stream().map(Element::value).toList())));
+    changes.sort(Comparator.comparing(Change::field, Field.ORDER));
+    return new Edit(/* replacesRow= */ false, changes);
+  }
+
+  /**
+   * The row after this edit; refused with {@code TOO_LARGE} if it adds to a full set.
+   *
+   * @param wasRead whether the writer knows the write with a stamp. Only such elements are cleared
+   */
+  public Outcome<Elements> applyTo(Elements row, Stamp stamp, Predicate<Stamp> wasRead) {
+    Map<Field, List<Element>> fields = row.byField();
+    if (replacesRow) {
+      fields.forEach(
+          (field, elements) ->
+              elements.removeIf(
+                  element -> !field.is(MergeType.COUNTER) && wasRead.test(element.stamp())));
+    }
+    for (Change change : changes) {
+      List<Element> elements = fields.computeIfAbsent(change.field(), field -> new ArrayList<>());
+      Set<Value> removed = new HashSet<>(change.removed());
+      elements.removeIf(
+          element ->
+              change.clears() ? wasRead.test(element.stamp()) : removed.contains(element.value()));
+      if (change.field().isRunning()) {
+        addRunning(elements, change, stamp);
+      } else if (!addEach(elements, change, stamp)) {
+        return Outcome.refused(
+            Refusal.of(
+                RefusalCode.TOO_LARGE,
+                change.field().name()
+                    + ": a set has at most "
+                    + MEMBERS_MAX
+                    + " members; remove some, or give each member a row"));
+      }
+    }
+    return Outcome.done(new Elements(fields.values().stream().flatMap(List::stream).toList()));
+  }
+
+  /** Only a region itself changes its running value, so no addition counts twice. */
+  private static void addRunning(List<Element> elements, Change change, Stamp stamp) {
+    Field field = change.field();
+    if (!change.added().isEmpty()) {
+      Predicate<Element> isOwn = element -> element.stamp().origin().equals(stamp.origin());
+      Value running =
+          Stream.concat(
+                  elements.stream().filter(isOwn).map(Element::value), change.added().stream())
+              .reduce(field::combine)
+              .orElseThrow();
+      elements.removeIf(isOwn);
+      elements.add(new Element(field, stamp, running));
+    }
+  }
+
+  /**
+   * A member that is there gets the new stamp, and so survives a concurrent removal. Returns false
+   * if a set has grown past its limit. Concurrent additions may have taken it there already.
+   */
+  private static boolean addEach(List<Element> elements, Change change, Stamp stamp) {
+    Set<Value> members = new HashSet<>();
+    elements.forEach(element -> members.add(element.value()));
+    Set<Value> added = new HashSet<>(change.added());
+    elements.removeIf(element -> added.contains(element.value()));
+    added.forEach(value -> elements.add(new Element(change.field(), stamp, value)));
+    return !members.addAll(added) || members.size() <= MEMBERS_MAX;
+  }
+
+  public Bytes encode() {
+    ByteWriter out = new ByteWriter().u8(FORMAT).u8(replacesRow ? 1 : 0).varint(changes.size());
+    for (Change change : changes) {
+      change.field().writeTo(out).u8(change.clears() ? 1 : 0);
+      for (List<Value> values : List.of(change.removed(), change.added())) {
+        out.varint(values.size());
+        values.forEach(value -> Field.write(out, value));
+      }
+    }
+    return out.toBytes();
+  }
+
+  public static Edit decode(Bytes bytes) throws FormatException {
+    ByteReader in = new ByteReader(bytes);
+    in.checkFormat(FORMAT, "edit");
+    Edit edit = new Edit(in.u8() != 0, in.list(CHANGE_BYTES_MIN, Edit::change));
+    in.checkEnd("edit");
+    return edit;
+  }
+
+  private static Change change(ByteReader in) throws FormatException {
+    return new Change(
+        Field.read(in),
+        in.u8() != 0,
+        in.list(2, DocumentCodec::decodeValue),
+        in.list(2, DocumentCodec::decodeValue));
+  }
+}

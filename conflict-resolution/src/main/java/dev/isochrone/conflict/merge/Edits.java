@@ -1,0 +1,126 @@
+package dev.isochrone.conflict.merge;
+
+import dev.isochrone.model.document.Document;
+import dev.isochrone.model.document.Value;
+import dev.isochrone.model.refusal.Outcome;
+import dev.isochrone.model.refusal.Refusal;
+import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.model.request.Patch;
+import dev.isochrone.model.table.Column;
+import dev.isochrone.model.table.DeclaredColumns;
+import dev.isochrone.model.table.MergeType;
+import dev.isochrone.model.table.TableSpec;
+import java.math.BigDecimal;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Checks puts and patches against a table's columns, and turns them into edits. Refuses with {@code
+ * INVALID_DOCUMENT}.
+ */
+public record Edits(TableSpec table) {
+  public Outcome<Edit> ofPut(Document document) {
+    return of(Patch.assigning(document), /* replacesRow= */ true);
+  }
+
+  public Outcome<Edit> ofPatch(Patch patch) {
+    return of(patch, /* replacesRow= */ false);
+  }
+
+  private Outcome<Edit> of(Patch patch, boolean replacesRow) {
+    List<Edit.Change> changes = new ArrayList<>();
+    try {
+      check(patch.assigned());
+      for (Map.Entry<String, Value> each : patch.assigned().fields().entrySet()) {
+        changes.add(assignment(field(each.getKey()), each.getValue()));
+      }
+      for (Map.Entry<String, Value> each : patch.removed().fields().entrySet()) {
+        changes.add(removal(field(each.getKey()), Patch.each(each.getValue())));
+      }
+      for (Map.Entry<String, Value> each : patch.added().fields().entrySet()) {
+        changes.add(addition(field(each.getKey()), Patch.each(each.getValue())));
+      }
+    } catch (RefusedException e) {
+      return Outcome.refused(e.refusal());
+    }
+    return Outcome.done(new Edit(replacesRow, changes));
+  }
+
+  private Edit.Change assignment(Field field, Value value) throws RefusedException {
+    require(
+        !field.is(MergeType.COUNTER),
+        field,
+        "a counter can't be assigned, because all regions add to it; leave it out, and add the difference with a patch");
+    List<Value> values;
+    if (field.type().isEmpty()) {
+      values = List.of(value);
+    } else {
+      values = value == Value.Null.NULL ? List.of() : operands(field, Patch.each(value));
+    }
+    return new Edit.Change(field, /* clears= */ true, List.of(), values);
+  }
+
+  private Edit.Change removal(Field field, List<Value> members) throws RefusedException {
+    require(
+        field.is(MergeType.SET),
+        field,
+        "not a set of " + table.name() + ", so nothing can be removed from it");
+    return new Edit.Change(field, /* clears= */ false, operands(field, members), List.of());
+  }
+
+  private Edit.Change addition(Field field, List<Value> values) throws RefusedException {
+    require(
+        field.type().isPresent(),
+        field,
+        "not a counter, set, max or min of "
+            + table.name()
+            + ", so nothing can be added to it; set it instead");
+    return new Edit.Change(field, /* clears= */ false, List.of(), operands(field, values));
+  }
+
+  private List<Value> operands(Field field, List<Value> values) throws RefusedException {
+    List<Value> operands = new ArrayList<>(values.size());
+    for (Value value : values) {
+      require(
+          value != Value.Null.NULL
+              && !(value instanceof Value.Listing)
+              && !(value instanceof Value.Mapping),
+          field,
+          "takes single values, not null, lists or maps");
+      if (field.isRunning()) {
+        check(Document.of(Map.of(field.name(), value)));
+      }
+      operands.add(
+          field.is(MergeType.COUNTER)
+              ? new Value.Decimal(BigDecimal.valueOf(((Value.Int64) value).value()))
+              : value);
+    }
+    return operands;
+  }
+
+  private Field field(String name) {
+    return new Field(
+        name,
+        table.columns().stream()
+            .filter(column -> column.name().equals(name))
+            .findAny()
+            .flatMap(Column::merge));
+  }
+
+  private void check(Document fields) throws RefusedException {
+    Optional<Refusal> refusal = DeclaredColumns.validate(table, fields);
+    if (refusal.isPresent()) {
+      throw refusal.get().asException();
+    }
+  }
+
+  private static void require(boolean condition, Field field, String problem)
+      throws RefusedException {
+    if (!condition) {
+      throw Refusal.of(RefusalCode.INVALID_DOCUMENT, field.name() + ": " + problem).asException();
+    }
+  }
+}

@@ -1,0 +1,23 @@
+package dev.isochrone.conflict.merge;
+
+import dev.isochrone.model.Stamp;
+import dev.isochrone.model.document.Value;
+import java.util.Comparator;
+
+/**
+ * The smallest part of a mergeable row: a field's value, a member of a set, or one region's running
+ * value.
+ *
+ * @param stamp that of the write that created it
+ */
+record Element(Field field, Stamp stamp, Value value) implements Comparable<Element> {
+  private static final Comparator<Element> ORDER =
+      Comparator.comparing(Element::field, Field.ORDER)
+          .thenComparing(Element::stamp)
+          .thenComparing(Element::value, ValueOrder::compare);
+
+  @Override
+  public int compareTo(Element other) {
+    return ORDER.compare(this, other);
+  }
+}

@@ -1,0 +1,195 @@
+package dev.isochrone.conflict.merge;
+
+import dev.isochrone.model.Stamp;
+import dev.isochrone.model.bytes.ByteReader;
+import dev.isochrone.model.bytes.ByteWriter;
+import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.model.bytes.FormatException;
+import dev.isochrone.model.document.Document;
+import dev.isochrone.model.document.DocumentCodec;
+import dev.isochrone.model.document.Value;
+import dev.isochrone.model.row.CausalContext;
+import dev.isochrone.model.row.RowVersion;
+import dev.isochrone.model.row.SiblingSet;
+import dev.isochrone.model.table.MergeType;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Supplier;
+
+/**
+ * The content of a row with the policy {@code merge}: docs/formats.md, section 7.1. Immutable.
+ *
+ * <p>Each version has all elements that its region had. An element survives among concurrent
+ * versions unless one of them has seen it and lacks it. This is the observed-remove set without
+ * tombstones of Bieniusa et al., "An optimized conflict-free replicated set" (2012). The result
+ * depends only on the set of versions, so regions converge.
+ */
+public final class Elements {
+  public static final Elements NONE = new Elements(List.of());
+
+  private static final int FORMAT = 0x82;
+  private static final int ELEMENT_BYTES_MIN = 5;
+
+  private final NavigableSet<Element> all;
+
+  Elements(Collection<Element> all) {
+    this.all = Collections.unmodifiableNavigableSet(new TreeSet<>(all));
+  }
+
+  /** The elements that survive in a row. */
+  public static Elements of(SiblingSet row) throws FormatException {
+    if (row.isSingle()) {
+      return of(row.newest());
+    }
+    List<RowVersion> versions = List.copyOf(row.versions().values());
+    List<Elements> contents = new ArrayList<>();
+    Set<Element> surviving = new TreeSet<>();
+    for (RowVersion version : versions) {
+      contents.add(of(version));
+    }
+    contents.forEach(content -> surviving.addAll(content.all));
+    for (int i = 0; i < versions.size(); i++) {
+      CausalContext seen = versions.get(i).context();
+      Set<Element> kept = contents.get(i).all;
+      surviving.removeIf(element -> seen.covers(element.stamp()) && !kept.contains(element));
+    }
+    return new Elements(surviving);
+  }
+
+  /** The elements of one version; none if it is a deletion. */
+  public static Elements of(RowVersion version) throws FormatException {
+    if (version.tombstone()) {
+      return NONE;
+    }
+    ByteReader in = new ByteReader(version.payload());
+    in.checkFormat(FORMAT, "mergeable row");
+    List<Element> read =
+        in.list(
+            ELEMENT_BYTES_MIN,
+            each -> new Element(Field.read(each), each.stamp(), DocumentCodec.decodeValue(each)));
+    in.checkEnd("mergeable row");
+    return new Elements(read);
+  }
+
+  /** Whether a version's payload has elements instead of a document. */
+  public static boolean isEncoded(Bytes payload) {
+    return !payload.isEmpty() && payload.at(0) == FORMAT;
+  }
+
+  /** What readers get of a row; empty if it is deleted. */
+  public static Optional<Document> document(SiblingSet row) throws FormatException {
+    return row.isTombstone() ? Optional.empty() : Optional.of(of(row).toDocument());
+  }
+
+  public Bytes encode() {
+    ByteWriter out = new ByteWriter(64 + 48 * all.size()).u8(FORMAT).varint(all.size());
+    for (Element element : all) {
+      Field.write(element.field().writeTo(out).stamp(element.stamp()), element.value());
+    }
+    return out.toBytes();
+  }
+
+  public Document toDocument() {
+    SortedMap<String, Value> fields = new TreeMap<>();
+    byField()
+        .forEach(
+            (field, elements) ->
+                fields.put(
+                    field.name(), field.show(elements.stream().map(Element::value).toList())));
+    return new Document(fields);
+  }
+
+  /**
+   * The values of one write that lost.
+   *
+   * @param winner the least stamp that beat one of them
+   */
+  public record Loss(Stamp loser, Stamp winner, Elements values) {}
+
+  /**
+   * The values that a later concurrent write of their field hides here, but did not before. They
+   * stay in the row until the field is written again, so that their own region learns of their
+   * loss.
+   */
+  public List<Loss> lostSince(Supplier<Elements> before) {
+    SortedMap<Element, Stamp> hidden = hidden();
+    if (!hidden.isEmpty()) {
+      hidden.keySet().removeAll(before.get().hidden().keySet());
+    }
+    SortedMap<Stamp, Loss> losses = new TreeMap<>();
+    hidden.forEach(
+        (element, winner) ->
+            losses.merge(
+                element.stamp(),
+                new Loss(element.stamp(), winner, new Elements(List.of(element))),
+                (a, b) ->
+                    new Loss(
+                        a.loser(),
+                        Collections.min(List.of(a.winner(), b.winner())),
+                        a.values().union(b.values()))));
+    return List.copyOf(losses.values());
+  }
+
+  /** The stamp that hides each hidden value. A value that equals the visible one is not lost. */
+  private SortedMap<Element, Stamp> hidden() {
+    SortedMap<Element, Stamp> hidden = new TreeMap<>();
+    Element visible = null;
+    for (Element element : all.descendingSet()) {
+      if (visible == null || !visible.field().equals(element.field())) {
+        visible = element;
+      } else if (element.field().type().isEmpty() && !element.value().equals(visible.value())) {
+        hidden.put(element, visible.stamp());
+      }
+    }
+    return hidden;
+  }
+
+  public Elements union(Elements other) {
+    Set<Element> both = new TreeSet<>(all);
+    both.addAll(other.all);
+    return new Elements(both);
+  }
+
+  public boolean containsAll(Elements other) {
+    return all.containsAll(other.all);
+  }
+
+  public boolean hasCounter() {
+    return all.stream().anyMatch(element -> element.field().is(MergeType.COUNTER));
+  }
+
+  /** The elements of each field, the oldest first. */
+  Map<Field, List<Element>> byField() {
+    Map<Field, List<Element>> fields = new HashMap<>();
+    all.forEach(
+        element ->
+            fields.computeIfAbsent(element.field(), field -> new ArrayList<>()).add(element));
+    return fields;
+  }
+
+  @Override
+  public boolean equals(Object other) {
+    return other instanceof Elements elements && all.equals(elements.all);
+  }
+
+  @Override
+  public int hashCode() {
+    return all.hashCode();
+  }
+
+  /** Returns only the number of elements, because they are user data. */
+  @Override
+  public String toString() {
+    return all.size() + " elements";
+  }
+}

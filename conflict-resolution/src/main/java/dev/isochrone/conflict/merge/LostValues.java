@@ -1,0 +1,68 @@
+package dev.isochrone.conflict.merge;
+
+import dev.isochrone.model.Version;
+import dev.isochrone.model.bytes.FormatException;
+import dev.isochrone.model.key.StoredKey;
+import dev.isochrone.model.row.CausalContext;
+import dev.isochrone.model.row.ConflictRecord;
+import dev.isochrone.model.row.RowVersion;
+import dev.isochrone.model.table.ConflictPolicy;
+import java.util.Optional;
+
+/**
+ * The conflict records of mergeable rows. A record has the values that one write has lost. Its
+ * fields can lose one after the other, so the record can grow.
+ */
+public final class LostValues {
+  private LostValues() {}
+
+  /** A record that is the same in every region that creates it. */
+  public static ConflictRecord record(StoredKey key, Elements.Loss loss, int policyVersion) {
+    RowVersion loser =
+        new RowVersion(
+            new Version(0, loss.loser()),
+            /* tombstone= */ false,
+            new RowVersion.WrittenBy(0, policyVersion),
+            RowVersion.CauseOf.WRITE,
+            CausalContext.EMPTY,
+            loss.values().encode());
+    return new ConflictRecord(
+        key,
+        loser,
+        new Version(0, loss.winner()),
+        ConflictPolicy.MERGE,
+        policyVersion,
+        ConflictRecord.State.RECORDED,
+        Optional.empty());
+  }
+
+  /**
+   * Like {@link ConflictRecord#merged}, for records of any policy. A record that gains a value is
+   * open again, even if an operator had settled it.
+   */
+  public static ConflictRecord merged(ConflictRecord first, ConflictRecord second) {
+    if (first.policy() != ConflictPolicy.MERGE
+        || first.isDecided() != second.isDecided()
+        || first.loser().equals(second.loser())) {
+      return first.merged(second);
+    }
+    Elements all = values(first).union(values(second));
+    return grown(first, all).merged(grown(second, all));
+  }
+
+  private static ConflictRecord grown(ConflictRecord conflict, Elements all) {
+    Elements.Loss loss =
+        new Elements.Loss(conflict.loser().version().stamp(), conflict.winner().stamp(), all);
+    ConflictRecord open = record(conflict.key(), loss, conflict.policyVersion());
+    return values(conflict).equals(all) || !conflict.isDecided() ? open.in(conflict.state()) : open;
+  }
+
+  /** The lost values of a record whose checksum was verified. */
+  public static Elements values(ConflictRecord conflict) {
+    try {
+      return Elements.of(conflict.loser());
+    } catch (FormatException e) {
+      throw new IllegalStateException("a verified conflict record can't be decoded", e);
+    }
+  }
+}

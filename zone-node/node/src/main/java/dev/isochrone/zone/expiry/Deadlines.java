@@ -1,0 +1,77 @@
+package dev.isochrone.zone.expiry;
+
+import dev.isochrone.conflict.merge.Elements;
+import dev.isochrone.model.bytes.FormatException;
+import dev.isochrone.model.document.Document;
+import dev.isochrone.model.document.Value;
+import dev.isochrone.model.key.KeyPart;
+import dev.isochrone.model.key.KeyTuple;
+import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.model.row.RecordCodec;
+import dev.isochrone.model.row.RowVersion;
+import dev.isochrone.model.row.SiblingCodec;
+import dev.isochrone.model.row.SiblingSet;
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.model.table.Ttl;
+import dev.isochrone.zone.routing.RowSealer;
+import dev.isochrone.zone.store.record.KeyedRow;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Computes when the rows of a table with a ttl expire. Pure. */
+record Deadlines(TableSpec table, RowSealer sealer) {
+  private static final long NEVER = Long.MAX_VALUE;
+
+  /**
+   * Whether a row that is not deleted had expired at this time. A row with siblings expires with
+   * the last of them.
+   *
+   * @throws RefusedException the row is sealed, and this node does not have its key yet
+   */
+  boolean hasExpired(KeyedRow row, long millis) throws FormatException, RefusedException {
+    Ttl ttl = table.attributes().ttl();
+    long start =
+        ttl.column().isEmpty()
+            ? row.row().version().stamp().at().millis()
+            : timeIn(ttl.column().get(), row);
+    return start <= millis - ttl.length().toMillis();
+  }
+
+  private long timeIn(String column, KeyedRow row) throws FormatException, RefusedException {
+    for (int i = 0; i < table.key().size(); i++) {
+      if (table.key().get(i).name().equals(column)) {
+        return millis(
+            ((KeyPart.Timestamp) KeyTuple.decode(row.key().tuple()).parts().get(i)).micros());
+      }
+    }
+    return documents(row).stream()
+        .mapToLong(
+            document ->
+                document.fields().get(column) instanceof Value.Timestamp time
+                    ? millis(time.micros())
+                    : NEVER)
+        .max()
+        .orElse(NEVER);
+  }
+
+  private List<Document> documents(KeyedRow row) throws FormatException, RefusedException {
+    if (table.placement().locality().isHomed()) {
+      return sealer.document(row.key(), RecordCodec.decode(row.key(), row.row().record())).stream()
+          .toList();
+    }
+    SiblingSet siblings = SiblingCodec.decode(row.key(), row.row().record());
+    if (table.placement().isMerging()) {
+      return Elements.document(siblings).stream().toList();
+    }
+    List<Document> documents = new ArrayList<>();
+    for (RowVersion version : siblings.versions().values()) {
+      sealer.document(row.key(), version).ifPresent(documents::add);
+    }
+    return documents;
+  }
+
+  /** Rounds up, so that no row expires early. */
+  private static long millis(long micros) {
+    return Math.floorDiv(micros, 1_000) + (micros % 1_000 == 0 ? 0 : 1);
+  }
+}

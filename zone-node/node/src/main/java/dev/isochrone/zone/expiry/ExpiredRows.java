@@ -1,0 +1,139 @@
+package dev.isochrone.zone.expiry;
+
+import dev.isochrone.hlc.HybridClock;
+import dev.isochrone.model.Region;
+import dev.isochrone.model.bytes.FormatException;
+import dev.isochrone.model.key.KeyTuple;
+import dev.isochrone.model.key.StoredKeyRange;
+import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.model.request.Condition;
+import dev.isochrone.model.row.RecordCodec;
+import dev.isochrone.model.row.RowVersion;
+import dev.isochrone.model.row.SiblingCodec;
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.placement.Directory;
+import dev.isochrone.placement.Home;
+import dev.isochrone.placement.Placement;
+import dev.isochrone.placement.RegionEntry;
+import dev.isochrone.placement.RowPlace;
+import dev.isochrone.zone.gateway.Gateway;
+import dev.isochrone.zone.partition.replica.PartitionReplica;
+import dev.isochrone.zone.partition.rows.Mutation;
+import dev.isochrone.zone.routing.LocatedRow;
+import dev.isochrone.zone.routing.ReplicaStaleness;
+import dev.isochrone.zone.routing.RowSealer;
+import dev.isochrone.zone.store.memory.StoreSnapshot;
+import dev.isochrone.zone.store.record.KeyedRow;
+import dev.isochrone.zone.store.record.PartitionIdentity;
+import dev.isochrone.zone.store.record.PartitionMetadata;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Finds the expired rows that a partition's leader has to delete: those with their home here, and
+ * the multi-master rows that this region wrote last. Reads may block on the disk.
+ */
+record ExpiredRows(Gateway gateway, RowSealer sealer, HybridClock clock) {
+  /** Reading so many rows takes a few milliseconds. */
+  private static final int READ_MAX = 1_000;
+
+  /** Their log entry delays other writes by about a millisecond. */
+  private static final int DELETIONS_MAX = 200;
+
+  /**
+   * The result of reading a few rows.
+   *
+   * @param deletions each on the condition that its row is unchanged, so a renewed row survives
+   * @param rest empty if nothing is left to read for now
+   */
+  record Slice(List<Mutation> deletions, Optional<StoredKeyRange> rest) {
+    static final Slice NONE = new Slice(List.of(), Optional.empty());
+  }
+
+  Slice read(PartitionReplica leader, StoredKeyRange range)
+      throws FormatException, RefusedException {
+    Directory directory = gateway.directory();
+    Optional<TableSpec> found = directory.table(range.tableId()).filter(ExpiredRows::canExpire);
+    if (found.isEmpty() || !leader.isReadyForWrites() || leader.isAdopting()) {
+      return Slice.NONE;
+    }
+    TableSpec table = found.get();
+    long now = clock.now().millis();
+    try (StoreSnapshot snapshot = leader.store().snapshot()) {
+      Optional<Duration> delay = delay(table, snapshot.metadata());
+      if (delay.isEmpty()) {
+        return Slice.NONE;
+      }
+      Deadlines deadlines = new Deadlines(table, sealer);
+      PartitionIdentity identity = snapshot.metadata().identity().orElseThrow();
+      List<Mutation> deletions = new ArrayList<>();
+      Iterator<KeyedRow> rows = snapshot.rows(range);
+      StoredKeyRange rest = range;
+      for (int read = 0;
+          rows.hasNext() && read < READ_MAX && deletions.size() < DELETIONS_MAX;
+          read++) {
+        KeyedRow row = rows.next();
+        rest = range.after(row.key());
+        if (!RecordCodec.isTombstone(row.row().record())
+            && identity.contains(row.key())
+            && deadlines.hasExpired(row, now - delay.get().toMillis())) {
+          deletion(directory, table, row, leader).ifPresent(deletions::add);
+        }
+      }
+      return new Slice(deletions, rows.hasNext() ? Optional.of(rest) : Optional.empty());
+    }
+  }
+
+  /** A load takes no other writes than its own. */
+  static boolean canExpire(TableSpec table) {
+    return !table.attributes().ttl().isNone() && table.checkNoLoad().isEmpty();
+  }
+
+  /**
+   * How long ago a row must have expired, so that all timely renewals of other regions are in this
+   * state. Empty if a region has not been heard yet.
+   */
+  private Optional<Duration> delay(TableSpec table, PartitionMetadata metadata) {
+    ReplicaStaleness replicas = gateway.replicaStaleness();
+    return table.placement().locality().isHomed()
+        ? Optional.of(Duration.ZERO)
+        : replicas.staleness(replicas.writersOf(table), metadata, /* confirmed= */ true);
+  }
+
+  /** Empty if another region deletes the row, or if no client could write it here now. */
+  private Optional<Mutation> deletion(
+      Directory directory, TableSpec table, KeyedRow row, PartitionReplica leader)
+      throws FormatException {
+    Region region = gateway.localRegion();
+    Optional<RowPlace> place =
+        Placement.place(directory, table, KeyTuple.decode(row.key().tuple()), region).toOptional();
+    Optional<RegionEntry> local = directory.region(region);
+    if (place.isEmpty() || local.isEmpty() || !place.get().home().region().equals(region)) {
+      return Optional.empty();
+    }
+    LocatedRow located =
+        new LocatedRow(
+            directory, table, place.get(), local.get().layout().owner(place.get().slot()));
+    Optional<RegionEntry> writer = directory.origin(row.row().version().stamp().origin());
+    if ((!located.isHomed() && writer.isPresent() && !writer.get().region().equals(region))
+        || gateway.writes().admission().checkAtHome(located, leader).isPresent()) {
+      return Optional.empty();
+    }
+    Home home = located.home();
+    return Optional.of(
+        new Mutation(
+            row.key(),
+            Optional.empty(),
+            new Condition.IsVersion(row.row().version()),
+            new Mutation.RoutedBy(home.ruleVersion(), home.epoch(), located.homeVersion()),
+            new RowVersion.WrittenBy(table.versions().schema(), table.versions().policy()),
+            // The condition misses a sibling that arrives with an older stamp. It is not in this
+            // context.
+            located.isHomed()
+                ? Optional.empty()
+                : Optional.of(SiblingCodec.decode(row.key(), row.row().record()).context())));
+  }
+}

@@ -1,0 +1,145 @@
+package dev.isochrone.zone.expiry;
+
+import com.google.common.util.concurrent.Uninterruptibles;
+import dev.isochrone.hlc.HybridClock;
+import dev.isochrone.hlc.TimeLimit;
+import dev.isochrone.model.bytes.FormatException;
+import dev.isochrone.model.key.StoredKeyRange;
+import dev.isochrone.model.refusal.Outcome;
+import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.server.Threads;
+import dev.isochrone.zone.feature.NodeFeature;
+import dev.isochrone.zone.feature.NodeTasks;
+import dev.isochrone.zone.gateway.Gateway;
+import dev.isochrone.zone.partition.replica.PartitionReplica;
+import dev.isochrone.zone.partition.rows.Mutation;
+import dev.isochrone.zone.partition.rows.RowCommand;
+import dev.isochrone.zone.routing.LocalNode;
+import dev.isochrone.zone.store.kv.StoreException;
+import io.micrometer.core.instrument.FunctionCounter;
+import io.micrometer.core.instrument.MeterRegistry;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Goes through the tables with a ttl in the partitions that this node leads, and deletes expired
+ * rows by ordinary writes. One thread reads one slice at a time and pauses after it, which bounds
+ * the load. A slice that is refused waits for the next pass.
+ */
+public final class ExpiryFeature implements NodeFeature {
+  private static final Logger LOG = LoggerFactory.getLogger(ExpiryFeature.class);
+
+  private static final Duration SLICE_PAUSE = Duration.ofMillis(40);
+  private static final Duration PASS_PAUSE_MIN = Duration.ofSeconds(2);
+  private static final Duration WRITE_TIMEOUT = Duration.ofSeconds(5);
+
+  /** After a pass, the thread rests this many pauses for each slice that had nothing to delete. */
+  private static final int REST_FACTOR = 4;
+
+  private final Gateway gateway;
+  private final Supplier<List<PartitionReplica>> replicas;
+  private final ExpiredRows expired;
+  private final Thread thread;
+  private final CompletableFuture<Void> stopped = new CompletableFuture<>();
+  private final LongAdder deleted = new LongAdder();
+
+  public ExpiryFeature(
+      LocalNode node,
+      Gateway gateway,
+      HybridClock clock,
+      Supplier<List<PartitionReplica>> replicas) {
+    this.gateway = gateway;
+    this.replicas = replicas;
+    this.expired = new ExpiredRows(gateway, node.sealer(), clock);
+    this.thread = Threads.daemon("expiry-" + node.node(), this::run);
+  }
+
+  public void bind(MeterRegistry registry) {
+    FunctionCounter.builder("isochrone_expired_rows", deleted, LongAdder::sum)
+        .description("Rows that this node deleted as a leader, because their ttl had ended")
+        .register(registry);
+  }
+
+  @Override
+  public void schedule(NodeTasks tasks) {
+    thread.start();
+  }
+
+  private void run() {
+    long emptySlices = 0;
+    while (pause(PASS_PAUSE_MIN.plus(SLICE_PAUSE.multipliedBy(REST_FACTOR * emptySlices)))) {
+      emptySlices = 0;
+      for (TableSpec table : gateway.directory().tables().values()) {
+        for (PartitionReplica replica : replicas.get()) {
+          emptySlices +=
+              ExpiredRows.canExpire(table) && replica.isLeader() ? sweep(replica, table) : 0;
+        }
+      }
+    }
+  }
+
+  /** Returns the number of full slices that had nothing to delete. */
+  private long sweep(PartitionReplica leader, TableSpec table) {
+    long emptySlices = 0;
+    Optional<StoredKeyRange> rest = Optional.of(StoredKeyRange.ofTable(table.id()));
+    try {
+      while (rest.isPresent() && pause(SLICE_PAUSE)) {
+        ExpiredRows.Slice slice = expired.read(leader, rest.get());
+        rest = slice.rest();
+        if (!slice.deletions().isEmpty()) {
+          delete(leader, slice.deletions());
+        } else if (rest.isPresent()) {
+          emptySlices++;
+        }
+      }
+    } catch (StoreException | RefusedException e) {
+      LOG.debug("expiry of {} waits for the next pass: {}", table.name(), e.getMessage());
+    } catch (FormatException | RuntimeException e) { // An exception would end the thread.
+      LOG.warn("expiry of {} failed in this pass", table.name(), e);
+    }
+    return emptySlices;
+  }
+
+  private void delete(PartitionReplica leader, List<Mutation> deletions) {
+    CompletableFuture<Void> written =
+        leader
+            .write(
+                new RowCommand.Write(Optional.empty(), deletions),
+                TimeLimit.in(WRITE_TIMEOUT, gateway.ticker()))
+            .thenAccept(
+                outcome -> deleted.add(outcome instanceof Outcome.Done ? deletions.size() : 0));
+    await(CompletableFuture.anyOf(written, stopped), WRITE_TIMEOUT);
+  }
+
+  /** Returns false if the node stops. */
+  private boolean pause(Duration time) {
+    await(stopped, time);
+    return !stopped.isDone();
+  }
+
+  private static void await(Future<?> future, Duration timeMax) {
+    try {
+      var unused = Uninterruptibles.getUninterruptibly(future, timeMax);
+    } catch (TimeoutException e) {
+      // The caller goes on either way.
+    } catch (ExecutionException e) {
+      throw new IllegalStateException(e);
+    }
+  }
+
+  @Override
+  public void closeReaders() {
+    stopped.complete(null);
+    Uninterruptibles.joinUninterruptibly(thread, WRITE_TIMEOUT);
+  }
+}
