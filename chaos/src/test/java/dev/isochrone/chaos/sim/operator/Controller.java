@@ -322,7 +322,11 @@ final class Controller extends Server implements DepartureCalls {
       return CompletableFuture.completedFuture(Optional.empty());
     }
     Node node =
-        site.nodes().stream().filter(each -> each.id().equals(entry.id())).findAny().orElseThrow();
+        site.nodes().stream().filter(each -> each.id().equals(entry.id())).findAny().orElse(null);
+    if (node == null) { // It was discarded, but the directory still has it.
+      return CompletableFuture.completedFuture(
+          Optional.of(Refusal.of(RefusalCode.HOME_UNREACHABLE, entry.id() + " is gone")));
+    }
     return call(node, () -> node.pausePrepares(partition))
         .thenApply(outcome -> outcome.fold(refusal -> refusal, Optional::of));
   }

@@ -75,6 +75,14 @@ class RandomTransactionsTest {
     }
   }
 
+  /**
+   * A region with older disks recorded a conflict of a row that never moved, and no copy had it.
+   */
+  @Test
+  void run_seedThatOnceFailed_passes() {
+    assertThat(OperatorRun.run(1_001_123).counts()).containsKey("seeds with losses");
+  }
+
   @Test
   void run_sameSeed_hasSameTrace() {
     long seed = OperatorRun.TRANSACTIONS_FROM;

@@ -55,6 +55,6 @@ public final class DepartureRelay {
         && !rule.isDropped()
         && (rule.policy().isPresent()
             || metadata.parts().departures().needsRelay(row.row().version().stamp())
-            || replica.store().conflicts().hasLate(row));
+            || replica.store().conflicts().hasAny(row.key()));
   }
 }

@@ -12,7 +12,6 @@ import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.row.Change;
 import dev.isochrone.model.row.ConflictRecord;
-import dev.isochrone.model.table.HomeVersions;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.SlotRange;
@@ -114,9 +113,9 @@ public record RestorePage(List<Change> changes, Bytes next, int homeVersion, Slo
           if (bytes >= BYTES || scanned >= ROWS_MAX) {
             return Outcome.done(new RestorePage(changes, row.key().bytes(), frozen, last));
           }
-          if ((mayBeLacked(row, table, query) || store.conflicts().hasLate(row))
+          if ((mayBeLacked(row, table, query) || store.conflicts().hasAny(row.key()))
               && isHeld(row.key(), table, directory, query.asker())) {
-            for (Change change : copies(row, table, records)) {
+            for (Change change : copies(row, records)) {
               bytes += change.bytesMax();
               if (bytes <= BYTES_MAX) {
                 changes.add(change);
@@ -167,14 +166,12 @@ public record RestorePage(List<Change> changes, Bytes next, int homeVersion, Slo
             .isPresent();
   }
 
-  private static List<Change> copies(KeyedRow row, TableSpec table, PartitionRows records) {
+  private static List<Change> copies(KeyedRow row, PartitionRows records) {
     List<Change> copies = new ArrayList<>(List.of(Change.copy(1, row.key(), row.row().record())));
-    if (!table.placement().locality().isHomed()
-        || row.row().version().homeEpoch() >= HomeVersions.FIRST) {
-      records.conflicts(row.key()).stream()
-          .filter(ConflictRecord::isDecided)
-          .forEach(conflict -> copies.add(Change.conflictCopy(1, conflict)));
-    }
+
+    records.conflicts(row.key()).stream()
+        .filter(ConflictRecord::isDecided)
+        .forEach(conflict -> copies.add(Change.conflictCopy(1, conflict)));
     return copies;
   }
 }

@@ -77,7 +77,7 @@ public final class PeerCopier {
         && !rule.isDropped()
         && (rule.policy().isPresent()
             || isOwn(metadata, row)
-            || replica.store().conflicts().hasLate(row))
+            || replica.store().conflicts().hasAny(row.key()))
         && mayReceive(row.key());
   }
 

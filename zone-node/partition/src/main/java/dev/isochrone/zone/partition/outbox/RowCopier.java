@@ -153,12 +153,10 @@ public record RowCopier(PartitionRows rows, OutboxAppender outbox, RoutingRules 
   }
 
   private List<ConflictRecord> conflicts(StoredKey key) {
-    boolean mayHaveAny =
-        isMultiMaster(key)
-            || newest(key)
-                .filter(row -> row.version().homeEpoch() >= HomeVersions.FIRST)
-                .isPresent();
-    return mayHaveAny && rules.identity().contains(key) ? rows.conflicts(key) : List.of();
+    // Any row can have records: one that never moved gets them when its region's disks go back.
+    return newest(key).isPresent() || (isMultiMaster(key) && rules.identity().contains(key))
+        ? rows.conflicts(key)
+        : List.of();
   }
 
   /** Whether the region of the lost version may lack the record, or can't send it. */

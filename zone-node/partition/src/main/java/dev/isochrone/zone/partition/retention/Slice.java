@@ -6,7 +6,6 @@ import dev.isochrone.model.key.StoredKeyRange;
 import dev.isochrone.model.row.ConflictId;
 import dev.isochrone.model.row.RowKey;
 import dev.isochrone.zone.partition.Replica;
-import dev.isochrone.zone.store.memory.ConflictLog;
 import dev.isochrone.zone.store.memory.StoreSnapshot;
 import dev.isochrone.zone.store.record.ActiveRule;
 import dev.isochrone.zone.store.record.KeyedRow;
@@ -96,9 +95,7 @@ record Slice(
 
   /** A copy of all rows finds conflict records only through their row, so the row outlasts them. */
   private static boolean hasConflicts(Replica replica, ActiveRule rule, KeyedRow row) {
-    ConflictLog conflicts = replica.store().conflicts();
-    return !rule.isDropped()
-        && (rule.policy().isPresent() ? conflicts.hasAny(row.key()) : conflicts.hasLate(row));
+    return !rule.isDropped() && replica.store().conflicts().hasAny(row.key());
   }
 
   private static Slice readConflicts(Replica replica, Place from, Expiry expiry) {

@@ -8,10 +8,8 @@ import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.model.row.ConflictId;
-import dev.isochrone.model.table.HomeVersions;
 import dev.isochrone.zone.store.kv.ColumnFamily;
 import dev.isochrone.zone.store.kv.StoreException;
-import dev.isochrone.zone.store.record.KeyedRow;
 import dev.isochrone.zone.store.record.Keyspaces;
 import dev.isochrone.zone.store.record.StoredConflict;
 import dev.isochrone.zone.store.record.StoredRecord;
@@ -61,11 +59,6 @@ public final class ConflictLog {
     ConflictId beforeAll = new ConflictId(key, new Stamp(HlcTimestamp.MIN, new Origin(1)));
     return list(key.tableId(), Optional.of(beforeAll), 1).stream()
         .anyMatch(conflict -> conflict.id().key().equals(key));
-  }
-
-  /** Whether a row has records of late versions. Only rows that have moved can. */
-  public boolean hasLate(KeyedRow row) {
-    return row.row().version().homeEpoch() >= HomeVersions.FIRST && hasAny(row.key());
   }
 
   private static StoredConflict withId(StoredRecord record) {
