@@ -19,12 +19,6 @@
     </dependency>
     <dependency>
       <groupId>dev.isochrone</groupId>
-      <artifactId>isochrone-data-model</artifactId>
-      <type>test-jar</type>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>dev.isochrone</groupId>
       <artifactId>isochrone-hlc</artifactId>
       <type>test-jar</type>
     </dependency>

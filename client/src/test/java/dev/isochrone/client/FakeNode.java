@@ -263,6 +263,7 @@ final class FakeNode implements AutoCloseable {
     private static RequestHeader headerOf(Operation operation) {
       return switch (operation.getOperationCase()) {
         case PUT -> operation.getPut().getHeader();
+        case PATCH -> operation.getPatch().getHeader();
         case DELETE -> operation.getDelete().getHeader();
         case GET -> operation.getGet().getHeader();
         case WRITE -> operation.getWrite().getHeader();

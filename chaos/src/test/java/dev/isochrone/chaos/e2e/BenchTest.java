@@ -44,7 +44,7 @@ class BenchTest {
             dir,
             FreePorts.baseFor(BenchTable.regions().values().stream().mapToInt(List::size).sum()),
             BenchTable.regions(),
-            List.of(BenchTable.table(), BenchTable.accounts()),
+            List.of(BenchTable.table(), BenchTable.accounts(), BenchTable.counters()),
             RegionSettings.PLAIN,
             /* tls= */ false);
     JsonNode report;

@@ -69,7 +69,7 @@ public final class BenchTable {
   }
 
   /** Returns the table {@code bench_counters(id)}, which takes patches. */
-  static TableSpec counters() {
+  public static TableSpec counters() {
     return multiMaster(
         3, COUNTERS, ConflictPolicy.MERGE, List.of(Column.merging(COUNTER, MergeType.COUNTER)));
   }

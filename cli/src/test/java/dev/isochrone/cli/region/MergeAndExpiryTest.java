@@ -121,6 +121,25 @@ class MergeAndExpiryTest {
   }
 
   @Test
+  void losingValue_thatAThirdRegionOverwritesFirst_isInTheConflictLog() {
+    done(run(EU, "table create notes --key id --policy merge --columns n:counter,text"));
+    setLinks(EU, US, "pause");
+    done(run(EU, "patch notes a --add n=1 --set text=loser"));
+    done(run(US, "patch notes a --add n=2 --set text=winner"));
+    eventually(
+        () -> assertThat(done(run(AP, "get notes a"))).contains("{\"n\":3,\"text\":\"winner\"}"));
+    done(run(AP, "patch notes a --set text=last"));
+    eventually(() -> assertThat(done(run(EU, "get notes a"))).contains("last"));
+    setLinks(EU, US, "resume");
+
+    eventually(
+        () ->
+            assertThat(done(run(US, "conflicts list notes -o json")))
+                .contains("loser")
+                .doesNotContain("\"text\":\"winner\""));
+  }
+
+  @Test
   void requests_thatCantMerge_areRefusedWithoutEffect() {
     done(run(EU, "table create votes --key id --policy merge --columns n:counter"));
 
@@ -326,15 +345,14 @@ class MergeAndExpiryTest {
 
   /** Pauses or resumes all links of a region. */
   private void cutOff(String region, String verb) {
-    for (String other : ALL) {
-      if (!other.equals(region)) {
-        eventually(
-            () ->
-                done(run(region, "replication " + verb + " --from " + region + " --to " + other)));
-        eventually(
-            () -> done(run(other, "replication " + verb + " --from " + other + " --to " + region)));
-      }
-    }
+    ALL.stream()
+        .filter(other -> !other.equals(region))
+        .forEach(other -> setLinks(region, other, verb));
+  }
+
+  private void setLinks(String one, String other, String verb) {
+    eventually(() -> done(run(one, "replication " + verb + " --from " + one + " --to " + other)));
+    eventually(() -> done(run(other, "replication " + verb + " --from " + other + " --to " + one)));
   }
 
   private Command run(String region, String line) {

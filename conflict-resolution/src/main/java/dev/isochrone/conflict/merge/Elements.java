@@ -1,5 +1,6 @@
 package dev.isochrone.conflict.merge;
 
+import dev.isochrone.model.Origin;
 import dev.isochrone.model.Stamp;
 import dev.isochrone.model.bytes.ByteReader;
 import dev.isochrone.model.bytes.ByteWriter;
@@ -16,6 +17,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
@@ -53,7 +55,7 @@ public final class Elements {
     }
     List<RowVersion> versions = List.copyOf(row.versions().values());
     List<Elements> contents = new ArrayList<>();
-    Set<Element> surviving = new TreeSet<>();
+    NavigableSet<Element> surviving = new TreeSet<>();
     for (RowVersion version : versions) {
       contents.add(of(version));
     }
@@ -63,7 +65,23 @@ public final class Elements {
       Set<Element> kept = contents.get(i).all;
       surviving.removeIf(element -> seen.covers(element.stamp()) && !kept.contains(element));
     }
-    return new Elements(surviving);
+    return new Elements(withoutEarlierTotals(surviving));
+  }
+
+  /**
+   * A region whose disks went back has two lines of totals with a common start. Their sum would
+   * count that start twice.
+   */
+  private static List<Element> withoutEarlierTotals(NavigableSet<Element> elements) {
+    Set<Map.Entry<Field, Origin>> totals = new HashSet<>();
+    List<Element> kept = new ArrayList<>();
+    for (Element element : elements.descendingSet()) {
+      if (!element.field().is(MergeType.COUNTER)
+          || totals.add(Map.entry(element.field(), element.stamp().origin()))) {
+        kept.add(element);
+      }
+    }
+    return kept;
   }
 
   /** The elements of one version; none if it is a deletion. */
@@ -81,9 +99,11 @@ public final class Elements {
     return new Elements(read);
   }
 
-  /** Whether a version's payload has elements instead of a document. */
-  public static boolean isEncoded(Bytes payload) {
-    return !payload.isEmpty() && payload.at(0) == FORMAT;
+  /** Whether the row has elements instead of documents. A deleted row has neither. */
+  public static boolean isIn(SiblingSet row) {
+    return row.versions().values().stream()
+        .map(RowVersion::payload)
+        .anyMatch(payload -> !payload.isEmpty() && payload.at(0) == FORMAT);
   }
 
   /** What readers get of a row; empty if it is deleted. */

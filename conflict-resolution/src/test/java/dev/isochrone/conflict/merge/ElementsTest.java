@@ -6,9 +6,10 @@ import dev.isochrone.conflict.MergeProperties;
 import dev.isochrone.conflict.MergedRow;
 import dev.isochrone.conflict.VersionMerger;
 import dev.isochrone.hlc.HlcTimestamp;
-import dev.isochrone.model.GoldenFile;
 import dev.isochrone.model.Origin;
 import dev.isochrone.model.Stamp;
+import dev.isochrone.model.Version;
+import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.document.Document;
 import dev.isochrone.model.document.Value;
 import dev.isochrone.model.key.Key;
@@ -18,11 +19,17 @@ import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.request.Patch;
+import dev.isochrone.model.row.CausalContext;
 import dev.isochrone.model.row.ConflictRecord;
+import dev.isochrone.model.row.RowVersion;
 import dev.isochrone.model.row.SiblingSet;
 import dev.isochrone.model.table.ConflictPolicy;
 import dev.isochrone.testing.ForSeeds;
+import java.io.IOException;
 import java.math.BigDecimal;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -79,6 +86,27 @@ class ElementsTest extends MergeProperties<SiblingSet> {
         .isEqualTo(new BigDecimal("9223372036854775808"));
     assertThat(patch(high, 2, Patch.EMPTY.add("count", -1)).toDocument().fields())
         .containsEntry("count", new Value.Int64(Long.MAX_VALUE));
+  }
+
+  @Test
+  void counter_ofARegionWhoseDisksWentBack_doesNotCountItsStartTwice() throws Exception {
+    Elements start = patch(Elements.NONE, 1, Patch.EMPTY.add("count", 5));
+    RowVersion lost = version(2, patch(start, 2, Patch.EMPTY.add("count", 2)));
+    RowVersion afterRestart = version(3, patch(start, 3, Patch.EMPTY.add("count", 1)));
+
+    assertThat(
+            Elements.of(SiblingSet.of(List.of(lost, afterRestart))).toDocument().getLong("count"))
+        .isEqualTo(6);
+  }
+
+  private static RowVersion version(long millis, Elements row) {
+    return new RowVersion(
+        new Version(0, stamp(millis)),
+        /* tombstone= */ false,
+        new RowVersion.WrittenBy(1, 1),
+        RowVersion.CauseOf.WRITE,
+        CausalContext.EMPTY.with(stamp(1)),
+        row.encode());
   }
 
   @Test
@@ -143,9 +171,9 @@ class ElementsTest extends MergeProperties<SiblingSet> {
             .ofPatch(Patch.EMPTY.set("a", 7).remove("tags", "x").add("count", 5).add("tags", "y"))
             .orThrow();
 
-    assertThat(edit.encode()).isEqualTo(GoldenFile.named("edit.hex").content());
+    assertThat(edit.encode()).isEqualTo(golden("edit.hex"));
     assertThat(edit.applyTo(Elements.NONE, stamp(1), any -> true).orThrow().encode())
-        .isEqualTo(GoldenFile.named("elements.hex").content());
+        .isEqualTo(golden("elements.hex"));
   }
 
   @Test
@@ -159,6 +187,11 @@ class ElementsTest extends MergeProperties<SiblingSet> {
         .isEqualTo(both);
     assertThat(LostValues.merged(second, both.in(ConflictRecord.State.REPLAYED)).state())
         .isEqualTo(ConflictRecord.State.REPLAYED);
+  }
+
+  private static Bytes golden(String name) throws IOException {
+    String text = Files.readString(Path.of("src/test/resources/golden", name));
+    return Bytes.wrap(HexFormat.of().parseHex(text.replaceAll("#.*|\\s", "")));
   }
 
   private static ConflictRecord loss(Patch lost, long winner) throws RefusedException {

@@ -45,7 +45,7 @@ public enum MergeType {
   }
 
   boolean allows(ValueType type) {
-    return this == MAX || this == MIN ? ORDERED.contains(type) : type == defaultType();
+    return (this == MAX || this == MIN) ? ORDERED.contains(type) : type == defaultType();
   }
 
   /** Finds the type with this number; empty for 0, and if a newer release added the number. */

@@ -43,6 +43,9 @@ record ExpiredRows(Gateway gateway, RowSealer sealer, HybridClock clock) {
   /** Their log entry delays other writes by about a millisecond. */
   private static final int DELETIONS_MAX = 200;
 
+  /** Beyond this, a region counts as away. It may still renew rows that have expired. */
+  private static final Duration STALENESS_MAX = Duration.ofSeconds(10);
+
   /**
    * The result of reading a few rows.
    *
@@ -93,14 +96,20 @@ record ExpiredRows(Gateway gateway, RowSealer sealer, HybridClock clock) {
   }
 
   /**
-   * How long ago a row must have expired, so that all timely renewals of other regions are in this
-   * state. Empty if a region has not been heard yet.
+   * How long ago a row must have expired, so that all timely renewals are in this state. Empty
+   * while it may lack renewals for longer: its disks may be older ones, or another writing region
+   * is away.
    */
   private Optional<Duration> delay(TableSpec table, PartitionMetadata metadata) {
+    if (metadata.lineage().mayHaveOlderDisks()) {
+      return Optional.empty();
+    }
     ReplicaStaleness replicas = gateway.replicaStaleness();
     return table.placement().locality().isHomed()
         ? Optional.of(Duration.ZERO)
-        : replicas.staleness(replicas.writersOf(table), metadata, /* confirmed= */ true);
+        : replicas
+            .staleness(replicas.writersOf(table), metadata, /* confirmed= */ true)
+            .filter(staleness -> staleness.compareTo(STALENESS_MAX) <= 0);
   }
 
   /** Empty if another region deletes the row, or if no client could write it here now. */

@@ -261,7 +261,7 @@ public final class Scan implements AutoCloseable {
   private Optional<EncodedRow> encode(StoredKey key, SiblingSet set)
       throws FormatException, RefusedException {
     Optional<ContextToken> context = Optional.of(ContextTokenCodec.encode(key, set.context()));
-    if (set.versions().values().stream().map(RowVersion::payload).anyMatch(Elements::isEncoded)) {
+    if (Elements.isIn(set)) {
       Bytes merged = DocumentCodec.encode(Elements.of(set).toDocument());
       return Optional.of(
           new EncodedRow(key.tuple(), merged, set.newest().version(), List.of(), context));

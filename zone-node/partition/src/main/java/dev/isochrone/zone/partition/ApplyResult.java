@@ -13,6 +13,8 @@ import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.row.RecordCodec;
 import dev.isochrone.model.row.RowVersion;
+import dev.isochrone.model.row.SiblingCodec;
+import dev.isochrone.model.row.SiblingSet;
 import dev.isochrone.model.subject.SealedPayload;
 import dev.isochrone.zone.store.record.Cursor;
 import dev.isochrone.zone.store.record.StoredRow;
@@ -61,16 +63,20 @@ public sealed interface ApplyResult {
       if (newest.isEmpty()) {
         return new Refusal.CurrentRow(Optional.empty(), Optional.empty());
       }
+      if (newest.get().version().homeEpoch() == 0) { // A multi-master row.
+        SiblingSet siblings = SiblingCodec.decode(key, newest.get().record());
+        if (Elements.isIn(siblings)) {
+          return new Refusal.CurrentRow(
+              Optional.of(newest.get().version()), Elements.document(siblings));
+        }
+      }
       RowVersion row = RecordCodec.decode(key, newest.get().record());
-      Optional<Document> document = row.tombstone() ? Optional.empty() : Optional.of(document(row));
+      Optional<Document> document =
+          row.tombstone() ? Optional.empty() : Optional.of(document(row.payload()));
       return new Refusal.CurrentRow(Optional.of(newest.get().version()), document);
     }
 
-    private Document document(RowVersion row) throws FormatException {
-      Bytes payload = row.payload();
-      if (Elements.isEncoded(payload)) {
-        return Elements.of(row).toDocument();
-      }
+    private Document document(Bytes payload) throws FormatException {
       return SealedPayload.isSealed(payload)
           ? SealedPayload.toPlaceholder(key, payload)
           : DocumentCodec.decode(payload);

@@ -48,10 +48,10 @@ final class MergeableRows {
     return new NewVersion(write.stamp(), payload, write.writtenBy(), Optional.of(context));
   }
 
-  /** The records of the values that a change of the row hides, whichever region wrote them. */
+  /** The records of the values that one state of a row hides, and another one does not. */
   static List<ConflictRecord> findLosses(
-      ActiveRule rule, StoredKey key, Optional<SiblingSet> before, SiblingSet after) {
-    return elements(Optional.of(after)).lostSince(() -> elements(before)).stream()
+      ActiveRule rule, StoredKey key, Optional<SiblingSet> hiding, Optional<SiblingSet> other) {
+    return elements(hiding).lostSince(() -> elements(other)).stream()
         .map(loss -> LostValues.record(key, loss, rule.policyVersion()))
         .toList();
   }

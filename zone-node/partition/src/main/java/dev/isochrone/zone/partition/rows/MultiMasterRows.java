@@ -85,6 +85,10 @@ public record MultiMasterRows(
           stored,
           merged,
           List.of(findVersion(merged.row(), newVersion.stamp())));
+      if (policy(rule) == ConflictPolicy.MERGE) {
+        MergeableRows.findLosses(rule, key, stored, Optional.of(merged.row()))
+            .forEach(loss -> onHiddenRemoved(changes, loss));
+      }
       return Optional.empty();
     }
     return Optional.of(refusal(result, newVersion));
@@ -267,14 +271,10 @@ public record MultiMasterRows(
       changes.recordConflict(conflict(rule, key, lost, merged));
     }
     if (policy(rule) == ConflictPolicy.MERGE) {
-      for (ConflictRecord loss : MergeableRows.findLosses(rule, key, before, merged.row())) {
-        if (loss.id().origin().equals(self)) {
-          changes.recordConflict(loss);
-        } else {
-          keep(changes, loss, /* isDisplacedRow= */ true);
-        }
-      }
+      MergeableRows.findLosses(rule, key, Optional.of(merged.row()), before)
+          .forEach(loss -> onHidden(changes, loss));
     }
+
     if (policy(rule).keepsSiblings()) {
       return; // No version is displaced.
     }
@@ -290,6 +290,24 @@ public record MultiMasterRows(
         keep(changes, conflict(rule, key, version, merged), /* isDisplacedRow= */ false);
       }
       withdrawIfRead(changes, key, version);
+    }
+  }
+
+  private void onHidden(RowChangeSet changes, ConflictRecord loss) {
+    if (loss.id().origin().equals(self)) {
+      changes.recordConflict(loss);
+    } else {
+      keep(changes, loss, /* isDisplacedRow= */ true);
+    }
+  }
+
+  /**
+   * A write has removed a hidden value, which its writer can't have read. The value's region may
+   * get this write before the winner, and would then never see the loss.
+   */
+  private void onHiddenRemoved(RowChangeSet changes, ConflictRecord loss) {
+    if (changes.conflict(loss.id()).filter(known -> !known.isDecided()).isPresent()) {
+      changes.shareConflict(loss);
     }
   }
 
