@@ -23,6 +23,7 @@ import dev.isochrone.model.scan.ScanPage;
 import dev.isochrone.model.scan.ScanRange;
 import dev.isochrone.model.scan.ScanRequest;
 import dev.isochrone.model.scan.ScannedRow;
+import dev.isochrone.model.table.DomainName;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -49,6 +50,7 @@ public final class ScanWire {
     request.range().to().map(ScanWire::components).ifPresent(scan::setTo);
     request.level().map(ReadLevelWire::toProto).ifPresent(scan::setConsistency);
     request.resume().ifPresent(token -> scan.setResumeToken(ProtoBytes.toProto(token.encode())));
+    request.domain().ifPresent(domain -> scan.setDomain(domain.name()));
     return scan.build();
   }
 
@@ -72,7 +74,8 @@ public final class ScanWire {
                 new ScanRequest.Limits(
                     FieldPath.of("limit").nonNegative(scan.getLimit()),
                     FieldPath.of("page_rows").nonNegative(scan.getPageRows())),
-                resume(scan.getResumeToken())));
+                resume(scan.getResumeToken()),
+                FieldPath.of("domain").optional(scan.getDomain(), DomainName::new)));
   }
 
   static KeyComponents components(Key bound) {

@@ -6,15 +6,20 @@ import dev.isochrone.client.routing.RoutingTable;
 import dev.isochrone.hlc.TimeLimit;
 import dev.isochrone.model.Version;
 import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.model.key.Key;
+import dev.isochrone.model.key.KeyTuple;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.refusal.RefusalKind;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.request.KeyForm;
+import dev.isochrone.model.row.ConflictId;
 import dev.isochrone.model.row.Settlement;
+import dev.isochrone.model.table.DomainName;
 import dev.isochrone.model.table.TableName;
+import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.wire.conflict.Conflict;
 import dev.isochrone.wire.conflict.ConflictListQuery;
 import dev.isochrone.wire.conflict.ConflictPage;
@@ -26,6 +31,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedSet;
 
 /** Reads and settles the conflicts of a table. Thread-safe. */
 record ConflictCalls(IsochroneClient client, ClientDirectoryCache directories, TableName table) {
@@ -39,22 +45,53 @@ record ConflictCalls(IsochroneClient client, ClientDirectoryCache directories, T
   }
 
   ConflictPage list(Bytes from, int max) throws RefusedException {
+    SortedSet<DomainName> domains = client.findTable(table).placement().homeDomains();
+    if (domains.isEmpty()) {
+      return list(client.servingNodes(table), Optional.empty(), from, max);
+    }
+    DomainToken position = DomainToken.decode(from, domains);
+    ConflictPage page =
+        list(
+            client.nodesIn(position.domain()),
+            Optional.of(position.domain()),
+            position.inner(),
+            max);
+    return new ConflictPage(page.header(), page.conflicts(), position.after(page.next(), domains));
+  }
+
+  private ConflictPage list(List<Address> nodes, Optional<DomainName> domain, Bytes from, int max)
+      throws RefusedException {
     return client.ask(
-        client.servingNodes(table),
+        nodes,
         ConflictsGrpc.getListMethod(),
         ConflictsWire.toProto(
-            new ConflictListQuery(client.newHeader(), table, from, Math.max(0, max))),
+            new ConflictListQuery(client.newHeader(), table, from, Math.max(0, max), domain)),
         ConflictsWire::fromProto);
   }
 
   Optional<Conflict> show(Bytes id) throws RefusedException {
     return client
         .ask(
-            client.servingNodes(table),
+            nodesThatMayHold(id),
             ConflictsGrpc.getShowMethod(),
             ConflictsWire.toProto(new ConflictQuery(client.newHeader(), table, id)),
             ConflictsWire::fromProto)
         .conflict();
+  }
+
+  /** An id is a format byte and a {@link ConflictId}, whose key stays in its residency domain. */
+  private List<Address> nodesThatMayHold(Bytes id) throws RefusedException {
+    TableSpec spec = client.findTable(table);
+    if (!spec.placement().isResidentByHome() || id.isEmpty()) {
+      return client.servingNodes(table);
+    }
+    try {
+      Key key = KeyTuple.decode(ConflictId.decode(id.slice(1, id.length())).key().tuple());
+      Route route = Route.find(directories.routingTable(), table, new KeyForm.Typed(key)).orThrow();
+      return route.nearestFirst(0).stream().map(Address::of).toList();
+    } catch (FormatException e) {
+      throw Refusal.of(RefusalCode.INVALID_REQUEST, "id: " + e.getMessage()).asException();
+    }
   }
 
   SettledConflicts settleAll(Settlement settlement) throws RefusedException, InterruptedException {

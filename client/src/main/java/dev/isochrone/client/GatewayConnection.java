@@ -20,7 +20,9 @@ import dev.isochrone.model.request.Consistency;
 import dev.isochrone.model.request.KeyForm;
 import dev.isochrone.model.request.ReadLevel;
 import dev.isochrone.model.scan.ScanRange;
+import dev.isochrone.model.table.DomainName;
 import dev.isochrone.model.table.TableName;
+import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.Directory;
 import dev.isochrone.wire.EndpointWire;
 import dev.isochrone.wire.TransactionWire;
@@ -44,7 +46,7 @@ final class GatewayConnection {
   private static final Refusal NO_COMMON_REGION =
       Refusal.of(
           RefusalCode.NOT_RESIDENT,
-          "no region is in the residency domains of all tables of the transaction");
+          "no region is in the residency domains of all tables and rows of the transaction");
 
   private static final Refusal CLOSED =
       Refusal.later(RefusalCode.NOT_READY, "the client is closed", Duration.ZERO);
@@ -55,6 +57,13 @@ final class GatewayConnection {
   private final Transaction.Options options;
   private final boolean locksAll;
   private final Set<TableName> tables = new HashSet<>();
+
+  /** The domains of the rows named so far, in tables with residency by home. */
+  private final Set<DomainName> domains = new HashSet<>();
+
+  /** Whether a domain is new since the gateway was checked. */
+  private boolean hasNewDomain;
+
   private List<Endpoint> preferred = List.of();
 
   /** The partition of the first row. */
@@ -73,6 +82,7 @@ final class GatewayConnection {
   GatewayConnection forRepetition() {
     GatewayConnection next = new GatewayConnection(dispatcher, options, /* locksAll= */ true);
     next.tables.addAll(tables);
+    next.domains.addAll(domains);
     return next;
   }
 
@@ -87,7 +97,17 @@ final class GatewayConnection {
       preferred = route.homeReplicas().leaderFirst();
       home = Optional.of(route.homeReplicas());
     }
+    addDomain(route.table(), route.homeReplicas());
     return new KeyForm.Typed(route.key());
+  }
+
+  private void addDomain(TableSpec table, PartitionReplicas replicas) {
+    if (table.placement().isResidentByHome()) {
+      routes()
+          .directory()
+          .domain(table, replicas.id().region())
+          .ifPresent(domain -> hasNewDomain |= domains.add(domain.name()));
+    }
   }
 
   /** Notes a range that a statement will name. */
@@ -98,11 +118,17 @@ final class GatewayConnection {
     if (preferred.isEmpty()) {
       preferred = route.candidates();
     }
+    route
+        .leaderReplicas()
+        .ifPresent(
+            replicas -> addDomain(routes().directory().table(table).orElseThrow(), replicas));
   }
 
-  /** Notes a table, and refuses it if the gateway is outside its residency domain. */
+  /** Notes a table, and refuses it if the gateway is outside the residency domain of its rows. */
   Optional<Refusal> add(TableName table) {
-    if (!tables.add(table) || stream == null || mayCoordinate(stream.node())) {
+    boolean isNew = tables.add(table) || hasNewDomain;
+    hasNewDomain = false;
+    if (!isNew || stream == null || mayCoordinate(stream.node())) {
       return Optional.empty();
     }
     return Optional.of(
@@ -119,8 +145,11 @@ final class GatewayConnection {
         .allMatch(
             region ->
                 tables.stream()
-                    .flatMap(name -> directory.table(name).stream())
-                    .allMatch(table -> directory.mayHold(table, region.region())));
+                        .flatMap(name -> directory.table(name).stream())
+                        .allMatch(table -> directory.mayHold(table, region.region()))
+                    && directory.domains().values().stream()
+                        .filter(domain -> domains.contains(domain.name()))
+                        .allMatch(domain -> domain.regions().contains(region.region())));
   }
 
   /**

@@ -14,6 +14,7 @@ import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.refusal.RefusalKind;
 import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.model.table.DomainName;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.Directory;
@@ -22,6 +23,7 @@ import dev.isochrone.wire.cluster.NodeStatus;
 import dev.isochrone.wire.grpc.Address;
 import dev.isochrone.wire.home.HomeListing;
 import dev.isochrone.wire.home.HomesWire;
+import dev.isochrone.wire.home.ScopePaths;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -54,7 +56,7 @@ public final class Homes {
    */
   public HomeMove preview(TableName table, HomeScope scope, Region to)
       throws RefusedException, InterruptedException {
-    return send(table, request(table, scope, to).setDryRun(true).build());
+    return send(table, scope, request(table, scope, to).setDryRun(true).build());
   }
 
   /**
@@ -71,7 +73,8 @@ public final class Homes {
     HomeMove planned = preview(table, scope, to);
     return planned.isUnchanged()
         ? planned
-        : send(table, request(table, scope, to).setHomeVersion(planned.homeVersion()).build());
+        : send(
+            table, scope, request(table, scope, to).setHomeVersion(planned.homeVersion()).build());
   }
 
   /**
@@ -145,10 +148,10 @@ public final class Homes {
   }
 
   /** Repeats the request while the controllers elect a leader, or a node does not answer. */
-  private HomeMove send(TableName table, MoveHomeRequest request)
+  private HomeMove send(TableName table, HomeScope scope, MoveHomeRequest request)
       throws RefusedException, InterruptedException {
     TimeLimit deadline = client.newDeadline();
-    List<Address> nodes = nodesThatMayHold(table);
+    List<Address> nodes = nodesThatMayHold(table, scope);
     boolean mayHaveMoved = false;
     for (int attempt = 0; ; attempt++) {
       TimeLimit limit = nodes.size() > 1 ? FailoverCall.attemptDeadline(deadline) : deadline;
@@ -180,8 +183,15 @@ public final class Homes {
   }
 
   /** A key stays in its residency domain. The nodes that serve this client come first. */
-  private List<Address> nodesThatMayHold(TableName name) throws RefusedException {
+  private List<Address> nodesThatMayHold(TableName name, HomeScope scope) throws RefusedException {
     TableSpec table = client.findTable(name);
+    if (table.placement().isResidentByHome()) {
+      Optional<DomainName> domain = new ScopePaths(client.directory(), table).findDomain(scope);
+      if (domain.isPresent()) {
+        return client.nodesIn(domain.get());
+      }
+    }
+
     Set<Address> nodes = new LinkedHashSet<>(client.servingNodes(name));
     Directory directory = client.directory();
     nodes.addAll(

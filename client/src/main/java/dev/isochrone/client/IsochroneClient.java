@@ -21,11 +21,13 @@ import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.request.KeyForm;
 import dev.isochrone.model.request.RequestHeader;
 import dev.isochrone.model.request.SessionToken;
+import dev.isochrone.model.table.DomainName;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.NodeEntry;
 import dev.isochrone.placement.RegionEntry;
+import dev.isochrone.placement.ResidencyDomain;
 import dev.isochrone.wire.TransactionStatus;
 import dev.isochrone.wire.TransactionWire;
 import dev.isochrone.wire.cluster.ClusterDescription;
@@ -44,10 +46,12 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -659,6 +663,19 @@ public final class IsochroneClient implements AutoCloseable {
     return routes.servingNodes(table.get(), dispatcher.nextRotation()).stream()
         .map(Address::of)
         .toList();
+  }
+
+  /** The nodes of a residency domain, those of this client's region first. */
+  List<Address> nodesIn(DomainName name) {
+    Set<Region> regions =
+        Optional.ofNullable(directory().domains().get(name))
+            .<Set<Region>>map(ResidencyDomain::regions)
+            .orElse(Set.of());
+    Set<Address> nodes =
+        new LinkedHashSet<>(
+            addresses(nodes(region -> region.equals(region()) && regions.contains(region))));
+    nodes.addAll(addresses(nodes(regions::contains)));
+    return List.copyOf(nodes);
   }
 
   RequestHeader newHeader() {

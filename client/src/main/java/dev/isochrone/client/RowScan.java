@@ -56,7 +56,7 @@ public final class RowScan implements AutoCloseable {
   private final Scanned scanned;
   private final ScanOptions options;
   private final Duration timeout;
-  private final Optional<Pages> transaction;
+  private final Optional<Pages> source;
   private final String requestId;
   private final CountDownLatch sleeper = new CountDownLatch(1);
 
@@ -79,7 +79,10 @@ public final class RowScan implements AutoCloseable {
    */
   record Scanned(TableName table, ScanRange range, Optional<Session> session) {}
 
-  /** The pages of a scan in a transaction, which never continues at another server. */
+  /**
+   * The pages of a scan in a transaction, or of one over several domains. They choose their servers
+   * themselves.
+   */
   interface Pages {
     /** Reads the page after a token. The server may return fewer rows. */
     ScanPage<ScannedRow> fetch(Bytes resume, int rowsMax) throws RefusedException;
@@ -98,12 +101,12 @@ public final class RowScan implements AutoCloseable {
       Scanned scanned,
       ScanOptions options,
       Duration timeout,
-      Optional<Pages> transaction) {
+      Optional<Pages> source) {
     this.dispatcher = dispatcher;
     this.scanned = scanned;
     this.options = options;
     this.timeout = timeout;
-    this.transaction = transaction;
+    this.source = source;
     this.requestId = dispatcher.requestIds().get();
     this.token = options.resume();
   }
@@ -122,10 +125,16 @@ public final class RowScan implements AutoCloseable {
       if (isEnded) {
         return Optional.empty();
       }
-      page = transaction.isPresent() ? accept(transaction.get().fetch(token, pageRows())) : fetch();
+      page = nextPage();
       nextRow = 0;
     }
     return Optional.of(page.rows().get(nextRow++));
+  }
+
+  /** Fetches the page after the present one, which must not be the last. */
+  ScanPage<ScannedRow> nextPage() throws RefusedException {
+    page = source.isPresent() ? accept(source.get().fetch(token, pageRows())) : fetch();
+    return page;
   }
 
   /** The header of the page that contains the last returned row; empty before the first row. */
@@ -162,7 +171,7 @@ public final class RowScan implements AutoCloseable {
   }
 
   private void closeStream() {
-    transaction.ifPresent(Pages::close);
+    source.ifPresent(Pages::close);
     if (stream != null) {
       stream.cancel();
       stream = null;
@@ -177,7 +186,7 @@ public final class RowScan implements AutoCloseable {
         if (stream == null) {
           perform(retryState().start(), deadline);
         }
-        Outcome<ScanPage<ScannedRow>> outcome = nextPage(deadline, lastRefusal);
+        Outcome<ScanPage<ScannedRow>> outcome = receive(deadline, lastRefusal);
         if (outcome instanceof Outcome.Done<ScanPage<ScannedRow>> done) {
           return accept(done.value());
         }
@@ -205,7 +214,7 @@ public final class RowScan implements AutoCloseable {
   }
 
   /** Returns the next page of the stream, or the refusal that ended it. */
-  private Outcome<ScanPage<ScannedRow>> nextPage(TimeLimit deadline, Refusal lastRefusal)
+  private Outcome<ScanPage<ScannedRow>> receive(TimeLimit deadline, Refusal lastRefusal)
       throws InterruptedException, RefusedException {
     Duration remaining = deadline.remaining();
     if (remaining.isNegative() || remaining.isZero() || stream == null) {
@@ -329,6 +338,7 @@ public final class RowScan implements AutoCloseable {
             scanned.table(),
             scanned.range(),
             options.level(),
+            options.domain(),
             lastResumeToken().orThrow().flatMap(ResumeToken::slot).orElse(Slot.FIRST),
             dispatcher.rotation())
         .orThrow();
@@ -356,7 +366,8 @@ public final class RowScan implements AutoCloseable {
         scanned.range(),
         options.level(),
         new ScanRequest.Limits(remaining, options.pageRows()),
-        resume);
+        resume,
+        options.domain());
   }
 
   /** The token to continue after the last page received. */

@@ -3,6 +3,7 @@ package dev.isochrone.client;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.request.Consistency;
 import dev.isochrone.model.request.ReadLevel;
+import dev.isochrone.model.table.DomainName;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -15,8 +16,15 @@ import java.util.Optional;
  * @param pageRows maximum number of rows in a page; 0: the server decides
  * @param resume a token of an earlier scan of the same range, see {@link RowScan#resumeToken};
  *     empty: start at the beginning
+ * @param domain in a table with residency by home, the only domain to read; empty: one after the
+ *     other
  */
-public record ScanOptions(Optional<ReadLevel> level, long limit, int pageRows, Bytes resume) {
+public record ScanOptions(
+    Optional<ReadLevel> level,
+    long limit,
+    int pageRows,
+    Bytes resume,
+    Optional<DomainName> domain) {
   /** All rows, at the table's default consistency. */
   public static final ScanOptions DEFAULT = new ScanOptions(Optional.empty(), 0, 0, Bytes.EMPTY);
 
@@ -25,6 +33,16 @@ public record ScanOptions(Optional<ReadLevel> level, long limit, int pageRows, B
       throw new IllegalArgumentException(
           "limit and page size must not be negative: " + limit + ", " + pageRows);
     }
+  }
+
+  /** Options for all domains. */
+  public ScanOptions(Optional<ReadLevel> level, long limit, int pageRows, Bytes resume) {
+    this(level, limit, pageRows, resume, Optional.empty());
+  }
+
+  /** Returns a copy that reads only the rows of this domain, in a table with residency by home. */
+  public ScanOptions inDomain(DomainName name) {
+    return new ScanOptions(level, limit, pageRows, resume, Optional.of(name));
   }
 
   /**
@@ -54,22 +72,22 @@ public record ScanOptions(Optional<ReadLevel> level, long limit, int pageRows, B
    * read at one moment, which {@link RowScan#header} states, and a resumed scan keeps.
    */
   public ScanOptions withLevel(ReadLevel readLevel) {
-    return new ScanOptions(Optional.of(readLevel), limit, pageRows, resume);
+    return new ScanOptions(Optional.of(readLevel), limit, pageRows, resume, domain);
   }
 
   /** Returns a copy that stops after this number of rows. */
   public ScanOptions withLimit(long rows) {
-    return new ScanOptions(level, rows, pageRows, resume);
+    return new ScanOptions(level, rows, pageRows, resume, domain);
   }
 
   /** Returns a copy with this maximum number of rows in a page. */
   public ScanOptions withPageSize(int rows) {
-    return new ScanOptions(level, limit, rows, resume);
+    return new ScanOptions(level, limit, rows, resume, domain);
   }
 
   /** Returns a copy that continues an earlier scan; see {@link RowScan#resumeToken}. */
   public ScanOptions resumeFrom(Bytes token) {
-    return new ScanOptions(level, limit, pageRows, token);
+    return new ScanOptions(level, limit, pageRows, token, domain);
   }
 
   /**

@@ -14,7 +14,6 @@ import dev.isochrone.model.NodeId;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.table.Column;
-import dev.isochrone.model.table.ConflictPolicy;
 import dev.isochrone.model.table.DomainName;
 import dev.isochrone.model.table.FollowUsers;
 import dev.isochrone.model.table.TableAttributes;
@@ -74,12 +73,7 @@ public final class Schema {
             TablesGrpc.getCreateTableMethod(),
             CreateTableRequest.newBuilder()
                 .setRequest(client.nextRequestId())
-                .setTable(
-                    TableWire.toProto(table).toBuilder()
-                        // Older controllers must refuse the policy merge, not take it for vector.
-                        .setConflictPolicyValue(
-                            table.placement().policy().map(ConflictPolicy::number).orElse(0))
-                        .setAttributes(TableAttributesWire.toProto(attributes)))
+                .setTable(toRequest(table).setAttributes(TableAttributesWire.toProto(attributes)))
                 .build(),
             Schema::table);
     // Controllers of 0.2.0 ignore attributes; this call then tells the caller so.
@@ -191,6 +185,16 @@ public final class Schema {
   public SortedSet<NodeId> awaitPropagation(Predicate<Directory> hasChange)
       throws InterruptedException {
     return client.awaitNodes(client::fetchDirectories, hasChange);
+  }
+
+  /**
+   * Controllers of 0.2.0 ignore unknown fields, so a table that needs one gets a value that they
+   * refuse.
+   */
+  private static dev.isochrone.api.v1.Table.Builder toRequest(TableSpec table) {
+    var request = TableWire.toProto(table).toBuilder();
+    table.placement().policy().ifPresent(policy -> request.setConflictPolicyValue(policy.number()));
+    return table.placement().isResidentByHome() ? request.setResidency("by home") : request;
   }
 
   private static Outcome<TableSpec> table(TableAnswer answer) {

@@ -23,16 +23,22 @@ import dev.isochrone.model.request.WriteConcern;
 import dev.isochrone.model.request.WriteRequest;
 import dev.isochrone.model.row.Settlement;
 import dev.isochrone.model.scan.ScanRange;
+import dev.isochrone.model.table.DomainName;
 import dev.isochrone.model.table.TableName;
+import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.RangePlacement;
 import dev.isochrone.wire.cluster.Whereabouts;
 import dev.isochrone.wire.conflict.Conflict;
 import dev.isochrone.wire.conflict.ConflictPage;
+import dev.isochrone.wire.home.ScopePaths;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
@@ -496,28 +502,47 @@ public final class Table {
 
   /**
    * Scans with options. A strong scan of several partition keys needs a transactional table, and
-   * runs in a read-only transaction.
+   * runs in a read-only transaction. A table with residency by home is read domain by domain.
    */
   public RowScan scan(ScanRange range, ScanOptions options) {
+    Optional<TableSpec> spanned = findIfSeveralPartitionKeys(range);
     if (options.level().equals(Optional.of(ReadLevel.of(Consistency.STRONG)))
-        && needsTransaction(range)) {
+        && spanned.filter(spec -> spec.attributes().isTransactional()).isPresent()) {
       Transaction transaction = client.begin();
       return transaction.scan(this, range, options, transaction::close);
     }
-    boolean hasLevel = options.level().isPresent() || session.isEmpty();
+    RowScan.Scanned scanned = new RowScan.Scanned(name, range, session);
+    ScanOptions complete =
+        options.level().isPresent() || session.isEmpty()
+            ? options
+            : options.withConsistency(Consistency.SESSION);
+    if (options.domain().isPresent()
+        || spanned.filter(spec -> spec.placement().isResidentByHome()).isEmpty()) {
+      return client.scan(scanned, complete);
+    }
+    ScopePaths paths = new ScopePaths(client.directory(), spanned.orElseThrow());
+    SortedSet<DomainName> domains =
+        range
+            .prefix()
+            .flatMap(paths::findDomain)
+            .<SortedSet<DomainName>>map(only -> new TreeSet<>(Set.of(only)))
+            .orElse(spanned.orElseThrow().placement().homeDomains());
     return client.scan(
-        new RowScan.Scanned(name, range, session),
-        hasLevel ? options : options.withConsistency(Consistency.SESSION));
+        scanned,
+        complete,
+        new DomainPages(domains, complete, inOne -> client.scan(scanned, inOne)));
   }
 
-  private boolean needsTransaction(ScanRange range) {
+  private Optional<TableSpec> findIfSeveralPartitionKeys(ScanRange range) {
     Directory directory = client.directory();
     return directory
         .table(name)
-        .filter(spec -> spec.attributes().isTransactional())
-        .flatMap(spec -> RangePlacement.place(directory, spec, range).toOptional())
-        .filter(location -> location.partitionKey().isEmpty())
-        .isPresent();
+        .filter(
+            spec ->
+                RangePlacement.place(directory, spec, range)
+                    .toOptional()
+                    .filter(location -> location.partitionKey().isEmpty())
+                    .isPresent());
   }
 
   /**
@@ -547,7 +572,8 @@ public final class Table {
   }
 
   /**
-   * Returns a page of the table's conflicts, as a node of this client's region knows them.
+   * Returns a page of the table's conflicts, as a node of this client's region knows them; with
+   * residency by home, those of each domain in turn.
    *
    * @param from {@link ConflictPage#next} of the previous page; empty: start at the beginning
    * @param max maximum number of conflicts; 0: the node decides

@@ -56,7 +56,9 @@ public enum FormatFeature {
   /** Loads replace tables. */
   LOADS(3),
   /** Tables have the policy {@code merge}. */
-  MERGEABLE_ROWS(3);
+  MERGEABLE_ROWS(3),
+  /** The rows of one table stay in the domains of their homes. */
+  RESIDENCY_BY_HOME(3);
 
   private final int level;
 

@@ -170,20 +170,27 @@ public record Directory(
     this(version, cluster, regions, tables, Collections.emptySortedMap());
   }
 
-  /**
-   * Whether the region may store copies of the table's rows. If this directory does not know the
-   * table's residency domain, no region may.
-   */
+  /** Whether the region may store any rows of the table. */
   public boolean mayHold(TableSpec table, Region region) {
-    return table
-        .placement()
-        .residency()
-        .map(
-            name -> {
-              ResidencyDomain domain = domains.get(name);
-              return domain != null && domain.regions().contains(region);
-            })
-        .orElse(true);
+    return table.placement().domains().isEmpty() || domain(table, region).isPresent();
+  }
+
+  /** Whether the region may store the table's rows with this home, or pass them on. */
+  public boolean mayHold(TableSpec table, Region home, Region region) {
+    return table.placement().isResidentByHome()
+        ? domain(table, region).filter(domain -> domain.regions().contains(home)).isPresent()
+        : mayHold(table, region);
+  }
+
+  /** The one of the table's residency domains that has the region. */
+  public Optional<ResidencyDomain> domain(TableSpec table, Region region) {
+    for (DomainName name : table.placement().domains()) {
+      ResidencyDomain domain = domains.get(name);
+      if (domain != null && domain.regions().contains(region)) {
+        return Optional.of(domain);
+      }
+    }
+    return Optional.empty();
   }
 
   /**
@@ -196,7 +203,7 @@ public record Directory(
    */
   public boolean holds(TableSpec table, Region home, Region region) {
     Copies copies = table.placement().copies();
-    if (!mayHold(table, region)) {
+    if (!mayHold(table, home, region)) {
       return false;
     } else if (copies.isAll() || region.equals(home)) {
       return true;
@@ -204,10 +211,14 @@ public record Directory(
     return regions.containsKey(home) && CopyPlan.holders(this, table, home).contains(region);
   }
 
-  /** The other regions that may store the table's rows, the nearest to the home first. */
+  /**
+   * The other regions that may store the home's rows, the nearest first. A region outside the
+   * table's domains has no rows, so any region inside can stand in for it.
+   */
   List<Region> nearestCandidates(TableSpec table, Region home) {
     return regions.values().stream()
         .filter(entry -> !entry.region().equals(home) && mayHold(table, entry.region()))
+        .filter(entry -> !mayHold(table, home) || mayHold(table, home, entry.region()))
         .sorted(
             Comparator.<RegionEntry>comparingDouble(entry -> distance(home, entry))
                 .thenComparing(RegionEntry::region))
@@ -218,8 +229,16 @@ public record Directory(
   /** Whether the region stores a copy of all rows of the table, whatever their home. */
   public boolean holdsAll(TableSpec table, Region region) {
     return mayHold(table, region)
-        && (table.placement().copies().isAll()
+        && (table.placement().isStoredWhole()
             || homes(table).stream().allMatch(home -> holds(table, home, region)));
+  }
+
+  /** The same for the rows of the region's own domain, which is all that one scan reads. */
+  public boolean holdsDomain(TableSpec table, Region region) {
+    return mayHold(table, region)
+        && (table.placement().copies().isAll()
+            || homes(table).stream()
+                .allMatch(home -> holds(table, home, region) || !mayHold(table, home, region)));
   }
 
   /** A measure that grows with the distance; infinite if one of the regions has no coordinates. */
@@ -373,29 +392,44 @@ public record Directory(
   /** Writes to a home outside the residency domain could never be accepted. */
   private static void checkResidency(
       TableSpec table, Collection<Region> homes, Map<DomainName, ResidencyDomain> domains) {
-    Optional<DomainName> name = table.placement().residency();
-    if (name.isEmpty()) {
-      return;
-    }
-    ResidencyDomain domain = domains.get(name.get());
-    if (domain == null) {
-      throw new IllegalArgumentException(
-          table.name()
-              + " is bound to the residency domain "
-              + name.get()
-              + ", which is not known; the domains are "
-              + domains.keySet());
+    Map<Region, DomainName> inside = new TreeMap<>();
+    for (DomainName name : table.placement().domains()) {
+      ResidencyDomain domain = domains.get(name);
+      if (domain == null) {
+        throw new IllegalArgumentException(
+            table.name()
+                + " is bound to the residency domain "
+                + name
+                + ", which is not known; the domains are "
+                + domains.keySet());
+      }
+      for (Region region : domain.regions()) {
+        DomainName other = inside.put(region, name);
+        if (other != null) {
+          throw new IllegalArgumentException(
+              table.name()
+                  + ": "
+                  + region
+                  + " is in the domains "
+                  + other
+                  + " and "
+                  + name
+                  + ", but a home needs exactly one; name domains that don't overlap, as in by-home:eu,us");
+        }
+      }
     }
     for (Region home : homes) {
-      if (!domain.regions().contains(home)) {
+      if (!inside.isEmpty() && !inside.containsKey(home)) {
         throw new IllegalArgumentException(
             table.name()
                 + " has homes in "
                 + home
                 + ", outside of its domain "
-                + name.get()
+                + table.placement().domains().stream()
+                    .map(DomainName::name)
+                    .collect(Collectors.joining(" or "))
                 + ", which is "
-                + domain.regions());
+                + inside.keySet());
       }
     }
   }
@@ -420,7 +454,7 @@ public record Directory(
 
   private List<TableName> tablesBoundTo(ResidencyDomain domain) {
     return tables.values().stream()
-        .filter(table -> table.placement().residency().equals(Optional.of(domain.name())))
+        .filter(table -> table.placement().domains().contains(domain.name()))
         .map(TableSpec::name)
         .toList();
   }

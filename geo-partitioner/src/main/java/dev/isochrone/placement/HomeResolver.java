@@ -111,7 +111,11 @@ final class HomeResolver {
       }
     }
     String domain =
-        table.placement().residency().map(bound -> " of its domain " + bound).orElse("");
+        table
+            .placement()
+            .residency()
+            .map(bound -> " of its domain " + bound)
+            .orElse(table.placement().isResidentByHome() ? " of its domains" : "");
     return noHome(table, "region " + name + "; the regions" + domain + " are " + homes);
   }
 

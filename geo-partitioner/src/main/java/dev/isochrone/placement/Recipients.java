@@ -19,6 +19,15 @@ public record Recipients(Supplier<Directory> directory, Region sender) implement
   public Decision of(int tableId, Region region) {
     Directory current = directory.get();
     Decision decision = Residency.of(() -> current).of(tableId, region);
+    Optional<TableSpec> byHome =
+        current.table(tableId).filter(table -> table.placement().isResidentByHome());
+    if (byHome.isPresent() && !current.mayHold(byHome.get(), sender, region)) {
+      // A region has only rows of its own domain. A removed one has no domain any more.
+      decision =
+          new Decision(
+              isRemoved(current, sender) ? Permission.UNKNOWN_TABLE : Permission.MUST_NOT_HOLD,
+              Optional.empty());
+    }
     Optional<TableSpec> limited =
         current.table(tableId).filter(table -> !table.placement().copies().isAll());
     if (isRemoved(current, region)

@@ -40,8 +40,8 @@ public interface Residency {
     public Refusal refusal(Region region) {
       return Refusal.of(
           RefusalCode.NOT_RESIDENT,
-          "the rows belong to the residency domain "
-              + domain.map(DomainName::toString).orElse("?")
+          "the rows belong to "
+              + domain.map(name -> "the residency domain " + name).orElse("a residency domain")
               + ", which does not include "
               + region);
     }

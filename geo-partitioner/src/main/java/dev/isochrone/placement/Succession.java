@@ -95,17 +95,7 @@ public final class Succession {
    * moved home.
    */
   public static TableSpec without(TableSpec table, Region region, Region heir) {
-    TableSpec.Placement old = table.placement();
-    return table.with(
-        new TableSpec.Placement(
-            old.locality(),
-            without(old.rule(), region, heir),
-            old.partitioning(),
-            old.policy(),
-            old.residency(),
-            old.copies(),
-            old.reads(),
-            old.followUsers()));
+    return table.with(table.placement().withRule(without(table.placement().rule(), region, heir)));
   }
 
   /**

@@ -48,6 +48,7 @@ public final class TableWire {
       table.placement().policy().ifPresent(policy -> proto.setConflictPolicyValue(policy.number()));
     }
     table.placement().residency().ifPresent(domain -> proto.setResidency(domain.name()));
+    table.placement().homeDomains().forEach(domain -> proto.addHomeDomain(domain.name()));
     table.placement().chosenReads().map(ReadLevelWire::toProto).ifPresent(proto::setConsistency);
     if (!table.placement().followUsers().equals(FollowUsers.OFF)) {
       proto.setFollowUsers(FollowUsersWire.toProto(table.placement().followUsers()));
@@ -177,8 +178,14 @@ public final class TableWire {
                         table.getMerges()
                             ? ConflictPolicy.MERGE.number()
                             : table.getConflictPolicyValue()));
+    List<DomainName> homeDomains =
+        path.field("home_domain")
+            .list(
+                table.getHomeDomainList(), (name, at) -> at.construct(() -> new DomainName(name)));
     Optional<DomainName> residency =
-        path.field("residency").optional(table.getResidency(), DomainName::new);
+        homeDomains.isEmpty()
+            ? path.field("residency").optional(table.getResidency(), DomainName::new)
+            : Optional.empty();
     Copies copies =
         table.hasCopiesElsewhere() ? copies(table, path.field("copies_elsewhere")) : Copies.ALL;
     Optional<ReadLevel> reads =
@@ -191,7 +198,11 @@ public final class TableWire {
         () -> {
           TableSpec.Placement placement =
               new TableSpec.Placement(locality, rule, partitioning, policy, residency, copies);
-          return reads.map(placement::withReadLevel).orElse(placement).with(followUsers);
+          return reads
+              .map(placement::withReadLevel)
+              .orElse(placement)
+              .with(followUsers)
+              .withResidencyByHome(homeDomains);
         });
   }
 

@@ -15,6 +15,7 @@ import dev.isochrone.model.request.AnswerHeader;
 import dev.isochrone.model.request.KeyForm;
 import dev.isochrone.model.row.Settlement;
 import dev.isochrone.model.table.ConflictPolicy;
+import dev.isochrone.model.table.DomainName;
 import dev.isochrone.wire.DocumentWire;
 import dev.isochrone.wire.FieldPath;
 import dev.isochrone.wire.HeaderWire;
@@ -39,6 +40,7 @@ public final class ConflictsWire {
         .setTable(query.table().toString())
         .setPageToken(ProtoBytes.toProto(query.from()))
         .setMax(query.max())
+        .setDomain(query.domain().map(DomainName::name).orElse(""))
         .build();
   }
 
@@ -55,7 +57,8 @@ public final class ConflictsWire {
                 HeaderWire.read(request.getHeader(), HEADER, requestIds),
                 RequestWire.table(request.getTable()),
                 ProtoBytes.fromProto(request.getPageToken()),
-                FieldPath.of("max").nonNegative(request.getMax())));
+                FieldPath.of("max").nonNegative(request.getMax()),
+                FieldPath.of("domain").optional(request.getDomain(), DomainName::new)));
   }
 
   public static ShowConflictRequest toProto(ConflictQuery query) {

@@ -13,6 +13,7 @@ import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.request.KeyForm;
+import dev.isochrone.model.table.DomainName;
 import dev.isochrone.model.table.HomeRule;
 import dev.isochrone.model.table.KeyColumn;
 import dev.isochrone.model.table.KeyType;
@@ -20,10 +21,13 @@ import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.HomeOverrides;
 import dev.isochrone.placement.Placement;
+import dev.isochrone.placement.ResidencyDomain;
 import dev.isochrone.placement.RowPlace;
 import dev.isochrone.wire.FieldPath;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.stream.Collectors;
@@ -66,6 +70,39 @@ public final class ScopePaths {
   /** The same for this directory and table. */
   public Outcome<ScopePath> find(HomeScope scope) {
     return FieldPath.toOutcome(() -> path(scope));
+  }
+
+  /**
+   * The residency domain of a scope's rows; empty if they have no home. No move leaves a domain.
+   */
+  public Optional<DomainName> findDomain(HomeScope scope) {
+    Map<Bytes, HomeOverrides.MovedHome> moved =
+        directory.overrides().byTable().getOrDefault(table.id(), Collections.emptySortedMap());
+    return find(scope)
+        .toOptional()
+        // The rows of a removed region have only a moved home.
+        .flatMap(
+            path ->
+                path.ruleHome()
+                    .or(
+                        () ->
+                            Optional.ofNullable(
+                                    moved.get(path.value().orElse(path.scope().token())))
+                                .map(HomeOverrides.MovedHome::home)))
+        .flatMap(home -> directory.domain(table, home))
+        .map(ResidencyDomain::name);
+  }
+
+  /**
+   * The same for the rows whose keys begin like this; empty if the prefix lacks the rule's column.
+   */
+  public Optional<DomainName> findDomain(Key prefix) {
+    return column
+        .filter(index -> index < prefix.parts().size())
+        .flatMap(
+            index ->
+                findDomain(
+                    new HomeScope.Value(new KeyForm.Typed(Key.of(prefix.parts().get(index))))));
   }
 
   private ScopePath path(HomeScope scope) throws RefusedException {

@@ -13,7 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What the removal of a region means for tables with a number of copies.
+ * What the removal of a region means for tables with a number of copies, or with residency by home.
  *
  * @param allRowsLost no other region has any of the lost region's rows of these tables
  * @param fewerCopies these tables ask for more copies than regions remain
@@ -31,7 +31,7 @@ record CopyWarnings(Region region, List<TableName> allRowsLost, List<TableName> 
     List<TableName> fewerCopies = new ArrayList<>();
     for (TableSpec table : directory.tables().values()) {
       Copies copies = table.placement().copies();
-      if (copies.isAll()
+      if (table.placement().isStoredWhole()
           || directory.region(region).isEmpty()
           || !directory.mayHold(table, region)) {
         continue;
@@ -44,9 +44,11 @@ record CopyWarnings(Region region, List<TableName> allRowsLost, List<TableName> 
       long remaining =
           others.stream()
               .filter(
-                  other -> directory.departure(other).isEmpty() && directory.mayHold(table, other))
+                  other ->
+                      directory.departure(other).isEmpty()
+                          && directory.mayHold(table, region, other))
               .count();
-      if (remaining <= copies.elsewhere()) {
+      if (!copies.isAll() && remaining <= copies.elsewhere()) {
         fewerCopies.add(table.name());
       }
     }

@@ -59,6 +59,7 @@ public final class ScanCommand extends ClientCommand {
       description = "Continue where an earlier scan of the same range stopped.")
   private String resume = "";
 
+  @Mixin private DomainOption domain = new DomainOption();
   @Mixin private LevelOption level = new LevelOption();
   @Mixin private SessionOption session = new SessionOption();
 
@@ -76,7 +77,8 @@ public final class ScanCommand extends ClientCommand {
         new RowPrinter.ReadDetails(
             readLevel.isPresent() ? readLevel.get() : defaultReadLevel(client, spec, range),
             openSession);
-    try (RowScan scan = source.scan(range, new ScanOptions(readLevel, limit, 0, resumeToken))) {
+    try (RowScan scan =
+        source.scan(range, domain.applyTo(new ScanOptions(readLevel, limit, 0, resumeToken)))) {
       print(scan, new HomeCounter(client.directory(), spec), readDetails);
     }
     return ExitCode.DONE;

@@ -156,7 +156,7 @@ final class CreateCommand extends ClientCommand {
     schemaPropagation.addTo(result);
     List<DomainName> domains =
         createdTables.stream()
-            .flatMap(created -> created.table().placement().residency().stream())
+            .flatMap(created -> created.table().placement().domains().stream())
             .toList();
     SingleRegionDomainWarning.addTo(result, directory, domains::contains);
     output.print(result);

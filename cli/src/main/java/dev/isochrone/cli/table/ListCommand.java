@@ -7,6 +7,7 @@ import dev.isochrone.cli.output.TableColumns;
 import dev.isochrone.client.IsochroneClient;
 import dev.isochrone.diagnosis.StatusResponses;
 import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.server.config.TablePart;
 import picocli.CommandLine.Command;
 
 /** {@code isochrone table list}. */
@@ -41,7 +42,7 @@ final class ListCommand extends ClientCommand {
         .add("HOME", "home", table -> OptionValues.format(table.placement().rule()))
         .json("partitioning", table -> OptionValues.format(table.placement().partitioning()))
         .add("POLICY", "policy", table -> table.placement().policy().map(OptionValues::format))
-        .add("RESIDENCY", "residency", table -> table.placement().residency())
+        .add("RESIDENCY", "residency", table -> TablePart.formatResidency(table.placement()))
         .json("copies", table -> table.placement().copies())
         .json("consistency", table -> table.placement().reads().label())
         .json("max_staleness_millis", TablePrinter::stalenessMaxMillis)

@@ -26,11 +26,12 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "residency",
     description =
-        "Creates, lists and drops residency domains: sets of regions that rows never leave.",
+        "Creates, lists, checks and drops residency domains: sets of regions that rows never leave.",
     synopsisSubcommandLabel = "COMMAND",
     subcommands = {
       ResidencyCommand.Create.class,
       ResidencyCommand.Listing.class,
+      ResidencyCheckCommand.class,
       ResidencyCommand.Drop.class,
       CommandLine.HelpCommand.class
     },
@@ -145,7 +146,7 @@ public final class ResidencyCommand extends CommandGroup {
     }
 
     private static boolean isBound(TableSpec table, DomainName domain) {
-      return table.placement().residency().equals(Optional.of(domain));
+      return table.placement().domains().contains(domain);
     }
   }
 

@@ -92,8 +92,11 @@ final class TableOptions {
 
   @Option(
       names = "--residency",
-      paramLabel = "DOMAIN",
-      description = "The residency domain whose regions may store the rows (default: all regions).")
+      paramLabel = "DOMAIN|by-home[:DOMAINS]",
+      description = {
+        "The residency domain whose regions may store the rows (default: all regions).",
+        "by-home: each row stays in the domain of its home. It uses all domains, or those in by-home:eu,us."
+      })
   private @Nullable String residency;
 
   @Option(

@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /** Prints a table definition. */
 final class TablePrinter {
@@ -60,9 +61,16 @@ final class TablePrinter {
     output
         .add("partitioning", "partitioning", OptionValues.format(placement.partitioning()))
         .json("policy", policy);
-    placement.residency().ifPresent(domain -> output.text("residency", domain(domain, directory)));
+    if (!placement.domains().isEmpty()) {
+      output.text(
+          "residency",
+          (placement.isResidentByHome() ? "by home; " : "")
+              + placement.domains().stream()
+                  .map(domain -> domain(domain, directory))
+                  .collect(Collectors.joining("; ")));
+    }
     output
-        .json("residency", placement.residency())
+        .json("residency", TablePart.formatResidency(placement))
         .add("copies", "copies", placement.copies())
         .text("consistency", reads(placement.reads()))
         .json("consistency", placement.reads().label())

@@ -115,7 +115,11 @@ record TableRequest(TableName name, TablePart part, String source) {
     addIfDifferent(differences, "home", placement.rule(), other.rule());
     addIfDifferent(differences, "partitioning", placement.partitioning(), other.partitioning());
     addIfDifferent(differences, "policy", placement.policy(), other.policy());
-    addIfDifferent(differences, "residency", placement.residency(), other.residency());
+    addIfDifferent(
+        differences,
+        "residency",
+        TablePart.formatResidency(placement),
+        TablePart.formatResidency(other));
     addIfDifferent(differences, "copies", placement.copies(), other.copies());
     addIfDifferent(differences, "consistency", placement.reads(), other.reads());
     addIfDifferent(differences, "follow-users", placement.followUsers(), other.followUsers());

@@ -5,6 +5,7 @@ import dev.isochrone.cli.command.ExitCode;
 import dev.isochrone.cli.command.InputException;
 import dev.isochrone.cli.output.CommandOutput;
 import dev.isochrone.cli.output.Terminal;
+import dev.isochrone.cli.row.DomainOption;
 import dev.isochrone.cli.row.LevelOption;
 import dev.isochrone.cli.row.RowPrinter;
 import dev.isochrone.client.IsochroneClient;
@@ -85,6 +86,7 @@ public final class ExportCommand extends ClientCommand {
       description = "Only rows whose key starts with these components, such as FR.")
   private @Nullable String prefix;
 
+  @Mixin private DomainOption domain = new DomainOption();
   @Mixin private LevelOption level = new LevelOption();
 
   @Option(
@@ -155,7 +157,7 @@ public final class ExportCommand extends ClientCommand {
     long scanned = home == null && !skipSiblings ? limit : 0;
     ScanOptions options =
         new ScanOptions(level.readLevel(/* session= */ Optional.empty()), scanned, 0, Bytes.EMPTY);
-    try (RowScan scan = source.scan(range(declared), options);
+    try (RowScan scan = source.scan(range(declared), domain.applyTo(options));
         AtomicOutputFile target = AtomicOutputFile.open(file, force)) {
       export(scan, text, isWanted, target);
     }

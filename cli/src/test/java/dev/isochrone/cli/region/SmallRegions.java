@@ -21,11 +21,13 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
@@ -41,6 +43,7 @@ final class SmallRegions implements AutoCloseable {
   static final String WITNESS = "witness";
 
   private static final int SECOND_NODE_PORTS = 5;
+  private static final int TAP_PORT = 3;
   private static final GroupConfig QUICK =
       new GroupConfig(
           Duration.ofMillis(400),
@@ -53,6 +56,9 @@ final class SmallRegions implements AutoCloseable {
 
   /** For the controllers that start from now on. */
   BalanceConfig balance = BalanceConfig.DEFAULT;
+
+  /** The regions whose nodes are reached through a tap. */
+  private final Set<String> tapped = new HashSet<>();
 
   private final Path dir;
   private final List<String> names;
@@ -127,6 +133,16 @@ final class SmallRegions implements AutoCloseable {
     inParallel(regions, this::startNode);
   }
 
+  /**
+   * Lets other servers reach the region's node through a tap, which the caller closes. Call it
+   * before the node starts.
+   */
+  Tap tap(String region) throws IOException {
+    tapped.add(region);
+    int ports = base + 20 * names.indexOf(region);
+    return new Tap(ports + TAP_PORT, ports + 1);
+  }
+
   /** Adds the node {@code REGION-b} to the zone of the first one, and returns its endpoint. */
   String startSecondNode(String region) throws Exception {
     startNode(region + "-b", region + "-b", region, SECOND_NODE_PORTS);
@@ -156,6 +172,8 @@ final class SmallRegions implements AutoCloseable {
                 address(region, ports),
                 address(region, ports + 1),
                 address(region, ports + 2));
+    text +=
+        tapped.contains(key) ? "advertise: {internal: " + address(region, TAP_PORT) + "}\n" : "";
     NodeFile.Settings settings =
         NodeFile.read(
             Files.writeString(dir.resolve(key + ".yaml"), text), EnvironmentOverrides.NONE);
@@ -175,7 +193,12 @@ final class SmallRegions implements AutoCloseable {
         key,
         ZoneNode.start(
             config,
-            new NodeContext(data, join.self(), membership::directory, membership.controllers()),
+            new NodeContext(
+                data,
+                join.self(),
+                settings.listenAt(),
+                membership::directory,
+                membership.controllers()),
             new ZoneNode.Clocks(PhysicalClock.system(), Ticker.system()),
             failures::add));
   }

@@ -4,12 +4,14 @@ import dev.isochrone.model.Endpoint;
 import dev.isochrone.model.NodeId;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.key.Slot;
+import dev.isochrone.model.table.DomainName;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.NodeEntry;
 import dev.isochrone.placement.PartitionEntry;
 import dev.isochrone.placement.RegionEntry;
+import dev.isochrone.placement.ResidencyDomain;
 import dev.isochrone.placement.Succession;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -148,25 +150,27 @@ public final class RoutingTable {
    * the order rotates, to spread load.
    */
   List<Endpoint> nearestFirst(TableSpec table, Region home, Slot slot, int rotation) {
-    boolean isHeldEverywhere = table.placement().copies().isAll();
+    boolean isHeldEverywhere = table.placement().isStoredWhole();
     return nearestFirst(
         home, slot, rotation, region -> isHeldEverywhere || directory.holds(table, home, region));
   }
 
   /**
    * Returns the replicas for a scan of a whole table in the same order, from the regions that hold
-   * all its rows. If no region does, returns the replicas of all regions; they will refuse the scan
-   * with the reason.
+   * all its rows, or all of one domain. If no region does, returns the replicas of all regions;
+   * they will refuse the scan with the reason.
    */
-  List<Endpoint> nearestFirst(TableSpec table, Slot slot, int rotation) {
-    boolean isHeldEverywhere =
-        table.placement().copies().isAll()
-            || regions.keySet().stream().noneMatch(region -> directory.holdsAll(table, region));
+  List<Endpoint> nearestFirst(
+      TableSpec table, Optional<DomainName> domain, Slot slot, int rotation) {
+    Predicate<Region> isComplete =
+        region ->
+            directory.holdsDomain(table, region)
+                && (domain.isEmpty()
+                    || directory.domain(table, region).map(ResidencyDomain::name).equals(domain));
+    boolean isAnyAsked =
+        table.placement().isStoredWhole() || regions.keySet().stream().noneMatch(isComplete);
     return nearestFirst(
-        servingRegion(table),
-        slot,
-        rotation,
-        region -> isHeldEverywhere || directory.holdsAll(table, region));
+        servingRegion(table), slot, rotation, region -> isAnyAsked || isComplete.test(region));
   }
 
   private List<Endpoint> nearestFirst(

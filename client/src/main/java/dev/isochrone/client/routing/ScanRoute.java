@@ -8,6 +8,7 @@ import dev.isochrone.model.request.Consistency;
 import dev.isochrone.model.request.ReadLevel;
 import dev.isochrone.model.request.RequestHeader.RoutedBy;
 import dev.isochrone.model.scan.ScanRange;
+import dev.isochrone.model.table.DomainName;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.Directory;
@@ -44,6 +45,18 @@ public record ScanRoute(
       Optional<ReadLevel> readLevel,
       Slot next,
       IntSupplier rotation) {
+    return find(routes, name, range, readLevel, Optional.empty(), next, rotation);
+  }
+
+  /** The same for the rows of one domain, in a table with residency by home. */
+  public static Outcome<ScanRoute> find(
+      RoutingTable routes,
+      TableName name,
+      ScanRange range,
+      Optional<ReadLevel> readLevel,
+      Optional<DomainName> domain,
+      Slot next,
+      IntSupplier rotation) {
     Directory directory = routes.directory();
     Optional<TableSpec> table = directory.table(name);
     if (table.isEmpty()) {
@@ -57,7 +70,7 @@ public record ScanRoute(
                       () ->
                           ReadLevel.ofScan(table.get(), rangeLocation.partitionKey().isPresent()));
               return rangeLocation.partitionKey().isEmpty()
-                  ? forTable(routes, table.get(), level, next, rotation)
+                  ? forTable(routes, table.get(), level, domain, next, rotation)
                   : forPartitionKey(
                       routes, table.get(), rangeLocation.partitionKey().get(), level, rotation);
             });
@@ -65,8 +78,13 @@ public record ScanRoute(
 
   /** Any replica of the next partition, the nearest first. */
   private static ScanRoute forTable(
-      RoutingTable routes, TableSpec table, ReadLevel level, Slot next, IntSupplier rotation) {
-    List<Endpoint> nearest = routes.nearestFirst(table, next, rotation.getAsInt());
+      RoutingTable routes,
+      TableSpec table,
+      ReadLevel level,
+      Optional<DomainName> domain,
+      Slot next,
+      IntSupplier rotation) {
+    List<Endpoint> nearest = routes.nearestFirst(table, domain, next, rotation.getAsInt());
     Set<Region> homes = routes.directory().homes(table);
     boolean homeHasAll = level.isNearElseHome() && homes.size() == 1;
     return new ScanRoute(

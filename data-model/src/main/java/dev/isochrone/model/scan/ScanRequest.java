@@ -3,6 +3,7 @@ package dev.isochrone.model.scan;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.request.ReadLevel;
 import dev.isochrone.model.request.RequestHeader;
+import dev.isochrone.model.table.DomainName;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
 import java.util.Optional;
@@ -12,6 +13,7 @@ import java.util.Optional;
  *
  * @param level the consistency; empty for the table's default
  * @param resume the token of the last page received, to continue the same scan
+ * @param domain in a table with residency by home, the domain whose rows to read
  */
 public record ScanRequest(
     RequestHeader header,
@@ -19,7 +21,18 @@ public record ScanRequest(
     ScanRange range,
     Optional<ReadLevel> level,
     Limits limits,
-    Optional<ResumeToken> resume) {
+    Optional<ResumeToken> resume,
+    Optional<DomainName> domain) {
+  /** A scan that names no domain. */
+  public ScanRequest(
+      RequestHeader header,
+      TableName table,
+      ScanRange range,
+      Optional<ReadLevel> level,
+      Limits limits,
+      Optional<ResumeToken> resume) {
+    this(header, table, range, level, limits, resume, Optional.empty());
+  }
 
   /**
    * The requested level, or the table's default for scans.
@@ -37,7 +50,7 @@ public record ScanRequest(
 
   /** A copy with this consistency. */
   public ScanRequest withLevel(ReadLevel other) {
-    return new ScanRequest(header, table, range, Optional.of(other), limits, resume);
+    return new ScanRequest(header, table, range, Optional.of(other), limits, resume, domain);
   }
 
   /**

@@ -5,10 +5,14 @@ import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.request.ReadLevel;
 import java.time.Duration;
+import java.util.Collection;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
@@ -42,6 +46,8 @@ public record TableSpec(
    * @param copies the number of regions that store a copy of each row
    * @param reads the consistency of reads that do not specify one
    * @param followUsers the only part that can change after the table was created
+   * @param homeDomains residency by home: each row stays in the one of these domains that has its
+   *     home. Empty for other tables
    */
   public record Placement(
       TableLocality locality,
@@ -51,8 +57,13 @@ public record TableSpec(
       Optional<DomainName> residency,
       Copies copies,
       ReadLevel reads,
-      FollowUsers followUsers) {
+      FollowUsers followUsers,
+      SortedSet<DomainName> homeDomains) {
     public Placement {
+      homeDomains = Collections.unmodifiableSortedSet(new TreeSet<>(homeDomains));
+      if (!homeDomains.isEmpty()) {
+        checkByHome(locality, rule, residency);
+      }
       boolean oneRegion =
           locality == TableLocality.REGIONAL_BY_TABLE || locality == TableLocality.GLOBAL;
       if (oneRegion && !(rule instanceof HomeRule.Pinned)) {
@@ -76,6 +87,40 @@ public record TableSpec(
             "the rows of a multi-master table have no home that could follow their users");
       }
       reads.checkDefaultOf(locality);
+    }
+
+    /** Rules by hash and by location would spread a removed region's rows over all domains. */
+    private static void checkByHome(
+        TableLocality locality, HomeRule rule, Optional<DomainName> residency) {
+      if (!locality.isHomed() || residency.isPresent()) {
+        throw new IllegalArgumentException(
+            "residency by home needs a table with homes, and excludes a domain for the whole table");
+      } else if (rule instanceof HomeRule.ByHash || rule instanceof HomeRule.ByLocation) {
+        throw new IllegalArgumentException(
+            "with residency by home, a row's key must name its jurisdiction; use a rule by region column, by value or by range");
+      }
+    }
+
+    /** Placement without residency by home. */
+    public Placement(
+        TableLocality locality,
+        HomeRule rule,
+        Partitioning partitioning,
+        Optional<ConflictPolicy> policy,
+        Optional<DomainName> residency,
+        Copies copies,
+        ReadLevel reads,
+        FollowUsers followUsers) {
+      this(
+          locality,
+          rule,
+          partitioning,
+          policy,
+          residency,
+          copies,
+          reads,
+          followUsers,
+          Collections.emptySortedSet());
     }
 
     /** Placement whose rows don't follow their users. */
@@ -135,24 +180,84 @@ public record TableSpec(
     /** A copy with this residency domain. */
     public Placement withResidency(DomainName domain) {
       return new Placement(
-          locality, rule, partitioning, policy, Optional.of(domain), copies, reads, followUsers);
+          locality,
+          rule,
+          partitioning,
+          policy,
+          Optional.of(domain),
+          copies,
+          reads,
+          followUsers,
+          homeDomains);
+    }
+
+    /** A copy with residency by home, in these domains. They must not share a region. */
+    public Placement withResidencyByHome(Collection<DomainName> domains) {
+      return new Placement(
+          locality,
+          rule,
+          partitioning,
+          policy,
+          residency,
+          copies,
+          reads,
+          followUsers,
+          new TreeSet<>(domains));
+    }
+
+    /** Whether each row stays in the domain of its home. */
+    public boolean isResidentByHome() {
+      return !homeDomains.isEmpty();
+    }
+
+    /** The domains that bind the rows; none if they may be stored anywhere. */
+    public Set<DomainName> domains() {
+      return residency.isPresent() ? Set.of(residency.get()) : homeDomains;
+    }
+
+    /** Whether a region that has any rows of the table has all of them. */
+    public boolean isStoredWhole() {
+      return copies.isAll() && !isResidentByHome();
+    }
+
+    /** A copy with another home rule. */
+    public Placement withRule(HomeRule other) {
+      return new Placement(
+          locality,
+          other,
+          partitioning,
+          policy,
+          residency,
+          copies,
+          reads,
+          followUsers,
+          homeDomains);
     }
 
     /** A copy with this number of copies. */
     public Placement with(Copies other) {
       return new Placement(
-          locality, rule, partitioning, policy, residency, other, reads, followUsers);
+          locality, rule, partitioning, policy, residency, other, reads, followUsers, homeDomains);
     }
 
     /** A copy whose rows follow their users like this. */
     public Placement with(FollowUsers other) {
-      return new Placement(locality, rule, partitioning, policy, residency, copies, reads, other);
+      return new Placement(
+          locality, rule, partitioning, policy, residency, copies, reads, other, homeDomains);
     }
 
     /** A copy with this default consistency of reads. */
     public Placement withReadLevel(ReadLevel byDefault) {
       return new Placement(
-          locality, rule, partitioning, policy, residency, copies, byDefault, followUsers);
+          locality,
+          rule,
+          partitioning,
+          policy,
+          residency,
+          copies,
+          byDefault,
+          followUsers,
+          homeDomains);
     }
 
     /**

@@ -60,6 +60,7 @@ record DepartureChanges(GlobalDirectoryState state) {
                   next.departures =
                       state.departures().with(departure, begin.heir().or(() -> earlierHeir));
                   next.homes = homesWithout(departure);
+                  LostDomains.removeFrom(next);
                 }));
     boolean hasRows = known.published().isPresent();
     Optional<Refusal> refusal =

@@ -114,7 +114,7 @@ public final class HomeSuccession {
     SortedMap<Region, CopyPlan.Entry> pooled = new TreeMap<>();
     for (Region home : hasEnded ? all : entries.keySet()) {
       SortedSet<Region> others = new TreeSet<>(all);
-      others.remove(home);
+      others.removeIf(other -> other.equals(home) || !directory.mayHold(table, home, other));
       SortedSet<Region> holders =
           hasEnded ? new TreeSet<>(others) : Objects.requireNonNull(entries.get(home)).holders();
       others.removeAll(holders);

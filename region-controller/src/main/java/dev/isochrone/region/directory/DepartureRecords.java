@@ -73,6 +73,11 @@ public record DepartureRecords(SortedMap<Region, DepartureRecord> byRegion) {
         each -> each.withHeirs(heirs -> heirs.compute(newTable, (id, none) -> heirs.get(table))));
   }
 
+  /** Takes from these regions what they have inherited of a table. */
+  public DepartureRecords withoutHeirs(int table, Set<Region> regions) {
+    return map(each -> each.withHeirs(heirs -> regions.forEach(heir -> heirs.remove(table, heir))));
+  }
+
   /** Forgets the heirs in all other tables. */
   public DepartureRecords retaining(Collection<TableSpec> tables) {
     Set<Integer> ids = tables.stream().map(TableSpec::id).collect(Collectors.toSet());

@@ -7,6 +7,7 @@ import dev.isochrone.model.home.MovedScope;
 import dev.isochrone.model.home.ScopeId;
 import dev.isochrone.model.home.ScopePath;
 import dev.isochrone.model.key.KeyPart;
+import dev.isochrone.model.table.DomainName;
 import dev.isochrone.model.table.HomeRule;
 import dev.isochrone.model.table.HomeVersions;
 import dev.isochrone.model.table.TableSpec;
@@ -16,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -76,11 +78,13 @@ public record HomeScopes(GlobalDirectoryState state) {
       state.regions().values().stream()
           .filter(region -> region.published().isPresent())
           .forEach(region -> homes.add(region.spec().region()));
-      table
-          .placement()
-          .residency()
-          .map(name -> state.domains().get(name))
-          .ifPresent(domain -> homes.retainAll(domain.regions()));
+      Set<DomainName> domains = table.placement().domains();
+      homes.removeIf(
+          home ->
+              !domains.isEmpty()
+                  && domains.stream()
+                      .map(name -> state.domains().get(name))
+                      .noneMatch(domain -> domain != null && domain.regions().contains(home)));
     }
     return homes;
   }

@@ -36,6 +36,7 @@ final class TableCodecs {
 
   private static final int READS = 4;
   private static final int FOLLOW_USERS = 8;
+  private static final int HOME_DOMAINS = 16;
 
   /** Added to the number of partition key columns if attributes end the table. */
   private static final int HAS_ATTRIBUTES = 128;
@@ -136,7 +137,8 @@ final class TableCodecs {
         (placement.residency().isPresent() ? RESIDENCY : 0)
             | (copies.isAll() ? 0 : COPIES)
             | (reads.isPresent() ? READS : 0)
-            | (hasFollowUsers ? FOLLOW_USERS : 0));
+            | (hasFollowUsers ? FOLLOW_USERS : 0)
+            | (placement.isResidentByHome() ? HOME_DOMAINS : 0));
     placement.residency().ifPresent(domain -> out.string(domain.name()));
     if (!copies.isAll()) {
       out.u8(copies.elsewhere());
@@ -144,6 +146,10 @@ final class TableCodecs {
     reads.ifPresent(level -> reads(out, level));
     if (hasFollowUsers) {
       followUsers(out, placement.followUsers());
+    }
+    if (placement.isResidentByHome()) {
+      CodecSupport.<DomainName>list(
+          out, placement.homeDomains(), (to, domain) -> to.string(domain.name()));
     }
   }
 
@@ -160,7 +166,7 @@ final class TableCodecs {
                 CodecSupport.enumConstant(
                     from, ConflictPolicy.values(), ConflictPolicy::number, "conflict policy"));
     int flags = in.u8();
-    if (flags > (RESIDENCY | COPIES | READS | FOLLOW_USERS)) {
+    if (flags > (RESIDENCY | COPIES | READS | FOLLOW_USERS | HOME_DOMAINS)) {
       throw FormatException.malformed("unknown flags of a placement: " + flags);
     }
     Optional<DomainName> residency =
@@ -169,7 +175,11 @@ final class TableCodecs {
     TableSpec.Placement placement =
         new TableSpec.Placement(locality, rule, partitioning, policy, residency, copies);
     placement = (flags & READS) == 0 ? placement : placement.withReadLevel(reads(in));
-    return (flags & FOLLOW_USERS) == 0 ? placement : placement.with(followUsers(in));
+    placement = (flags & FOLLOW_USERS) == 0 ? placement : placement.with(followUsers(in));
+    return (flags & HOME_DOMAINS) == 0
+        ? placement
+        : placement.withResidencyByHome(
+            CodecSupport.<DomainName>set(in, from -> new DomainName(from.string())));
   }
 
   private static void followUsers(ByteWriter out, FollowUsers settings) {

@@ -68,15 +68,17 @@ record HomeChecks(GlobalDirectoryState state, Directory directory) {
     Optional<Refusal> refusal = checkTarget(operation, to);
     if (refusal.isPresent()) {
       return refusal;
-    } else if (!directory.mayHold(table, to)) {
-      DomainName domain = table.placement().residency().orElseThrow();
+    } else if (!directory.mayHold(table, present.home(), to)) {
+      DomainName domain = directory.domain(table, present.home()).orElseThrow().name();
       return refuse(
           RefusalCode.NOT_RESIDENT,
-          "%s is bound to the residency domain %s, and %s is outside it; choose one of %s",
-          table.name(),
+          "%s bound to the residency domain %s, and %s is outside it; choose one of %s",
+          table.placement().isResidentByHome()
+              ? "these rows of " + table.name() + " are"
+              : table.name() + " is",
           domain,
           to,
-          regions(region -> directory.mayHold(table, region)));
+          regions(region -> directory.mayHold(table, present.home(), region)));
     } else if (state.homes().isFailedOver(present.home())) {
       return operation.check(Activity.FAILOVER, present.home());
     }

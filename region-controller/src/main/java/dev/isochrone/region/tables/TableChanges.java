@@ -245,7 +245,7 @@ record TableChanges(GlobalDirectoryState state) {
   private CommandResult<GlobalDirectoryState> dropDomain(DomainName name) {
     Optional<TableSpec> bound =
         state.tables().values().stream()
-            .filter(table -> table.placement().residency().equals(Optional.of(name)))
+            .filter(table -> table.placement().domains().contains(name))
             .findFirst();
     if (bound.isPresent()) {
       return state.refused(

@@ -52,6 +52,9 @@ final class TableCheck {
       GlobalDirectoryState state, TableSpec.Placement placement) {
     if (placement.isMerging() && !FormatFeature.MERGEABLE_ROWS.isOn(state.formatLevel())) {
       return needsFinalize("which has no policy merge");
+    } else if (placement.isResidentByHome()
+        && !FormatFeature.RESIDENCY_BY_HOME.isOn(state.formatLevel())) {
+      return needsFinalize("which would copy the rows to all regions");
     }
     return placement.followUsers().equals(FollowUsers.OFF)
             || FormatFeature.HOME_MOVES.isOn(state.formatLevel())

@@ -103,6 +103,34 @@ class DepartureChangesTest {
   }
 
   @Test
+  void residencyByHome_heirsStayInTheDomain_andALostDomainTakesOnlyItsOwnRows() {
+    DomainName other = new DomainName("other");
+    HomeRule byValue = new HomeRule.ByValue("region", new TreeMap<>(Map.of("x", ASIA, "y", US)));
+    apply(domain(ASIA, EU));
+    apply(new CreateDomain(new ResidencyDomain(other, new TreeSet<>(Set.of(US)))));
+    CreateTable columns = table("columns", BY_COLUMN.withResidencyByHome(List.of(DOMAIN, other)));
+    assertThat(columns.checkSupported(state).orElseThrow().message()).contains("upgrade finalize");
+    apply(new RaiseFormatLevel(3));
+    apply(columns);
+    apply(table("values", placed(byValue).withResidencyByHome(List.of(DOMAIN, other))));
+
+    apply(leave(ASIA, US));
+    end();
+    assertThat(movedHome("columns", ASIA)).contains(EU);
+    assertThat(find("values").placement().rule().homes()).containsExactly(EU, US);
+    assertRefused(leave(EU, US), "no region left");
+
+    apply(lose(EU));
+    end();
+    assertThat(movedHome("columns", ASIA)).isEmpty();
+    assertThat(movedHome("columns", EU)).isEmpty();
+    assertThat(find("values").placement())
+        .isEqualTo(
+            placed(new HomeRule.ByValue("region", new TreeMap<>(Map.of("y", US))))
+                .withResidencyByHome(List.of(other)));
+  }
+
+  @Test
   void end_otherDeparturesArePending_changesNothing() {
     apply(table("rows", byValue(ASIA)));
     BeginDeparture leaving = leave(ASIA, US);

@@ -34,6 +34,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,7 +50,8 @@ import org.jspecify.annotations.Nullable;
  *     multi-master tables, which have no home
  * @param partitioning absent: hash
  * @param policy conflict policy; required for multi-master tables and absent for all others
- * @param residency the domain that the rows never leave; absent: no restriction
+ * @param residency the domain that the rows never leave; or {@code by-home} for all domains, or
+ *     {@code by-home:eu,us}; absent: no restriction
  * @param copies {@code all}, {@code none}, or the number of regions that hold a copy in addition to
  *     the home region; absent: all
  * @param consistency default consistency of reads; absent: the strongest that the table supports
@@ -77,6 +80,7 @@ public record TablePart(
     @Nullable Boolean transactional,
     @Nullable String ttl) {
 
+  private static final String BY_HOME = "by-home";
   private static final Pattern TTL = Pattern.compile("(?:(.+)\\+)?(\\d.*)");
 
   /** A key column. */
@@ -173,7 +177,7 @@ public record TablePart(
         HomePart.of(table.placement().rule()),
         table.placement().partitioning(),
         table.placement().policy().orElse(null),
-        table.placement().residency().map(DomainName::name).orElse(null),
+        formatResidency(table.placement()).orElse(null),
         table.placement().copies().isAll() ? null : table.placement().copies().toString(),
         table.placement().chosenReads().map(ReadLevel::consistency).orElse(null),
         table.placement().reads().stalenessMax().map(DurationText::of).orElse(null),
@@ -181,6 +185,18 @@ public record TablePart(
         table.attributes().hasHistory() ? formatHistory(table.attributes().history()) : null,
         table.attributes().isTransactional() ? true : null,
         table.attributes().ttl().isNone() ? null : formatTtl(table.attributes().ttl()));
+  }
+
+  /** Formats the residency as files and options have it; empty if rows may be anywhere. */
+  public static Optional<String> formatResidency(TableSpec.Placement placement) {
+    return placement.isResidentByHome()
+        ? Optional.of(
+            BY_HOME
+                + ":"
+                + placement.homeDomains().stream()
+                    .map(DomainName::name)
+                    .collect(Collectors.joining(",")))
+        : placement.residency().map(DomainName::name);
   }
 
   /** Formats a ttl as files and options have it. */
@@ -269,7 +285,7 @@ public record TablePart(
         keyColumns,
         partitionKeyColumns == null ? key.size() : partitionKeyColumns,
         columns == null ? List.of() : columns.stream().map(ColumnPart::column).toList(),
-        placement(rule(keyColumns, places(regions, domains))),
+        placement(rule(keyColumns, places(regions, domains)), homeDomains(domains)),
         TableSpec.Versions.FIRST,
         attributes()
             .applyTo(
@@ -278,15 +294,33 @@ public record TablePart(
                     : TableAttributes.NONE));
   }
 
-  private TableSpec.Placement placement(HomeRule rule) {
+  /**
+   * The domains of residency by home. An earlier release may have created a domain of that name.
+   */
+  private List<DomainName> homeDomains(SortedMap<DomainName, ResidencyDomain> domains) {
+    if (residency != null && residency.startsWith(BY_HOME + ":")) {
+      return Stream.of(residency.substring(BY_HOME.length() + 1).split(",", -1))
+          .map(DomainName::new)
+          .toList();
+    } else if (!BY_HOME.equals(residency) || domains.containsKey(new DomainName(BY_HOME))) {
+      return List.of();
+    }
+    require(
+        !domains.isEmpty(),
+        "residency by-home needs domains; create them with 'isochrone residency create'");
+    return List.copyOf(domains.keySet());
+  }
+
+  private TableSpec.Placement placement(HomeRule rule, List<DomainName> homeDomains) {
     TableSpec.Placement placement =
         new TableSpec.Placement(
                 locality,
                 rule,
                 partitioning,
                 Optional.ofNullable(policy),
-                Optional.ofNullable(residency).map(DomainName::new),
+                Optional.ofNullable(homeDomains.isEmpty() ? residency : null).map(DomainName::new),
                 copies == null ? Copies.ALL : Copies.parse(copies))
+            .withResidencyByHome(homeDomains)
             .with(followUsers == null ? FollowUsers.OFF : followUsers.applyTo(FollowUsers.OFF));
     return consistency == null
         ? placement
@@ -304,8 +338,9 @@ public record TablePart(
     regions.forEach(
         (region, entry) ->
             entry.coordinates().ifPresent(coordinates -> places.put(region, coordinates)));
-    Optional.ofNullable(residency)
-        .map(name -> domains.get(new DomainName(name)))
+    domains.values().stream()
+        .filter(domain -> domain.name().name().equals(residency))
+        .findAny()
         .ifPresent(domain -> places.keySet().retainAll(domain.regions()));
     return places;
   }

@@ -48,6 +48,7 @@ import dev.isochrone.zone.links.grpc.LinksFeature;
 import dev.isochrone.zone.replicas.HistoryUpkeep;
 import dev.isochrone.zone.replicas.ReplicaManager;
 import dev.isochrone.zone.replicas.ReplicasFeature;
+import dev.isochrone.zone.residency.grpc.ResidencyFeature;
 import dev.isochrone.zone.routing.LocalNode;
 import dev.isochrone.zone.routing.RowSealer;
 import dev.isochrone.zone.scan.ScanFeature;
@@ -130,6 +131,7 @@ final class NodeFeatures {
             new IdleFeature(node, replicas::all, gateway.replicaStaleness()::onIdleNotice),
             links,
             comparisons,
+            new ResidencyFeature(localNode.node(), gateway, replicas, comparisons.threads()),
             new ScanFeature(scans, () -> replicas.divideMemory(scans.limitMemory(scanBytes))),
             new ConflictsService(conflicts, scans, data.requestIds(), gateway.redirects()),
             new HistoryFeature(gateway, replicas::all, historyReads, data.requestIds()),

@@ -21,11 +21,15 @@ import dev.isochrone.model.row.RowVersion;
 import dev.isochrone.model.row.Settlement;
 import dev.isochrone.model.row.SiblingSet;
 import dev.isochrone.model.table.ConflictPolicy;
+import dev.isochrone.model.table.DomainName;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.Layout;
 import dev.isochrone.placement.NodeEntry;
 import dev.isochrone.placement.PartitionEntry;
+import dev.isochrone.placement.ResidencyDomain;
+import dev.isochrone.placement.Succession;
 import dev.isochrone.wire.conflict.Answered;
 import dev.isochrone.wire.conflict.Conflict;
 import dev.isochrone.wire.conflict.ConflictListQuery;
@@ -38,6 +42,7 @@ import dev.isochrone.zone.routing.LocalReplicas;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.IntFunction;
 import java.util.stream.Stream;
 
@@ -112,7 +117,9 @@ public final class ConflictView {
    */
   public Outcome<ConflictPage> list(ConflictListQuery query) {
     try {
-      int table = table(query.table()).id();
+      TableSpec spec = table(query.table());
+      requireOwnDomain(spec, query.domain());
+      int table = spec.id();
       ConflictPageToken from = ConflictPageToken.decode(query.from(), table, layout());
       int max = query.max() == 0 ? PAGE_MAX : Math.min(query.max(), PAGE_MAX);
       RecordPage page = readPage(records(from.partition()), table, from.after(), max);
@@ -169,7 +176,16 @@ public final class ConflictView {
   /** One record, if it exists in this region. */
   public Outcome<ConflictResult> show(ConflictQuery query) {
     try {
-      ConflictId id = ConflictPageToken.decodeId(query.id(), table(query.table()).id());
+      TableSpec table = table(query.table());
+      ConflictId id = ConflictPageToken.decodeId(query.id(), table.id());
+      if (table.placement().isResidentByHome()) {
+        Directory directory = gateway.directory();
+        requireOwnDomain(
+            table,
+            Succession.home(directory, table, id.key())
+                .flatMap(home -> directory.domain(table, home))
+                .map(ResidencyDomain::name));
+      }
       Optional<ConflictRecord> conflictRecord =
           records(ConflictPageToken.partitionOf(id, layout())).find(id).orThrow();
       return Outcome.done(
@@ -180,6 +196,32 @@ public final class ConflictView {
                   : Optional.of(toConflict(conflictRecord.get()))));
     } catch (RefusedException e) {
       return Outcome.refused(e.refusal());
+    }
+  }
+
+  /** The records of one domain must not look like those of the whole table. */
+  private void requireOwnDomain(TableSpec table, Optional<DomainName> named)
+      throws RefusedException {
+    Set<DomainName> domains = table.placement().homeDomains();
+    if (domains.isEmpty()) {
+      return;
+    }
+    ResidencyDomain domain =
+        named
+            .filter(domains::contains)
+            .map(name -> gateway.directory().domains().get(name))
+            .orElseThrow(
+                () ->
+                    Refusal.of(
+                            RefusalCode.INVALID_REQUEST,
+                            "domain: the conflicts of "
+                                + table.name()
+                                + " stay in the domains "
+                                + domains
+                                + "; name one of them")
+                        .asException());
+    if (!domain.regions().contains(localNode.region().region())) {
+      throw Refusal.notHome(domain.regions().first(), 0).asException();
     }
   }
 

@@ -18,7 +18,6 @@ import dev.isochrone.model.request.VersionsRequest;
 import dev.isochrone.model.request.WriteAnswer;
 import dev.isochrone.model.request.WriteRequest;
 import dev.isochrone.model.table.TableName;
-import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.NodeEntry;
 import dev.isochrone.placement.RowPlace;
@@ -185,11 +184,6 @@ public final class Gateway {
   /** Redirects a client to the leader of a partition of this region. */
   public Refusal notLeader(int partition) {
     return Refusal.notLeader(localRegion(), leader(partition).map(NodeEntry::client));
-  }
-
-  /** See {@link RowRouter#checkResidency}. */
-  public Optional<Refusal> checkResidency(TableSpec table) {
-    return router.checkResidency(table);
   }
 
   public Directory directory() {

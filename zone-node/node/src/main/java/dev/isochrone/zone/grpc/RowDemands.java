@@ -169,9 +169,22 @@ public record RowDemands(Directory directory, PhysicalClock clock) {
                         request -> valueOf(RangePlacement.place(directory, table, request.range())))
                     .flatMap(RangeLocation::partitionKey)
                     .map(key -> Set.of(key.home().region()))
-                    .orElseGet(() -> directory.homes(table)));
+                    .orElseGet(() -> homesIn(table, scan.getDomain())));
     Demand present = new Demand(READ, target, AuditLevel.ALL, max -> List.of(), "");
     return parsed.flatMap(request -> request.moment()).map(at -> asOf(present, at)).orElse(present);
+  }
+
+  /** All homes of the table, or those in one of its domains. */
+  private Set<Region> homesIn(TableSpec table, String domain) {
+    return directory.homes(table).stream()
+        .filter(
+            home ->
+                domain.isEmpty()
+                    || directory
+                        .domain(table, home)
+                        .filter(its -> its.name().name().equals(domain))
+                        .isPresent())
+        .collect(Collectors.toSet());
   }
 
   /** A request for any rows of a table. */

@@ -26,13 +26,13 @@ final class FollowerReads {
   private static final Duration RETRY_DELAY = Duration.ofMillis(100);
 
   private final Region region;
-  private final RowRouter router;
+
   private final LocalReplicas replicas;
   private final ReplicaStaleness replicaStaleness;
 
   FollowerReads(RowRouter router, LocalReplicas replicas, ReplicaStaleness replicaStaleness) {
     this.region = router.localRegion();
-    this.router = router;
+
     this.replicas = replicas;
     this.replicaStaleness = replicaStaleness;
   }
@@ -47,7 +47,7 @@ final class FollowerReads {
     ReadLevel level = request.levelFor(row.table());
     Optional<PartitionReplica> replica = replicas.findReadable(row.partition().id());
     if (replica.isEmpty()
-        || !router.directory().mayHold(row.table(), region)
+        || !row.mayBeIn(region)
         || row.isNotCopiedTo(region)
         || !replicaStaleness.hasCopy(
             replicaStaleness.writersOf(row.table(), row.home()), replica.get())

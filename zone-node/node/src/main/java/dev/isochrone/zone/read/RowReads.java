@@ -349,7 +349,7 @@ public final class RowReads {
   private boolean needsNeighbour(LocatedRow row, ReadRequest request) {
     return !request.header().noForward()
         && replicas.findReadable(row.partition().id()).isEmpty()
-        && router.checkResidency(row.table()).isEmpty();
+        && row.mayBeIn(router.localRegion());
   }
 
   /** Starts a read on the leader of the row's partition in the given region. */
@@ -375,7 +375,7 @@ public final class RowReads {
   }
 
   private Outcome<ReadAnswer> readLocal(LocatedRow row, ReadRequest request) {
-    Optional<Refusal> refusal = router.checkResidency(row.table());
+    Optional<Refusal> refusal = router.checkResidency(row);
     if (refusal.isPresent()) {
       // Without a local copy, "no row" would be a wrong answer.
       return Outcome.refused(refusal.get());

@@ -141,6 +141,10 @@ public final class ReplicaManager implements LocalReplicas {
     return openReplicas.values().stream().map(OpenReplica::replica).toList();
   }
 
+  public SortedMap<Integer, PartitionReplica> byPartition() {
+    return new TreeMap<>(Maps.transformValues(openReplicas, OpenReplica::replica));
+  }
+
   /** The histories of this node's replicas, by partition. */
   SortedMap<Integer, HistoryLog> histories() {
     return new TreeMap<>(

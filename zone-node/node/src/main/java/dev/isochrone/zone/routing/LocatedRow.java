@@ -47,7 +47,12 @@ public record LocatedRow(
    * copies.
    */
   public boolean isNotCopiedTo(Region region) {
-    return directory.mayHold(table, region) && !directory.holds(table, home().region(), region);
+    return mayBeIn(region) && !directory.holds(table, home().region(), region);
+  }
+
+  /** Whether a region may store the row, or pass it on. */
+  public boolean mayBeIn(Region region) {
+    return directory.mayHold(table, home().region(), region);
   }
 
   /** The home version of the directory. */

@@ -12,6 +12,7 @@ import dev.isochrone.model.request.RequestHeader;
 import dev.isochrone.model.request.RequestId;
 import dev.isochrone.model.request.WriteAnswer;
 import dev.isochrone.model.request.WriteRequest;
+import dev.isochrone.model.table.DomainName;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.Directory;
@@ -19,6 +20,7 @@ import dev.isochrone.placement.NodeEntry;
 import dev.isochrone.placement.Placement;
 import dev.isochrone.placement.RegionEntry;
 import dev.isochrone.placement.Residency;
+import dev.isochrone.placement.ResidencyDomain;
 import dev.isochrone.placement.RowPlace;
 import dev.isochrone.zone.partition.DepartureRefusals;
 import dev.isochrone.zone.partition.replica.PartitionReplica;
@@ -140,16 +142,32 @@ public final class RowRouter {
     return new RequestForwarder.Target(region, partition);
   }
 
-  /** Refuses a table whose rows must not be in this region; empty if they may. */
-  public Optional<Refusal> checkResidency(TableSpec table) {
-    return checkResidency(table, localRegion.region());
+  /** Refuses a row that must not be in this region; empty if it may. */
+  public Optional<Refusal> checkResidency(LocatedRow row) {
+    return checkResidency(
+        row.directory(), row.table(), Optional.of(row.home().region()), localRegion.region());
   }
 
-  /** The same for any region. */
-  public Optional<Refusal> checkResidency(TableSpec table, Region region) {
-    return directory.get().mayHold(table, region)
-        ? Optional.empty()
-        : Optional.of(Residency.of(directory).of(table.id(), region).refusal(region));
+  /**
+   * The same for any region.
+   *
+   * @param home that of the rows; empty for any rows of the table
+   */
+  public static Optional<Refusal> checkResidency(
+      Directory directory, TableSpec table, Optional<Region> home, Region region) {
+    if (directory.mayHold(table, home.orElse(region), region)) {
+      return Optional.empty();
+    }
+    Optional<DomainName> domain =
+        table
+            .placement()
+            .residency()
+            .or(
+                () ->
+                    home.flatMap(known -> directory.domain(table, known))
+                        .map(ResidencyDomain::name));
+    return Optional.of(
+        new Residency.Decision(Residency.Permission.MUST_NOT_HOLD, domain).refusal(region));
   }
 
   /**
@@ -157,7 +175,7 @@ public final class RowRouter {
    * its bytes would pass through this node. The refusal names a node that can serve the request.
    */
   public Optional<Refusal> checkTransit(LocatedRow row, Region region, RequestId request) {
-    return checkResidency(row.table())
+    return checkResidency(row)
         .map(
             reason ->
                 Refusal.notHome(

@@ -26,6 +26,8 @@ record SafeTime(RowRouter router, ReplicaStaleness staleness) {
         || rows.homes().stream()
             .anyMatch(home -> ownership.mayHaveLostVersions(rows.table(), home))) {
       return HlcTimestamp.MIN;
+    } else if (rows.homes().isEmpty()) { // A residency domain that is home to nothing.
+      return metadata.time().resolved();
     }
     return Stream.concat(
             rows.homes().stream()

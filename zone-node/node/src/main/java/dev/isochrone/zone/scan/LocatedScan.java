@@ -1,7 +1,9 @@
 package dev.isochrone.zone.scan;
 
 import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.Region;
 import dev.isochrone.model.key.Slot;
+import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.request.Consistency;
 import dev.isochrone.model.request.ReadLevel;
 import dev.isochrone.model.scan.ResumeToken;
@@ -11,6 +13,7 @@ import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.Home;
 import dev.isochrone.placement.Layout;
 import dev.isochrone.placement.RangeLocation;
+import dev.isochrone.zone.routing.RowRouter;
 import java.util.Optional;
 
 /**
@@ -64,6 +67,26 @@ record LocatedScan(
   /** Whether only a confirmed leader may serve the scan, however fresh other replicas are. */
   boolean isLeaderRequired() {
     return level().consistency() != Consistency.EVENTUAL && !level().isNearElseHome();
+  }
+
+  /**
+   * A region of the scanned rows' residency domain, if the table has several and the scan names
+   * one.
+   */
+  Optional<Region> regionOfDomain() {
+    return home()
+        .map(Home::region)
+        .or(
+            () ->
+                request
+                    .domain()
+                    .map(name -> directory.domains().get(name))
+                    .map(domain -> domain.regions().first()));
+  }
+
+  /** Refuses a region through which the scanned rows must not pass. */
+  Optional<Refusal> checkResidency(Region region) {
+    return RowRouter.checkResidency(directory, table, regionOfDomain(), region);
   }
 
   /** The home of the scanned rows, if they all have the same one by construction. */

@@ -3,7 +3,6 @@ package dev.isochrone.zone.scan;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.scan.ScanRequest;
-import dev.isochrone.model.table.TableName;
 import dev.isochrone.placement.Home;
 import dev.isochrone.placement.NodeEntry;
 import dev.isochrone.zone.routing.Redirects;
@@ -58,8 +57,8 @@ public final class ScanRedirects {
     return Stream.concat(named.stream(), replicas.stream()).toList();
   }
 
-  /** Refuses a table whose rows must not pass through the region. */
-  public Optional<Refusal> checkResidency(TableName table, Region region) {
-    return rows.directory().table(table).flatMap(spec -> rows.checkResidency(spec, region));
+  /** Refuses a scan whose rows must not pass through the region. */
+  public Optional<Refusal> checkResidency(ScanRequest request, Region region) {
+    return scans.locate(request).toOptional().flatMap(scan -> scan.checkResidency(region));
   }
 }

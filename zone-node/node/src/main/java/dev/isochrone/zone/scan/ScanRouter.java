@@ -11,6 +11,7 @@ import dev.isochrone.model.request.Consistency;
 import dev.isochrone.model.request.RequestHeader;
 import dev.isochrone.model.scan.ScanHeader;
 import dev.isochrone.model.scan.ScanRequest;
+import dev.isochrone.model.table.DomainName;
 import dev.isochrone.model.table.HomeVersions;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.Directory;
@@ -31,6 +32,7 @@ import dev.isochrone.zone.store.record.PartitionMetadata;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /** Chooses the replica that serves a scan. Thread-safe; never blocks. */
 final class ScanRouter {
@@ -98,6 +100,7 @@ final class ScanRouter {
     Optional<Refusal> refusal =
         checkMoving(scan)
             .or(() -> checkDirectoryAndRouting(scan))
+            .or(() -> checkDomain(scan))
             .or(() -> checkConsistency(scan))
             .or(
                 () ->
@@ -186,6 +189,38 @@ final class ScanRouter {
     return context.localNode().region().region();
   }
 
+  /**
+   * No region has the rows of several domains, and those of one must not look like the whole table.
+   * So a scan names its domain, and is sent there.
+   */
+  private Optional<Refusal> checkDomain(LocatedScan scan) {
+    TableSpec table = scan.table();
+    Set<DomainName> domains = table.placement().homeDomains();
+    Optional<DomainName> named = scan.request().domain();
+    if (named.isPresent()
+        ? !domains.contains(named.get())
+        : !domains.isEmpty() && scan.home().isEmpty()) {
+      return Optional.of(
+          Refusal.of(
+              RefusalCode.INVALID_REQUEST,
+              domains.isEmpty()
+                  ? "domain: " + table.name() + " has no residency by home; leave the domain out"
+                  : "domain: the rows of "
+                      + table.name()
+                      + " stay in the domains "
+                      + domains
+                      + "; name one of them, or scan within a partition key"));
+    } else if (named.isPresent() && scan.home().isPresent()) {
+      return Optional.of(
+          Refusal.of(
+              RefusalCode.INVALID_REQUEST,
+              "domain: the prefix has a whole partition key, which decides the domain; leave the domain out"));
+    }
+    return named.isPresent() && scan.checkResidency(localRegion()).isPresent()
+        ? scan.regionOfDomain().map(region -> Refusal.notHome(region, 0))
+        : Optional.empty();
+  }
+
   /** Redirects the client to the home region if no copy in this region could be fresh enough. */
   private Optional<Refusal> checkLocalCopy(LocatedScan scan) {
     return scan.level().isNearElseHome() && !scanStaleness.hasAllRows(scan)
@@ -198,9 +233,7 @@ final class ScanRouter {
    * Scans that need a confirmed leader are redirected instead.
    */
   private Optional<Refusal> checkResidency(LocatedScan scan) {
-    return scan.isLeaderRequired()
-        ? Optional.empty()
-        : context.gateway().checkResidency(scan.table());
+    return scan.isLeaderRequired() ? Optional.empty() : scan.checkResidency(localRegion());
   }
 
   /**
@@ -209,12 +242,15 @@ final class ScanRouter {
    */
   private Optional<Refusal> checkCompleteness(LocatedScan scan) {
     Directory directory = context.gateway().directory();
-    if (scan.home().isPresent() || directory.holdsAll(scan.table(), localRegion())) {
+    if (scan.home().isPresent() || directory.holdsDomain(scan.table(), localRegion())) {
       return Optional.empty();
     }
     List<Region> complete =
         directory.regions().keySet().stream()
-            .filter(region -> directory.holdsAll(scan.table(), region))
+            .filter(
+                region ->
+                    directory.holdsDomain(scan.table(), region)
+                        && scan.checkResidency(region).isEmpty())
             .toList();
     String message =
         localRegion()

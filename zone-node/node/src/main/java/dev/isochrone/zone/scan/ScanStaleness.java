@@ -59,7 +59,7 @@ record ScanStaleness(ScanManager.Context context) {
     Directory directory = context.gateway().directory();
     return scan.home()
         .map(home -> directory.holds(scan.table(), home.region(), localRegion()))
-        .orElseGet(() -> directory.holdsAll(scan.table(), localRegion()));
+        .orElseGet(() -> directory.holdsDomain(scan.table(), localRegion()));
   }
 
   /** Whether a replica has a copy of all rows that its region should have received. */
@@ -118,7 +118,7 @@ record ScanStaleness(ScanManager.Context context) {
     HomeVersions versions = directory.overrides().versions();
     return home.former().entrySet().stream()
             .anyMatch(former -> versions.isForced(former.getKey(), former.getValue()))
-        && directory.holdsAll(table, home.region());
+        && directory.holdsDomain(table, home.region());
   }
 
   /** The refusal if the local replica is too stale. */
@@ -213,7 +213,17 @@ record ScanStaleness(ScanManager.Context context) {
   }
 
   private static List<Home> homes(LocatedScan scan, Directory directory) {
-    return scan.home().map(List::of).orElseGet(() -> TableHomes.of(directory, scan.table()));
+    Optional<Region> inDomain = scan.regionOfDomain();
+    return scan.home()
+        .map(List::of)
+        .orElseGet(
+            () ->
+                TableHomes.of(directory, scan.table()).stream()
+                    .filter(
+                        home ->
+                            inDomain.isEmpty()
+                                || directory.mayHold(scan.table(), home.region(), inDomain.get()))
+                    .toList());
   }
 
   /** A scan of a table can last long, so each of its segments looks the homes up again. */

@@ -18,8 +18,9 @@ import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.Placement;
-import dev.isochrone.placement.RegionEntry;
+import dev.isochrone.placement.RowPlace;
 import dev.isochrone.zone.gateway.Gateway;
+import dev.isochrone.zone.routing.RowRouter;
 import dev.isochrone.zone.routing.RowSealer;
 import dev.isochrone.zone.routing.TableLookup;
 import dev.isochrone.zone.scan.Scan;
@@ -65,13 +66,10 @@ record Statements(
       throw Refusal.of(RefusalCode.NOT_SUPPORTED, "transactions can't use " + name + why)
           .asException();
     }
-    Optional<Refusal> outside = gateway.checkResidency(table);
-    if (outside.isPresent()) {
-      RegionEntry inside =
-          calls.routes().region(directory.servingRegion(table, gateway.localRegion()));
-      Endpoint node = inside.nodes().values().iterator().next().client();
-      throw Refusal.notHome(inside.region(), 0, outside.get().message(), node).asException();
+    if (!table.placement().isResidentByHome()) { // Otherwise only a key says where to go.
+      requireResident(table, directory.servingRegion(table, gateway.localRegion()));
     }
+
     reads.notBefore(table.load().loadedAt());
     return table;
   }
@@ -79,10 +77,23 @@ record Statements(
   StoredKey key(Transaction.RowName name) throws RefusedException {
     TableSpec table = table(name.table());
     Key key = name.key().in(table).orThrow();
-    return Placement.place(
-            gateway.directory(), table, Placement.fillRegion(table, key, caller).orElse(key))
-        .orThrow()
-        .key();
+    RowPlace place =
+        Placement.place(
+                gateway.directory(), table, Placement.fillRegion(table, key, caller).orElse(key))
+            .orThrow();
+    requireResident(table, place.home().region());
+    return place.key();
+  }
+
+  /** Sends the caller to a home whose rows must not pass through this region. */
+  private void requireResident(TableSpec table, Region home) throws RefusedException {
+    Optional<Refusal> outside =
+        RowRouter.checkResidency(
+            gateway.directory(), table, Optional.of(home), gateway.localRegion());
+    if (outside.isPresent()) {
+      Endpoint node = calls.routes().region(home).nodes().values().iterator().next().client();
+      throw Refusal.notHome(home, 0, outside.get().message(), node).asException();
+    }
   }
 
   WriteBuffer.Write write(StoredKey key, Optional<Document> document) throws RefusedException {
@@ -114,7 +125,17 @@ record Statements(
   Step<Transaction.Page> scan(
       TableName name, ScanRange range, Bytes resume, int rowsMax, TimeLimit deadline)
       throws RefusedException {
-    ScanCursor cursor = ScanCursor.of(calls.routes(), table(name), range, resume);
+    TableSpec table = table(name);
+    ScanCursor cursor = ScanCursor.of(calls.routes(), table, range, resume);
+    if (table.placement().isResidentByHome() && cursor.location().partitionKey().isEmpty()) {
+      throw Refusal.of(
+              RefusalCode.NOT_RESIDENT,
+              "a transaction runs in one domain of "
+                  + name
+                  + ", so it can scan only within a partition key")
+          .asException();
+    }
+    requireResident(table, cursor.home().region());
     if (cursor.range().keys().isEmpty()) {
       return Step.done(new Transaction.Page(List.of(), cursor.afterSegment()));
     }

@@ -12,7 +12,7 @@ import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.server.UnaryResponses;
 import dev.isochrone.wire.EndpointWire;
-import dev.isochrone.wire.RequestWire;
+import dev.isochrone.wire.ScanWire;
 import dev.isochrone.wire.cluster.ForwardingGateway;
 import dev.isochrone.wire.cluster.ForwardingGatewayWire;
 import dev.isochrone.zone.gateway.Gateway;
@@ -54,7 +54,8 @@ public final class ForwardingService extends ForwardingGrpc.ForwardingImplBase {
       Optional<Refusal> outside =
           scans
               .redirects()
-              .checkResidency(RequestWire.table(request.getScan().getTable()), from.region());
+              .checkResidency(
+                  ScanWire.fromProto(request.getScan(), () -> "scan").orThrow(), from.region());
       if (outside.isPresent()) {
         throw outside.get().asException();
       }

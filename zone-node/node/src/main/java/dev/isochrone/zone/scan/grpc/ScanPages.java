@@ -129,7 +129,8 @@ final class ScanPages {
         request.range(),
         request.level(),
         new ScanRequest.Limits(Math.max(0, limits.rows() - rows), limits.pageRows()),
-        resume);
+        resume,
+        request.domain());
   }
 
   void complete() {

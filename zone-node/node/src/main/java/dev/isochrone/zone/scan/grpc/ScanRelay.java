@@ -116,7 +116,7 @@ final class ScanRelay {
   private Optional<Refusal> checkTransit(NodeEntry node, Refusal cause) {
     return pages
         .redirects()
-        .checkResidency(pages.rest().table(), forwarder.self().region())
+        .checkResidency(pages.rest(), forwarder.self().region())
         .map(
             reason ->
                 cause.kind() == RefusalKind.ELSEWHERE

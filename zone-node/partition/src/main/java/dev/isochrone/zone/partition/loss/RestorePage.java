@@ -97,6 +97,10 @@ public record RestorePage(List<Change> changes, Bytes next, int homeVersion, Slo
       PartitionMetadata metadata = snapshot.metadata();
       Slot last = lastCovered(metadata, query.slots());
       int frozen = metadata.parts().freeze().homeVersion();
+      Region own =
+          directory
+              .regionName(metadata.identity().orElseThrow().self().origin())
+              .orElseThrow(UNKNOWN_TABLE::asException);
       PartitionRows records = new PartitionRows(store, metadata);
       List<Change> changes = new ArrayList<>();
       long bytes = 0;
@@ -106,6 +110,9 @@ public record RestorePage(List<Change> changes, Bytes next, int homeVersion, Slo
           continue;
         }
         TableSpec table = directory.table(rule.tableId()).orElseThrow(UNKNOWN_TABLE::asException);
+        if (!directory.mayHold(table, own, query.asker())) {
+          continue; // Not even the key at which a page ends may go there.
+        }
         for (Iterator<KeyedRow> rows = rows(snapshot, table, query, last);
             rows.hasNext();
             scanned++) {
@@ -159,9 +166,8 @@ public record RestorePage(List<Change> changes, Bytes next, int homeVersion, Slo
   }
 
   private static boolean isHeld(StoredKey key, TableSpec table, Directory directory, Region asker) {
-    return (table.placement().copies().isAll() || !table.placement().locality().isHomed())
-        ? directory.mayHold(table, asker)
-        : Succession.home(directory, table, key)
+    return table.placement().copies().isAll()
+        || Succession.home(directory, table, key)
             .filter(home -> directory.holds(table, home, asker))
             .isPresent();
   }

@@ -1,0 +1,54 @@
+package dev.isochrone.client;
+
+import dev.isochrone.model.bytes.ByteReader;
+import dev.isochrone.model.bytes.ByteWriter;
+import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.model.bytes.FormatException;
+import dev.isochrone.model.refusal.Refusal;
+import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.model.table.DomainName;
+import java.util.Optional;
+import java.util.SortedSet;
+
+/**
+ * The position of a scan or list that reads the domains of a table in the order of their names:
+ * docs/formats.md, section 15.
+ *
+ * @param inner a node's token within that domain; empty at its beginning
+ */
+record DomainToken(DomainName domain, Bytes inner) {
+  private static final int FORMAT = 0x40;
+
+  /** Decodes a token; an empty one stands for the beginning of the first domain. */
+  static DomainToken decode(Bytes token, SortedSet<DomainName> domains) throws RefusedException {
+    if (token.isEmpty()) {
+      return new DomainToken(domains.first(), Bytes.EMPTY);
+    }
+    try {
+      ByteReader in = new ByteReader(token);
+      in.checkFormat(FORMAT, "token");
+      DomainToken decoded = new DomainToken(new DomainName(in.string()), in.rest());
+      if (domains.contains(decoded.domain)) {
+        return decoded;
+      }
+    } catch (FormatException | IllegalArgumentException e) {
+      // Refused below.
+    }
+    throw Refusal.of(
+            RefusalCode.INVALID_REQUEST, "the token belongs to none of the domains " + domains)
+        .asException();
+  }
+
+  /**
+   * The token that follows a page of this domain, given the node's token; empty after the last
+   * domain.
+   */
+  Bytes after(Bytes next, SortedSet<DomainName> domains) {
+    Optional<DomainName> where =
+        next.isEmpty() ? domains.tailSet(domain).stream().skip(1).findFirst() : Optional.of(domain);
+    return where
+        .map(name -> new ByteWriter().u8(FORMAT).string(name.name()).raw(next).toBytes())
+        .orElse(Bytes.EMPTY);
+  }
+}
