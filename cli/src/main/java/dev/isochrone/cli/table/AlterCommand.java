@@ -72,6 +72,9 @@ final class AlterCommand extends ClientCommand {
           table + " declares no columns, so it already accepts documents with any fields");
     }
     TableSpec after = before;
+    for (Column column : columns) { // First, because the ttl may name one.
+      after = client.schema().addColumn(table, column);
+    }
     if (!attributes.isEmpty()) {
       after = client.schema().setAttributes(table, change);
     }
@@ -80,9 +83,7 @@ final class AlterCommand extends ClientCommand {
           Inputs.parse(() -> following.get().applyTo(before.placement().followUsers()));
       after = client.schema().setFollowUsers(table, settings);
     }
-    for (Column column : columns) {
-      after = client.schema().addColumn(table, column);
-    }
+
     TableSpec tableSpec = after;
     print(
         before,

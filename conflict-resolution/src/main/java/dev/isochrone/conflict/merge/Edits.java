@@ -1,6 +1,9 @@
 package dev.isochrone.conflict.merge;
 
+import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.model.document.Document;
+import dev.isochrone.model.document.DocumentCodec;
 import dev.isochrone.model.document.Value;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
@@ -33,6 +36,9 @@ public record Edits(TableSpec table) {
   private Outcome<Edit> of(Patch patch, boolean replacesRow) {
     List<Edit.Change> changes = new ArrayList<>();
     try {
+      for (Document part : List.of(patch.assigned(), patch.removed(), patch.added())) {
+        Bytes unused = DocumentCodec.encode(part); // What fits no document could never be read.
+      }
       check(patch.assigned());
       for (Map.Entry<String, Value> each : patch.assigned().fields().entrySet()) {
         changes.add(assignment(field(each.getKey()), each.getValue()));
@@ -45,6 +51,9 @@ public record Edits(TableSpec table) {
       }
     } catch (RefusedException e) {
       return Outcome.refused(e.refusal());
+    } catch (FormatException e) {
+      return Outcome.refused(
+          Refusal.of(RefusalCode.INVALID_DOCUMENT, String.valueOf(e.getMessage())));
     }
     return Outcome.done(new Edit(replacesRow, changes));
   }

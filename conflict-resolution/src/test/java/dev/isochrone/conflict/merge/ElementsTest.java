@@ -160,6 +160,7 @@ class ElementsTest extends MergeProperties<SiblingSet> {
     assertThat(refusal(EDITS.ofPatch(Patch.EMPTY.remove("count", 1)))).contains("count: not a set");
     assertThat(refusal(EDITS.ofPatch(Patch.EMPTY.add("tags", Map.of()))))
         .contains("tags: takes single values");
+    assertThat(refusal(EDITS.ofPatch(Patch.EMPTY.set("", 1)))).contains("a field name has 0 bytes");
     assertThat(refusal(EDITS.ofPatch(Patch.EMPTY.set("other", 1))))
         .contains("other (int64): not declared");
   }
