@@ -32,7 +32,7 @@ import java.util.Set;
  * Transactions in all regions read these rows.
  */
 final class LoadWorkload implements WorkloadDefinition {
-  private static final Duration LOAD_INTERVAL = Duration.ofSeconds(8);
+  private static final Duration LOAD_INTERVAL = Duration.ofSeconds(30);
   private static final Duration READ_INTERVAL = Duration.ofMillis(500);
 
   /** Outlasts the minute after which an abandoned load is rolled back. */

@@ -147,6 +147,11 @@ final class Operator extends Server {
 
   /** Asks what the region's open cut waits for, and keeps all if the answer says so. */
   void askAboutCut(Site site) {
+    keepAllIfCutWaitsFor(site, "--keep-all");
+  }
+
+  /** Asks what a cut waits for, and gives it up if the answer has these words. */
+  void keepAllIfCutWaitsFor(Site site, String words) {
     FailoverOrder order = FailoverOrder.of(site.region());
     order(
         "question about the cut",
@@ -158,7 +163,7 @@ final class Operator extends Server {
                     World.CLUSTER,
                     new FailoverRequest(order, /* isDryRun= */ true, OptionalInt.empty())),
         plan -> {
-          if (plan.cutWaitsFor().filter(cause -> cause.contains("--keep-all")).isPresent()) {
+          if (plan.cutWaitsFor().filter(cause -> cause.contains(words)).isPresent()) {
             scheduler.count("cuts that keep all");
             failOver(
                 new FailoverRequest(

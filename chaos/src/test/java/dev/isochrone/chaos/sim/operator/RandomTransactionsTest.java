@@ -8,6 +8,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -75,12 +77,15 @@ class RandomTransactionsTest {
     }
   }
 
-  /**
-   * A region with older disks recorded a conflict of a row that never moved, and no copy had it.
-   */
-  @Test
-  void run_seedThatOnceFailed_passes() {
-    assertThat(OperatorRun.run(1_001_123).counts()).containsKey("seeds with losses");
+  @ParameterizedTest
+  @ValueSource(
+      longs = {
+        1_001_123, // No copy had the conflict record of a row that never moved.
+        1_001_395, // The relay of a lost region stopped a link for which its cut waited.
+        1_001_433 // So did a copy of all rows.
+      })
+  void run_seedThatOnceFailed_passes(long seed) {
+    assertThat(OperatorRun.run(seed).counts()).containsKey("seeds with losses");
   }
 
   @Test

@@ -151,6 +151,9 @@ final class Recovery {
             .flatMap(
                 name -> world.sites().stream().filter(site -> name.matches(site + "([-/].*)?")))
             .toList();
+    if (problem.says().contains("--keep-all")) { // A link that the cut may wait for.
+      failedOver.forEach(site -> operator.keepAllIfCutWaitsFor(site, "have not arrived"));
+    }
     switch (problem.kind()) {
       case REGION_SILENT -> bringBack(named.get(0));
       case REGION_FAILED_OVER -> {

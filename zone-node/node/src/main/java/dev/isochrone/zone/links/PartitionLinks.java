@@ -95,6 +95,7 @@ public final class PartitionLinks implements PartitionReplica.Listener, AutoClos
   /** The state whose steps are logged. Used by the thread that copies rows. */
   private PartitionMetadata.Parts logged;
 
+  private final Supplier<Directory> directory;
   private final DepartureRelay relay;
   private final RowHandOver handOver;
   private final LossRestorer restorer;
@@ -130,6 +131,7 @@ public final class PartitionLinks implements PartitionReplica.Listener, AutoClos
             replica, () -> context.outboxLimits().get().isPresent(), context.deletionsKept());
     this.restorer = new LossRestorer(replica, directory, context.lostRows());
     this.limitsCheckedNanos = context.ticker().nanos();
+    this.directory = directory;
     this.relay = new DepartureRelay(replica);
     this.logged = replica.metadata().parts();
     this.handOver = new RowHandOver(replica, directory, source.region());
@@ -316,7 +318,13 @@ public final class PartitionLinks implements PartitionReplica.Listener, AutoClos
   /** The tasks of {@link #copyRows}. Never blocks; called by the same thread. */
   public List<CopyTask> copyTasks() {
     List<CopyTask> tasks = new ArrayList<>();
-    tasks.add(new CopyTask("relay rows of departed regions", relay::next));
+    tasks.add(
+        new CopyTask(
+            "relay rows of departed regions",
+            () ->
+                DepartureRelay.mayMeetCut(directory.get(), replica)
+                    ? Optional.empty()
+                    : relay.next()));
     tasks.add(new CopyTask("hand over rows", handOver::next));
     for (Peer peer : peers.get()) {
       PeerCopier copier =

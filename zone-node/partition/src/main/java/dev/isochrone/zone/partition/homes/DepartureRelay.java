@@ -1,6 +1,7 @@
 package dev.isochrone.zone.partition.homes;
 
 import dev.isochrone.model.refusal.Outcome;
+import dev.isochrone.placement.Directory;
 import dev.isochrone.zone.partition.ApplyResult;
 import dev.isochrone.zone.partition.Replica;
 import dev.isochrone.zone.partition.outbox.RowPass;
@@ -46,6 +47,17 @@ public final class DepartureRelay {
         .filter(key -> replica.isLeader())
         .flatMap(key -> pass.next(key, metadata.outbox().trimmed()))
         .map(step -> replica.propose(new OwnershipCommand.Relay(departures.seals(), step)));
+  }
+
+  /**
+   * Whether rows of departed regions must wait, because an heir may still revert to a cut. It
+   * refuses the failed region's versions until then, so the link would stop in front of a freeze
+   * that the revert needs.
+   */
+  public static boolean mayMeetCut(Directory directory, Replica replica) {
+    return !directory.overrides().versions().openCuts().isEmpty()
+        || replica.metadata().parts().departures().byOrigin().keySet().stream()
+            .anyMatch(origin -> directory.departure(origin).isEmpty());
   }
 
   /** Apply looks at the siblings and conflict records of multi-master rows. */

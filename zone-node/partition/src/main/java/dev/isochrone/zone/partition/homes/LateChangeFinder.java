@@ -3,6 +3,7 @@ package dev.isochrone.zone.partition.homes;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.Origin;
 import dev.isochrone.model.Region;
+import dev.isochrone.model.Stamp;
 import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.model.key.KeyTuple;
 import dev.isochrone.model.refusal.Outcome;
@@ -48,6 +49,15 @@ public record LateChangeFinder(Region region, Directory directory) {
           Duration.ofMillis(200));
 
   /**
+   * A copy of all rows can't wait at its sender, because the revert may need the end of that copy.
+   */
+  private static final Refusal COPY_MEETS_CUT =
+      Refusal.later(
+          RefusalCode.NOT_READY,
+          "the batch has copies of a failed region's rows, whose heirs still revert its torn transactions; if they wait for this link, only 'isochrone region failover REGION --keep-all' ends that",
+          Duration.ofMillis(200));
+
+  /**
    * The command that applies a batch. Late changes are refused until their sender knows of its
    * failover, because it would count the acknowledgement for write concerns. They are also refused
    * during a cut, because the cursor would pass versions that are not in the rows.
@@ -63,22 +73,34 @@ public record LateChangeFinder(Region region, Directory directory) {
     List<Candidate> candidates = new ArrayList<>();
     try {
       for (Change change : batch.changes()) {
-        find(change, sender, log).ifPresent(candidates::add);
+        Optional<Candidate> candidate = find(change, sender, log);
+        if (candidate.isPresent() && meetsCut(candidate.get(), change, log)) {
+          return Outcome.refused(failed(sender).isPresent() ? CUT_OPEN : COPY_MEETS_CUT);
+        }
+        candidate.ifPresent(candidates::add);
       }
     } catch (FormatException e) {
       return Outcome.refused(
           Refusal.of(
               RefusalCode.INVALID_REQUEST, "invalid change from " + sender + ": " + e.problem()));
     }
-    if (versions().openCuts().stream()
-        .anyMatch(cut -> candidates.stream().anyMatch(each -> each.lostAt() >= cut.since()))) {
-      return Outcome.refused(CUT_OPEN);
-    }
+
     int senderFailedAt = failed(sender).map(this::failedAt).orElse(0);
     return !candidates.isEmpty() && batch.freeze().homeVersion() < senderFailedAt
         ? Outcome.refused(SENDER_UNAWARE)
         : Outcome.done(
             new RowCommand.Remote(batch, new LateChanges(versions().current(), candidates), 0));
+  }
+
+  /** A copy of a version that this partition has had changes no row, so it need not wait. */
+  private boolean meetsCut(Candidate candidate, Change change, PartitionMetadata log)
+      throws FormatException {
+    if (versions().openCuts().stream().noneMatch(cut -> candidate.lostAt() >= cut.since())) {
+      return false;
+    }
+    Stamp stamp = change.subject().version();
+    return change.kind() != Change.Kind.COPY
+        || stamp.at().isAfter(OriginFrontier.of(log, stamp.origin()).frontier());
   }
 
   private Optional<Candidate> find(Change change, Origin sender, PartitionMetadata log)

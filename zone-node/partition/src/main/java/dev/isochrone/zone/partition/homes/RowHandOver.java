@@ -73,6 +73,7 @@ public final class RowHandOver {
     Departures logged = replica.metadata().parts().departures();
     if (!replica.isLeader()
         || !pending.stream().allMatch(logged::hasReached)
+        || DepartureRelay.mayMeetCut(current, replica)
         || current.departure(region).filter(Departure::isSealed).isPresent()) {
       return Optional.empty();
     }
