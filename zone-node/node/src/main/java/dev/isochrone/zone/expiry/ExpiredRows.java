@@ -37,10 +37,10 @@ import java.util.Optional;
  * the multi-master rows that this region wrote last. Reads may block on the disk.
  */
 record ExpiredRows(Gateway gateway, RowSealer sealer, HybridClock clock) {
-  /** Reading so many rows takes a few milliseconds. */
+  /** Bounds how long a sweep holds its thread. */
   private static final int READ_MAX = 1_000;
 
-  /** Their log entry delays other writes by about a millisecond. */
+  /** Bounds how long their log entry delays other writes. */
   private static final int DELETIONS_MAX = 200;
 
   /** Beyond this, a region counts as away. It may still renew rows that have expired. */

@@ -39,7 +39,7 @@ import java.util.SortedMap;
 public record ResidencyFeature(
     NodeId self, Gateway gateway, ReplicaManager replicas, ComparisonThreads threads)
     implements NodeFeature {
-  /** Reading so many takes less than a second. */
+  /** Bounds the work of one call. */
   private static final int RECORDS_MAX = 50_000;
 
   @Override
