@@ -105,12 +105,16 @@ final class TransactionClients extends Server {
         .findFirst();
   }
 
+  /** A partition that has merged keeps its records while its parent waits for its history. */
   private static Stream<?> unfinished(Node node) {
     Stream<String> stored =
         node.replicas().applied().keySet().stream()
+            .filter(node.replicas().region().layout()::contains)
             .map(partition -> node.replicas().find(partition).orElseThrow().transactions())
             .filter(records -> !records.isEmpty())
-            .map(records -> records.prepares() + " and " + records.verdicts());
+            .map(
+                records ->
+                    records.prepares() + ", " + records.verdicts() + ", " + records.intents());
     return Stream.of(
             node.transactions().list().stream(),
             stored,
