@@ -60,6 +60,7 @@ class PermissionsTest {
     cluster.administer(
         "residency create eu --regions eu-west",
         "table create notes --key id:int64 --locality multi-master --policy lww",
+        "table create pages --key id:int64 --policy merge --columns views:counter",
         "table create secrets --key id:int64 --pinned eu-west --residency eu",
         "user create alice --password-file " + dir.resolve("password"),
         "grant admin to cert:local",

@@ -20,6 +20,7 @@ final class SampleCommands {
   private static final String SAMPLES =
       """
       put: orders FR/1 {}
+      patch: pages 1 --add views=1
       get: orders FR/1
       delete: orders FR/2
       batch: orders {"delete":"FR/3"}
@@ -41,6 +42,7 @@ final class SampleCommands {
       table drop: old_ROLE --yes
       residency create: eu --regions eu-west
       residency list:
+      residency check: secrets
       residency drop: eu
       region list:
       region remove: us-east --dry-run

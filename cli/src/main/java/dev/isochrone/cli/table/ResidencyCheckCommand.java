@@ -11,6 +11,7 @@ import dev.isochrone.client.ResidencyCheck;
 import dev.isochrone.hlc.PhysicalClock;
 import dev.isochrone.model.NodeId;
 import dev.isochrone.model.Region;
+import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.table.DomainName;
 import dev.isochrone.model.table.TableName;
@@ -72,6 +73,10 @@ final class ResidencyCheckCommand extends ClientCommand {
     IsochroneClient client = connect();
     Directory directory = client.directory();
     List<TableSpec> tables = tables(client, directory);
+    if (tables.isEmpty()) {
+      throw new InputException(
+          "no table that you can see has a residency domain, so there is nothing to prove");
+    }
     Instant began = Instant.ofEpochMilli(PhysicalClock.system().millis());
     int nodes =
         directory.regions().values().stream().mapToInt(region -> region.nodes().size()).sum();
@@ -127,7 +132,8 @@ final class ResidencyCheckCommand extends ClientCommand {
         : tables;
   }
 
-  private void check(ResidencyCheck check, Region region, NodeEntry node, List<TableSpec> tables) {
+  private void check(ResidencyCheck check, Region region, NodeEntry node, List<TableSpec> tables)
+      throws RefusedException {
     try {
       for (TableSpec table : tables) {
         check
@@ -136,6 +142,9 @@ final class ResidencyCheckCommand extends ClientCommand {
       }
       checked.add(node.id());
     } catch (RefusedException e) {
+      if (e.refusal().code() == RefusalCode.NOT_PERMITTED) {
+        throw e;
+      }
       unchecked.put(node.id(), e.refusal().message());
     }
   }

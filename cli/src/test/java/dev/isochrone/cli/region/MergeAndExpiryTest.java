@@ -220,6 +220,8 @@ class MergeAndExpiryTest {
       eventually(() -> assertThat(done(run(region, "scan visits"))).contains("0 rows"));
     }
     assertThat(done(run(EU, "table describe events -o yaml"))).contains("ttl: \"at+1d\"");
+    assertThat(cluster.node(US).metrics().metrics().text())
+        .containsPattern("isochrone_expired_rows_total [1-9]");
   }
 
   @Test
