@@ -48,31 +48,6 @@ public record LogPreamble(
     departures = List.copyOf(departures);
   }
 
-  /**
-   * Caches whether the log contains the whole preamble, because this is checked for every write.
-   * Thread-safe.
-   */
-  public static final class Progress {
-    private final LogPreamble preamble;
-    private volatile boolean complete;
-
-    public Progress(LogPreamble preamble) {
-      this.preamble = preamble;
-    }
-
-    public LogPreamble preamble() {
-      return preamble;
-    }
-
-    /** Whether the log contains the whole preamble. Once true, it stays true. */
-    public boolean isComplete(PartitionMetadata metadata) {
-      if (!complete) {
-        complete = preamble.isComplete(metadata);
-      }
-      return complete;
-    }
-  }
-
   /** The commands that the log does not contain yet. */
   public List<Command> missingCommands(PartitionMetadata metadata) {
     List<Command> commands = new ArrayList<>();
@@ -113,8 +88,8 @@ public record LogPreamble(
     return tableId <= lastTableId && rules.stream().noneMatch(rule -> rule.tableId() == tableId);
   }
 
-  /** Whether the log contains the whole preamble. */
-  boolean isComplete(PartitionMetadata metadata) {
+  /** Whether the log has its identity and the rules of all tables. */
+  public boolean isComplete(PartitionMetadata metadata) {
     for (ActiveRule rule : rules) {
       if (!metadata.parts().rules().containsKey(rule.tableId())) {
         return false;

@@ -127,7 +127,8 @@ public final class PartitionReplica implements Replica, AutoCloseable {
   private final Group<ProposalBatch> group;
   private final GroupCommit commit;
   private final Context context;
-  private volatile LogPreamble.Progress preambleProgress;
+  private volatile LogPreamble preamble;
+  private volatile boolean hasBegun;
   private final DiskRoom disk;
   private volatile TimeLimit preparePause;
 
@@ -146,7 +147,7 @@ public final class PartitionReplica implements Replica, AutoCloseable {
     this.stateMachine = stateMachine;
     this.group = group;
     this.context = context;
-    this.preambleProgress = new LogPreamble.Progress(preamble);
+    this.preamble = preamble;
     this.disk = disk;
     this.preparePause = TimeLimit.in(Duration.ZERO, context.ticker());
     this.commit =
@@ -206,7 +207,7 @@ public final class PartitionReplica implements Replica, AutoCloseable {
   }
 
   public SplitPlan splitPlan() {
-    return preambleProgress.preamble().split();
+    return preamble.split();
   }
 
   @Override
@@ -406,7 +407,7 @@ public final class PartitionReplica implements Replica, AutoCloseable {
    */
   public boolean mayLackOwnWrites() {
     return startCheck().flatMap(StartCheck::checkVerified).isPresent()
-        || (preambleProgress.preamble().checksStart() && checkLoss().isPresent());
+        || (preamble.checksStart() && checkLoss().isPresent());
   }
 
   /** Notes that a peer has no time that the log has skipped. */
@@ -538,7 +539,18 @@ public final class PartitionReplica implements Replica, AutoCloseable {
 
   @Override
   public boolean isReadyForWrites() {
-    return group.isLeader() && preambleProgress.isComplete(metadata());
+    return group.isLeader() && hasBegun();
+  }
+
+  /**
+   * Whether the log has had its whole preamble. A later table does not end that, or it would stop
+   * the writes and links of all others. Apply refuses rows of a table that has no rule yet.
+   */
+  private boolean hasBegun() {
+    if (!hasBegun && preamble.isComplete(metadata())) {
+      hasBegun = true;
+    }
+    return hasBegun;
   }
 
   /**
@@ -547,7 +559,7 @@ public final class PartitionReplica implements Replica, AutoCloseable {
    * thread-safe.
    */
   public void follow(LogPreamble preamble) {
-    preambleProgress = new LogPreamble.Progress(preamble);
+    this.preamble = preamble;
     if (preamble.split().isGiveDue(metadata())) {
       pausePrepares(Duration.ZERO); // From now on the plan refuses them.
     }
@@ -566,7 +578,7 @@ public final class PartitionReplica implements Replica, AutoCloseable {
     Optional<StartCheck> start = startCheck();
     start.flatMap(StartCheck::next).ifPresent(commit::submitAndForget);
     boolean mayGive = start.flatMap(StartCheck::checkGive).isEmpty() && !isOlderThanLayout();
-    preambleProgress.preamble().missingCommands(metadata()).stream()
+    preamble.missingCommands(metadata()).stream()
         .filter(command -> mayGive || !(command instanceof SlotCommand.Split))
         .forEach(commit::submitAndForget);
     if (stateMachine.isFarBehindLog() || checkStart().isPresent()) {
@@ -617,7 +629,7 @@ public final class PartitionReplica implements Replica, AutoCloseable {
       return refusal;
     }
     // Last, because the log's preamble needs space and the clock, too.
-    return preambleProgress.isComplete(metadata())
+    return hasBegun()
         ? checkStart()
         : Optional.of(
             Refusal.later(RefusalCode.NOT_READY, "the partition is not ready yet", RETRY_AFTER));
@@ -680,7 +692,7 @@ public final class PartitionReplica implements Replica, AutoCloseable {
   private Optional<Command> unloggedStart() {
     return timeGaps()
         .unclosedStart()
-        .filter(any -> preambleProgress.preamble().checksStart())
+        .filter(any -> preamble.checksStart())
         .filter(any -> metadata().identity().isPresent())
         .map(LossCommand.Started::new);
   }
@@ -688,7 +700,7 @@ public final class PartitionReplica implements Replica, AutoCloseable {
   /** A departing region's links verify nothing, and a loss needs no more proof. */
   private Optional<StartCheck> startCheck() {
     TimeGaps gaps = timeGaps();
-    LogPreamble preamble = preambleProgress.preamble();
+    LogPreamble preamble = this.preamble;
     PartitionMetadata metadata = metadata();
     if (!StartCheck.isDue(gaps)
         || !preamble.checksStart()

@@ -2,6 +2,7 @@ package dev.isochrone.zone.partition.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.Lists;
 import dev.isochrone.consensus.Group;
 import dev.isochrone.consensus.MemberId;
 import dev.isochrone.consensus.Proposal;
@@ -123,6 +124,18 @@ class PartitionReplicaTest {
     wallMillis -= 10_000;
     assertThat(refusal(replica.write(put(Condition.None.NONE), NO_DEADLINE)).code())
         .isEqualTo(RefusalCode.CLOCK_STALLED);
+  }
+
+  @Test
+  void follow_newTable_holdsUpNoOtherTable() {
+    replica.tick();
+    assertThat(replica.isReadyForWrites()).isTrue();
+
+    replica.follow(preamble(Samples.multiMaster(3, 1, 1, ConflictPolicy.LWW)));
+
+    assertThat(replica.isReadyForWrites()).as("for links").isTrue();
+    assertThat(replica.write(put(Condition.None.NONE), NO_DEADLINE).join())
+        .isInstanceOf(Outcome.Done.class);
   }
 
   /** The client can only tell from the kind that the same write may succeed later or elsewhere. */
@@ -458,25 +471,29 @@ class PartitionReplicaTest {
         });
   }
 
-  private PartitionReplica openReplica(PartitionStore store) throws IOException {
+  private static LogPreamble preamble(ActiveRule... more) {
     ActiveRule rule =
         new ActiveRule(
             1, 1, 1, TableLocality.REGIONAL_BY_ROW, Partitioning.HASH, 1, Optional.empty());
+    return new LogPreamble(
+        new PartitionIdentity(new OriginPartition(LOCAL, 0), 1, List.of(SlotRange.ALL)),
+        List.of(REMOTE),
+        Lists.asList(rule, Samples.multiMaster(2, 1, 1, ConflictPolicy.LWW), more),
+        0,
+        List.of(),
+        HomeVersions.NONE,
+        0,
+        SplitPlan.NONE,
+        List.of(),
+        /* checksStart= */ false);
+  }
+
+  private PartitionReplica openReplica(PartitionStore store) throws IOException {
     return PartitionReplica.open(
         store,
         new PartitionReplica.Context(
             clock, () -> 0, new ResponseBatch(), Keyring.of(), TimeGaps.now(clock)),
-        new LogPreamble(
-            new PartitionIdentity(new OriginPartition(LOCAL, 0), 1, List.of(SlotRange.ALL)),
-            List.of(REMOTE),
-            List.of(rule, Samples.multiMaster(2, 1, 1, ConflictPolicy.LWW)),
-            0,
-            List.of(),
-            HomeVersions.NONE,
-            0,
-            SplitPlan.NONE,
-            List.of(),
-            /* checksStart= */ false),
+        preamble(),
         new PartitionReplica.GroupFactory() {
           @Override
           public <P extends Proposal> Group<P> join(ReplicatedStateMachine<P> state) {
