@@ -167,25 +167,25 @@ class ScanTest {
   @Test
   void scan_leaderKilled_resumesWithoutGapsOrDuplicates() throws Exception {
     Table table = cluster.client(US_EAST).table("cities");
-    // More data than the connection buffers.
-    putAll(table, "US", 0, 300, "x".repeat(20_000));
-    NodeId leader = cluster.leader(US_EAST);
+    // More than the connection buffers: gRPC lets its window grow up to 8 MiB.
+    putAll(table, "US", 0, 600, "x".repeat(20_000));
 
     List<Long> ids = new ArrayList<>();
     try (RowScan scan = table.scan(of("US"), ScanOptions.DEFAULT.withPageSize(20))) {
-      for (int i = 0; i < 10; i++) {
-        ids.add(id(scan.next().orElseThrow().key()));
-      }
+      ids.add(id(scan.next().orElseThrow().key()));
+      NodeId leader = scan.header().orElseThrow().served().node();
       cluster.cluster.kill(leader);
-      ids.addAll(ids(scan));
+      try {
+        ids.addAll(ids(scan));
+      } finally {
+        cluster.cluster.start(leader);
+        cluster.awaitLeaders();
+      }
 
       assertThat(scan.resumeCount()).isPositive();
       assertThat(scan.header().orElseThrow().served().node()).isNotEqualTo(leader);
-    } finally {
-      cluster.cluster.start(leader);
-      cluster.awaitLeaders();
     }
-    assertThat(ids).isEqualTo(LongStream.range(0, 300).boxed().toList());
+    assertThat(ids).isEqualTo(LongStream.range(0, 600).boxed().toList());
   }
 
   @Test

@@ -27,7 +27,7 @@ class Ipv6Test {
     assumeTrue(loopback != null, "this machine has no IPv6 loopback address");
     List<String> hosts = List.of("::1", "::1%" + loopback.getName(), "::1");
     try (RatisNodes nodes =
-            new RatisNodes(hosts, directory, RatisGroupContractTest.QUICK, config -> config);
+            new RatisNodes(hosts, directory, RatisGroupContractTest.CONFIG, config -> config);
         RatisGroupHarness harness = new RatisGroupHarness(nodes)) {
       MemberId leader = harness.leader();
 

@@ -53,7 +53,10 @@ class LeaderDiesDuringInstallTest {
       NextLog nextLog, boolean isStateComplete, @TempDir Path directory) throws Exception {
     try (RatisNodes nodes =
             new RatisNodes(
-                3, directory, RatisGroupContractTest.QUICK, RatisGroupContractTest::smallSegments);
+                3,
+                directory,
+                RatisGroupContractTest.CONFIG,
+                RatisGroupContractTest::smallSegments);
         RatisGroupHarness harness =
             new RatisGroupHarness(nodes, transfer -> slow(transfer, isStateComplete))) {
       MemberId leader = harness.leader();
@@ -98,7 +101,10 @@ class LeaderDiesDuringInstallTest {
   void leaderResigns_duringInstall_commitsAfterIt(@TempDir Path directory) throws Exception {
     try (RatisNodes nodes =
             new RatisNodes(
-                3, directory, RatisGroupContractTest.QUICK, RatisGroupContractTest::smallSegments);
+                3,
+                directory,
+                RatisGroupContractTest.CONFIG,
+                RatisGroupContractTest::smallSegments);
         RatisGroupHarness harness =
             new RatisGroupHarness(nodes, transfer -> slow(transfer, true))) {
       MemberId leader = harness.leader();

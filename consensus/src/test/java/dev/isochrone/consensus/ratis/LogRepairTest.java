@@ -47,7 +47,7 @@ class LogRepairTest {
     directory = temporary;
     nodes =
         new RatisNodes(
-            3, directory, RatisGroupContractTest.QUICK, RatisGroupContractTest::smallSegments);
+            3, directory, RatisGroupContractTest.CONFIG, RatisGroupContractTest::smallSegments);
   }
 
   @AfterEach

@@ -38,7 +38,7 @@ class MemberChangesTest {
   void start(@TempDir Path directory) throws IOException {
     nodes =
         new RatisNodes(
-            4, directory, RatisGroupContractTest.QUICK, RatisGroupContractTest::smallSegments);
+            4, directory, RatisGroupContractTest.CONFIG, RatisGroupContractTest::smallSegments);
   }
 
   @AfterAll

@@ -53,7 +53,7 @@ class OfflineLogTest {
     Member self = new Member(new MemberId("m0"), "127.0.0.1", TestPorts.free());
     RatisConfig config =
         RatisGroupContractTest.smallSegments(
-            RatisConfig.of(self, directory, RatisGroupContractTest.QUICK));
+            RatisConfig.of(self, directory, RatisGroupContractTest.CONFIG));
     try (RatisNode node = RatisNode.start(config, scheduler, ConnectionGate.OPEN)) {
       Group<TestProposal> member =
           node.join(group, List.of(self), stateMachine, singleMemberContext());
@@ -175,7 +175,7 @@ class OfflineLogTest {
     Member self = new Member(new MemberId("m0"), "127.0.0.1", TestPorts.free());
     RatisConfig config =
         RatisGroupContractTest.smallSegments(
-            RatisConfig.of(self, copy, RatisGroupContractTest.QUICK));
+            RatisConfig.of(self, copy, RatisGroupContractTest.CONFIG));
     try (RatisNode node = RatisNode.start(config, scheduler, ConnectionGate.OPEN)) {
       Group<TestProposal> member =
           node.join(group, List.of(self), recordingStateMachine, singleMemberContext());

@@ -25,13 +25,11 @@ import org.junit.jupiter.api.io.TempDir;
 /** Runs the contract on three Ratis servers in one process, with a new group for each test. */
 @TestInstance(Lifecycle.PER_CLASS)
 class RatisGroupContractTest extends GroupContract {
-  /**
-   * Short elections for short tests. An unnecessary election on a busy machine does no harm here.
-   */
-  static final GroupConfig QUICK =
+  /** Many tests need a leader that stays, so elections begin no earlier than on a server. */
+  static final GroupConfig CONFIG =
       new GroupConfig(
-          Duration.ofMillis(300),
-          Duration.ofMillis(600),
+          GroupConfig.DEFAULT.electionTimeoutMin(),
+          GroupConfig.DEFAULT.electionTimeoutMax(),
           Duration.ofSeconds(1),
           ENTRY_BYTES_MAX,
           /* keptEntriesMax= */ Long.MAX_VALUE);
@@ -46,7 +44,7 @@ class RatisGroupContractTest extends GroupContract {
 
   @BeforeAll
   void start(@TempDir Path directory) throws IOException {
-    nodes = new RatisNodes(3, directory, QUICK, RatisGroupContractTest::smallSegments);
+    nodes = new RatisNodes(3, directory, CONFIG, RatisGroupContractTest::smallSegments);
   }
 
   @AfterAll

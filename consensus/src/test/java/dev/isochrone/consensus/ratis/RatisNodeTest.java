@@ -142,7 +142,7 @@ class RatisNodeTest {
   void start_notLoopbackWithoutTls_fails(@TempDir Path other) {
     RatisConfig everywhere =
         RatisConfig.of(
-            new Member(new MemberId("m0"), "0.0.0.0", 7402), other, RatisGroupContractTest.QUICK);
+            new Member(new MemberId("m0"), "0.0.0.0", 7402), other, RatisGroupContractTest.CONFIG);
 
     assertThatThrownBy(() -> RatisNode.start(everywhere, scheduler, ConnectionGate.OPEN))
         .isInstanceOf(InsecureAddressException.class)
@@ -370,7 +370,7 @@ class RatisNodeTest {
         RatisConfig.of(
             new Member(new MemberId("m0"), "127.0.0.1", port),
             directory,
-            RatisGroupContractTest.QUICK);
+            RatisGroupContractTest.CONFIG);
     return new RatisConfig(
         wide.listen(),
         wide.directory(),

@@ -49,7 +49,7 @@ class SilentConnectionTest {
 
   @BeforeEach
   void start(@TempDir Path directory) throws IOException {
-    nodes = new RatisNodes(3, directory, RatisGroupContractTest.QUICK, config -> config);
+    nodes = new RatisNodes(3, directory, RatisGroupContractTest.CONFIG, config -> config);
     GroupContext context =
         new GroupContext(
             (member, answer) -> {
@@ -163,7 +163,8 @@ class SilentConnectionTest {
   private CompletableFuture<Confirmation> askAfterLease() {
     Group<TestProposal> leader = group(leader());
     hold(true);
-    long endNanos = System.nanoTime() + RatisGroupContractTest.QUICK.electionTimeoutMin().toNanos();
+    long endNanos =
+        System.nanoTime() + RatisGroupContractTest.CONFIG.electionTimeoutMin().toNanos();
     await("the end of the lease")
         .pollInterval(Duration.ofMillis(5))
         .until(() -> System.nanoTime() - endNanos > 0);

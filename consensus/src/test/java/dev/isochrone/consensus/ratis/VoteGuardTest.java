@@ -62,7 +62,7 @@ class VoteGuardTest {
   void start(@TempDir Path directory) throws IOException {
     nodes =
         new RatisNodes(
-            4, directory, RatisGroupContractTest.QUICK, RatisGroupContractTest::smallSegments);
+            4, directory, RatisGroupContractTest.CONFIG, RatisGroupContractTest::smallSegments);
     disk = directory.resolve(member(2).id().name());
     toAbsent =
         NettyChannelBuilder.forAddress(member(2).host(), member(2).port()).usePlaintext().build();
