@@ -8,6 +8,7 @@ import dev.isochrone.model.Region;
 import dev.isochrone.model.Version;
 import dev.isochrone.model.request.WriteConcern;
 import dev.isochrone.model.table.HomeVersions;
+import dev.isochrone.model.table.TableName;
 import dev.isochrone.placement.Departure;
 import dev.isochrone.region.directory.GlobalDirectoryState;
 import java.util.ArrayList;
@@ -61,8 +62,11 @@ final class History {
   }
 
   /** The preview that an operator has seen before a failover. */
-  record Preview(
-      Region region, int homeVersion, long beganMillis, FailoverPreview.TableChange table) {}
+  record Preview(Region region, int homeVersion, long beganMillis, FailoverPreview said) {
+    Optional<FailoverPreview.TableChange> of(TableName table) {
+      return said.tables().stream().filter(each -> each.table().equals(table)).findAny();
+    }
+  }
 
   /**
    * A region went back to older disks.
@@ -173,8 +177,18 @@ final class History {
             .noneMatch(other -> failover.millis() < other.millis() && other.millis() <= end);
   }
 
-  List<Preview> previews() {
-    return previews;
+  void onPreview(Preview preview) {
+    previews.add(preview);
+  }
+
+  /** The previews that may have led to a failover. */
+  List<Preview> previews(Ouster failover) {
+    return previews.stream()
+        .filter(preview -> preview.region().equals(failover.region()))
+        .filter(
+            preview ->
+                Math.max(HomeVersions.FIRST, preview.homeVersion() + 1) == failover.version())
+        .toList();
   }
 
   /** By forgotten region, the time after which its preview has given up its writes. */

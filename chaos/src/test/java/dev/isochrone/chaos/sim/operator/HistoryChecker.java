@@ -7,7 +7,6 @@ import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.request.WriteConcern;
 import dev.isochrone.model.row.ConflictRecord;
-import dev.isochrone.model.table.HomeVersions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -160,13 +159,8 @@ final class HistoryChecker {
    */
   private void checkPreview(History.Ouster failover) {
     List<History.Preview> previews =
-        history.previews().stream()
-            .filter(preview -> preview.region().equals(failover.region()))
-            .filter(preview -> preview.table().table().equals(Row.TABLE))
-            .filter(
-                preview ->
-                    Math.max(HomeVersions.FIRST, preview.homeVersion() + 1) == failover.version())
-            .toList();
+        history.previews(failover).stream().filter(each -> each.of(Row.TABLE).isPresent()).toList();
+
     if (!previews.isEmpty() && history.wasAlone(failover)) {
       List<Write> ofRegion =
           lost.stream().filter(write -> isLostBy(failover, write.answer().orElseThrow())).toList();
@@ -187,8 +181,9 @@ final class HistoryChecker {
   }
 
   private static boolean names(History.Preview preview, List<Write> writes) {
-    HlcTimestamp complete = preview.table().completeUpTo().orElse(HlcTimestamp.MIN);
-    FailoverPreview.Loss loss = preview.table().lost();
+    FailoverPreview.TableChange table = preview.of(Row.TABLE).orElseThrow();
+    HlcTimestamp complete = table.completeUpTo().orElse(HlcTimestamp.MIN);
+    FailoverPreview.Loss loss = table.lost();
     long earlier =
         writes.stream()
             .filter(write -> write.answer().orElseThrow().endedMillis() < preview.beganMillis())

@@ -120,16 +120,13 @@ final class Operator extends Server {
                 .region(site.region())
                 .ifPresent(
                     failed -> {
-                      for (FailoverPreview.TableChange table :
-                          preview(site, new FailoverSurvey(directory, failed, plan, nodes))
-                              .tables()) {
-                        world
-                            .history()
-                            .previews()
-                            .add(
-                                new History.Preview(
-                                    site.region(), plan.homeVersion(), began, table));
-                      }
+                      FailoverPreview said =
+                          preview(site, new FailoverSurvey(directory, failed, plan, nodes));
+                      world
+                          .history()
+                          .onPreview(
+                              new History.Preview(site.region(), plan.homeVersion(), began, said));
+
                       failOver(
                           new FailoverRequest(
                               plan.withHeirs(order),

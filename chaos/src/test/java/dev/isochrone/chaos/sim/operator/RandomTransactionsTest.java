@@ -73,7 +73,7 @@ class RandomTransactionsTest {
     }
     assertThat(counts).containsKey("seeds with whole losses");
     if (seeds >= 50) {
-      assertThat(counts).containsKey("transactions lost whole");
+      assertThat(counts).containsKeys("transactions lost whole", "checked counts of transactions");
     }
   }
 

@@ -6,13 +6,16 @@ import dev.isochrone.chaos.check.transaction.BankChecker;
 import dev.isochrone.chaos.check.transaction.ListAppendChecker;
 import dev.isochrone.chaos.check.transaction.ListTransaction;
 import dev.isochrone.chaos.check.transaction.PhantomChecker;
+import dev.isochrone.client.FailoverPreview;
 import dev.isochrone.model.document.Document;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
 /** Judges all transactions, after {@link Recovery} has made the copies of each row equal. */
@@ -43,11 +46,13 @@ record TransactionChecker(World world, TransactionClients clients) {
   /** A transaction that has survived has all its appends, and all that it has read. */
   private void checkWhole(Map<String, List<Long>> finalLists) {
     Set<Long> kept = finalLists.values().stream().flatMap(List::stream).collect(Collectors.toSet());
+    List<ListTransaction> lost = new ArrayList<>();
     for (ListTransaction each : clients.appends().history()) {
       List<Long> appended = Lists.transform(each.appends(), ListTransaction.Append::element);
       if (appended.stream().noneMatch(kept::contains)) {
         if (!appended.isEmpty() && each.outcome() == ListTransaction.Outcome.COMMITTED) {
           world.scheduler().count("transactions lost whole");
+          lost.add(each);
         }
       } else if (!kept.containsAll(appended)) {
         throw new AssertionError("a failover has torn " + each);
@@ -59,6 +64,28 @@ record TransactionChecker(World world, TransactionClients clients) {
         throw new AssertionError("a failover has lost what was read by " + each);
       }
     }
+    if (world.history().ousters().size() == 1) {
+      checkPreview(world.history().previews(world.history().ousters().get(0)), lost);
+    }
+  }
+
+  /** An exact count includes all lost transactions that were acknowledged before the preview. */
+  private void checkPreview(List<History.Preview> previews, List<ListTransaction> lost) {
+    if (!previews.isEmpty() && previews.stream().allMatch(each -> isTooLow(each, lost))) {
+      throw new AssertionError(
+          "a failover lost more transactions than its preview said: " + previews + ", but " + lost);
+    }
+  }
+
+  private boolean isTooLow(History.Preview preview, List<ListTransaction> lost) {
+    long began = TimeUnit.MILLISECONDS.toNanos(preview.beganMillis());
+    long earlier = lost.stream().filter(each -> each.acknowledgedNanos() < began).count();
+    Optional<FailoverPreview.Loss> exact =
+        preview.said().lostTransactions().filter(FailoverPreview.Loss::isExact);
+    if (exact.isPresent() && earlier > 0) {
+      world.scheduler().count("checked counts of transactions");
+    }
+    return exact.filter(said -> said.count() < earlier).isPresent();
   }
 
   /**
