@@ -92,7 +92,7 @@ class HelpExamplesTest {
             .pollInSameThread()
             .until(() -> Command.at(endpoint, words), it -> it.code() != ExitCode.LATER.number());
     // No row is as old as the past that an example asks for.
-    boolean isAbsent = example.startsWith("isochrone get") && example.contains("--as-of");
+    boolean isAbsent = example.contains("isochrone get") && example.contains("--as-of");
     assertThat(result.code())
         .as("%s%n%s", example, result.err())
         .isEqualTo(isAbsent ? ExitCode.NEGATIVE.number() : 0);

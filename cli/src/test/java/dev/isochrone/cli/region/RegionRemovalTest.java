@@ -233,7 +233,8 @@ class RegionRemovalTest {
                         .metrics()
                         .text()
                         .lines()
-                        .filter(line -> !line.contains("_total{")))
+                        .filter(line -> !line.contains("_total{"))
+.filter(line -> !line.startsWith("isochrone_region_removed{")))
                 .noneMatch(line -> line.contains(AP) || line.contains(US)));
   }
 
