@@ -32,6 +32,7 @@ import dev.isochrone.cli.partition.HotCommand;
 import dev.isochrone.cli.partition.PartitionCommand;
 import dev.isochrone.cli.region.LeaderCommand;
 import dev.isochrone.cli.region.RegionCommand;
+import dev.isochrone.cli.relocation.RelocationCommand;
 import dev.isochrone.cli.replication.ReplicationCommand;
 import dev.isochrone.cli.replication.VerifyCommand;
 import dev.isochrone.cli.row.BatchCommand;
@@ -103,6 +104,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
       ResidencyCommand.class,
       RegionCommand.class,
       HomeCommand.class,
+      RelocationCommand.class,
       StatusCommand.class,
       TransactionsCommand.class,
       HotCommand.class,

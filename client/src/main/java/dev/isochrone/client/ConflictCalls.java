@@ -45,11 +45,13 @@ record ConflictCalls(IsochroneClient client, ClientDirectoryCache directories, T
   }
 
   ConflictPage list(Bytes from, int max) throws RefusedException {
-    SortedSet<DomainName> domains = client.findTable(table).placement().homeDomains();
+    TableSpec spec = client.findTable(table);
+    SortedSet<DomainName> domains = spec.placement().homeDomains();
     if (domains.isEmpty()) {
       return list(client.servingNodes(table), Optional.empty(), from, max);
     }
-    DomainToken position = DomainToken.decode(from, domains);
+    DomainToken position = DomainToken.decode(from, domains, spec.versions().rule());
+    position.requireUnchanged(spec.versions().rule());
     ConflictPage page =
         list(
             client.nodesIn(position.domain()),

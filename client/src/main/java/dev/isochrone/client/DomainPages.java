@@ -7,6 +7,7 @@ import dev.isochrone.model.scan.ScannedRow;
 import dev.isochrone.model.table.DomainName;
 import java.util.SortedSet;
 import java.util.function.Function;
+import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 final class DomainPages implements RowScan.Pages {
   private final SortedSet<DomainName> domains;
   private final ScanOptions options;
+  private final IntSupplier ruleVersion;
   private final Function<ScanOptions, RowScan> open;
   private long rows;
   private @Nullable RowScan scan;
@@ -22,18 +24,24 @@ final class DomainPages implements RowScan.Pages {
   /**
    * Creates the pages; sends nothing.
    *
+   * @param ruleVersion that of the table in the client's directory. Nodes refuse a scan by an older
+   *     one
    * @param open creates the scan of one domain
    */
   DomainPages(
-      SortedSet<DomainName> domains, ScanOptions options, Function<ScanOptions, RowScan> open) {
+      SortedSet<DomainName> domains,
+      ScanOptions options,
+      IntSupplier ruleVersion,
+      Function<ScanOptions, RowScan> open) {
     this.options = options;
     this.domains = domains;
+    this.ruleVersion = ruleVersion;
     this.open = open;
   }
 
   @Override
   public ScanPage<ScannedRow> fetch(Bytes resume, int rowsMax) throws RefusedException {
-    DomainToken from = DomainToken.decode(resume, domains);
+    DomainToken from = DomainToken.decode(resume, domains, ruleVersion.getAsInt());
     if (scan == null) {
       scan =
           open.apply(
@@ -43,6 +51,11 @@ final class DomainPages implements RowScan.Pages {
                   .withLimit(Math.max(0, options.limit() - rows)));
     }
     ScanPage<ScannedRow> page = scan.nextPage();
+    if (resume.isEmpty() && from.ruleVersion() != ruleVersion.getAsInt()) {
+      close(); // The client's directory was old, and no row was returned yet.
+      return fetch(resume, rowsMax);
+    }
+    from.requireUnchanged(ruleVersion.getAsInt());
     rows += page.rows().size();
     if (page.resume().isEmpty()) {
       close();

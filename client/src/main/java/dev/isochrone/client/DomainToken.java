@@ -8,6 +8,7 @@ import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.table.DomainName;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.SortedSet;
 
@@ -15,20 +16,24 @@ import java.util.SortedSet;
  * The position of a scan or list that reads the domains of a table in the order of their names:
  * docs/formats.md, section 15.
  *
+ * @param ruleVersion that of the table when the first page was read
  * @param inner a node's token within that domain; empty at its beginning
  */
-record DomainToken(DomainName domain, Bytes inner) {
+record DomainToken(DomainName domain, int ruleVersion, Bytes inner) {
   private static final int FORMAT = 0x40;
 
   /** Decodes a token; an empty one stands for the beginning of the first domain. */
-  static DomainToken decode(Bytes token, SortedSet<DomainName> domains) throws RefusedException {
+  static DomainToken decode(Bytes token, SortedSet<DomainName> domains, int ruleVersion)
+      throws RefusedException {
     if (token.isEmpty()) {
-      return new DomainToken(domains.first(), Bytes.EMPTY);
+      return new DomainToken(domains.first(), ruleVersion, Bytes.EMPTY);
     }
     try {
       ByteReader in = new ByteReader(token);
       in.checkFormat(FORMAT, "token");
-      DomainToken decoded = new DomainToken(new DomainName(in.string()), in.rest());
+      DomainToken decoded =
+          new DomainToken(
+              new DomainName(in.string()), in.nonNegativeInt("rule version"), in.rest());
       if (domains.contains(decoded.domain)) {
         return decoded;
       }
@@ -41,6 +46,20 @@ record DomainToken(DomainName domain, Bytes inner) {
   }
 
   /**
+   * Refuses to go on after a stage of a relocation, which may have taken rows to a domain that was
+   * read already.
+   */
+  void requireUnchanged(int present) throws RefusedException {
+    if (present != ruleVersion) {
+      throw Refusal.later(
+              RefusalCode.STALE,
+              "a relocation has changed the domains of rows meanwhile; read the table again from its beginning",
+              Duration.ZERO)
+          .asException();
+    }
+  }
+
+  /**
    * The token that follows a page of this domain, given the node's token; empty after the last
    * domain.
    */
@@ -48,7 +67,14 @@ record DomainToken(DomainName domain, Bytes inner) {
     Optional<DomainName> where =
         next.isEmpty() ? domains.tailSet(domain).stream().skip(1).findFirst() : Optional.of(domain);
     return where
-        .map(name -> new ByteWriter().u8(FORMAT).string(name.name()).raw(next).toBytes())
+        .map(
+            name ->
+                new ByteWriter()
+                    .u8(FORMAT)
+                    .string(name.name())
+                    .u32(ruleVersion)
+                    .raw(next)
+                    .toBytes())
         .orElse(Bytes.EMPTY);
   }
 }

@@ -183,7 +183,7 @@ public final class Homes {
   }
 
   /** A key stays in its residency domain. The nodes that serve this client come first. */
-  private List<Address> nodesThatMayHold(TableName name, HomeScope scope) throws RefusedException {
+  List<Address> nodesThatMayHold(TableName name, HomeScope scope) throws RefusedException {
     TableSpec table = client.findTable(name);
     if (table.placement().isResidentByHome()) {
       Optional<DomainName> domain = new ScopePaths(client.directory(), table).findDomain(scope);

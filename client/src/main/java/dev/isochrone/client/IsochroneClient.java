@@ -430,6 +430,11 @@ public final class IsochroneClient implements AutoCloseable {
     return new Homes(this);
   }
 
+  /** Changes which regions hold rows. */
+  public Relocations relocations() {
+    return new Relocations(this);
+  }
+
   /** Shows and splits partitions. */
   public Partitions partitions() {
     return new Partitions(this);

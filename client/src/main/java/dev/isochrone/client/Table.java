@@ -35,12 +35,11 @@ import dev.isochrone.wire.home.ScopePaths;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
-import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.IntSupplier;
 
 /**
  * Reads, writes and scans the rows of one table. Most operations exist in a blocking form and in an
@@ -524,13 +523,14 @@ public final class Table {
     SortedSet<DomainName> domains =
         range
             .prefix()
-            .flatMap(paths::findDomain)
-            .<SortedSet<DomainName>>map(only -> new TreeSet<>(Set.of(only)))
+            .map(paths::findDomains)
             .orElse(spanned.orElseThrow().placement().homeDomains());
+    IntSupplier placement =
+        () -> client.directory().table(name).map(table -> table.versions().rule()).orElse(0);
     return client.scan(
         scanned,
         complete,
-        new DomainPages(domains, complete, inOne -> client.scan(scanned, inOne)));
+        new DomainPages(domains, complete, placement, inOne -> client.scan(scanned, inOne)));
   }
 
   private Optional<TableSpec> findIfSeveralPartitionKeys(ScanRange range) {

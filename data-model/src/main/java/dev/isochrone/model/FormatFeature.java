@@ -58,7 +58,9 @@ public enum FormatFeature {
   /** Tables have the policy {@code merge}. */
   MERGEABLE_ROWS(3),
   /** The rows of one table stay in the domains of their homes. */
-  RESIDENCY_BY_HOME(3);
+  RESIDENCY_BY_HOME(3),
+  /** Rows get other holders, and regions forget rows. */
+  RELOCATIONS(3);
 
   private final int level;
 

@@ -15,7 +15,7 @@ import java.util.function.Function;
 
 /**
  * The regions with copies of tables that have a number of copies, as the last change of regions
- * left them (docs/adr/0034). A region never loses a copy.
+ * left them (docs/adr/0034). Only a relocation takes a copy from a region.
  *
  * @param byTable by table id and home. A home without an entry has its copies in the nearest
  *     regions

@@ -1,10 +1,15 @@
 package dev.isochrone.placement;
 
+import com.google.common.collect.Sets;
 import dev.isochrone.model.ClusterId;
 import dev.isochrone.model.Coordinates;
 import dev.isochrone.model.Origin;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.model.geography.GreatCircle;
+import dev.isochrone.model.home.Relocation;
+import dev.isochrone.model.key.Key;
+import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.model.table.Copies;
 import dev.isochrone.model.table.DomainName;
 import dev.isochrone.model.table.TableName;
@@ -41,6 +46,7 @@ import java.util.stream.Stream;
  * @param departures regions that leave or have left; those that were removed are not among the
  *     regions
  * @param copyPlan where copies are, if a table has a number of them and regions have changed
+ * @param relocation the one that is under way
  */
 public record Directory(
     long version,
@@ -52,7 +58,8 @@ public record Directory(
     int lastTableId,
     List<Departure> departures,
     Set<Region> joinedLater,
-    CopyPlan copyPlan) {
+    CopyPlan copyPlan,
+    Optional<Relocation> relocation) {
 
   /** The id of the cluster, and its name for people. */
   public record Cluster(ClusterId id, String name) {}
@@ -116,6 +123,32 @@ public record Directory(
       checkRegionsExist(homes, regions.keySet(), "a moved home of " + table.name());
       checkResidency(table, homes, domains);
     }
+  }
+
+  /** A directory without a relocation. */
+  public Directory(
+      long version,
+      Cluster cluster,
+      SortedMap<Region, RegionEntry> regions,
+      SortedMap<TableName, TableSpec> tables,
+      SortedMap<DomainName, ResidencyDomain> domains,
+      HomeOverrides overrides,
+      int lastTableId,
+      List<Departure> departures,
+      Set<Region> joinedLater,
+      CopyPlan copyPlan) {
+    this(
+        version,
+        cluster,
+        regions,
+        tables,
+        domains,
+        overrides,
+        lastTableId,
+        departures,
+        joinedLater,
+        copyPlan,
+        Optional.empty());
   }
 
   /** A directory that no region has joined or left. */
@@ -209,6 +242,52 @@ public record Directory(
       return true;
     }
     return regions.containsKey(home) && CopyPlan.holders(this, table, home).contains(region);
+  }
+
+  /** The regions that {@linkplain #holds hold} the table's rows with this home. */
+  public SortedSet<Region> holders(TableSpec table, Region home) {
+    return new TreeSet<>(Sets.filter(regions.keySet(), region -> holds(table, home, region)));
+  }
+
+  /**
+   * Whether the region must not keep a row. With residency by home, a row whose domain was lost
+   * belongs nowhere.
+   */
+  public boolean isForeign(TableSpec table, StoredKey key, Region region) {
+    return !mayHold(table, region)
+        || Succession.home(this, table, key)
+            .map(home -> !holds(table, home, region))
+            .orElse(table.placement().isResidentByHome());
+  }
+
+  /** The relocation in which the table takes part. */
+  public Optional<Relocation> relocation(TableSpec table) {
+    return relocation.filter(open -> open.covers(table.id()));
+  }
+
+  /** Whether a relocation sends a row to the region, as a holder in the other placement. */
+  public boolean relocatesTo(TableSpec table, StoredKey key, Region region) {
+    return relocation.filter(Relocation::isSending).isPresent()
+        && otherHolders(table, key).contains(region);
+  }
+
+  /** The holders of a row in the other placement of a relocation. The narrowest scope decides. */
+  public Set<Region> otherHolders(TableSpec table, StoredKey stored) {
+    Map<Bytes, SortedSet<Region>> scopes =
+        relocation.map(open -> open.scopes(table.id())).orElse(Map.of());
+    if (scopes.isEmpty()) {
+      return Set.of();
+    }
+    Key key = Succession.decode(table, stored);
+    return Optional.<Set<Region>>ofNullable(scopes.get(overrides.tokenOfPartitionKey(table, key)))
+        .or(() -> overrides.tokenOfHomeValue(table, key).map(scopes::get))
+        .or(() -> Optional.ofNullable(scopes.get(Bytes.EMPTY)))
+        .or(
+            () ->
+                HomeResolver.applyRule(this, table, key)
+                    .toOptional()
+                    .map(home -> scopes.get(overrides.tokenOfRuleHome(table, home))))
+        .orElse(Set.of());
   }
 
   /**

@@ -188,7 +188,7 @@ public record HomeOverrides(
     return token(table, OF_PARTITION_KEY, key.prefix(table.partitionKeyColumns()));
   }
 
-  private Optional<Bytes> tokenOfHomeValue(TableSpec table, Key key) {
+  Optional<Bytes> tokenOfHomeValue(TableSpec table, Key key) {
     return HomeResolver.homeValue(table, key).map(value -> tokenOfValue(table, value));
   }
 

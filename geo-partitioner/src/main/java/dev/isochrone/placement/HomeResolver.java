@@ -2,6 +2,7 @@ package dev.isochrone.placement;
 
 import dev.isochrone.model.Coordinates;
 import dev.isochrone.model.Region;
+import dev.isochrone.model.geography.GreatCircle;
 import dev.isochrone.model.key.Key;
 import dev.isochrone.model.key.KeyPart;
 import dev.isochrone.model.key.KeyTuple;
@@ -82,7 +83,7 @@ final class HomeResolver {
         : Optional.empty();
   }
 
-  private static Outcome<Region> applyRule(Directory directory, TableSpec table, Key key) {
+  static Outcome<Region> applyRule(Directory directory, TableSpec table, Key key) {
     HomeRule rule = table.placement().rule();
     if (rule instanceof HomeRule.Pinned pinned) {
       return Outcome.done(pinned.region());

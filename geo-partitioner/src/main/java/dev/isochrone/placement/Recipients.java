@@ -19,6 +19,9 @@ public record Recipients(Supplier<Directory> directory, Region sender) implement
   public Decision of(int tableId, Region region) {
     Directory current = directory.get();
     Decision decision = Residency.of(() -> current).of(tableId, region);
+    if (decision.permission() == Permission.MAY_HOLD && isDecidedByRow(current, tableId, region)) {
+      return new Decision(Permission.SOME_ROWS, decision.domain());
+    }
     Optional<TableSpec> byHome =
         current.table(tableId).filter(table -> table.placement().isResidentByHome());
     if (byHome.isPresent() && !current.mayHold(byHome.get(), sender, region)) {
@@ -45,6 +48,16 @@ public record Recipients(Supplier<Directory> directory, Region sender) implement
         : new Decision(Permission.MUST_NOT_HOLD, decision.domain());
   }
 
+  /** After a relocation, a sender can have changes of rows that it does not hold. */
+  private boolean isDecidedByRow(Directory directory, int tableId, Region region) {
+    return directory
+        .table(tableId)
+        .filter(TableSpec::isRelocated)
+        .filter(table -> !table.placement().isStoredWhole() || !directory.mayHold(table, region))
+        .filter(table -> !isRemoved(directory, sender) && !isRemoved(directory, region))
+        .isPresent();
+  }
+
   @Override
   public boolean isRecipient(StoredKey key, Region region) {
     Directory current = directory.get();
@@ -53,7 +66,12 @@ public record Recipients(Supplier<Directory> directory, Region sender) implement
     }
     return current
         .table(key.tableId())
-        .filter(table -> isRecipient(current, table, key, region))
+        .filter(
+            table ->
+                current.relocatesTo(table, key, region)
+                    || (table.placement().copies().isAll()
+                        ? !current.isForeign(table, key, region)
+                        : isRecipient(current, table, key, region)))
         .isPresent();
   }
 

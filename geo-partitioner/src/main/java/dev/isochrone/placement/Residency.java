@@ -5,6 +5,7 @@ import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.table.DomainName;
+import dev.isochrone.model.table.TableSpec;
 import java.util.Optional;
 import java.util.function.Supplier;
 
@@ -74,7 +75,7 @@ public interface Residency {
           .map(
               table ->
                   new Decision(
-                      current.mayHold(table, region)
+                      mayReceive(current, table, region)
                           ? Permission.MAY_HOLD
                           : Permission.MUST_NOT_HOLD,
                       table.placement().residency()))
@@ -86,5 +87,14 @@ public interface Residency {
                           : Permission.UNKNOWN_TABLE,
                       Optional.empty()));
     };
+  }
+
+  /** Changes for the other holders of a relocation can be on their way until its end. */
+  private static boolean mayReceive(Directory directory, TableSpec table, Region region) {
+    return directory.mayHold(table, region)
+        || directory
+            .relocation()
+            .filter(open -> open.others(table.id()).contains(region))
+            .isPresent();
   }
 }

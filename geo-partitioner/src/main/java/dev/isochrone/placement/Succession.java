@@ -3,6 +3,7 @@ package dev.isochrone.placement;
 import dev.isochrone.model.Origin;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.bytes.FormatException;
+import dev.isochrone.model.key.Key;
 import dev.isochrone.model.key.KeyTuple;
 import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.model.table.HomeRule;
@@ -17,6 +18,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 /**
  * Gives the rows of a removed region new homes. No other row changes its home. All methods are pure
@@ -29,7 +31,8 @@ public final class Succession {
   /**
    * The region that takes over a table's rows: the preferred one if it may store them, else the
    * nearest one with a copy, else the nearest one that may store them. Regions that depart
-   * themselves or are failed over don't count.
+   * themselves don't count. A failed-over one inherits only from a lost region, and only if no
+   * other can, because its failover would wait for that region for good.
    *
    * @param directory still contains the region
    * @return empty if no other region may store the rows
@@ -39,10 +42,14 @@ public final class Succession {
     List<Region> candidates =
         directory.nearestCandidates(table, region).stream()
             .filter(other -> directory.departure(other).isEmpty())
-            .filter(other -> !directory.overrides().versions().failovers().containsKey(other))
             .sorted(Comparator.comparing(other -> !directory.holds(table, region, other)))
             .toList();
-    return preferred.filter(candidates::contains).or(() -> candidates.stream().findFirst());
+    Set<Region> failed = directory.overrides().versions().failovers().keySet();
+    boolean isLost = directory.departure(region).filter(Departure::isSealed).isPresent();
+    return Stream.concat(preferred.filter(candidates::contains).stream(), candidates.stream())
+        .filter(other -> !failed.contains(other))
+        .findFirst()
+        .or(() -> candidates.stream().filter(any -> isLost).findFirst());
   }
 
   /**
@@ -100,18 +107,38 @@ public final class Succession {
 
   /**
    * The region that answers for a version of a row with a home: the one that wrote it or, after its
-   * removal, the row's new home. Empty if the directory does not know the origin or the table.
+   * removal or a relocation, the row's home. Empty if the directory does not know the origin or the
+   * table.
    */
   public static Optional<Origin> owner(Directory directory, StoredKey key, Origin writer) {
-    if (directory.origin(writer).isPresent()) {
+    Optional<Region> region = directory.origin(writer).map(RegionEntry::region);
+    if (region.isPresent() && !hasLeft(directory, key, region.get())) {
       return Optional.of(writer);
     }
     return directory
-        .departure(writer)
-        .flatMap(removed -> directory.table(key.tableId()))
+        .regionName(writer)
+        .flatMap(known -> directory.table(key.tableId()))
         .flatMap(table -> home(directory, table, key))
         .flatMap(directory::region)
         .map(RegionEntry::origin);
+  }
+
+  /** Whether a relocation has left the row in other regions than the writer's own rows. */
+  private static boolean hasLeft(Directory directory, StoredKey key, Region writer) {
+    return directory
+        .table(key.tableId())
+        .filter(TableSpec::isRelocated)
+        .flatMap(
+            table ->
+                home(directory, table, key)
+                    .filter(home -> !home.equals(writer))
+                    .filter(
+                        home ->
+                            !directory.holds(table, home, writer)
+                                || !directory
+                                    .holders(table, home)
+                                    .equals(directory.holders(table, writer))))
+        .isPresent();
   }
 
   /** The home of a stored row; empty if the table's rule gives it none. */
@@ -121,9 +148,13 @@ public final class Succession {
 
   /** The same with its epoch and former homes. */
   public static Optional<Home> locate(Directory directory, TableSpec table, StoredKey key) {
+    return HomeResolver.resolve(directory, table, decode(table, key), Optional.empty())
+        .toOptional();
+  }
+
+  static Key decode(TableSpec table, StoredKey key) {
     try {
-      return HomeResolver.resolve(directory, table, KeyTuple.decode(key.tuple()), Optional.empty())
-          .toOptional();
+      return KeyTuple.decode(key.tuple());
     } catch (FormatException e) {
       throw new IllegalArgumentException("a stored key of " + table.name() + " is damaged", e);
     }

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.isochrone.model.Coordinates;
 import dev.isochrone.model.Region;
+import dev.isochrone.model.geography.GreatCircle;
 import dev.isochrone.model.key.Key;
 import dev.isochrone.model.key.KeyPart;
 import dev.isochrone.model.refusal.Outcome;

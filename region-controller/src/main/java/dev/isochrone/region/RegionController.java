@@ -36,6 +36,8 @@ import dev.isochrone.region.membership.DirectoryGroups;
 import dev.isochrone.region.membership.DirectoryPropagation;
 import dev.isochrone.region.metrics.ControllerMetrics;
 import dev.isochrone.region.nodes.RegionNodes;
+import dev.isochrone.region.relocation.RelocationDriver;
+import dev.isochrone.region.relocation.grpc.RelocationsService;
 import dev.isochrone.region.store.ReplicatedDirectory;
 import dev.isochrone.region.store.ReplicatedDirectory.MemberEndpoint;
 import dev.isochrone.region.tables.LoadDriver;
@@ -80,6 +82,7 @@ public final class RegionController implements AutoCloseable {
   private final FollowDriver follow;
   private final BalanceDriver balance;
   private final LoadDriver loads;
+  private final RelocationDriver relocations;
   private final VoterReconciler voters;
   private final Monitoring monitoring;
   private final DirectoryWaits waits;
@@ -133,7 +136,10 @@ public final class RegionController implements AutoCloseable {
         new BalanceDriver(
             controlPlane, nodes, regionDirectory, loadCalls, config.balance(), ticker);
 
-    loads = new LoadDriver(controlPlane, new GrpcFreezeSurvey(host.channels), ticker);
+    loads = new LoadDriver(controlPlane, GrpcFreezeSurvey.ofLoads(host.channels), ticker);
+    relocations =
+        new RelocationDriver(
+            controlPlane, GrpcFreezeSurvey.ofRelocations(host.channels), PhysicalClock.system());
     monitoring =
         Monitoring.of(config.self(), process, controlPlane, globalDirectory, regionDirectory);
     cleanup.add(monitoring.servers());
@@ -222,6 +228,7 @@ public final class RegionController implements AutoCloseable {
             failovers, () -> host.roster.voters().stream().map(MemberEndpoint::internal).toList())
         .serve(services);
     new LoadsService(loads).serve(services);
+    new RelocationsService(relocations).serve(services);
     new AccessServices(controlPlane, nodes).serve(services);
     new FollowDirectoryService(new FollowRequests(controlPlane, follow::candidates))
         .serve(services);
@@ -250,6 +257,7 @@ public final class RegionController implements AutoCloseable {
           follow.advance();
           balance.advance();
           loads.advance(controlPlane.isGlobalLeader());
+          relocations.advance();
         });
   }
 

@@ -32,6 +32,7 @@ import dev.isochrone.wire.FieldPath;
 import dev.isochrone.wire.ProtoBytes;
 import dev.isochrone.wire.failover.CutWire;
 import dev.isochrone.wire.failover.LeaseWire;
+import dev.isochrone.wire.relocation.RelocationWire;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -63,6 +64,7 @@ public final class DirectoryWire {
         .departures()
         .forEach(departure -> proto.addDeparture(DepartureWire.toProto(departure)));
     copyPlan(directory.copyPlan(), proto);
+    directory.relocation().map(RelocationWire::toProto).ifPresent(proto::setRelocation);
     return proto.build();
   }
 
@@ -187,7 +189,10 @@ public final class DirectoryWire {
                 directory.getLastTableId(),
                 departures,
                 regions(directory.getJoinedLaterList()),
-                copyPlan(directory.getHomeCopiesList())));
+                copyPlan(directory.getHomeCopiesList()),
+                directory.hasRelocation()
+                    ? Optional.of(RelocationWire.read(directory.getRelocation()))
+                    : Optional.empty()));
   }
 
   private static HomeOverrides overrides(dev.isochrone.api.v1.Directory directory, FieldPath path)

@@ -29,6 +29,9 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.UUID;
 import java.util.stream.Collectors;
 
@@ -72,37 +75,48 @@ public final class ScopePaths {
     return FieldPath.toOutcome(() -> path(scope));
   }
 
-  /**
-   * The residency domain of a scope's rows; empty if they have no home. No move leaves a domain.
-   */
+  /** The residency domain of a scope's home; empty if it has none. */
   public Optional<DomainName> findDomain(HomeScope scope) {
-    Map<Bytes, HomeOverrides.MovedHome> moved =
-        directory.overrides().byTable().getOrDefault(table.id(), Collections.emptySortedMap());
     return find(scope)
         .toOptional()
-        // The rows of a removed region have only a moved home.
         .flatMap(
             path ->
-                path.ruleHome()
-                    .or(
-                        () ->
-                            Optional.ofNullable(
-                                    moved.get(path.value().orElse(path.scope().token())))
-                                .map(HomeOverrides.MovedHome::home)))
-        .flatMap(home -> directory.domain(table, home))
-        .map(ResidencyDomain::name);
+                Optional.ofNullable(moved().get(path.scope().token()))
+                    .or(() -> path.value().map(moved()::get))
+                    .map(HomeOverrides.MovedHome::home)
+                    .or(path::ruleHome))
+        .flatMap(this::domainOf);
   }
 
-  /**
-   * The same for the rows whose keys begin like this; empty if the prefix lacks the rule's column.
-   */
-  public Optional<DomainName> findDomain(Key prefix) {
-    return column
-        .filter(index -> index < prefix.parts().size())
-        .flatMap(
-            index ->
-                findDomain(
-                    new HomeScope.Value(new KeyForm.Typed(Key.of(prefix.parts().get(index))))));
+  /** The domains that may have rows whose keys begin like this. */
+  public SortedSet<DomainName> findDomains(Key prefix) {
+    Optional<DomainName> own =
+        prefix.parts().size() >= table.partitionKeyColumns()
+            ? findDomain(new HomeScope.PartitionKey(new KeyForm.Typed(prefix)))
+            : column
+                .filter(index -> index < prefix.parts().size())
+                .flatMap(
+                    index ->
+                        findDomain(
+                            new HomeScope.Value(
+                                new KeyForm.Typed(Key.of(prefix.parts().get(index))))));
+    if (own.isEmpty()) {
+      return table.placement().homeDomains();
+    }
+    SortedSet<DomainName> domains = new TreeSet<>(Set.of(own.get()));
+    if (table.isRelocated() && prefix.parts().size() < table.partitionKeyColumns()) {
+      // Single keys may have left the domain of their value, and their tokens don't say which.
+      moved().values().forEach(home -> domains.addAll(domainOf(home.home()).stream().toList()));
+    }
+    return domains;
+  }
+
+  private Map<Bytes, HomeOverrides.MovedHome> moved() {
+    return directory.overrides().byTable().getOrDefault(table.id(), Collections.emptySortedMap());
+  }
+
+  private Optional<DomainName> domainOf(Region home) {
+    return directory.domain(table, home).map(ResidencyDomain::name);
   }
 
   private ScopePath path(HomeScope scope) throws RefusedException {

@@ -38,9 +38,11 @@ final class SampleCommands {
       table list:
       table describe: orders
       table alter: orders --follow-users off
+      table relocate: orders --dry-run
       table truncate: old_ROLE --yes
       table drop: old_ROLE --yes
       residency create: eu --regions eu-west
+      residency alter: eu --regions eu-west --dry-run
       residency list:
       residency check: secrets
       residency drop: eu
@@ -54,6 +56,8 @@ final class SampleCommands {
       home list:
       home history:
       home candidates:
+      relocation status:
+      relocation cancel: 1
       status:
       hot:
       transactions:

@@ -6,7 +6,9 @@ import dev.isochrone.cli.command.InputException;
 import dev.isochrone.cli.command.Inputs;
 import dev.isochrone.cli.output.CommandOutput;
 import dev.isochrone.cli.output.OutputValue;
+import dev.isochrone.cli.relocation.RelocationRun;
 import dev.isochrone.client.Homes;
+import dev.isochrone.client.Relocations;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.home.HomeMove;
 import dev.isochrone.model.home.HomeScope;
@@ -60,6 +62,18 @@ final class MoveHomeCommand extends ClientCommand {
   @Option(names = "--to", paramLabel = "REGION", required = true, description = "The new home.")
   private String to = "";
 
+  @Option(
+      names = "--copy-rows",
+      description =
+          "Allow a home whose copies are in other regions. The rows are relocated, as by 'table relocate'.")
+  private boolean copiesRows;
+
+  @Option(
+      names = "--leave-domain",
+      description =
+          "The same, also for a home in another residency domain. The old domain forgets the rows.")
+  private boolean mayLeaveDomain;
+
   @Option(names = "--dry-run", description = "Only check, and show what would happen.")
   private boolean isDryRun;
 
@@ -78,6 +92,11 @@ final class MoveHomeCommand extends ClientCommand {
     Region target = Inputs.region("", to);
     if (waitSeconds < 0) {
       throw new InputException("--wait " + waitSeconds + ": must not be negative");
+    }
+    if (copiesRows || mayLeaveDomain) {
+      Relocations.Change change = Relocations.Change.move(name, scope, target);
+      return new RelocationRun(connect().relocations(), err(), output::print)
+          .run(mayLeaveDomain ? change.leavingDomain() : change, isDryRun, waitSeconds);
     }
     Homes homes = connect().homes();
     HomeMove move = homes.preview(name, scope, target);

@@ -7,6 +7,7 @@ import dev.isochrone.cli.output.TableColumns;
 import dev.isochrone.client.IsochroneClient;
 import dev.isochrone.diagnosis.Diagnosis;
 import dev.isochrone.diagnosis.OpenFailovers;
+import dev.isochrone.diagnosis.OpenRelocation;
 import dev.isochrone.diagnosis.PendingDepartures;
 import dev.isochrone.diagnosis.Problem;
 import dev.isochrone.diagnosis.StatusResponses;
@@ -101,6 +102,7 @@ public final class StatusCommand extends ClientCommand {
     List<Problem> problems = new ArrayList<>(PendingDepartures.request(client));
     problems.addAll(OpenFailovers.of(client.directory()));
     problems.addAll(Diagnosis.of(responses));
+    problems.addAll(OpenRelocation.of(client.directory()));
     problems.addAll(TransactionsInDoubt.request(client, responses));
     CommandOutput result =
         new CommandOutput()

@@ -6,7 +6,9 @@ import dev.isochrone.cli.command.ExitCode;
 import dev.isochrone.cli.command.InputException;
 import dev.isochrone.cli.output.CommandOutput;
 import dev.isochrone.cli.output.TableColumns;
+import dev.isochrone.cli.relocation.RelocationRun;
 import dev.isochrone.client.IsochroneClient;
+import dev.isochrone.client.Relocations;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.table.DomainName;
 import dev.isochrone.model.table.TableName;
@@ -19,6 +21,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -26,10 +29,11 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "residency",
     description =
-        "Creates, lists, checks and drops residency domains: sets of regions that rows never leave.",
+        "Creates, changes, lists, checks and drops residency domains: sets of regions that rows never leave.",
     synopsisSubcommandLabel = "COMMAND",
     subcommands = {
       ResidencyCommand.Create.class,
+      ResidencyCommand.Alter.class,
       ResidencyCommand.Listing.class,
       ResidencyCheckCommand.class,
       ResidencyCommand.Drop.class,
@@ -47,6 +51,17 @@ public final class ResidencyCommand extends CommandGroup {
     }
   }
 
+  private static ResidencyDomain domain(String name, List<String> regions) throws InputException {
+    SortedSet<Region> named = new TreeSet<>();
+    for (String region : regions) {
+      if (!Region.isName(region)) {
+        throw new InputException("--regions " + region + ": not a region's name, such as eu-west");
+      }
+      named.add(new Region(region));
+    }
+    return new ResidencyDomain(name(name), named);
+  }
+
   private static Optional<ResidencyDomain> findDomain(Directory directory, DomainName name) {
     return Optional.ofNullable(directory.domains().get(name));
   }
@@ -55,7 +70,7 @@ public final class ResidencyCommand extends CommandGroup {
   @Command(
       name = "create",
       description = {
-        "Creates a residency domain, which can't be changed later.",
+        "Creates a residency domain.",
         "A domain that already exists with the same regions is left unchanged."
       },
       footer = "  isochrone residency create atlantic --regions eu-west,us-east")
@@ -73,7 +88,7 @@ public final class ResidencyCommand extends CommandGroup {
 
     @Override
     protected ExitCode run() throws Exception {
-      ResidencyDomain domain = domain();
+      ResidencyDomain domain = domain(name, regions);
       IsochroneClient client = connect();
       boolean existed = findDomain(client.directory(), domain.name()).equals(Optional.of(domain));
       client.schema().createDomain(domain);
@@ -83,18 +98,6 @@ public final class ResidencyCommand extends CommandGroup {
               directory -> findDomain(directory, domain.name()).equals(Optional.of(domain)));
       print(client.directory(), domain, existed, propagation);
       return ExitCode.DONE;
-    }
-
-    private ResidencyDomain domain() throws InputException {
-      SortedSet<Region> named = new TreeSet<>();
-      for (String region : regions) {
-        if (!Region.isName(region)) {
-          throw new InputException(
-              "--regions " + region + ": not a region's name, such as eu-west");
-        }
-        named.add(new Region(region));
-      }
-      return new ResidencyDomain(ResidencyCommand.name(name), named);
     }
 
     private void print(
@@ -111,6 +114,35 @@ public final class ResidencyCommand extends CommandGroup {
       propagation.addTo(result);
       SingleRegionDomainWarning.addTo(result, directory, domain.name()::equals);
       output.print(result);
+    }
+  }
+
+  /** {@code isochrone residency alter}. */
+  @Command(
+      name = "alter",
+      description = {
+        "Changes the regions of a domain, while its tables are read and written.",
+        "New members get the rows, and former ones forget them. A region that leaves must be no home of these tables."
+      },
+      footer = "  isochrone residency alter atlantic --regions eu-west,us-east,ap-south --dry-run")
+  static final class Alter extends ClientCommand {
+    @Parameters(paramLabel = "NAME", description = "The domain.")
+    private String name = "";
+
+    @Option(
+        names = "--regions",
+        required = true,
+        split = ",",
+        paramLabel = "REGION",
+        description = "All regions that the domain shall have.")
+    private List<String> regions = List.of();
+
+    @Mixin private RelocationRun.Options options = new RelocationRun.Options();
+
+    @Override
+    protected ExitCode run() throws Exception {
+      Relocations.Change change = Relocations.Change.of(domain(name, regions));
+      return new RelocationRun(connect().relocations(), err(), output::print).run(change, options);
     }
   }
 

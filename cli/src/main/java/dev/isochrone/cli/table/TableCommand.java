@@ -7,13 +7,14 @@ import picocli.CommandLine.Command;
 /** {@code isochrone table}. */
 @Command(
     name = "table",
-    description = "Creates, lists, describes, changes, empties and drops tables.",
+    description = "Creates, lists, describes, changes, relocates, empties and drops tables.",
     synopsisSubcommandLabel = "COMMAND",
     subcommands = {
       CreateCommand.class,
       ListCommand.class,
       DescribeCommand.class,
       AlterCommand.class,
+      RelocateCommand.class,
       TruncateCommand.class,
       DropCommand.class,
       CommandLine.HelpCommand.class

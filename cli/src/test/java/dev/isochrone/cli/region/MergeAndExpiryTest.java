@@ -56,10 +56,8 @@ class MergeAndExpiryTest {
   void start(@TempDir Path dir) throws Exception {
     String[] all = ALL.toArray(String[]::new);
     cluster = new SmallRegions(dir, all);
-    String file = cluster.describe(ALL, List.of());
-    cluster.startControllers(all);
-    done(Command.run("init", "-f", file));
-    cluster.startNodes(all);
+    cluster.startAll(all);
+
     eventually(() -> done(run(EU, "table create plain --key id --policy lww")));
   }
 

@@ -234,7 +234,7 @@ class RegionRemovalTest {
                         .text()
                         .lines()
                         .filter(line -> !line.contains("_total{"))
-.filter(line -> !line.startsWith("isochrone_region_removed{")))
+                        .filter(line -> !line.startsWith("isochrone_region_removed{")))
                 .noneMatch(line -> line.contains(AP) || line.contains(US)));
   }
 

@@ -1,5 +1,6 @@
 package dev.isochrone.cli.region;
 
+import dev.isochrone.cli.Command;
 import dev.isochrone.consensus.GroupConfig;
 import dev.isochrone.hlc.PhysicalClock;
 import dev.isochrone.hlc.Ticker;
@@ -73,6 +74,14 @@ final class SmallRegions implements AutoCloseable {
     this.dir = dir;
     this.names = List.of(names);
     this.base = FreePorts.baseFor(2 * names.length);
+  }
+
+  /** Creates a cluster of these regions, and starts all its servers. */
+  void startAll(String... regions) throws IOException {
+    String file = describe(List.of(regions), List.of());
+    startControllers(regions);
+    Outcomes.done(Command.run("init", "-f", file));
+    startNodes(regions);
   }
 
   /** Writes the cluster's file, and returns its path. */

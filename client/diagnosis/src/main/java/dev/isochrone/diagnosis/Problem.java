@@ -48,7 +48,8 @@ public record Problem(Kind kind, String where, String says, Optional<Instant> si
     TRANSACTION_IN_DOUBT,
     FEW_VOTES,
     UPGRADE_NOT_FINAL,
-    RESIDENCY;
+    RESIDENCY,
+    RELOCATION;
 
     /** Returns the name in JSON output, such as {@code node-silent}. */
     public String label() {
@@ -60,7 +61,10 @@ public record Problem(Kind kind, String where, String says, Optional<Instant> si
      * once there is no failure, so a state that only the rest of the upgrade ends is none.
      */
     public boolean isFailure() {
-      return this != FEW_VOTES && this != RESIDENCY && this != UPGRADE_NOT_FINAL;
+      return this != FEW_VOTES
+          && this != RESIDENCY
+          && this != RELOCATION
+          && this != UPGRADE_NOT_FINAL;
     }
   }
 

@@ -33,4 +33,18 @@ public record MovedScope(
       throw new IllegalArgumentException(home + " is both the home and a former one");
     }
   }
+
+  /** The same home for the rows of another scope. */
+  public MovedScope as(ScopeId other) {
+    return new MovedScope(table, other, home, epoch, former, reason, time, takenFrom);
+  }
+
+  /** These rows or a part of them at a new home. They inherit the former homes. */
+  public MovedScope movedTo(
+      ScopeId part, Region to, int version, MoveReason why, Instant at, List<Region> failed) {
+    SortedMap<Region, Integer> homes = new TreeMap<>(former);
+    homes.put(home, version);
+    homes.remove(to);
+    return new MovedScope(table, part, to, version, homes, why, Optional.of(at), failed);
+  }
 }

@@ -87,7 +87,9 @@ public record RequestHeader(
     }
     RoutedBy by = routedBy.get();
     boolean mayMissMove = !by.followsMoves() && noForward && homeEpoch >= HomeVersions.FIRST;
-    return by.ruleVersion() == ruleVersion
+    // A relocation raises the rule's version several times. If it moves the row, the epoch says so.
+    boolean isRelocated = HomeVersions.isOfRelocation(Math.max(ruleVersion, by.ruleVersion()));
+    return (by.ruleVersion() == ruleVersion || isRelocated)
         && (by.homeEpoch() == homeEpoch || (mayMissMove && by.homeEpoch() < homeEpoch));
   }
 

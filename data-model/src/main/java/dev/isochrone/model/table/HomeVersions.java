@@ -99,6 +99,11 @@ public record HomeVersions(
             .toList();
   }
 
+  /** Whether a rule has this version from a relocation. Others have version 1. */
+  public static boolean isOfRelocation(int ruleVersion) {
+    return ruleVersion >= FIRST;
+  }
+
   /** The versions after one more change of homes. */
   public HomeVersions next() {
     return new HomeVersions(Math.max(FIRST, Math.addExact(current, 1)), failovers, leases, cuts);

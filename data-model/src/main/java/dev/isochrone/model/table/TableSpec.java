@@ -45,7 +45,7 @@ public record TableSpec(
    * @param residency the domain that the rows must not leave; empty if they may be stored anywhere
    * @param copies the number of regions that store a copy of each row
    * @param reads the consistency of reads that do not specify one
-   * @param followUsers the only part that can change after the table was created
+   * @param followUsers whether rows move to the regions that write them
    * @param homeDomains residency by home: each row stays in the one of these domains that has its
    *     home. Empty for other tables
    */
@@ -291,7 +291,7 @@ public record TableSpec(
   /**
    * The current versions of a table's settings, each starting at 1.
    *
-   * @param rule incremented when the home rule changes
+   * @param rule the home version of the last stage of a relocation; 1 without one
    * @param schema incremented when the columns change
    * @param policy incremented when the conflict policy changes
    */
@@ -401,6 +401,18 @@ public record TableSpec(
   public TableSpec with(Placement other) {
     return new TableSpec(
         id, name, key, partitionKeyColumns, columns, other, versions, attributes, load);
+  }
+
+  /** A copy that a stage of a relocation has reached, at this home version. */
+  public TableSpec relocatedAt(int homeVersion) {
+    Versions next = new Versions(homeVersion, versions.schema(), versions.policy());
+    return new TableSpec(
+        id, name, key, partitionKeyColumns, columns, placement, next, attributes, load);
+  }
+
+  /** Whether a relocation has ever begun. Since then, the writer of a row need not hold it. */
+  public boolean isRelocated() {
+    return HomeVersions.isOfRelocation(versions.rule());
   }
 
   /** A copy with other attributes. */

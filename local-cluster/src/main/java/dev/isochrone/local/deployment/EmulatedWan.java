@@ -118,7 +118,8 @@ public final class EmulatedWan implements AutoCloseable {
         directory.lastTableId(),
         directory.departures(),
         directory.joinedLater(),
-        directory.copyPlan());
+        directory.copyPlan(),
+        directory.relocation());
   }
 
   private NodeEntry behindProxy(NodeId from, NodeEntry to) {

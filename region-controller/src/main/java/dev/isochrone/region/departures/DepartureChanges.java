@@ -18,6 +18,7 @@ import dev.isochrone.region.directory.GlobalDraft;
 import dev.isochrone.region.directory.MovedHomes;
 import dev.isochrone.region.directory.Overlaps.Operation;
 import dev.isochrone.region.directory.RegionRecord;
+import dev.isochrone.region.directory.RelocationRecord;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedSet;
@@ -61,6 +62,11 @@ record DepartureChanges(GlobalDirectoryState state) {
                       state.departures().with(departure, begin.heir().or(() -> earlierHeir));
                   next.homes = homesWithout(departure);
                   LostDomains.removeFrom(next);
+                  if (state.openRelocation().isPresent()) {
+                    // Learners must not forget what they get now. They hear of this version first.
+                    next.homes = next.homes.withNextVersion();
+                    next.relocation = next.relocation.map(RelocationRecord::interrupted);
+                  }
                 }));
     boolean hasRows = known.published().isPresent();
     Optional<Refusal> refusal =
@@ -178,7 +184,9 @@ record DepartureChanges(GlobalDirectoryState state) {
     }
     Directory directory = state.directory();
     for (TableSpec table : state.tables().values()) {
-      if (Succession.heir(directory, table, region, Optional.empty()).isEmpty()) {
+      if (Succession.heir(directory, table, region, Optional.empty())
+          .filter(this::mayInherit)
+          .isEmpty()) {
         return refuse(
             RefusalCode.INVALID_REQUEST,
             "the residency domain of table "
@@ -192,6 +200,11 @@ record DepartureChanges(GlobalDirectoryState state) {
       }
     }
     return Optional.empty();
+  }
+
+  private boolean mayInherit(Region heir) {
+    return !state.homes().isFailedOver(heir)
+        || FormatFeature.LOSS_ENDS_FAILOVERS.isOn(state.formatLevel());
   }
 
   private void remove(List<Departure> ending, GlobalDraft next) {

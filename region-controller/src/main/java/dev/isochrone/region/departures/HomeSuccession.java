@@ -156,7 +156,7 @@ public final class HomeSuccession {
         continue;
       } else if (table.placement().rule() instanceof HomeRule.ByRegionColumn) {
         ScopeId value = scopes.value(table, region.name());
-        moved.putIfAbsent(value.token(), renamed(orphan, value));
+        moved.putIfAbsent(value.token(), orphan.as(value));
         continue;
       }
       for (Region receiver : receivers(table, region)) {
@@ -220,17 +220,5 @@ public final class HomeSuccession {
             .takeWhile(region -> !region.equals(home))
             .filter(region -> !ending.contains(region))
             .toList());
-  }
-
-  private static MovedScope renamed(MovedScope moved, ScopeId scope) {
-    return new MovedScope(
-        moved.table(),
-        scope,
-        moved.home(),
-        moved.epoch(),
-        moved.former(),
-        moved.reason(),
-        moved.time(),
-        moved.takenFrom());
   }
 }

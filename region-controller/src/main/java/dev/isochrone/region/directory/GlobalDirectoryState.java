@@ -54,7 +54,8 @@ public record GlobalDirectoryState(
     MovedHomes homes,
     LeasePolicy leases,
     AccessPolicy access,
-    Subjects subjects) {
+    Subjects subjects,
+    Optional<RelocationRecord> relocation) {
 
   /** More than there are changes within seconds. */
   public static final int SKIPPED_VERSIONS = 1_000;
@@ -80,7 +81,8 @@ public record GlobalDirectoryState(
           MovedHomes.NONE,
           LeasePolicy.NONE,
           AccessPolicy.NONE,
-          Subjects.NONE);
+          Subjects.NONE,
+          Optional.empty());
 
   public GlobalDirectoryState {
     regions = Collections.unmodifiableSortedMap(new TreeMap<>(regions));
@@ -168,7 +170,13 @@ public record GlobalDirectoryState(
             .filter(RegionRecord::joinedLater)
             .map(joined -> joined.spec().region())
             .collect(Collectors.toSet()),
-        copyPlan);
+        copyPlan,
+        openRelocation().map(RelocationRecord::shared));
+  }
+
+  /** The relocation that is under way. */
+  public Optional<RelocationRecord> openRelocation() {
+    return relocation.filter(RelocationRecord::isOpen);
   }
 
   /** The state after a change, which raises the version by one. */
@@ -283,9 +291,9 @@ public record GlobalDirectoryState(
               RefusalCode.INVALID_REQUEST,
               "region " + spec.region() + " already exists with other settings");
     }
-    Optional<Refusal> overlap =
-        (spec.role() == RegionRole.DATA ? Overlaps.Operation.ADD : Overlaps.Operation.CREATE)
-            .check(this);
+    Overlaps.Operation operation =
+        spec.role() == RegionRole.DATA ? Overlaps.Operation.ADD : Overlaps.Operation.CREATE;
+    Optional<Refusal> overlap = operation.check(this).or(() -> operation.checkRelocation(this));
     if (overlap.isPresent()) {
       return new CommandResult<>(this, overlap);
     } else if (regions.size() == REGIONS_MAX) {

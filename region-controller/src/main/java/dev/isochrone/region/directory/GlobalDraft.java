@@ -31,6 +31,7 @@ public final class GlobalDraft {
   public LeasePolicy leases;
   public AccessPolicy access;
   public Subjects subjects;
+  public Optional<RelocationRecord> relocation;
 
   GlobalDraft(GlobalDirectoryState state) {
     version = state.version();
@@ -47,6 +48,7 @@ public final class GlobalDraft {
     leases = state.leases();
     access = state.access();
     subjects = state.subjects();
+    relocation = state.relocation();
   }
 
   /** Forgets the heirs, copies and moved homes of tables that are gone. */
@@ -71,6 +73,7 @@ public final class GlobalDraft {
         homes,
         leases,
         access,
-        subjects);
+        subjects,
+        relocation);
   }
 }

@@ -11,6 +11,7 @@ import dev.isochrone.model.table.DomainName;
 import dev.isochrone.model.table.HomeRule;
 import dev.isochrone.model.table.HomeVersions;
 import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.HomeOverrides;
 import java.util.Collections;
 import java.util.List;
@@ -69,6 +70,25 @@ public record HomeScopes(GlobalDirectoryState state) {
 
   public boolean isTransactional(MovedScope scope) {
     return Objects.requireNonNull(state.tables().get(scope.table())).attributes().isTransactional();
+  }
+
+  /**
+   * Whether the rule may give the rows of a scope no home in their present domain. Of a key, only
+   * its former homes are known.
+   */
+  public boolean mayBeOutsideRule(TableSpec table, MovedScope moved) {
+    Directory directory = state.directory();
+    return ruleHome(table, moved.scope()).map(Set::of).orElse(moved.former().keySet()).stream()
+        .filter(home -> directory.region(home).isPresent())
+        .anyMatch(home -> !directory.mayHold(table, moved.home(), home));
+  }
+
+  /** The region that the rule names for a scope; empty if the scope has only a token. */
+  public static Optional<Region> ruleHome(TableSpec table, ScopeId scope) {
+    return scope.kind() == ScopeId.Kind.VALUE
+            && table.placement().rule() instanceof HomeRule.ByValue byValue
+        ? scope.name().map(value -> byValue.regions().get(value))
+        : scope.name().map(Region::new);
   }
 
   /** The regions to which the table's rule gives rows. */

@@ -4,6 +4,7 @@ import dev.isochrone.model.Region;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.home.HomeChange;
 import dev.isochrone.model.home.MovedScope;
+import dev.isochrone.model.home.ScopeId;
 import dev.isochrone.model.table.HomeVersions;
 import dev.isochrone.model.table.TableName;
 import java.util.Collection;
@@ -90,6 +91,27 @@ public record MovedHomes(
         next,
         Stream.concat(all().stream(), moved.stream()).toList(),
         Stream.concat(history.stream(), Stream.of(change)).toList());
+  }
+
+  /** Adds or replaces scopes whose rows don't move by that. */
+  public MovedHomes with(List<MovedScope> scopes) {
+    return of(versions, Stream.concat(all().stream(), scopes.stream()).toList(), history);
+  }
+
+  /** Forgets scopes of a table whose rows belong to other scopes now. */
+  public MovedHomes without(TableName table, Set<Bytes> tokens) {
+    return of(
+        versions,
+        all().stream()
+            .filter(
+                moved -> !moved.table().equals(table) || !tokens.contains(moved.scope().token()))
+            .toList(),
+        history);
+  }
+
+  /** The number of scopes that {@link #SCOPES_MAX} limits. */
+  public long countKeysAndValues() {
+    return all().stream().filter(moved -> moved.scope().kind() != ScopeId.Kind.REGION).count();
   }
 
   public MovedHomes withoutFailovers(Collection<Region> regions) {

@@ -4,12 +4,14 @@ import static dev.isochrone.region.directory.Overlaps.Activity.DEPARTURE;
 import static dev.isochrone.region.directory.Overlaps.Activity.FAILOVER;
 import static dev.isochrone.region.directory.Overlaps.Activity.FENCING;
 import static dev.isochrone.region.directory.Overlaps.Activity.JOIN;
+import static dev.isochrone.region.directory.Overlaps.Activity.RELOCATION;
 import static dev.isochrone.region.directory.Overlaps.Activity.REPLICA_MOVE;
 import static dev.isochrone.region.directory.Overlaps.Activity.SPLIT_OR_MERGE;
 
 import dev.isochrone.model.Region;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.model.table.TableSpec;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -29,15 +31,47 @@ public final class Overlaps {
     REPLACE("a drain or replacement of a node", Map.of()),
     MOVE(
         "a move of homes",
-        Map.of(JOIN, FIXED_COPIES, DEPARTURE, FIXED_HEIRS, FAILOVER, LATE_WRITES)),
+        Map.of(
+            JOIN,
+            FIXED_COPIES,
+            DEPARTURE,
+            FIXED_HEIRS,
+            FAILOVER,
+            LATE_WRITES,
+            RELOCATION,
+            FIXED_HOLDERS)),
     FAIL_OVER("a failover", Map.of(DEPARTURE, FIXED_HEIRS)),
     END_FAILOVER("the end of a failover", Map.of(DEPARTURE, FIXED_HEIRS)),
     FAIL_BACK(
-        "a failback", Map.of(JOIN, FIXED_COPIES, DEPARTURE, FIXED_HEIRS, FAILOVER, LATE_WRITES)),
-    ADD("the addition of a region with data", Map.of(JOIN, FIXED_COPIES, DEPARTURE, FIXED_HEIRS)),
+        "a failback",
+        Map.of(
+            JOIN,
+            FIXED_COPIES,
+            DEPARTURE,
+            FIXED_HEIRS,
+            FAILOVER,
+            LATE_WRITES,
+            RELOCATION,
+            FIXED_HOLDERS)),
+    ADD(
+        "the addition of a region with data",
+        Map.of(JOIN, FIXED_COPIES, DEPARTURE, FIXED_HEIRS, RELOCATION, FIXED_HOLDERS)),
     REMOVE("the removal of a region with rows, also a lost one", Map.of(JOIN, FIXED_COPIES)),
     CREATE("the creation of a table, domain or witness", Map.of(DEPARTURE, FIXED_HEIRS)),
-    LOAD("a load or truncation", Map.of(DEPARTURE, FIXED_HEIRS, FAILOVER, LATE_WRITES)),
+    LOAD(
+        "a load or truncation",
+        Map.of(DEPARTURE, FIXED_HEIRS, FAILOVER, LATE_WRITES, RELOCATION, FIXED_HOLDERS)),
+    RELOCATE(
+        "a relocation",
+        Map.of(
+            JOIN,
+            FIXED_COPIES,
+            DEPARTURE,
+            FIXED_HEIRS,
+            FAILOVER,
+            LATE_WRITES,
+            RELOCATION,
+            FIXED_HOLDERS)),
     LEASES("a change of leases", Map.of(FENCING, FIXED_LEASE)),
     KEYS("a change of keys", Map.of()),
     ACCEPT_LOSS("the acceptance of a loss", Map.of()),
@@ -64,13 +98,17 @@ public final class Overlaps {
 
     /** Refuses the operation if the table does not allow it during this activity of a region. */
     public Optional<Refusal> check(Activity activity, Region region) {
+      return check(activity, "region " + region);
+    }
+
+    private Optional<Refusal> check(Activity activity, String subject) {
       return reasonAgainst(activity)
           .map(
               reason ->
                   Refusal.of(
                       RefusalCode.REGION_BUSY,
-                      "region %s %s, so %s has to wait: %s. %s"
-                          .formatted(region, activity.state, label, reason, activity.next)));
+                      "%s %s, so %s has to wait: %s. %s"
+                          .formatted(subject, activity.state, label, reason, activity.next)));
     }
 
     /** Checks the operation against the joins and departures that are under way. */
@@ -80,6 +118,17 @@ public final class Overlaps {
               state.joiningRegion().stream().map(each -> check(JOIN, each.spec().region())))
           .flatMap(Optional::stream)
           .findFirst();
+    }
+
+    /** Checks the operation against a relocation of any table. */
+    public Optional<Refusal> checkRelocation(GlobalDirectoryState state) {
+      return state.openRelocation().flatMap(open -> check(RELOCATION, "the cluster"));
+    }
+
+    /** The same for one table. */
+    public Optional<Refusal> checkRelocation(GlobalDirectoryState state, TableSpec table) {
+      return checkRelocation(state)
+          .filter(any -> state.relocation().orElseThrow().shared().covers(table.id()));
     }
 
     /** Checks the operation against what a region directory has under way. */
@@ -104,7 +153,8 @@ public final class Overlaps {
     FAILOVER(
         "is failed over",
         "Start it again and wait until its failover has ended, or remove it with 'isochrone region"
-            + " forget --lost'");
+            + " forget --lost'"),
+    RELOCATION("relocates rows", "Try again when 'isochrone relocation status' shows the end");
 
     private final String state;
     private final String next;
@@ -126,6 +176,8 @@ public final class Overlaps {
       "the copies of a joining region are planned for the present regions and homes";
   private static final String FIXED_HEIRS =
       "the heirs of a departing region are chosen for the present tables, regions and homes";
+  private static final String FIXED_HOLDERS =
+      "a relocation is planned for the present regions, tables and homes";
   private static final String LATE_WRITES = "a failed-over region may have writes that others lack";
   private static final String FIXED_LEASE = "the wait is measured by the present lease";
   private static final String AWAIT_NODES = "Try again when 'isochrone node list' shows the end";

@@ -18,6 +18,7 @@ import dev.isochrone.region.directory.GlobalDirectoryCommand;
 import dev.isochrone.region.directory.InstanceId;
 import dev.isochrone.region.homes.HomeCommand;
 import dev.isochrone.region.homes.LeaseCommand;
+import dev.isochrone.region.relocation.RelocationCommand;
 import dev.isochrone.region.store.Codec;
 import dev.isochrone.region.tables.LoadCommand;
 import dev.isochrone.region.tables.TableCommand;
@@ -109,6 +110,8 @@ public final class GlobalDirectoryCommandCodec implements Codec<GlobalDirectoryC
       TableCodecs.attributes(out.u32(set.id()), set.attributes());
     } else if (command instanceof LoadCommand load) {
       LoadCodecs.command(out, load);
+    } else if (command instanceof RelocationCommand relocation) {
+      RelocationCodecs.command(out, relocation);
     } else if (command instanceof TableCommand.DropTable drop) {
       TableCodecs.name(out.u8(DROP_TABLE), drop.table());
       out.u32(drop.id());
@@ -150,6 +153,8 @@ public final class GlobalDirectoryCommandCodec implements Codec<GlobalDirectoryC
       case DROP_TABLE ->
           new TableCommand.DropTable(TableCodecs.name(in), in.nonNegativeInt("table id"));
       case LoadCodecs.LOAD -> LoadCodecs.command(in);
+      case RelocationCodecs.BEGIN, RelocationCodecs.ADVANCE, RelocationCodecs.CANCEL ->
+          RelocationCodecs.command(in, kind);
       case CREATE_DOMAIN -> new TableCommand.CreateDomain(TableCodecs.domain(in));
       case DROP_DOMAIN -> new TableCommand.DropDomain(new DomainName(in.string()));
       case BIND_CONTROLLER -> controller(in);

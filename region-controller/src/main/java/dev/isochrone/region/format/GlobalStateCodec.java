@@ -23,6 +23,7 @@ import dev.isochrone.region.directory.MovedHomes;
 import dev.isochrone.region.directory.RegionRecord;
 import dev.isochrone.region.store.Codec;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -62,6 +63,9 @@ public final class GlobalStateCodec implements Codec<GlobalDirectoryState> {
 
   /** Format with any subjects, and one cut or more. */
   private static final int WITH_CUTS = 11;
+
+  /** Format with any cuts, and a relocation. */
+  private static final int WITH_RELOCATION = 12;
 
   @Override
   public Bytes encode(GlobalDirectoryState state) {
@@ -104,6 +108,7 @@ public final class GlobalStateCodec implements Codec<GlobalDirectoryState> {
     if (format >= WITH_SUBJECTS) {
       out.bytes(SubjectCodec.encode(state.subjects()));
     }
+    state.relocation().ifPresent(last -> RelocationCodecs.record(out, last));
     if (format >= WITH_LATER_REGIONS) {
       CodecSupport.<RegionRecord>list(
           out, laterRegions(state), (to, region) -> to.origin(region.origin()));
@@ -116,6 +121,9 @@ public final class GlobalStateCodec implements Codec<GlobalDirectoryState> {
   }
 
   private static int format(GlobalDirectoryState state) {
+    if (state.relocation().isPresent()) {
+      return WITH_RELOCATION;
+    }
     if (!state.homes().versions().cuts().isEmpty()) {
       return WITH_CUTS;
     }
@@ -149,7 +157,7 @@ public final class GlobalStateCodec implements Codec<GlobalDirectoryState> {
   @Override
   public GlobalDirectoryState decode(Bytes bytes) throws FormatException {
     int first = bytes.isEmpty() ? PLAIN : bytes.at(0);
-    int format = first > PLAIN && first <= WITH_CUTS ? first : PLAIN;
+    int format = first > PLAIN && first <= WITH_RELOCATION ? first : PLAIN;
     return CodecSupport.decode(bytes, FORM, format, in -> state(in, format));
   }
 
@@ -177,7 +185,10 @@ public final class GlobalStateCodec implements Codec<GlobalDirectoryState> {
             format >= WITH_HOMES ? HomeCodecs.homes(in, format >= WITH_CUTS) : MovedHomes.NONE,
             format >= WITH_LEASES ? LeaseCodecs.policy(in) : LeasePolicy.NONE,
             format >= WITH_ACCESS ? AccessCodec.decodePolicy(in.bytes()) : AccessPolicy.NONE,
-            format >= WITH_SUBJECTS ? SubjectCodec.decodeAll(in.bytes()) : Subjects.NONE);
+            format >= WITH_SUBJECTS ? SubjectCodec.decodeAll(in.bytes()) : Subjects.NONE,
+            format >= WITH_RELOCATION
+                ? Optional.of(RelocationCodecs.record(in))
+                : Optional.empty());
     return format >= WITH_LATER_REGIONS ? withLaterRegions(state, in, format) : state;
   }
 

@@ -42,9 +42,8 @@ final class HomeCodecs {
     if (command instanceof MoveHome move) {
       request(out.u8(MOVE_HOME), move.request());
       TableCodecs.name(out, move.table());
-      scope(out.u32(move.id()), move.path().scope());
-      CodecSupport.optional(out, move.path().value(), ByteWriter::raw);
-      CodecSupport.optional(out, move.path().ruleHome(), TopologyCodecs::region);
+      path(out.u32(move.id()), move.path());
+
       TopologyCodecs.region(out, move.to());
       out.u8(move.reason().number());
     } else if (command instanceof FailOver failOver) {
@@ -68,12 +67,22 @@ final class HomeCodecs {
         request(in),
         TableCodecs.name(in),
         in.nonNegativeInt("table id"),
-        new ScopePath(
-            scope(in),
-            CodecSupport.optional(in, HomeCodecs::token),
-            CodecSupport.optional(in, TopologyCodecs::region)),
+        path(in),
         TopologyCodecs.region(in),
         reason(in));
+  }
+
+  static void path(ByteWriter out, ScopePath path) {
+    scope(out, path.scope());
+    CodecSupport.optional(out, path.value(), ByteWriter::raw);
+    CodecSupport.optional(out, path.ruleHome(), TopologyCodecs::region);
+  }
+
+  static ScopePath path(ByteReader in) throws FormatException {
+    return new ScopePath(
+        scope(in),
+        CodecSupport.optional(in, HomeCodecs::token),
+        CodecSupport.optional(in, TopologyCodecs::region));
   }
 
   static FailOver failOver(ByteReader in, boolean keepsAll) throws FormatException {

@@ -16,12 +16,12 @@ import dev.isochrone.region.directory.GlobalDirectoryState;
 import dev.isochrone.region.directory.HomeScopes;
 import dev.isochrone.region.directory.MovedHomes;
 import dev.isochrone.region.directory.Overlaps.Operation;
+import dev.isochrone.region.directory.RelocationRecord;
 import dev.isochrone.region.homes.HomeCommand.AdvanceCut;
 import dev.isochrone.region.homes.HomeCommand.EndFailover;
 import dev.isochrone.region.homes.HomeCommand.FailBack;
 import dev.isochrone.region.homes.HomeCommand.FailOver;
 import dev.isochrone.region.homes.HomeCommand.MoveHome;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -228,7 +228,6 @@ final class HomeChanges {
                 change(request, MoveReason.FAILBACK, homesOf(taken), List.of(region))));
   }
 
-  /** A scope at its new home. It inherits the former homes of the one that had its rows. */
   private MovedScope moved(
       MovedScope present,
       ScopeId scope,
@@ -236,12 +235,7 @@ final class HomeChanges {
       MoveReason reason,
       HomeRequest request,
       List<Region> takenFrom) {
-    SortedMap<Region, Integer> former = new TreeMap<>(present.former());
-    former.put(present.home(), next.current());
-    former.remove(to);
-    Optional<Instant> time = Optional.of(request.time());
-    return new MovedScope(
-        present.table(), scope, to, next.current(), former, reason, time, takenFrom);
+    return present.movedTo(scope, to, next.current(), reason, request.time(), takenFrom);
   }
 
   private HomeChange change(
@@ -253,7 +247,13 @@ final class HomeChanges {
   private CommandResult<GlobalDirectoryState> commit(
       HomeVersions versions, List<MovedScope> moved, HomeChange change) {
     return state.validated(
-        state.change(draft -> draft.homes = homes.with(versions, moved, change)));
+        state.change(
+            draft -> {
+              draft.homes = homes.with(versions, moved, change);
+              if (change.reason() == MoveReason.FAILOVER) {
+                draft.relocation = draft.relocation.map(RelocationRecord::interrupted);
+              }
+            }));
   }
 
   private CommandResult<GlobalDirectoryState> commit(HomeVersions versions) {

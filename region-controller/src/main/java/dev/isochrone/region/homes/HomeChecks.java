@@ -65,20 +65,22 @@ record HomeChecks(GlobalDirectoryState state, Directory directory) {
 
   /** Checks an orderly move, whose new home waits for all former ones. */
   Optional<Refusal> checkMove(Operation operation, TableSpec table, MovedScope present, Region to) {
-    Optional<Refusal> refusal = checkTarget(operation, to);
+    Optional<Refusal> refusal =
+        checkTarget(operation, to).or(() -> operation.checkRelocation(state, table));
     if (refusal.isPresent()) {
       return refusal;
     } else if (!directory.mayHold(table, present.home(), to)) {
       DomainName domain = directory.domain(table, present.home()).orElseThrow().name();
       return refuse(
           RefusalCode.NOT_RESIDENT,
-          "%s bound to the residency domain %s, and %s is outside it; choose one of %s",
+          "%s bound to the residency domain %s, and %s is outside it; choose one of %s%s",
           table.placement().isResidentByHome()
               ? "these rows of " + table.name() + " are"
               : table.name() + " is",
           domain,
           to,
-          regions(region -> directory.mayHold(table, present.home(), region)));
+          regions(region -> directory.mayHold(table, present.home(), region)),
+          directory.mayHold(table, to) ? ", or add --leave-domain" : "");
     } else if (state.homes().isFailedOver(present.home())) {
       return operation.check(Activity.FAILOVER, present.home());
     }
@@ -91,7 +93,7 @@ record HomeChecks(GlobalDirectoryState state, Directory directory) {
         ? Optional.empty()
         : refuse(
             RefusalCode.NOT_SUPPORTED,
-            "%s keeps the rows of %s in %s, but those of %s in %s. Rows move only between homes whose copies are in the same regions; choose another home, or copy the rows to a table with copies in all regions",
+            "%s keeps the rows of %s in %s, but those of %s in %s. Rows move only between homes whose copies are in the same regions; choose another home, or add --copy-rows",
             table.name(),
             present.home(),
             copies(table, present.home()),
@@ -103,11 +105,7 @@ record HomeChecks(GlobalDirectoryState state, Directory directory) {
     boolean isAddition =
         scope.kind() != ScopeId.Kind.REGION
             && !state.homes().of(table.name()).containsKey(scope.token());
-    long count =
-        state.homes().all().stream()
-            .filter(moved -> moved.scope().kind() != ScopeId.Kind.REGION)
-            .count();
-    return isAddition && count >= MovedHomes.SCOPES_MAX
+    return isAddition && state.homes().countKeysAndValues() >= MovedHomes.SCOPES_MAX
         ? refuse(
             RefusalCode.TOO_LARGE,
             "a cluster has at most %d moved keys and values, and only dropping their table frees them; move all rows of a region instead",

@@ -13,6 +13,7 @@ import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.region.directory.CommandResult;
 import dev.isochrone.region.directory.GlobalDirectoryState;
 import dev.isochrone.region.directory.GlobalDraft;
+import dev.isochrone.region.directory.HomeScopes;
 import dev.isochrone.region.directory.Overlaps;
 import dev.isochrone.region.tables.LoadCommand.OldTable;
 import java.util.List;
@@ -132,6 +133,8 @@ record LoadChanges(GlobalDirectoryState state, LoadCommand command) {
         table
             .checkNoLoad()
             .or(() -> Overlaps.Operation.LOAD.check(state))
+            .or(() -> Overlaps.Operation.LOAD.checkRelocation(state, table))
+            .or(() -> checkRuleSuffices(table))
             .or(
                 () ->
                     findFailedOver(state, table)
@@ -142,6 +145,23 @@ record LoadChanges(GlobalDirectoryState state, LoadCommand command) {
       throw refusal.get().asException();
     }
     return table;
+  }
+
+  /**
+   * A load ends all moves. That must not take rows back over a border, or leave them without a
+   * home.
+   */
+  private Optional<Refusal> checkRuleSuffices(TableSpec table) {
+    return state.homes().of(table.name()).values().stream()
+        .filter(
+            moved -> table.isRelocated() && new HomeScopes(state).mayBeOutsideRule(table, moved))
+        .findFirst()
+        .map(
+            moved ->
+                Refusal.of(
+                    RefusalCode.NOT_SUPPORTED,
+                    "a load would give the rows of %s (%s) the home of its rule again, which is not in their domain; drop the table and create it again"
+                        .formatted(table.name(), moved.scope())));
   }
 
   private GlobalDirectoryState begin(GlobalDirectoryState before, TableSpec old)

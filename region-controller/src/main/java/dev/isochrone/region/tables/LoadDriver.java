@@ -7,8 +7,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.hlc.Ticker;
 import dev.isochrone.model.ClusterId;
-import dev.isochrone.model.Origin;
-import dev.isochrone.model.key.Slot;
+import dev.isochrone.model.Region;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
@@ -17,13 +16,12 @@ import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.RegionEntry;
-import dev.isochrone.placement.SlotRange;
 import dev.isochrone.region.core.ControlPlane;
 import dev.isochrone.region.directory.GlobalDirectoryState;
+import dev.isochrone.region.tables.FreezeSurvey.Frozen;
 import dev.isochrone.region.tables.LoadCommand.OldTable;
 import dev.isochrone.region.tables.LoadCommand.Step;
 import java.time.Duration;
-import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -40,19 +38,6 @@ public final class LoadDriver {
 
   static final Duration SILENCE_MAX = Duration.ofMinutes(1);
 
-  /** Asks the nodes of some regions for the freezes of these regions. Always completes. */
-  public interface Survey {
-    CompletableFuture<List<Frozen>> ask(
-        ClusterId cluster, List<RegionEntry> regions, int homeVersion);
-  }
-
-  /**
-   * The slots of which a node has all writes up to the freezes.
-   *
-   * @param time no version that its region wrote to them before its freezes is later
-   */
-  public record Frozen(Origin region, List<SlotRange> slots, HlcTimestamp time) {}
-
   /**
    * The state of a load.
    *
@@ -62,13 +47,13 @@ public final class LoadDriver {
   public record Progress(List<TableName> hidden, String waitsFor, boolean isCommitted) {}
 
   private final ControlPlane controlPlane;
-  private final Survey survey;
+  private final FreezeSurvey survey;
   private final Ticker ticker;
 
   /** When this leader last heard of each load, by the id of its hidden table. */
   private final Map<Integer, Long> heardNanos = new ConcurrentHashMap<>();
 
-  public LoadDriver(ControlPlane controlPlane, Survey survey, Ticker ticker) {
+  public LoadDriver(ControlPlane controlPlane, FreezeSurvey survey, Ticker ticker) {
     this.controlPlane = controlPlane;
     this.survey = survey;
     this.ticker = ticker;
@@ -144,14 +129,10 @@ public final class LoadDriver {
         .thenApply(answers -> checkAllSlots(regions, answers));
   }
 
-  /** Counts slots, not partitions, because these may split and merge meanwhile. */
   private static Outcome<HlcTimestamp> checkAllSlots(
       List<RegionEntry> regions, List<Frozen> answers) {
-    List<String> behind =
-        regions.stream()
-            .filter(region -> countSlots(region.origin(), answers) < Slot.COUNT)
-            .map(region -> region.region().name())
-            .toList();
+    List<Region> behind = FreezeSurvey.behind(regions, answers);
+
     return behind.isEmpty()
         ? Outcome.done(
             answers.stream().map(Frozen::time).reduce(HlcTimestamp.MIN, HlcTimestamp::max))
@@ -161,15 +142,6 @@ public final class LoadDriver {
                 "the load waits until %s have the writes of all regions; if that lasts, 'isochrone status' says why"
                     .formatted(behind),
                 Duration.ofMillis(200)));
-  }
-
-  private static int countSlots(Origin region, List<Frozen> answers) {
-    BitSet slots = new BitSet(Slot.COUNT);
-    answers.stream()
-        .filter(answer -> answer.region().equals(region))
-        .flatMap(answer -> answer.slots().stream())
-        .forEach(range -> slots.set(range.first(), range.last() + 1));
-    return slots.cardinality();
   }
 
   /** Rolls back what is silent or can't commit. A new leader gives each load a whole minute. */

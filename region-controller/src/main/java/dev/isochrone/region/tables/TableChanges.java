@@ -14,6 +14,8 @@ import dev.isochrone.region.directory.CommandResult;
 import dev.isochrone.region.directory.GlobalDirectoryState;
 import dev.isochrone.region.directory.IdCounters;
 import dev.isochrone.region.directory.Overlaps;
+import dev.isochrone.region.directory.RelocationRecord;
+import dev.isochrone.wire.relocation.RelocationOrder;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -59,7 +61,8 @@ record TableChanges(GlobalDirectoryState state) {
               RefusalCode.INVALID_REQUEST,
               "table " + definition.name() + " already exists with another definition");
     }
-    Optional<Refusal> overlap = Overlaps.Operation.CREATE.check(state);
+    Optional<Refusal> overlap =
+        Overlaps.Operation.CREATE.check(state).or(() -> checkDomainsStay(definition));
     if (overlap.isPresent()) {
       return new CommandResult<>(state, overlap);
     } else if (state.tables().size() == GlobalDirectoryState.TABLES_MAX) {
@@ -78,6 +81,25 @@ record TableChanges(GlobalDirectoryState state) {
             TableSpec.Versions.FIRST,
             definition.attributes());
     return withTable(tableSpec, state.numbers().withCreatedTable(request));
+  }
+
+  /** The next members of a domain would not get the new table's rows. */
+  private Optional<Refusal> checkDomainsStay(TableSpec table) {
+    return state
+        .relocation()
+        .filter(RelocationRecord::isCopying)
+        .map(RelocationRecord::order)
+        .filter(
+            order ->
+                order instanceof RelocationOrder.OfDomain change
+                    && table.placement().domains().contains(change.domain().name()))
+        .map(
+            order ->
+                Refusal.of(
+                    RefusalCode.REGION_BUSY,
+                    "a relocation is changing "
+                        + order
+                        + "; try again when 'isochrone relocation status' shows the end"));
   }
 
   private CommandResult<GlobalDirectoryState> alter(
@@ -136,8 +158,7 @@ record TableChanges(GlobalDirectoryState state) {
         : state.refused(
             RefusalCode.NOT_SUPPORTED,
             table.name()
-                + " may hold rows, and moving rows to another placement is not supported; create a"
-                + " new table");
+                + " may hold rows; change its homes and copies with 'isochrone table relocate', or create a new table");
   }
 
   private CommandResult<GlobalDirectoryState> setAttributes(

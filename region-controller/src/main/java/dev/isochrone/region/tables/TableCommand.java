@@ -64,7 +64,7 @@ public sealed interface TableCommand extends GlobalDirectoryCommand.Feature {
   /** Drops a table. Its id is never reused. */
   record DropTable(TableName table, int id) implements TableCommand {}
 
-  /** Creates a residency domain. Its regions can't be changed. */
+  /** Creates a residency domain. Only a relocation changes its regions. */
   record CreateDomain(ResidencyDomain domain) implements TableCommand {}
 
   /** Drops a residency domain. Refused while a table is bound to it. */

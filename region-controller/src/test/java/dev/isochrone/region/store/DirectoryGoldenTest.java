@@ -64,12 +64,15 @@ import dev.isochrone.region.format.GlobalStateCodec;
 import dev.isochrone.region.format.RegionDirectoryCommandCodec;
 import dev.isochrone.region.format.RegionStateCodec;
 import dev.isochrone.region.nodes.LayoutCommand;
+import dev.isochrone.region.relocation.RelocationCommand;
 import dev.isochrone.region.tables.LoadCommand;
 import dev.isochrone.region.tables.TableCommand;
+import dev.isochrone.wire.relocation.RelocationOrder;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
@@ -171,6 +174,20 @@ class DirectoryGoldenTest {
     requireGlobal("drop-table", new TableCommand.DropTable(ORDERS, 7));
     requireGlobal("create-domain", new TableCommand.CreateDomain(domain(EU, SA)));
     requireGlobal("drop-domain", new TableCommand.DropDomain(new DomainName("eu")));
+  }
+
+  @Test
+  void commandsOfRelocations() throws Exception {
+    requireGlobal(
+        "begin-relocation",
+        new RelocationCommand.Begin(
+            new RelocationOrder.OfTable(
+                ORDERS,
+                new TreeMap<>(Map.of("NL", EU)),
+                Optional.empty(),
+                Optional.of(new Copies(2)),
+                /* mayLeaveDomain= */ true)));
+    requireGlobal("advance-relocation", new RelocationCommand.Advance(5, Instant.ofEpochSecond(1)));
   }
 
   @Test
@@ -344,7 +361,8 @@ class DirectoryGoldenTest {
         MovedHomes.NONE,
         LeasePolicy.NONE,
         AccessPolicy.NONE,
-        Subjects.NONE);
+        Subjects.NONE,
+        Optional.empty());
   }
 
   static void requireGlobal(String name, GlobalDirectoryCommand command) throws Exception {

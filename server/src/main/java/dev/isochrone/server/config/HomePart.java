@@ -4,13 +4,13 @@ import static dev.isochrone.server.config.YamlFile.required;
 
 import dev.isochrone.model.Coordinates;
 import dev.isochrone.model.Region;
+import dev.isochrone.model.geography.Continent;
+import dev.isochrone.model.geography.Countries;
 import dev.isochrone.model.key.Key;
 import dev.isochrone.model.key.KeyPart;
 import dev.isochrone.model.key.KeyText;
 import dev.isochrone.model.table.HomeRule;
 import dev.isochrone.model.table.KeyColumn;
-import dev.isochrone.placement.Continent;
-import dev.isochrone.placement.Countries;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

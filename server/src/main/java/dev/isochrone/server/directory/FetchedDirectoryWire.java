@@ -195,6 +195,7 @@ public final class FetchedDirectoryWire {
         directory.lastTableId(),
         directory.departures(),
         directory.joinedLater(),
-        directory.copyPlan());
+        directory.copyPlan(),
+        directory.relocation());
   }
 }

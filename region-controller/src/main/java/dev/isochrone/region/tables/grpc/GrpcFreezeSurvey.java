@@ -8,19 +8,30 @@ import dev.isochrone.model.ClusterId;
 import dev.isochrone.model.Origin;
 import dev.isochrone.placement.RegionEntry;
 import dev.isochrone.placement.SlotRange;
-import dev.isochrone.region.tables.LoadDriver;
-import dev.isochrone.region.tables.LoadDriver.Frozen;
+import dev.isochrone.region.tables.FreezeSurvey;
+import dev.isochrone.region.tables.FreezeSurvey.Frozen;
 import dev.isochrone.server.directory.ControllerClient;
 import dev.isochrone.wire.grpc.Address;
 import dev.isochrone.wire.grpc.Channels;
+import io.grpc.MethodDescriptor;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** Calls {@code isochrone.internal.v1.Freezes}. Thread-safe; never blocks. */
-public record GrpcFreezeSurvey(Channels channels) implements LoadDriver.Survey {
+/** Calls a method of {@code isochrone.internal.v1.Freezes}. Thread-safe; never blocks. */
+public record GrpcFreezeSurvey(
+    Channels channels, MethodDescriptor<FindFrozenRequest, FindFrozenAnswer> method)
+    implements FreezeSurvey {
   /** A node that hangs must not use up the time that a client gives the whole call. */
   private static final Duration ANSWER_MAX = Duration.ofSeconds(1);
+
+  public static GrpcFreezeSurvey ofLoads(Channels channels) {
+    return new GrpcFreezeSurvey(channels, FreezesGrpc.getFindFrozenMethod());
+  }
+
+  public static GrpcFreezeSurvey ofRelocations(Channels channels) {
+    return new GrpcFreezeSurvey(channels, FreezesGrpc.getFindRelocatedMethod());
+  }
 
   @Override
   public CompletableFuture<List<Frozen>> ask(
@@ -38,7 +49,7 @@ public record GrpcFreezeSurvey(Channels channels) implements LoadDriver.Survey {
                 node ->
                     new ControllerClient(
                         channels, List.of(Address.of(node.internal())), ANSWER_MAX))
-            .map(node -> node.callAny(FreezesGrpc.getFindFrozenMethod(), request))
+            .map(node -> node.callAny(method, request))
             .toList();
     return CompletableFuture.allOf(answers.toArray(CompletableFuture[]::new))
         .thenApply(

@@ -19,6 +19,7 @@ import dev.isochrone.zone.admin.grpc.HomesFeature;
 import dev.isochrone.zone.admin.grpc.LeadersFeature;
 import dev.isochrone.zone.admin.grpc.LoadsFeature;
 import dev.isochrone.zone.admin.grpc.NodesFeature;
+import dev.isochrone.zone.admin.grpc.RelocationsFeature;
 import dev.isochrone.zone.admin.grpc.TablesFeature;
 import dev.isochrone.zone.boot.grpc.MembershipFeature;
 import dev.isochrone.zone.budget.MemoryBudget;
@@ -140,6 +141,7 @@ final class NodeFeatures {
             new TablesFeature(node),
             new LoadsFeature(node, replicas::all),
             new HomesFeature(node),
+            new RelocationsFeature(node, replicas::relocatedSlots),
             new NodesFeature(node, localNode::region, replicas),
             new LeadersFeature(new LeaderTransferHandler(localNode, replicas, node.disks())),
             new FailoverFeature(node, gateway, replicas, view, comparisons.threads()),

@@ -19,13 +19,16 @@ import java.util.List;
 record CopySpan(int partition, SlotSpan span) {
   /**
    * All rows of a home partition of which the other region stores copies, ascending by key. Each
-   * region that writes a multi-master table counts as its home.
+   * region that writes a multi-master table counts as its home. Tables are left out while they are
+   * relocated.
    */
   static List<CopySpan> all(
       Directory directory, Region home, PartitionEntry partition, RegionEntry copy) {
     List<CopySpan> spans = new ArrayList<>();
     for (TableSpec table : directory.tables().values()) {
-      if (hasBeenHome(directory, table, home) && directory.holds(table, home, copy.region())) {
+      if (directory.relocation(table).isEmpty()
+          && hasBeenHome(directory, table, home)
+          && directory.holds(table, home, copy.region())) {
         for (PartitionEntry copies : copy.layout().partitions()) {
           for (SlotRange slots : common(partition, copies)) {
             spans.add(new CopySpan(copies.id(), SlotSpan.of(table.id(), slots)));

@@ -18,8 +18,8 @@ import java.util.Collection;
 import java.util.Optional;
 
 /**
- * The rows that a partition answers for: those that it wrote, and those that removed regions have
- * left to it. In multi-master tables it answers for all rows of its slots.
+ * The rows that a partition answers for: those that it wrote, and those that removed regions and
+ * relocations have left to it. In multi-master tables it answers for all rows of its slots.
  *
  * @param removedRegions the number of regions that were removed. Nodes and logs that agree on it
  *     agree on the owners of all rows
@@ -57,6 +57,10 @@ public record RowScope(OriginPartition origin, int removedRegions, PeerCopier.Ow
 
   boolean contains(KeyedRow row, PartitionMetadata metadata) {
     Origin writer = row.row().version().stamp().origin();
+    ActiveRule rule = metadata.parts().rules().get(row.key().tableId());
+    if (rule != null && rule.relocatedAt() > 0 && rule.policy().isEmpty()) {
+      return owners.of(row.key(), writer).equals(Optional.of(origin.origin()));
+    }
     return writer.equals(origin.origin())
         || policy(row, metadata).isPresent()
         || (metadata.parts().departures().isRemoved(writer)

@@ -39,6 +39,7 @@ import dev.isochrone.wire.conflict.ConflictResult;
 import dev.isochrone.zone.gateway.Gateway;
 import dev.isochrone.zone.routing.LocalNode;
 import dev.isochrone.zone.routing.LocalReplicas;
+import dev.isochrone.zone.routing.RowRouter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -125,7 +126,10 @@ public final class ConflictView {
       RecordPage page = readPage(records(from.partition()), table, from.after(), max);
       List<Conflict> conflicts = new ArrayList<>(page.records().size());
       for (ConflictRecord record : page.records()) {
-        conflicts.add(toConflict(record));
+        if (!RowRouter.isOfOtherDomain(
+            gateway.directory(), spec, record.key(), gateway.localRegion())) {
+          conflicts.add(toConflict(record));
+        }
       }
       Optional<ConflictPageToken> next =
           page.hasMore()

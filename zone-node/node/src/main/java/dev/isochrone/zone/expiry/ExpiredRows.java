@@ -60,7 +60,10 @@ record ExpiredRows(Gateway gateway, RowSealer sealer, HybridClock clock) {
       throws FormatException, RefusedException {
     Directory directory = gateway.directory();
     Optional<TableSpec> found = directory.table(range.tableId()).filter(ExpiredRows::canExpire);
-    if (found.isEmpty() || !leader.isReadyForWrites() || leader.isAdopting()) {
+    if (found.isEmpty()
+        || !directory.mayHold(found.get(), gateway.localRegion())
+        || !leader.isReadyForWrites()
+        || leader.isAdopting()) {
       return Slice.NONE;
     }
     TableSpec table = found.get();
@@ -126,7 +129,10 @@ record ExpiredRows(Gateway gateway, RowSealer sealer, HybridClock clock) {
     LocatedRow located =
         new LocatedRow(
             directory, table, place.get(), local.get().layout().owner(place.get().slot()));
-    Optional<RegionEntry> writer = directory.origin(row.row().version().stamp().origin());
+    Optional<RegionEntry> writer =
+        directory
+            .origin(row.row().version().stamp().origin())
+            .filter(entry -> directory.mayHold(table, entry.region()));
     if ((!located.isHomed() && writer.isPresent() && !writer.get().region().equals(region))
         || gateway.writes().admission().checkAtHome(located, leader).isPresent()) {
       return Optional.empty();

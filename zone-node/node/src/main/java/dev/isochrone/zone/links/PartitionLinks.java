@@ -10,6 +10,7 @@ import dev.isochrone.model.row.OriginPartition;
 import dev.isochrone.placement.Departure;
 import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.Residency;
+import dev.isochrone.placement.SlotRange;
 import dev.isochrone.replication.LinkConfig;
 import dev.isochrone.replication.LinkSource;
 import dev.isochrone.replication.Peer;
@@ -22,6 +23,7 @@ import dev.isochrone.wire.cluster.ReplicaStatus;
 import dev.isochrone.zone.disk.OutboxLimits;
 import dev.isochrone.zone.partition.ApplyResult;
 import dev.isochrone.zone.partition.homes.DepartureRelay;
+import dev.isochrone.zone.partition.homes.RelocationWork;
 import dev.isochrone.zone.partition.homes.RowHandOver;
 import dev.isochrone.zone.partition.loss.LossRestorer;
 import dev.isochrone.zone.partition.outbox.PeerCopier;
@@ -98,6 +100,7 @@ public final class PartitionLinks implements PartitionReplica.Listener, AutoClos
   private final Supplier<Directory> directory;
   private final DepartureRelay relay;
   private final RowHandOver handOver;
+  private final RelocationWork relocation;
   private final LossRestorer restorer;
   private final Residency residency;
   private final CopyRates rates = new CopyRates();
@@ -135,6 +138,7 @@ public final class PartitionLinks implements PartitionReplica.Listener, AutoClos
     this.relay = new DepartureRelay(replica);
     this.logged = replica.metadata().parts();
     this.handOver = new RowHandOver(replica, directory, source.region());
+    this.relocation = new RelocationWork(replica, directory, source.region());
     this.residency = handOver.waitingForDirectory(context.residency());
     this.source = source;
     // A child has nothing to send until it has copied all its rows.
@@ -326,6 +330,7 @@ public final class PartitionLinks implements PartitionReplica.Listener, AutoClos
                     ? Optional.empty()
                     : relay.next()));
     tasks.add(new CopyTask("hand over rows", handOver::next));
+    tasks.add(new CopyTask("relocate rows", relocation::next));
     for (Peer peer : peers.get()) {
       PeerCopier copier =
           copiers.computeIfAbsent(
@@ -338,6 +343,11 @@ public final class PartitionLinks implements PartitionReplica.Listener, AutoClos
   /** Whether the outbox has got the rows that learners need for these departures. */
   public boolean hasHandedOver(List<Departure> departures) {
     return handOver.isComplete(departures);
+  }
+
+  /** The slots for which the stage of a relocation that began at this version is finished. */
+  public List<SlotRange> relocatedSlots(int homeVersion) {
+    return relocation.finishedSlots(homeVersion);
   }
 
   private void takeTurn(

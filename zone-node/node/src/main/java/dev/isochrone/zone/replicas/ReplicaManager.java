@@ -13,6 +13,7 @@ import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.Layout;
 import dev.isochrone.placement.PartitionEntry;
 import dev.isochrone.placement.RegionEntry;
+import dev.isochrone.placement.SlotRange;
 import dev.isochrone.replication.FeatureLevels;
 import dev.isochrone.replication.LinkSource;
 import dev.isochrone.replication.Peer;
@@ -468,6 +469,16 @@ public final class ReplicaManager implements LocalReplicas {
   public boolean hasHandedOver(int partition, List<Departure> departures) {
     OpenReplica open = openReplicas.get(partition);
     return open != null && open.links().hasHandedOver(departures);
+  }
+
+  /**
+   * The slots for which this node has finished the stage of a relocation that began at this
+   * version.
+   */
+  public List<SlotRange> relocatedSlots(int homeVersion) {
+    return openReplicas.values().stream()
+        .flatMap(open -> open.links().relocatedSlots(homeVersion).stream())
+        .toList();
   }
 
   private void copyRows() {

@@ -6,6 +6,8 @@ import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.RegionEntry;
 import dev.isochrone.zone.partition.replica.PartitionReplica;
+import dev.isochrone.zone.store.record.ActiveRule;
+import dev.isochrone.zone.store.record.PartitionMetadata;
 import java.util.Optional;
 
 /** Recognises rows that are between two homes. */
@@ -29,13 +31,27 @@ public final class DepartingHomes {
 
   /**
    * Whether a replica may lack rows that were handed over to its region, although its frontiers
-   * have passed them. In its log, a removal follows these rows (docs/adr/0034).
+   * have passed them. In its log, a removal follows these rows (docs/adr/0034). So does the switch
+   * of a relocation, and its end takes rows away.
    */
   public static boolean mayLackRows(
       TableSpec table, Directory directory, PartitionReplica replica) {
-    return !table.placement().copies().isAll()
-        && directory.departures().stream()
-            .filter(departure -> !departure.isPending())
-            .anyMatch(removal -> !replica.metadata().parts().departures().hasReached(removal));
+    return isAtAnotherStage(table, directory, replica.metadata())
+        || (!table.placement().copies().isAll()
+            && directory.departures().stream()
+                .filter(departure -> !departure.isPending())
+                .anyMatch(removal -> !replica.metadata().parts().departures().hasReached(removal)));
+  }
+
+  /**
+   * Whether a log and a directory disagree on the stage of a relocation, and so on the rows that
+   * the region holds.
+   */
+  public static boolean isAtAnotherStage(
+      TableSpec table, Directory directory, PartitionMetadata metadata) {
+    ActiveRule rule = metadata.parts().rules().get(table.id());
+    return rule != null
+        && (rule.relocatedAt() > directory.overrides().versions().current()
+            || (table.isRelocated() && rule.ruleVersion() < table.versions().rule()));
   }
 }

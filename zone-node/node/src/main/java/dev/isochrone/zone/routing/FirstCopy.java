@@ -24,7 +24,7 @@ public final class FirstCopy {
   private static final Refusal BEFORE_REMOVAL =
       Refusal.later(
           RefusalCode.NOT_READY,
-          "this replica has not applied the removal of a region yet, and may lack rows; ask another one",
+          "this replica has not caught up with the removal of a region or a relocation, and may lack rows; ask another one",
           Duration.ofMillis(50));
 
   private final RowRouter router;
@@ -40,7 +40,8 @@ public final class FirstCopy {
 
   /** Refuses a read until the replica has the rows of the regions that write this one. */
   public Optional<Refusal> checkRead(LocatedRow row, PartitionReplica replica) {
-    if (DepartingHomes.mayLackRows(row.table(), router.directory(), replica)) {
+    if (DepartingHomes.mayLackRows(row.table(), router.directory(), replica)
+        || DepartingHomes.isAtAnotherStage(row.table(), row.directory(), replica.metadata())) {
       return Optional.of(BEFORE_REMOVAL);
     }
     return !hasJoinedLater()

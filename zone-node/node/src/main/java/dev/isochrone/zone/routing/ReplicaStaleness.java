@@ -76,11 +76,18 @@ public final class ReplicaStaleness {
         : Stream.concat(Stream.of(home.region()), home.former().keySet().stream()).toList();
   }
 
-  /** The regions that write a multi-master table. */
+  /** The regions that write a multi-master table, before or after its relocation. */
   public Collection<Region> writersOf(TableSpec table) {
     Directory current = directory.get();
     return current.regions().keySet().stream()
-        .filter(region -> current.mayHold(table, region))
+        .filter(
+            region ->
+                current.mayHold(table, region)
+                    || current
+                        .relocation()
+                        .filter(
+                            open -> open.isSending() && open.others(table.id()).contains(region))
+                        .isPresent())
         .toList();
   }
 

@@ -3,6 +3,7 @@ package dev.isochrone.zone.routing;
 import dev.isochrone.hlc.TimeLimit;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.key.Slot;
+import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.request.KeyForm;
@@ -22,6 +23,7 @@ import dev.isochrone.placement.RegionEntry;
 import dev.isochrone.placement.Residency;
 import dev.isochrone.placement.ResidencyDomain;
 import dev.isochrone.placement.RowPlace;
+import dev.isochrone.placement.Succession;
 import dev.isochrone.zone.partition.DepartureRefusals;
 import dev.isochrone.zone.partition.replica.PartitionReplica;
 import java.util.ArrayList;
@@ -168,6 +170,19 @@ public final class RowRouter {
                         .map(ResidencyDomain::name));
     return Optional.of(
         new Residency.Decision(Residency.Permission.MUST_NOT_HOLD, domain).refusal(region));
+  }
+
+  /**
+   * Whether a row belongs to another domain than the region's. A relocation keeps such rows in a
+   * store for some time.
+   */
+  public static boolean isOfOtherDomain(
+      Directory directory, TableSpec table, StoredKey key, Region region) {
+    return table.isRelocated()
+        && table.placement().isResidentByHome()
+        && Succession.home(directory, table, key)
+            .filter(home -> directory.mayHold(table, home, region))
+            .isEmpty();
   }
 
   /**

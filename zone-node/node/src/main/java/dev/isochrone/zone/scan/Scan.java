@@ -37,6 +37,7 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -89,6 +90,7 @@ public final class Scan implements AutoCloseable {
    * @param moment the time as of which to read; empty for the present
    * @param rowsMax maximum number of rows; {@link Long#MAX_VALUE} for all
    * @param pageLimits limits the size of pages
+   * @param isForeign whether a row is in the store only because of a relocation
    */
   record Params(
       int tableId,
@@ -98,7 +100,8 @@ public final class Scan implements AutoCloseable {
       Optional<HlcTimestamp> moment,
       long rowsMax,
       ScanLimits pageLimits,
-      RowSealer sealer) {}
+      RowSealer sealer,
+      Predicate<StoredKey> isForeign) {}
 
   /**
    * Starts with the given segment.
@@ -244,7 +247,7 @@ public final class Scan implements AutoCloseable {
   /** Empty if the row is outside the range, deleted or erased. */
   private Optional<EncodedRow> encodeIfInRange(KeyedRow row)
       throws FormatException, RefusedException {
-    if (!params.place().contains(row.key())) {
+    if (!params.place().contains(row.key()) || params.isForeign().test(row.key())) {
       return Optional.empty();
     } else if (!params.isHomed()) {
       return encode(row.key(), SiblingCodec.decode(row.key(), row.row().record()));

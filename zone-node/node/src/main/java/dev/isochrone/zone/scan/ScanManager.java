@@ -12,6 +12,7 @@ import dev.isochrone.zone.partition.replica.PartitionReplica;
 import dev.isochrone.zone.routing.HomeFence;
 import dev.isochrone.zone.routing.LocalNode;
 import dev.isochrone.zone.routing.LocalReplicas;
+import dev.isochrone.zone.routing.RowRouter;
 import dev.isochrone.zone.store.kv.StoreException;
 import dev.isochrone.zone.store.memory.Memtable;
 import java.time.Duration;
@@ -219,7 +220,10 @@ public final class ScanManager implements AutoCloseable {
         located.moment(),
         request.limits().rows() == 0 ? Long.MAX_VALUE : request.limits().rows(),
         limits.withPageRows(request.limits().pageRows()),
-        context.localNode().sealer());
+        context.localNode().sealer(),
+        key ->
+            RowRouter.isOfOtherDomain(
+                located.directory(), located.table(), key, context.gateway().localRegion()));
   }
 
   /** Runs a task that may block on a scan thread; false if the node is stopping. */

@@ -297,7 +297,13 @@ final class ScanRouter {
 
   /** Lets a caller wait that knows of a move that this node does not; any copy can be eventual. */
   private static Optional<Refusal> checkDirectoryAndRouting(LocatedScan scan) {
-    int epoch = scan.request().header().routedBy().map(RequestHeader.RoutedBy::homeEpoch).orElse(0);
+    Optional<RequestHeader.RoutedBy> routedBy = scan.request().header().routedBy();
+    int rule = routedBy.map(RequestHeader.RoutedBy::ruleVersion).orElse(0);
+    if (HomeVersions.isOfRelocation(rule)
+        && rule > scan.directory().overrides().versions().current()) {
+      return Optional.of(HomeRefusals.ROUTED_BEFORE_FREEZE);
+    }
+    int epoch = routedBy.map(RequestHeader.RoutedBy::homeEpoch).orElse(0);
     if (epoch < HomeVersions.FIRST || epoch <= scan.directory().overrides().versions().current()) {
       return checkRouting(scan);
     }
@@ -389,6 +395,9 @@ final class ScanRouter {
                         scan, snapshot.metadata())); // The next home's rows may just have arrived.
     // The floor may just have risen past a tombstone that the snapshot lacks.
     overtaken = overtaken.or(() -> moments.check(scan, serving.replica()));
+    if (DepartingHomes.isAtAnotherStage(scan.table(), scan.directory(), snapshot.metadata())) {
+      overtaken = Optional.of(Scan.tooStale()); // The next stream is routed anew.
+    }
     if (overtaken.isPresent()) {
       snapshot.close();
       return Outcome.refused(overtaken.get());

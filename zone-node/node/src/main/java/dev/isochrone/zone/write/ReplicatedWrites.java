@@ -1,10 +1,12 @@
 package dev.isochrone.zone.write;
 
+import com.google.common.collect.Sets;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.hlc.TimeLimit;
 import dev.isochrone.model.Origin;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.Version;
+import dev.isochrone.model.home.Relocation;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
@@ -12,9 +14,11 @@ import dev.isochrone.model.request.WriteConcern;
 import dev.isochrone.model.table.HomeVersions;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.CopyPlan;
+import dev.isochrone.placement.Departure;
 import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.RegionEntry;
 import dev.isochrone.placement.Standbys;
+import dev.isochrone.placement.Succession;
 import dev.isochrone.zone.budget.Allowance;
 import dev.isochrone.zone.partition.PeerQuorum;
 import dev.isochrone.zone.partition.replica.PartitionReplica;
@@ -24,6 +28,8 @@ import dev.isochrone.zone.routing.Answers;
 import dev.isochrone.zone.routing.LocatedRow;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -159,8 +165,9 @@ public final class ReplicatedWrites {
   }
 
   /**
-   * If a departure brings new holders, waits until the concern is also met among the holders after
-   * it, as in Raft's joint consensus. The departure can end at any time, and reads then ask these.
+   * If a departure or relocation brings new holders, waits until the concern is also met among the
+   * holders after it, as in Raft's joint consensus. The change can end at any time, and reads then
+   * ask these.
    *
    * @param peers the holders when the write began
    */
@@ -172,17 +179,38 @@ public final class ReplicatedWrites {
       Version version,
       TimeLimit answerBy) {
     Directory current = directory.get();
-    if (row.table().placement().copies().isAll() || current.departures().isEmpty()) {
-      return CompletableFuture.completedFuture(Outcome.done(version));
-    }
+    Set<Region> holders = nextHolders(current, row);
     List<RegionEntry> next =
-        CopyPlan.stayingRecipients(current, row.table(), region).stream()
+        holders.stream()
+            .filter(holder -> !holder.equals(region))
             .flatMap(holder -> current.region(holder).stream())
             .toList();
-    int required = Math.min(concern.regionsOf(next.size() + 1) - 1, next.size());
-    return peers.containsAll(next)
+    int own = holders.contains(region) ? 1 : 0;
+    int required = Math.min(concern.regionsOf(next.size() + own) - own, next.size());
+    return next.isEmpty() || next.equals(peers)
         ? CompletableFuture.completedFuture(Outcome.done(version))
         : awaitPeers(replica, row, next, required, version, answerBy);
+  }
+
+  /** The holders of a row after the change that is under way; empty without one. */
+  private Set<Region> nextHolders(Directory current, LocatedRow row) {
+    Optional<TableSpec> relocated =
+        current
+            .table(row.table().id())
+            .filter(table -> table.versions().rule() != row.table().versions().rule());
+    Optional<Relocation> copying =
+        current.relocation(row.table()).filter(open -> open.stage() == Relocation.Stage.COPY);
+    if (copying.isPresent() && current.departures().stream().noneMatch(Departure::isPending)) {
+      return current.otherHolders(row.table(), row.place().key());
+    } else if (relocated.isPresent()) { // The switch may have come while the write waited.
+      return Succession.home(current, relocated.get(), row.place().key())
+          .map(home -> current.holders(relocated.get(), home))
+          .orElseGet(() -> current.homes(relocated.get()));
+    } else if (row.table().placement().copies().isAll() || current.departures().isEmpty()) {
+      return Set.of();
+    }
+    return Sets.union(
+        Set.of(region), new TreeSet<>(CopyPlan.stayingRecipients(current, row.table(), region)));
   }
 
   /**

@@ -354,6 +354,13 @@ enum GoldenEntry {
       return new LogEntry(at(42), at(42), List.of(remove));
     }
   },
+  FORGET_ROWS("forget-rows", "eb114da165b3911397e87d198e91ed7e38d222c2a8b3cd64ad365623c6366b55") {
+    @Override
+    LogEntry entry() {
+      return new LogEntry(
+          at(42), at(42), List.of(new RetentionCommand.Forget(5, 7, List.of(Entries.key(9)))));
+    }
+  },
   DEPART("depart", "6b4cc7733c696e5d569f563fb674b4edc491999dae9f1c1214b06f01d739cef0") {
     @Override
     LogEntry entry() {

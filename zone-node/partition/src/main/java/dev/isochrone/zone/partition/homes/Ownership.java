@@ -49,7 +49,7 @@ public record Ownership(Region region, Directory directory, PartitionMetadata me
       return Optional.of(HomeRefusals.ROUTED_BEFORE_FREEZE);
     } else if (hasHeardOfOwnFailover()) {
       return Optional.of(HomeRefusals.FAILED_OVER);
-    } else if (!home.former().isEmpty() && versions().isRestoredBefore(heard())) {
+    } else if (!home.former().isEmpty() && versions().isRestoredBefore(heard(metadata))) {
       // The move may be lost. Then the former home goes on, although its freeze has arrived.
       return Optional.of(HomeRefusals.DIRECTORY_RESTORED);
     }
@@ -117,12 +117,12 @@ public record Ownership(Region region, Directory directory, PartitionMetadata me
 
   /** Whether the replica has heard of a move of homes that the directory lacks. */
   public boolean isDirectoryBehind() {
-    return heard() > versions().current();
+    return heard(metadata) > versions().current();
   }
 
   /** The greatest home version in the log, also from links. */
-  private int heard() {
-    int heard = frozen();
+  public static int heard(PartitionMetadata metadata) {
+    int heard = metadata.parts().freeze().homeVersion();
     for (Cursor cursor : metadata.parts().cursors().values()) {
       heard = Math.max(heard, cursor.heardFreeze());
     }

@@ -93,10 +93,11 @@ public sealed interface OwnershipCommand extends Command {
   }
 
   /**
-   * Sends rows with a home once more, to regions that get a copy of them: docs/adr/0034.
+   * Sends rows once more, to regions that get a copy of them: docs/adr/0034 and 0083.
    *
-   * @param rows each by its newest version. A row that has changed since is left out, because its
-   *     next version is sent anyway; so the leader knows how large the entry's changes get
+   * @param rows each by its newest version. After a departure, a row that has changed since is left
+   *     out, because its next version is sent anyway; so the leader knows how large the entry's
+   *     changes get
    */
   record HandOver(List<RowKey> rows) implements OwnershipCommand {
 

@@ -16,6 +16,7 @@ import dev.isochrone.zone.partition.ApplyResult;
 import dev.isochrone.zone.partition.Replica;
 import dev.isochrone.zone.partition.outbox.RowPass;
 import dev.isochrone.zone.partition.outbox.RowStep;
+import dev.isochrone.zone.store.record.ActiveRule;
 import dev.isochrone.zone.store.record.Departures;
 import dev.isochrone.zone.store.record.KeyedRow;
 import dev.isochrone.zone.store.record.PartitionIdentity;
@@ -75,6 +76,7 @@ public final class RowHandOver {
     if (!replica.isLeader()
         || !pending.stream().allMatch(logged::hasReached)
         || DepartureRelay.mayMeetCut(current, replica)
+        || mayBeForgotten(current)
         || current.departure(region).filter(Departure::isSealed).isPresent()) {
       return Optional.empty();
     }
@@ -86,16 +88,29 @@ public final class RowHandOver {
   }
 
   /**
+   * During a relocation, learners keep rows only if the batch names the version that the departure
+   * has raised.
+   */
+  private boolean mayBeForgotten(Directory current) {
+    return current.relocation().isPresent()
+        && replica.metadata().parts().freeze().homeVersion()
+            < current.overrides().versions().current();
+  }
+
+  /**
    * The rules for this partition's links. They decide nothing about tables with a number of copies
    * while the directory lacks a departure that the log has, because it lacks its learners, too. Nor
-   * do they pick rows by homes that have moved since.
+   * do they pick rows by homes that have moved since, or by an earlier stage of a relocation.
    */
   public Residency waitingForDirectory(Residency residency) {
     return new Residency() {
       @Override
       public Decision of(int tableId, Region peer) {
         Decision unknown = new Decision(Permission.UNKNOWN_TABLE, Optional.empty());
-        Decision decision = lacksLearners(tableId) ? unknown : residency.of(tableId, peer);
+        Decision decision =
+            lacksLearners(tableId) || lacksRelocation(tableId)
+                ? unknown
+                : residency.of(tableId, peer);
         return decision.permission() == Permission.SOME_ROWS && lacksMove() ? unknown : decision;
       }
 
@@ -104,6 +119,11 @@ public final class RowHandOver {
         return residency.isRecipient(key, peer);
       }
     };
+  }
+
+  private boolean lacksRelocation(int tableId) {
+    ActiveRule rule = replica.metadata().parts().rules().get(tableId);
+    return rule != null && rule.relocatedAt() > directory.get().overrides().versions().current();
   }
 
   private boolean lacksMove() {

@@ -3,6 +3,7 @@ package dev.isochrone.zone.partition.loss;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.model.home.Relocation;
 import dev.isochrone.model.key.Slot;
 import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.model.key.StoredKeyRange;
@@ -31,6 +32,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -110,16 +112,26 @@ public record RestorePage(List<Change> changes, Bytes next, int homeVersion, Slo
           continue;
         }
         TableSpec table = directory.table(rule.tableId()).orElseThrow(UNKNOWN_TABLE::asException);
-        if (!directory.mayHold(table, own, query.asker())) {
-          continue; // Not even the key at which a page ends may go there.
+        boolean isAbroad = !directory.mayHold(table, own, query.asker());
+        if (isAbroad && directory.relocation(table).filter(Relocation::isSending).isEmpty()) {
+          continue;
         }
+        Optional<Slot> slot = Optional.empty();
         for (Iterator<KeyedRow> rows = rows(snapshot, table, query, last);
             rows.hasNext();
             scanned++) {
           KeyedRow row = rows.next();
-          if (bytes >= BYTES || scanned >= ROWS_MAX) {
-            return Outcome.done(new RestorePage(changes, row.key().bytes(), frozen, last));
+          Optional<Bytes> end =
+              bytes >= BYTES || scanned >= ROWS_MAX
+                  ? endAt(
+                      row.key(),
+                      slot,
+                      isAbroad && !isHeld(row.key(), table, directory, query.asker()))
+                  : Optional.empty();
+          if (end.isPresent()) {
+            return Outcome.done(new RestorePage(changes, end.get(), frozen, last));
           }
+          slot = row.key().slot();
           if ((mayBeLacked(row, table, query) || store.conflicts().hasAny(row.key()))
               && isHeld(row.key(), table, directory, query.asker())) {
             for (Change change : copies(row, records)) {
@@ -138,6 +150,20 @@ public record RestorePage(List<Change> changes, Bytes next, int homeVersion, Slo
       return Outcome.refused(
           Refusal.of(RefusalCode.NOT_READY, "the store can't be read now: " + e.getMessage()));
     }
+  }
+
+  /**
+   * Where the next page begins if this one ends before a row. A key that must not go to the asker
+   * is replaced by the beginning of its slot.
+   *
+   * @return empty if the page has rows of that slot already
+   */
+  private static Optional<Bytes> endAt(StoredKey key, Optional<Slot> previous, boolean isSecret) {
+    return isSecret
+        ? key.slot()
+            .filter(slot -> !previous.equals(Optional.of(slot)))
+            .map(slot -> StoredKeyRange.ofSlots(key.tableId(), slot, slot).from())
+        : Optional.of(key.bytes());
   }
 
   /** The log says which slots the partition has, because its split or merge may be waiting. */
@@ -159,13 +185,19 @@ public record RestorePage(List<Change> changes, Bytes next, int homeVersion, Slo
     return keys.isEmpty() ? Collections.emptyIterator() : snapshot.rows(keys);
   }
 
-  /** In a table with fewer copies, the asker may have been handed older rows since. */
+  /**
+   * In a table with fewer copies or a relocation, the asker may have been handed older rows since.
+   */
   private static boolean mayBeLacked(KeyedRow row, TableSpec table, Query query) {
     return row.row().version().stamp().at().isAfter(query.since())
-        || !table.placement().copies().isAll();
+        || !table.placement().copies().isAll()
+        || table.isRelocated();
   }
 
   private static boolean isHeld(StoredKey key, TableSpec table, Directory directory, Region asker) {
+    if (table.isRelocated()) {
+      return !directory.isForeign(table, key, asker) || directory.relocatesTo(table, key, asker);
+    }
     return table.placement().copies().isAll()
         || Succession.home(directory, table, key)
             .filter(home -> directory.holds(table, home, asker))

@@ -30,6 +30,8 @@ public record DirectoryOwners(Supplier<Directory> directory) implements PeerCopi
     Optional<Region> region = current.regionName(sender);
     boolean mayHaveBeenHome =
         version.homeEpoch() > home.get().epoch() || region.filter(home.get()::wasIn).isPresent();
-    return mayHaveBeenHome && current.holds(table.get(), home.get().region(), peer.region());
+    return mayHaveBeenHome
+        && (current.holds(table.get(), home.get().region(), peer.region())
+            || current.relocatesTo(table.get(), key, peer.region()));
   }
 }

@@ -76,7 +76,7 @@ public final class PeerCopier {
     return rule != null
         && !rule.isDropped()
         && (rule.policy().isPresent()
-            || isOwn(metadata, row)
+            || isOwn(metadata, rule, row)
             || replica.store().conflicts().hasAny(row.key()))
         && mayReceive(row.key());
   }
@@ -89,7 +89,7 @@ public final class PeerCopier {
   }
 
   /** Whether this region sends a row with a home. While its home departs, all regions do. */
-  private boolean isOwn(PartitionMetadata metadata, KeyedRow row) {
+  private boolean isOwn(PartitionMetadata metadata, ActiveRule rule, KeyedRow row) {
     Origin self = metadata.identity().orElseThrow().self().origin();
     Origin writer = row.row().version().stamp().origin();
     Departures departures = metadata.parts().departures();
@@ -98,7 +98,9 @@ public final class PeerCopier {
     Version version = row.row().version();
     return owner.equals(self)
         || departures.contains(owner)
-        || ((version.homeEpoch() >= HomeVersions.FIRST || departures.contains(writer))
+        || ((version.homeEpoch() >= HomeVersions.FIRST
+                || departures.contains(writer)
+                || rule.relocatedAt() > 0)
             && owners.sendsMoved(self, peer, row.key(), version));
   }
 }

@@ -64,14 +64,19 @@ public record RowCopier(PartitionRows rows, OutboxAppender outbox, RoutingRules 
     }
   }
 
-  /** Appends a row with a home for all peers, if this version is its newest, and its records. */
+  /**
+   * Appends a row and its decided records for all peers. Without a relocation, a row is left out
+   * unless this version is its newest.
+   */
   public void handOver(RowKey version) {
     StoredKey key = version.key();
-    if (!isMultiMaster(key) && rules.hasPeers()) {
+    if (rules.hasPeers()) {
       newest(key)
-          .filter(row -> row.version().equals(version.version()))
+          .filter(row -> rules.isRelocated(key) || row.version().equals(version.version()))
           .ifPresent(row -> outbox.append(at -> Change.copy(at, key, row.record())));
-      conflicts(key).forEach(conflict -> outbox.append(at -> Change.conflictCopy(at, conflict)));
+      conflicts(key).stream()
+          .filter(conflict -> !isMultiMaster(key) || conflict.isDecided())
+          .forEach(conflict -> outbox.append(at -> Change.conflictCopy(at, conflict)));
     }
   }
 
@@ -80,10 +85,7 @@ public record RowCopier(PartitionRows rows, OutboxAppender outbox, RoutingRules 
    */
   public void inherit(StoredKey key, StoredRow row) {
     Origin writer = row.version().stamp().origin();
-    if (isMultiMaster(key)
-        || isOwn(writer)
-        || hasDeparted(writer)
-        || row.version().homeEpoch() >= HomeVersions.FIRST) {
+    if (isMultiMaster(key) || isOwn(writer) || hasDeparted(writer) || mayHaveMoved(key, row)) {
       inherit(Change.copy(1, key, row.record()));
     }
   }
@@ -108,7 +110,7 @@ public record RowCopier(PartitionRows rows, OutboxAppender outbox, RoutingRules 
       changes.add(Change.copy(1, key, row.record()));
     } else if (isOwn(writer)) {
       changes.add(new Change(1, key, row.record()));
-    } else if (row.version().homeEpoch() >= HomeVersions.FIRST) {
+    } else if (mayHaveMoved(key, row)) {
       changes.add(Change.copy(1, key, row.record()));
     }
     conflicts(key).forEach(conflict -> changes.addAll(copied(conflict)));
@@ -163,7 +165,13 @@ public record RowCopier(PartitionRows rows, OutboxAppender outbox, RoutingRules 
   private boolean isSentByAll(ConflictRecord conflict) {
     return conflict.arrivedLate().isPresent()
         || conflict.isSettled()
-        || (conflict.isDecided() && hasDeparted(conflict.id().origin()));
+        || (conflict.isDecided()
+            && (hasDeparted(conflict.id().origin()) || rules.isRelocated(conflict.key())));
+  }
+
+  /** After a relocation, the writer of any version may have forgotten it. */
+  private boolean mayHaveMoved(StoredKey key, StoredRow row) {
+    return row.version().homeEpoch() >= HomeVersions.FIRST || rules.isRelocated(key);
   }
 
   private boolean isMultiMaster(StoredKey key) {

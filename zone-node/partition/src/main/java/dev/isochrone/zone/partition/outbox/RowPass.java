@@ -38,9 +38,17 @@ public final class RowPass {
 
   private final Replica replica;
   private final BiPredicate<PartitionMetadata, KeyedRow> isChosen;
+  private final StoredKeyRange range;
   private final Deque<Sent> outstanding = new ArrayDeque<>();
 
+  /** Creates a pass over all tables. */
   public RowPass(Replica replica, BiPredicate<PartitionMetadata, KeyedRow> isChosen) {
+    this(replica, ALL, isChosen);
+  }
+
+  public RowPass(
+      Replica replica, StoredKeyRange range, BiPredicate<PartitionMetadata, KeyedRow> isChosen) {
+    this.range = range;
     this.replica = replica;
     this.isChosen = isChosen;
   }
@@ -84,9 +92,9 @@ public final class RowPass {
     }
   }
 
-  private static StoredKeyRange rangeAfter(Bytes key) {
+  private StoredKeyRange rangeAfter(Bytes key) {
     try {
-      return key.isEmpty() ? ALL : ALL.after(StoredKey.decode(key));
+      return key.isEmpty() ? range : range.after(StoredKey.decode(key));
     } catch (FormatException e) {
       throw new IllegalStateException(
           "this replica has a damaged position of a pass over its rows", e);

@@ -20,8 +20,8 @@ import java.util.TreeSet;
 /**
  * The commands that a partition's log must contain before its first write: identity, peers and
  * routing rules. A new leader proposes the missing ones, adds regions that joined or departed
- * later, ends the rules of dropped tables, and freezes new home versions. Duplicates are ignored
- * when they are applied.
+ * later, renews the rules of relocated tables, ends those of dropped ones, and freezes new home
+ * versions. Duplicates are ignored when they are applied.
  *
  * @param lastTableId tables up to this id that have no rule here were dropped; 0: unknown
  * @param homeVersions the log must freeze the current one
@@ -57,7 +57,8 @@ public record LogPreamble(
       commands.add(new PreambleCommand.Init(split.beforeSplit(identity), peers));
     }
     for (ActiveRule rule : rules) {
-      if (!metadata.parts().rules().containsKey(rule.tableId())) {
+      ActiveRule logged = metadata.parts().rules().get(rule.tableId());
+      if (logged == null || rule.canReplace(logged)) {
         commands.add(new PreambleCommand.Rule(rule));
       }
     }

@@ -4,6 +4,7 @@ import dev.isochrone.model.bytes.ByteReader;
 import dev.isochrone.model.bytes.ByteWriter;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.bytes.FormatException;
+import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.model.row.ConflictId;
 import dev.isochrone.model.row.RowKey;
 import dev.isochrone.zone.partition.ApplyResult;
@@ -15,7 +16,7 @@ import java.util.List;
 /** Commands that remove what no region needs any more. */
 public sealed interface RetentionCommand extends Command {
 
-  List<CommandKind> KINDS = List.of(Remove.KIND);
+  List<CommandKind> KINDS = List.of(Remove.KIND, Forget.KIND);
 
   /** Calls the method of the handler that applies this command. */
   ApplyResult applyTo(RetentionHandler handler);
@@ -65,6 +66,41 @@ public sealed interface RetentionCommand extends Command {
     @Override
     public ApplyResult applyTo(RetentionHandler handler) {
       return handler.remove(this);
+    }
+  }
+
+  /**
+   * Removes rows that the region does not hold, with their conflict records, and ends the history
+   * of their table: docs/adr/0083.
+   *
+   * @param homeVersion that of the directory which chose the rows. Refused if the partition has
+   *     heard of a later one, which may have brought them back
+   */
+  record Forget(int homeVersion, int tableId, List<StoredKey> rows) implements RetentionCommand {
+    private static final CommandKind KIND =
+        new CommandKind(
+            120,
+            "forget_rows",
+            in ->
+                new Forget(
+                    in.nonNegativeInt("home version"),
+                    in.nonNegativeInt("table id"),
+                    in.list(2, key -> StoredKey.decode(key.bytes()))));
+
+    public Forget {
+      rows = List.copyOf(rows);
+    }
+
+    @Override
+    public Bytes encode() {
+      ByteWriter out = new ByteWriter(256).u32(homeVersion).u32(tableId).varint(rows.size());
+      rows.forEach(key -> out.bytes(key.bytes()));
+      return KIND.frame(out);
+    }
+
+    @Override
+    public ApplyResult applyTo(RetentionHandler handler) {
+      return handler.forget(this);
     }
   }
 }

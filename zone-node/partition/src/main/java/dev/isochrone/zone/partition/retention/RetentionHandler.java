@@ -1,9 +1,12 @@
 package dev.isochrone.zone.partition.retention;
 
+import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.model.row.RecordCodec;
 import dev.isochrone.model.row.RowKey;
 import dev.isochrone.zone.partition.ApplyResult;
+import dev.isochrone.zone.partition.HomeRefusals;
 import dev.isochrone.zone.partition.StateView;
+import dev.isochrone.zone.partition.homes.Ownership;
 import dev.isochrone.zone.partition.rows.PartitionRows;
 import dev.isochrone.zone.partition.rows.RowObserver;
 import dev.isochrone.zone.store.record.ActiveRule;
@@ -29,6 +32,21 @@ public record RetentionHandler(StateView state, PartitionRows rows) {
           .ifPresent(row -> rows.remove(chosen.key(), row, RowObserver.Cause.RETENTION));
     }
     command.conflicts().forEach(rows::removeConflict);
+    return ApplyResult.Acknowledged.NOTED;
+  }
+
+  ApplyResult forget(RetentionCommand.Forget command) {
+    if (Ownership.heard(state.current()) > command.homeVersion()) {
+      return new ApplyResult.Refused(HomeRefusals.ROUTED_BEFORE_FREEZE);
+    }
+    for (StoredKey key : command.rows()) {
+      if (state.identity().filter(own -> own.contains(key)).isPresent()) {
+        rows.conflicts(key).forEach(conflict -> rows.removeConflict(conflict.id()));
+        rows.newest(key).ifPresent(row -> rows.remove(key, row, RowObserver.Cause.RELOCATION));
+      }
+    }
+
+    rows.history().discard(command.tableId());
     return ApplyResult.Acknowledged.NOTED;
   }
 }

@@ -9,6 +9,7 @@ import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.row.Freeze;
+import dev.isochrone.model.table.HomeVersions;
 import dev.isochrone.zone.partition.DepartureRefusals;
 import dev.isochrone.zone.partition.DroppedTable;
 import dev.isochrone.zone.partition.HomeRefusals;
@@ -81,6 +82,11 @@ public record RoutingRules(
     return Optional.ofNullable(rules.get(key.tableId()));
   }
 
+  /** Whether the row's table has had a relocation. */
+  public boolean isRelocated(StoredKey key) {
+    return forRow(key).filter(rule -> rule.relocatedAt() > 0).isPresent();
+  }
+
   /** Whether other regions receive this partition's changes. */
   public boolean hasPeers() {
     return PeerProgress.isAnyLeft(peers);
@@ -107,11 +113,19 @@ public record RoutingRules(
     if (departures.contains(identity.self().origin())) {
       return Optional.of(DepartureRefusals.HOME_MOVING);
     }
-    if (rule.locality().isHomed() && mutation.routedBy().homeVersion() < freeze.homeVersion()) {
+    int routedRule = mutation.routedBy().ruleVersion();
+    int homeVersionMin =
+        Math.max(rule.relocatedAt(), rule.locality().isHomed() ? freeze.homeVersion() : 0);
+    // A row must follow its rule in the log, or the link of a leader with an older directory would
+    // not know its holders.
+    boolean isAheadOfLog =
+        HomeVersions.isOfRelocation(routedRule) && routedRule > rule.ruleVersion();
+    if (mutation.routedBy().homeVersion() < homeVersionMin || isAheadOfLog) {
       return Optional.of(HomeRefusals.ROUTED_BEFORE_FREEZE);
     }
+    // After a restore of the directory, the log can have a later rule for good.
     boolean isCurrent =
-        rule.ruleVersion() == mutation.routedBy().ruleVersion()
+        (rule.ruleVersion() == routedRule || rule.relocatedAt() > 0)
             && isValidEpoch(rule, mutation.routedBy());
     return isCurrent && identity.contains(mutation.key())
         ? Optional.empty()

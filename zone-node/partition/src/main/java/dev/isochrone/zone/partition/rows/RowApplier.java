@@ -279,7 +279,7 @@ public record RowApplier(PartitionRows rows, OutboxAppender outbox, RowLocks loc
     Origin sender = batch.source().origin().origin();
     RowChangeSet changes = new RowChangeSet(rows, outbox, rules.hasPeers());
     for (Change change : arrived) {
-      noteSkippedVersions(changes, change, batch.interval().isPartOfCopy());
+      noteSkippedVersions(changes, rules, change, batch.interval().isPartOfCopy());
       Optional<Refusal> refusal =
           addRemoteChange(changes, sender, batch.freeze(), change, rules, at);
       if (refusal.isPresent()) {
@@ -290,14 +290,19 @@ public record RowApplier(PartitionRows rows, OutboxAppender outbox, RowLocks loc
     return Optional.empty();
   }
 
-  /** A copy brings only a row's newest version. If that is news here, earlier ones may be too. */
-  private static void noteSkippedVersions(RowChangeSet changes, Change change, boolean isPartOfCopy)
+  /**
+   * A copy brings only a row's newest version. If that is news here, earlier ones may be too. A new
+   * holder can have got it as a change already, but none before it.
+   */
+  private static void noteSkippedVersions(
+      RowChangeSet changes, RoutingRules rules, Change change, boolean isPartOfCopy)
       throws FormatException {
     if (change.kind() == Change.Kind.COPY || (isPartOfCopy && change.kind() == Change.Kind.ROW)) {
-      if (changes
-          .newest(change.key())
-          .filter(row -> row.record().equals(change.record()))
-          .isEmpty()) {
+      if (rules.isRelocated(change.key())
+          || changes
+              .newest(change.key())
+              .filter(row -> row.record().equals(change.record()))
+              .isEmpty()) {
         changes.skipHistory(change.key(), change.subject().latest());
       }
     }
@@ -311,7 +316,7 @@ public record RowApplier(PartitionRows rows, OutboxAppender outbox, RowLocks loc
     try {
       for (Change copy : copies) {
         if (rules.identity().contains(copy.key())) {
-          noteSkippedVersions(changes, copy, /* isPartOfCopy= */ true);
+          noteSkippedVersions(changes, rules, copy, /* isPartOfCopy= */ true);
           findLosers(changes, copy, lost, rules, at).stream()
               .filter(conflict -> changes.conflict(conflict.id()).isEmpty())
               .forEach(changes::shareConflict);

@@ -20,7 +20,9 @@ public interface RowObserver {
     /** A split or merge brought the row, or took it away. */
     TRANSFER,
     /** No region needs the row any more: it is an old deletion, or its table was dropped. */
-    RETENTION
+    RETENTION,
+    /** Other regions hold the row now. */
+    RELOCATION
   }
 
   /**

@@ -39,11 +39,13 @@ import dev.isochrone.model.table.TableLocality;
 import dev.isochrone.placement.Departure;
 import dev.isochrone.placement.SlotRange;
 import dev.isochrone.server.encryption.Keyring;
+import dev.isochrone.zone.partition.HomeRefusals;
 import dev.isochrone.zone.partition.SingleMemberGroup;
 import dev.isochrone.zone.partition.homes.OwnershipCommand;
 import dev.isochrone.zone.partition.loss.TimeGaps;
 import dev.isochrone.zone.partition.outbox.OutboxCommand;
 import dev.isochrone.zone.partition.preamble.LogPreamble;
+import dev.isochrone.zone.partition.retention.RetentionCommand;
 import dev.isochrone.zone.partition.rows.Mutation;
 import dev.isochrone.zone.partition.rows.RowCommand;
 import dev.isochrone.zone.partition.split.SplitPlan;
@@ -56,6 +58,7 @@ import dev.isochrone.zone.store.kv.KvEntry;
 import dev.isochrone.zone.store.kv.KvSnapshot;
 import dev.isochrone.zone.store.kv.MemoryEngine;
 import dev.isochrone.zone.store.record.ActiveRule;
+import dev.isochrone.zone.store.record.Digest;
 import dev.isochrone.zone.store.record.PartitionIdentity;
 import dev.isochrone.zone.store.record.PartitionMetadata;
 import dev.isochrone.zone.store.record.PeerProgress;
@@ -136,6 +139,35 @@ class PartitionReplicaTest {
     assertThat(replica.isReadyForWrites()).as("for links").isTrue();
     assertThat(replica.write(put(Condition.None.NONE), NO_DEADLINE).join())
         .isInstanceOf(Outcome.Done.class);
+  }
+
+  @Test
+  void forget_removesTheRow_unlessANewerHomeVersionMayHaveBroughtIt() {
+    replica.tick();
+    var unused = done(replica.write(put(Condition.None.NONE), NO_DEADLINE));
+    var frozen = done(replica.propose(new OwnershipCommand.FreezeHomes(4, false, 0, List.of())));
+
+    assertThat(refusal(replica.propose(new RetentionCommand.Forget(3, 1, List.of(KEY)))).kind())
+        .isEqualTo(RefusalKind.LATER);
+    assertThat(replica.records().row(KEY).toOptional().orElseThrow()).isPresent();
+
+    assertThat(done(replica.propose(new RetentionCommand.Forget(4, 1, List.of(KEY)))))
+        .isEqualTo(frozen);
+    assertThat(replica.records().row(KEY).toOptional().orElseThrow()).isEmpty();
+    assertThat(replica.metadata().digest()).isEqualTo(Digest.ZERO);
+  }
+
+  /**
+   * Multi-master rows obey no freezes, so only the rule stops a region that leaves their domain.
+   */
+  @Test
+  void write_routedBeforeARelocationOfItsTable_waits() {
+    replica.tick();
+    replica.follow(preamble(Samples.multiMaster(2, 5, 1, ConflictPolicy.LWW)));
+    replica.tick();
+
+    assertThat(refusal(replica.write(multiMasterPut(CausalContext.EMPTY), NO_DEADLINE)))
+        .isEqualTo(HomeRefusals.ROUTED_BEFORE_FREEZE);
   }
 
   /** The client can only tell from the kind that the same write may succeed later or elsewhere. */

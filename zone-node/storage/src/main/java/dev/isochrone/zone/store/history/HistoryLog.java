@@ -357,10 +357,13 @@ public final class HistoryLog {
 
   /** Deletes all history of a table, durably. Blocks on the disk. */
   void purge(int tableId) {
-    synchronized (this) {
-      raiseFloor(tableId, latest(tableId));
-    }
+    discard(tableId);
     sync();
+  }
+
+  /** Drops all history of a table. Its files go with the next sync. */
+  public synchronized void discard(int tableId) {
+    raiseFloor(tableId, latest(tableId));
   }
 
   /** The size of each table's history that {@link #evict} can shorten. */

@@ -1,6 +1,7 @@
 package dev.isochrone.zone.store.record;
 
 import dev.isochrone.model.table.ConflictPolicy;
+import dev.isochrone.model.table.HomeVersions;
 import dev.isochrone.model.table.Partitioning;
 import dev.isochrone.model.table.TableLocality;
 import java.util.Optional;
@@ -35,6 +36,11 @@ public record ActiveRule(
   public ActiveRule dropped() {
     return new ActiveRule(
         tableId, DROPPED, homeEpoch, locality, partitioning, policyVersion, policy);
+  }
+
+  /** The home version at which a relocation last changed the rule; 0 if none has. */
+  public int relocatedAt() {
+    return HomeVersions.isOfRelocation(ruleVersion) && !isDropped() ? ruleVersion : 0;
   }
 
   /** Whether the table was dropped. */

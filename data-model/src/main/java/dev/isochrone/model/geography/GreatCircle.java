@@ -1,4 +1,4 @@
-package dev.isochrone.placement;
+package dev.isochrone.model.geography;
 
 import dev.isochrone.model.Coordinates;
 import dev.isochrone.model.Region;
@@ -11,7 +11,7 @@ import java.util.SortedMap;
  * deviates from a sphere by a third of a percent, which does not matter for choosing a region. Uses
  * {@link StrictMath}, so that every machine gets the same result.
  */
-final class GreatCircle {
+public final class GreatCircle {
 
   private GreatCircle() {}
 
@@ -20,7 +20,7 @@ final class GreatCircle {
    *
    * @param places at least one region
    */
-  static Region nearest(SortedMap<Region, Coordinates> places, Coordinates to) {
+  public static Region nearest(SortedMap<Region, Coordinates> places, Coordinates to) {
     Region nearest = places.firstKey();
     double least = Double.POSITIVE_INFINITY;
     for (Map.Entry<Region, Coordinates> place : places.entrySet()) {
@@ -34,7 +34,7 @@ final class GreatCircle {
   }
 
   /** The haversine of the angle between two locations, 0 to 1. It grows with their distance. */
-  static double haversine(Coordinates from, Coordinates to) {
+  public static double haversine(Coordinates from, Coordinates to) {
     double across = squaredSine(radians(to.longitude()) - radians(from.longitude()));
     double along = squaredSine(radians(to.latitude()) - radians(from.latitude()));
     double shrink =

@@ -1,4 +1,4 @@
-package dev.isochrone.placement;
+package dev.isochrone.model.geography;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,0 +1,5 @@
+/** Countries, continents and distances, from which rules derive homes. */
+@NullMarked
+package dev.isochrone.model.geography;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,30 @@
+package dev.isochrone.region.directory;
+
+import dev.isochrone.model.home.Relocation;
+import dev.isochrone.wire.relocation.RelocationOrder;
+
+/**
+ * The relocation that is under way, or the last one.
+ *
+ * @param id the home version at which it began
+ * @param isGivenUp it never switches, and the next holders forget what they have got
+ * @param shared what nodes know of it
+ */
+public record RelocationRecord(
+    int id, RelocationOrder order, boolean isGivenUp, Relocation shared) {
+  public boolean isOpen() {
+    return shared.stage() != Relocation.Stage.ENDED;
+  }
+
+  /** Whether the old placement is in force, and the relocation may still switch. */
+  public boolean isCopying() {
+    return shared.stage() == Relocation.Stage.COPY && !isGivenUp;
+  }
+
+  /**
+   * The record after a cancellation, failover or departure. After the switch there is no way back.
+   */
+  public RelocationRecord interrupted() {
+    return new RelocationRecord(id, order, isGivenUp || isCopying(), shared);
+  }
+}

@@ -1,0 +1,257 @@
+package dev.isochrone.region.relocation;
+
+import com.google.common.collect.Maps;
+import com.google.common.collect.Sets;
+import dev.isochrone.model.Region;
+import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.model.home.HomeChange;
+import dev.isochrone.model.home.MoveReason;
+import dev.isochrone.model.home.MovedScope;
+import dev.isochrone.model.home.ScopeId;
+import dev.isochrone.model.home.ScopePath;
+import dev.isochrone.model.refusal.Refusal;
+import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.model.table.Copies;
+import dev.isochrone.model.table.DomainName;
+import dev.isochrone.model.table.HomeRule;
+import dev.isochrone.model.table.HomeVersions;
+import dev.isochrone.model.table.TableName;
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.placement.CopyPlan;
+import dev.isochrone.placement.ResidencyDomain;
+import dev.isochrone.region.directory.GlobalDirectoryState;
+import dev.isochrone.region.directory.GlobalDraft;
+import dev.isochrone.region.directory.HomeScopes;
+import dev.isochrone.region.directory.MovedHomes;
+import dev.isochrone.wire.relocation.RelocationOrder;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/**
+ * Makes the state in which an order is in force. Rows that get another home become moved scopes,
+ * also if the rule names that home: only a scope has former homes to wait for. Pure functions.
+ *
+ * @param time for the history of homes
+ */
+record NextPlacement(GlobalDirectoryState state, Instant time) {
+  /** The tables that the order concerns. */
+  List<TableSpec> tables(RelocationOrder order) throws RefusedException {
+    if (order instanceof RelocationOrder.OfDomain change) {
+      DomainName name = change.domain().name();
+      require(
+          state.domains().containsKey(name),
+          "there is no domain " + name + "; the domains are " + state.domains().keySet());
+      return state.tables().values().stream()
+          .filter(table -> table.placement().domains().contains(name))
+          .toList();
+    }
+    TableName name =
+        order instanceof RelocationOrder.OfScope move
+            ? move.table()
+            : ((RelocationOrder.OfTable) order).table();
+    TableSpec table = state.tables().get(name);
+    if (table == null
+        || (order instanceof RelocationOrder.OfScope move && move.tableId() != table.id())) {
+      throw Refusal.of(RefusalCode.NO_SUCH_TABLE, "there is no table " + name).asException();
+    }
+    return List.of(table);
+  }
+
+  GlobalDirectoryState of(RelocationOrder order) throws RefusedException {
+    List<TableSpec> tables = tables(order);
+    try {
+      GlobalDirectoryState next;
+      if (order instanceof RelocationOrder.OfDomain change) {
+        next = withDomain(change.domain(), tables);
+      } else if (order instanceof RelocationOrder.OfScope move) {
+        next = withMoved(state, move(tables.get(0), move.path(), move.to()).stream().toList());
+      } else {
+        next = withTable(tables.get(0), (RelocationOrder.OfTable) order);
+      }
+      require(
+          next.homes().countKeysAndValues()
+              <= Math.max(MovedHomes.SCOPES_MAX, state.homes().countKeysAndValues()),
+          "a cluster has at most " + MovedHomes.SCOPES_MAX + " moved keys and values");
+      return state.validated(next).outcome().orThrow();
+    } catch (IllegalArgumentException e) {
+      throw Refusal.of(RefusalCode.INVALID_REQUEST, String.valueOf(e.getMessage())).asException();
+    }
+  }
+
+  private GlobalDirectoryState withTable(TableSpec table, RelocationOrder.OfTable order)
+      throws RefusedException {
+    HomeRule rule = table.placement().rule();
+    List<MovedScope> moved = new ArrayList<>();
+    Set<Bytes> obsolete = new HashSet<>();
+    if (!order.homes().isEmpty()) {
+      require(
+          rule instanceof HomeRule.ByValue,
+          table.name() + " has no rule by value; move its rows with 'isochrone home move'");
+      HomeRule.ByValue byValue = (HomeRule.ByValue) rule;
+      SortedMap<String, Region> homes = new TreeMap<>(byValue.regions());
+      homes.putAll(order.homes());
+      for (var each : order.homes().entrySet()) {
+        Optional<Region> old = Optional.ofNullable(byValue.regions().get(each.getKey()));
+        ScopePath path = new ScopePath(scopes().value(table, each.getKey()), Optional.empty(), old);
+        // The rows get a scope even if they are there already, so that they keep their epoch.
+        scopes()
+            .find(table, path)
+            .filter(
+                present ->
+                    !present.home().equals(each.getValue())
+                        || !old.equals(Optional.of(each.getValue())))
+            .ifPresent(present -> moved.add(moved(present, path.scope(), each.getValue())));
+      }
+      rule = new HomeRule.ByValue(byValue.column(), homes);
+    }
+    if (order.pinned().isPresent()) {
+      require(
+          rule instanceof HomeRule.Pinned,
+          table.name() + " has several homes; move its rows with 'isochrone home move'");
+      Region to = order.pinned().get();
+      MovedScope present = scopes().ofRuleHome(table, rule.homes().first());
+      if (!present.home().equals(to) || !rule.homes().contains(to)) {
+        obsolete.add(present.scope().token());
+        moved.add(moved(present, scopes().ofRuleHome(table, to).scope(), to));
+      }
+      rule = new HomeRule.Pinned(to);
+    }
+    Copies copies = order.copies().orElse(table.placement().copies());
+    TableSpec changed = table.with(table.placement().withRule(rule).with(copies));
+    return withMoved(
+        state.copy(
+            next -> {
+              next.tables.put(table.name(), changed);
+              next.homes = next.homes.without(table.name(), obsolete);
+              if (!copies.equals(table.placement().copies())) {
+                planAgain(List.of(table), next);
+              }
+            }),
+        moved);
+  }
+
+  /**
+   * Rows that name a region which leaves the domain must have moved. They keep their home as a
+   * value.
+   */
+  private GlobalDirectoryState withDomain(ResidencyDomain domain, List<TableSpec> tables)
+      throws RefusedException {
+    Set<Region> members = Objects.requireNonNull(state.domains().get(domain.name())).regions();
+    GlobalDirectoryState changed =
+        state.copy(
+            next -> {
+              next.domains.put(domain.name(), domain);
+              if (!members.equals(domain.regions())) {
+                planAgain(tables, next);
+              }
+            });
+    for (Region leaving : Sets.difference(members, domain.regions())) {
+      for (TableSpec table : tables) {
+        if (table.placement().rule() instanceof HomeRule.ByRegionColumn) {
+          changed = withValue(changed, table, leaving);
+        }
+      }
+    }
+    return changed;
+  }
+
+  private GlobalDirectoryState withValue(
+      GlobalDirectoryState changed, TableSpec table, Region leaving) throws RefusedException {
+    ScopeId value = scopes().value(table, leaving.name());
+    MovedScope present =
+        scopes()
+            .find(table, new ScopePath(value, Optional.empty(), Optional.of(leaving)))
+            .orElseThrow();
+    require(
+        !present.home().equals(leaving),
+        "%s is the home of rows of %s; first run: isochrone home move %2$s %1$s --to REGION"
+            .formatted(leaving, table.name()));
+    Bytes ofRegion = scopes().ofRuleHome(table, leaving).scope().token();
+    return changed.copy(
+        next ->
+            next.homes =
+                next.homes
+                    .without(table.name(), Set.of(ofRegion))
+                    .with(List.of(present.as(value))));
+  }
+
+  private Optional<MovedScope> move(TableSpec table, ScopePath path, Region to)
+      throws RefusedException {
+    MovedScope present =
+        scopes()
+            .find(table, path)
+            .orElseThrow(
+                () ->
+                    Refusal.of(
+                            RefusalCode.NO_HOME,
+                            "the rule of " + table.name() + " gives these rows no home")
+                        .asException());
+    // After the removal of a region, its rows would join this scope, and so cross the border
+    // without a relocation.
+    require(
+        path.scope().kind() != ScopeId.Kind.REGION
+            || !table.placement().isResidentByHome()
+            || state.directory().mayHold(table, present.home(), to),
+        "only values and keys can leave their domain; name those, or see 'isochrone table relocate'");
+    return present.home().equals(to)
+        ? Optional.empty()
+        : Optional.of(moved(present, path.scope(), to));
+  }
+
+  private MovedScope moved(MovedScope present, ScopeId scope, Region to) {
+    return present.movedTo(
+        scope, to, state.homes().versions().next().current(), MoveReason.OPERATOR, time, List.of());
+  }
+
+  private GlobalDirectoryState withMoved(GlobalDirectoryState changed, List<MovedScope> moved) {
+    if (moved.isEmpty()) {
+      return changed;
+    }
+    HomeVersions versions = state.homes().versions().next();
+    MovedHomes homes = changed.homes();
+    for (MovedScope each : moved) {
+      List<Region> from =
+          List.copyOf(Maps.filterValues(each.former(), lostAt -> lostAt == each.epoch()).keySet());
+      Optional<HomeChange.Rows> rows = Optional.of(new HomeChange.Rows(each.table(), each.scope()));
+      homes =
+          homes.with(
+              versions,
+              List.of(each),
+              new HomeChange(
+                  each.epoch(),
+                  "relocation-" + each.epoch(),
+                  time,
+                  MoveReason.OPERATOR,
+                  rows,
+                  from.isEmpty() ? List.of(each.home()) : from,
+                  List.of(each.home())));
+    }
+    MovedHomes all = homes;
+    return changed.copy(next -> next.homes = all);
+  }
+
+  /** The copies of these tables go to the nearest regions again. */
+  private static void planAgain(List<TableSpec> tables, GlobalDraft next) {
+    Set<Integer> ids = tables.stream().map(TableSpec::id).collect(Collectors.toSet());
+    next.copyPlan = new CopyPlan(Maps.filterKeys(next.copyPlan.byTable(), id -> !ids.contains(id)));
+  }
+
+  private HomeScopes scopes() {
+    return new HomeScopes(state);
+  }
+
+  private static void require(boolean condition, String otherwise) throws RefusedException {
+    if (!condition) {
+      throw Refusal.of(RefusalCode.INVALID_REQUEST, otherwise).asException();
+    }
+  }
+}

@@ -1,0 +1,176 @@
+package dev.isochrone.region.relocation;
+
+import com.google.common.collect.Maps;
+import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.model.home.Relocation;
+import dev.isochrone.model.home.Relocation.Stage;
+import dev.isochrone.model.refusal.Refusal;
+import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.region.directory.CommandResult;
+import dev.isochrone.region.directory.GlobalDirectoryState;
+import dev.isochrone.region.directory.Overlaps;
+import dev.isochrone.region.directory.Overlaps.Operation;
+import dev.isochrone.region.directory.RelocationRecord;
+import dev.isochrone.wire.relocation.RelocationOrder;
+import java.time.Instant;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/**
+ * Applies the steps of a relocation. Pure functions.
+ *
+ * <pre>
+ *   COPY -> SWITCH -> DRAIN -> FORGET -> ENDED
+ *     '------- given up -------^
+ * </pre>
+ *
+ * <p>Each stage but the last raises the home version, and gives it to the rules of the tables. So a
+ * log shows which stage its partition obeys.
+ */
+record RelocationChanges(GlobalDirectoryState state) {
+  CommandResult<GlobalDirectoryState> apply(RelocationCommand command) {
+    try {
+      if (command instanceof RelocationCommand.Begin begin) {
+        return CommandResult.done(begin(begin.order()));
+      } else if (command instanceof RelocationCommand.Cancel cancel) {
+        return CommandResult.done(cancel(cancel.id()));
+      }
+      RelocationCommand.Advance advance = (RelocationCommand.Advance) command;
+      return CommandResult.done(
+          state
+              .openRelocation()
+              .filter(open -> open.shared().homeVersion() == advance.homeVersion())
+              .filter(open -> state.departures().pending().isEmpty())
+              .map(open -> advance(open, advance.time()))
+              .orElse(state));
+    } catch (RefusedException e) {
+      return new CommandResult<>(state, Optional.of(e.refusal()));
+    }
+  }
+
+  private GlobalDirectoryState begin(RelocationOrder order) throws RefusedException {
+    if (state
+        .openRelocation()
+        .filter(open -> !open.isGivenUp() && open.order().equals(order))
+        .isPresent()) {
+      return state;
+    }
+    Optional<Refusal> overlap =
+        Operation.RELOCATE
+            .check(state)
+            .or(() -> Operation.RELOCATE.checkRelocation(state))
+            .or(
+                () ->
+                    state.homes().versions().failovers().keySet().stream()
+                        .findFirst()
+                        .flatMap(
+                            failed ->
+                                Operation.RELOCATE.check(Overlaps.Activity.FAILOVER, failed)));
+    if (overlap.isPresent()) {
+      throw overlap.get().asException();
+    }
+    RelocationPlan plan = RelocationPlan.of(state, order, Instant.EPOCH);
+    int id = nextVersion();
+    return enter(
+        state,
+        new RelocationRecord(
+            id, order, /* isGivenUp= */ false, new Relocation(Stage.COPY, id, plan.nextHolders())));
+  }
+
+  private GlobalDirectoryState cancel(int id) throws RefusedException {
+    Optional<RelocationRecord> found =
+        state
+            .relocation()
+            .filter(last -> last.id() == id)
+            .map(RelocationRecord::interrupted)
+            .filter(RelocationRecord::isGivenUp);
+    if (found.isEmpty()) {
+      throw Refusal.of(
+              RefusalCode.INVALID_REQUEST,
+              "relocation "
+                  + id
+                  + " does not copy rows any more; wait for its end, and then change the placement back")
+          .asException();
+    }
+    return found.equals(state.relocation()) ? state : state.change(next -> next.relocation = found);
+  }
+
+  private GlobalDirectoryState advance(RelocationRecord open, Instant time) {
+    return switch (open.shared().stage()) {
+      case COPY -> open.isGivenUp() ? giveUp(open) : trySwitch(open, time);
+      case SWITCH -> enter(open, Stage.DRAIN);
+      case DRAIN -> enter(open, Stage.FORGET);
+      case FORGET, ENDED -> {
+        Relocation ended =
+            new Relocation(Stage.ENDED, open.shared().homeVersion(), new TreeMap<>());
+        yield state.change(
+            next ->
+                next.relocation =
+                    Optional.of(
+                        new RelocationRecord(open.id(), open.order(), open.isGivenUp(), ended)));
+      }
+    };
+  }
+
+  /**
+   * Gives up if the order no longer leads to the holders that got the rows, for example because its
+   * table was dropped.
+   */
+  private GlobalDirectoryState trySwitch(RelocationRecord open, Instant time) {
+    return RelocationPlan.find(state, open.order(), time)
+        .filter(
+            plan -> open.shared().others().entrySet().containsAll(plan.nextHolders().entrySet()))
+        .map(
+            plan ->
+                enter(
+                    plan.after(),
+                    new RelocationRecord(
+                        open.id(),
+                        open.order(),
+                        /* isGivenUp= */ false,
+                        new Relocation(Stage.SWITCH, nextVersion(), plan.formerHolders()))))
+        .orElseGet(() -> giveUp(open));
+  }
+
+  /** No region has been a holder and stops being one, so none is named. */
+  private GlobalDirectoryState giveUp(RelocationRecord open) {
+    Relocation forget =
+        new Relocation(
+            Stage.FORGET,
+            nextVersion(),
+            Maps.transformValues(
+                open.shared().others(),
+                scopes -> new TreeMap<>(Map.of(Bytes.EMPTY, new TreeSet<>()))));
+    return enter(
+        state, new RelocationRecord(open.id(), open.order(), /* isGivenUp= */ true, forget));
+  }
+
+  private GlobalDirectoryState enter(RelocationRecord open, Stage stage) {
+    return enter(
+        state,
+        new RelocationRecord(
+            open.id(),
+            open.order(),
+            open.isGivenUp(),
+            new Relocation(stage, nextVersion(), open.shared().others())));
+  }
+
+  private GlobalDirectoryState enter(GlobalDirectoryState placed, RelocationRecord entered) {
+    Relocation shared = entered.shared();
+    return placed.change(
+        next -> {
+          next.homes = next.homes.with(state.homes().versions().next());
+          next.tables.replaceAll(
+              (name, table) ->
+                  shared.covers(table.id()) ? table.relocatedAt(shared.homeVersion()) : table);
+          next.relocation = Optional.of(entered);
+        });
+  }
+
+  private int nextVersion() {
+    return state.homes().versions().next().current();
+  }
+}

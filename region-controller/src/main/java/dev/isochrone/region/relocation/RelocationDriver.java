@@ -1,0 +1,161 @@
+package dev.isochrone.region.relocation;
+
+import dev.isochrone.hlc.PhysicalClock;
+import dev.isochrone.model.ClusterId;
+import dev.isochrone.model.Region;
+import dev.isochrone.model.home.Relocation;
+import dev.isochrone.model.refusal.Outcome;
+import dev.isochrone.placement.Directory;
+import dev.isochrone.placement.RegionEntry;
+import dev.isochrone.region.core.ControlPlane;
+import dev.isochrone.region.directory.GlobalDirectoryState;
+import dev.isochrone.region.directory.RelocationRecord;
+import dev.isochrone.region.tables.FreezeSurvey;
+import dev.isochrone.wire.relocation.RelocationOrder;
+import dev.isochrone.wire.relocation.RelocationStatus;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Serves relocations on the leader of the global directory, and takes them from stage to stage.
+ * Thread-safe; never blocks.
+ */
+public final class RelocationDriver {
+  private static final Logger LOG = LoggerFactory.getLogger(RelocationDriver.class);
+
+  private final ControlPlane controlPlane;
+  private final FreezeSurvey survey;
+  private final PhysicalClock clock;
+  private final AtomicBoolean isAdvancing = new AtomicBoolean();
+
+  /**
+   * Creates a driver.
+   *
+   * @param survey finds the replicas that have finished a stage
+   */
+  public RelocationDriver(ControlPlane controlPlane, FreezeSurvey survey, PhysicalClock clock) {
+    this.controlPlane = controlPlane;
+    this.survey = survey;
+    this.clock = clock;
+  }
+
+  /** Checks the order and, unless this is a dry run, begins the relocation. */
+  public CompletableFuture<Outcome<RelocationStatus>> begin(
+      ClusterId cluster, RelocationOrder order, boolean isDryRun) {
+    RelocationCommand begin = new RelocationCommand.Begin(order);
+    if (!isDryRun) {
+      return change(cluster, begin);
+    }
+    return controlPlane.withConfirmed(
+        cluster,
+        state ->
+            CompletableFuture.completedFuture(
+                begin
+                    .checkSupported(state)
+                    .map(Outcome::<GlobalDirectoryState>refused)
+                    .orElseGet(() -> state.apply(begin).outcome())
+                    .map(
+                        tried ->
+                            new RelocationStatus(
+                                0,
+                                order.toString(),
+                                Relocation.Stage.COPY,
+                                /* isGivenUp= */ false,
+                                List.of(),
+                                rows(tried)))));
+  }
+
+  /** Gives the relocation up, unless it has switched. */
+  public CompletableFuture<Outcome<RelocationStatus>> cancel(ClusterId cluster, int id) {
+    return change(cluster, new RelocationCommand.Cancel(id));
+  }
+
+  /** The relocation that is under way, or the last one. */
+  public CompletableFuture<Outcome<RelocationStatus>> status(ClusterId cluster) {
+    return controlPlane.withConfirmed(
+        cluster,
+        state -> findBehind(state).thenApply(behind -> Outcome.done(describe(state, behind))));
+  }
+
+  /** Ends the present stage if all regions have finished it. Call it several times a second. */
+  public void advance() {
+    GlobalDirectoryState state = controlPlane.global();
+    Optional<RelocationRecord> open =
+        state.openRelocation().filter(any -> state.departures().pending().isEmpty());
+    if (open.isEmpty()
+        || !controlPlane.isGlobalLeader()
+        || !isAdvancing.compareAndSet(false, true)) {
+      return;
+    }
+    var unused =
+        findBehind(state)
+            .thenCompose(
+                behind ->
+                    behind.isEmpty() ? end(open.get()) : CompletableFuture.completedFuture(null))
+            .whenComplete((done, failure) -> isAdvancing.set(false));
+  }
+
+  /** If this fails, the next round repeats it. */
+  private CompletableFuture<Void> end(RelocationRecord open) {
+    LOG.info(
+        "relocation {} of {} ends its stage {}", open.id(), open.order(), open.shared().stage());
+    return controlPlane
+        .submit(
+            new RelocationCommand.Advance(
+                open.shared().homeVersion(), Instant.ofEpochMilli(clock.millis())))
+        .thenAccept(outcome -> {});
+  }
+
+  /** The regions that have not finished the stage. A copy that was given up needs none. */
+  private CompletableFuture<List<Region>> findBehind(GlobalDirectoryState state) {
+    Optional<Relocation> open =
+        state
+            .openRelocation()
+            .filter(each -> each.isCopying() || each.shared().stage() != Relocation.Stage.COPY)
+            .map(RelocationRecord::shared);
+    if (open.isEmpty()) {
+      return CompletableFuture.completedFuture(List.of());
+    }
+    Directory directory = state.directory();
+    List<RegionEntry> regions = List.copyOf(directory.regions().values());
+    return survey
+        .ask(directory.cluster().id(), regions, open.get().homeVersion())
+        .thenApply(answers -> FreezeSurvey.behind(regions, answers));
+  }
+
+  private CompletableFuture<Outcome<RelocationStatus>> change(
+      ClusterId cluster, RelocationCommand command) {
+    return controlPlane
+        .change(cluster, command)
+        .thenApply(outcome -> outcome.map(state -> describe(state, List.of())));
+  }
+
+  private static RelocationStatus describe(GlobalDirectoryState state, List<Region> behind) {
+    return state
+        .relocation()
+        .map(
+            last ->
+                new RelocationStatus(
+                    last.id(),
+                    last.order().toString(),
+                    last.shared().stage(),
+                    last.isGivenUp(),
+                    behind,
+                    rows(state)))
+        .orElse(RelocationStatus.NONE);
+  }
+
+  private static List<RelocationStatus.Rows> rows(GlobalDirectoryState state) {
+    return state
+        .relocation()
+        .filter(RelocationRecord::isCopying)
+        .flatMap(open -> RelocationPlan.find(state, open.order(), Instant.EPOCH))
+        .map(RelocationPlan::describe)
+        .orElse(List.of());
+  }
+}

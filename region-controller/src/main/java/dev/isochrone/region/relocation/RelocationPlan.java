@@ -1,0 +1,204 @@
+package dev.isochrone.region.relocation;
+
+import com.google.common.collect.Sets;
+import dev.isochrone.model.Region;
+import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.model.home.MovedScope;
+import dev.isochrone.model.home.ScopeId;
+import dev.isochrone.model.home.ScopePath;
+import dev.isochrone.model.refusal.Refusal;
+import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.model.table.HomeRule;
+import dev.isochrone.model.table.TableName;
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.placement.Directory;
+import dev.isochrone.region.directory.GlobalDirectoryState;
+import dev.isochrone.region.directory.HomeScopes;
+import dev.isochrone.wire.relocation.RelocationOrder;
+import dev.isochrone.wire.relocation.RelocationStatus;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Function;
+
+/**
+ * What an order changes: the home and holders of each scope of its tables, before and after. Pure.
+ *
+ * @param after the state in which the order is in force
+ */
+record RelocationPlan(GlobalDirectoryState after, List<Scope> scopes) {
+  /**
+   * The place of some rows. They have no home in a multi-master table, and no holders while the
+   * rule lacks them.
+   */
+  record Place(Optional<Region> home, SortedSet<Region> holders) {}
+
+  /**
+   * Rows that share their home before and after.
+   *
+   * @param id empty for all rows that have no narrower scope, in a table with one home or none
+   */
+  record Scope(TableSpec table, Optional<ScopeId> id, Place before, Place after) {
+    boolean leavesDomain(Directory directory) {
+      return before.home.isPresent()
+          && after.home.isPresent()
+          && !before.home.equals(after.home)
+          && !directory.mayHold(table, before.home.get(), after.home.get());
+    }
+
+    RelocationStatus.Rows describe() {
+      return new RelocationStatus.Rows(
+          table.name(),
+          id.map(ScopeId::toString).orElse("all"),
+          before.home,
+          after.home,
+          List.copyOf(Sets.difference(after.holders, before.holders)),
+          List.copyOf(Sets.difference(before.holders, after.holders)));
+    }
+  }
+
+  /** Plans an order, or refuses it. */
+  static RelocationPlan of(GlobalDirectoryState state, RelocationOrder order, Instant time)
+      throws RefusedException {
+    NextPlacement next = new NextPlacement(state, time);
+    GlobalDirectoryState after = next.of(order);
+    List<Scope> scopes = new ArrayList<>();
+    for (TableSpec table : next.tables(order)) {
+      Optional<Refusal> loading = table.checkNoLoad();
+      if (loading.isPresent()) {
+        throw loading.get().asException();
+      }
+      Side old = new Side(state, table.name(), order);
+      Side changed = new Side(after, table.name(), order);
+      for (Optional<ScopeId> id : Sets.union(old.scopes(), changed.scopes())) {
+        scopes.add(new Scope(table, id, old.place(id), changed.place(id)));
+      }
+    }
+    Directory directory = state.directory();
+    Optional<Scope> leaving =
+        scopes.stream()
+            .filter(scope -> !order.mayLeaveDomain() && scope.leavesDomain(directory))
+            .findFirst();
+    if (leaving.isPresent()) {
+      RelocationStatus.Rows rows = leaving.get().describe();
+      throw Refusal.of(
+              RefusalCode.NOT_RESIDENT,
+              "rows of %s (%s) would leave their domain for %s; if they may, add --leave-domain"
+                  .formatted(rows.table(), rows.scope(), rows.to().orElseThrow()))
+          .asException();
+    }
+    return new RelocationPlan(after, scopes);
+  }
+
+  /** The same, but empty instead of a refusal. */
+  static Optional<RelocationPlan> find(
+      GlobalDirectoryState state, RelocationOrder order, Instant time) {
+    try {
+      return Optional.of(of(state, order, time));
+    } catch (RefusedException e) {
+      return Optional.empty();
+    }
+  }
+
+  /** The rows whose home or holders change. */
+  List<RelocationStatus.Rows> describe() {
+    return scopes.stream()
+        .filter(scope -> !scope.before.equals(scope.after))
+        .map(Scope::describe)
+        .toList();
+  }
+
+  SortedMap<Integer, SortedMap<Bytes, SortedSet<Region>>> nextHolders() {
+    return byScope(scope -> scope.after.holders);
+  }
+
+  SortedMap<Integer, SortedMap<Bytes, SortedSet<Region>>> formerHolders() {
+    return byScope(
+        scope -> new TreeSet<>(Sets.difference(scope.before.holders, scope.after.holders)));
+  }
+
+  private SortedMap<Integer, SortedMap<Bytes, SortedSet<Region>>> byScope(
+      Function<Scope, SortedSet<Region>> regions) {
+    SortedMap<Integer, SortedMap<Bytes, SortedSet<Region>>> byTable = new TreeMap<>();
+    for (Scope scope : scopes) {
+      byTable
+          .computeIfAbsent(scope.table.id(), id -> new TreeMap<>())
+          .put(scope.id.map(ScopeId::token).orElse(Bytes.EMPTY), regions.apply(scope));
+    }
+    return byTable;
+  }
+
+  /** A table before or after the order. */
+  private static final class Side {
+    private final HomeScopes homes;
+    private final Directory directory;
+    private final TableSpec table;
+    private final RelocationOrder order;
+    private final SortedMap<Bytes, MovedScope> moved;
+
+    Side(GlobalDirectoryState state, TableName name, RelocationOrder order) {
+      this.homes = new HomeScopes(state);
+      this.directory = state.directory();
+      this.table = directory.table(name).orElseThrow();
+      this.order = order;
+      this.moved = homes.moved(table);
+    }
+
+    /** Each row belongs to the narrowest of these that has it. */
+    Set<Optional<ScopeId>> scopes() {
+      Set<Optional<ScopeId>> all = new LinkedHashSet<>();
+      HomeRule rule = table.placement().rule();
+      if (rule instanceof HomeRule.Pinned || rule instanceof HomeRule.Everywhere) {
+        all.add(Optional.empty());
+      } else if (rule instanceof HomeRule.ByRegionColumn) {
+        // As values, because the rule stops naming a region that leaves the domain.
+        homes
+            .ruleHomes(table)
+            .forEach(home -> all.add(Optional.of(homes.value(table, home.name()))));
+      } else {
+        homes
+            .ruleHomes(table)
+            .forEach(home -> all.add(Optional.of(homes.ofRuleHome(table, home).scope())));
+      }
+      if (order instanceof RelocationOrder.OfTable change) {
+        change.homes().keySet().forEach(value -> all.add(Optional.of(homes.value(table, value))));
+      }
+      moved.values().stream()
+          .map(MovedScope::scope)
+          .filter(scope -> scope.kind() != ScopeId.Kind.REGION)
+          .forEach(scope -> all.add(Optional.of(scope)));
+      return all;
+    }
+
+    Place place(Optional<ScopeId> scope) {
+      if (!table.placement().locality().isHomed()) {
+        return new Place(Optional.empty(), directory.homes(table));
+      }
+      ScopeId id =
+          scope.orElseGet(
+              () -> homes.ofRuleHome(table, table.placement().rule().homes().first()).scope());
+      Optional<Region> home =
+          Optional.ofNullable(moved.get(id.token()))
+              .or(() -> homes.find(table, path(id)))
+              .map(MovedScope::home);
+      return new Place(
+          home, home.map(region -> directory.holders(table, region)).orElseGet(TreeSet::new));
+    }
+
+    private ScopePath path(ScopeId scope) {
+      if (order instanceof RelocationOrder.OfScope move && move.path().scope().equals(scope)) {
+        return move.path();
+      }
+
+      return new ScopePath(scope, Optional.empty(), HomeScopes.ruleHome(table, scope));
+    }
+  }
+}

@@ -1,0 +1,47 @@
+package dev.isochrone.region.tables;
+
+import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.ClusterId;
+import dev.isochrone.model.Origin;
+import dev.isochrone.model.Region;
+import dev.isochrone.model.key.Slot;
+import dev.isochrone.placement.RegionEntry;
+import dev.isochrone.placement.SlotRange;
+import java.util.BitSet;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/** Asks the nodes of some regions how far they are with a home version. */
+@FunctionalInterface
+public interface FreezeSurvey {
+  /**
+   * The slots of which a node has all writes up to the freezes.
+   *
+   * @param time no version that its region wrote to them before its freezes is later
+   */
+  record Frozen(Origin region, List<SlotRange> slots, HlcTimestamp time) {}
+
+  /** Asks for the freezes of these same regions. Always completes. */
+  CompletableFuture<List<Frozen>> ask(
+      ClusterId cluster, List<RegionEntry> regions, int homeVersion);
+
+  /**
+   * The regions whose answers lack slots. Counts slots, not partitions, because these may split and
+   * merge meanwhile.
+   */
+  static List<Region> behind(List<RegionEntry> regions, List<Frozen> answers) {
+    return regions.stream()
+        .filter(region -> countSlots(region.origin(), answers) < Slot.COUNT)
+        .map(RegionEntry::region)
+        .toList();
+  }
+
+  private static int countSlots(Origin region, List<Frozen> answers) {
+    BitSet slots = new BitSet(Slot.COUNT);
+    answers.stream()
+        .filter(answer -> answer.region().equals(region))
+        .flatMap(answer -> answer.slots().stream())
+        .forEach(range -> slots.set(range.first(), range.last() + 1));
+    return slots.cardinality();
+  }
+}

@@ -1,0 +1,138 @@
+package dev.isochrone.zone.partition.homes;
+
+import dev.isochrone.model.Region;
+import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.model.home.Relocation;
+import dev.isochrone.model.key.StoredKey;
+import dev.isochrone.model.key.StoredKeyRange;
+import dev.isochrone.model.refusal.Outcome;
+import dev.isochrone.model.row.ConflictId;
+import dev.isochrone.model.row.RowKey;
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.placement.Directory;
+import dev.isochrone.placement.Succession;
+import dev.isochrone.server.FutureOutcomes;
+import dev.isochrone.zone.partition.ApplyResult;
+import dev.isochrone.zone.partition.Command;
+import dev.isochrone.zone.partition.Replica;
+import dev.isochrone.zone.partition.outbox.RowPass;
+import dev.isochrone.zone.partition.outbox.RowStep;
+import dev.isochrone.zone.partition.retention.RetentionCommand;
+import dev.isochrone.zone.store.record.StoredConflict;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
+
+/**
+ * A leader's pass over one table of a relocation. It hands rows over, or it forgets rows and then
+ * conflict records, which can arrive before their row. One step at a time; blocks on the disk.
+ */
+final class TablePass {
+  private static final int CONFLICTS_MAX = 250;
+
+  private final Replica replica;
+  private final Region region;
+  private final Relocation relocation;
+  private final int tableId;
+  private final RowPass rows;
+  private final List<RowKey> chosen = new ArrayList<>();
+  private Predicate<StoredKey> isChosen = key -> false;
+
+  // Written when a step has been applied.
+  private volatile Optional<RowStep> lastRows = Optional.empty();
+  private volatile Optional<ConflictId> lastConflict = Optional.empty();
+  private volatile boolean isDone;
+
+  TablePass(Replica replica, Region region, Relocation relocation, int tableId) {
+    this.replica = replica;
+    this.region = region;
+    this.relocation = relocation;
+    this.tableId = tableId;
+    this.rows =
+        new RowPass(
+            replica,
+            StoredKeyRange.ofTable(tableId),
+            (metadata, row) ->
+                isChosen.test(row.key()) && chosen.add(new RowKey(row.key(), row.row().version())));
+  }
+
+  boolean isDone(Directory directory) {
+    return isDone || directory.table(tableId).isEmpty();
+  }
+
+  /** Proposes the next step; empty if the peers must catch up first. */
+  Optional<CompletableFuture<Outcome<ApplyResult.Acknowledged>>> next(Directory directory) {
+    TableSpec table = directory.table(tableId).orElseThrow();
+    Bytes after = lastRows.map(RowStep::upTo).orElse(Bytes.EMPTY);
+    chosen.clear();
+    if (relocation.stage() == Relocation.Stage.COPY) {
+      isChosen = key -> handsOver(directory, table, key);
+      return rows.next(after, replica.metadata().outbox().trimmed())
+          .map(
+              step ->
+                  propose(
+                      new OwnershipCommand.HandOver(chosen),
+                      !chosen.isEmpty(),
+                      () -> {
+                        lastRows = Optional.of(step);
+                        isDone = step.isLast();
+                      }));
+    }
+    isChosen = key -> directory.isForeign(table, key, region);
+    return lastRows.filter(RowStep::isLast).isPresent()
+        ? Optional.of(forgetConflicts(directory))
+        : rows.next(after, /* acknowledged= */ Long.MAX_VALUE)
+            .map(
+                step ->
+                    propose(
+                        forget(directory, step.keys()),
+                        !chosen.isEmpty(),
+                        () -> lastRows = Optional.of(step)));
+  }
+
+  /** A row's home hands it over. In a multi-master table the first region by name does. */
+  private boolean handsOver(Directory directory, TableSpec table, StoredKey key) {
+    Optional<Region> home =
+        table.placement().locality().isHomed()
+            ? Succession.home(directory, table, key)
+            : Optional.of(directory.homes(table).first());
+    return home.equals(Optional.of(region))
+        && directory.otherHolders(table, key).stream()
+            .anyMatch(other -> !directory.holds(table, region, other));
+  }
+
+  /** A former holder always ends its history, which can have rows that a split gave away. */
+  private CompletableFuture<Outcome<ApplyResult.Acknowledged>> forgetConflicts(
+      Directory directory) {
+    List<ConflictId> page =
+        replica.store().conflicts().list(tableId, lastConflict, CONFLICTS_MAX).stream()
+            .map(StoredConflict::id)
+            .toList();
+    List<StoredKey> keys = page.stream().map(ConflictId::key).distinct().filter(isChosen).toList();
+    boolean endsHistory = page.isEmpty() && relocation.others(tableId).contains(region);
+    return propose(
+        forget(directory, keys),
+        !keys.isEmpty() || endsHistory,
+        () -> {
+          lastConflict = page.stream().reduce((earlier, later) -> later);
+          isDone = page.isEmpty();
+        });
+  }
+
+  private Command forget(Directory directory, List<StoredKey> keys) {
+    return new RetentionCommand.Forget(directory.overrides().versions().current(), tableId, keys);
+  }
+
+  private CompletableFuture<Outcome<ApplyResult.Acknowledged>> propose(
+      Command command, boolean hasEffect, Runnable onApplied) {
+    CompletableFuture<Outcome<ApplyResult.Acknowledged>> applied =
+        hasEffect ? replica.propose(command) : FutureOutcomes.done(ApplyResult.Acknowledged.NOTED);
+    return applied.thenApply(
+        outcome -> {
+          outcome.toOptional().ifPresent(noted -> onApplied.run());
+          return outcome;
+        });
+  }
+}
