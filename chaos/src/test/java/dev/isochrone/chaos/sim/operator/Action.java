@@ -42,7 +42,11 @@ enum Action {
   MOVE_TRANSACTIONAL(6, run -> run.operator().move(run.transactionalRows(), run.anySite())),
   DOUBT(3, run -> run.faults().leaveInDoubt()),
   WRONG_CLOCK(3, run -> run.faults().wrongClock(run.site())),
-  FAIL_OVER_TO_STANDBYS(4, run -> run.operator().failOverAlone(run.site()));
+  FAIL_OVER_TO_STANDBYS(4, run -> run.operator().failOverAlone(run.site())),
+
+  // Only seeds with relocations have the following ones.
+  RELOCATE(10, run -> run.relocator().begin()),
+  CANCEL_RELOCATION(1, run -> run.relocator().cancel());
 
   static final Set<Action> AROUND_ONE_FAILOVER =
       Sets.immutableEnumSet(
@@ -71,20 +75,37 @@ enum Action {
     this.begin = begin;
   }
 
-  /** The actions that a seed may have. Half of the seeds with transactions lose no writes. */
+  /** The actions that a seed may have. */
   static List<Action> of(long seed) {
     return Stream.of(values())
-        .filter(
-            action ->
-                OperatorRun.hasTransactions(seed)
-                    ? action != FINALIZE && (seed % 2 == 1 || !action.canLoseWrites())
-                    : action.compareTo(MOVE_TRANSACTIONAL) < 0)
+        .filter(action -> action.isIn(Play.of(seed), /* isOdd= */ seed % 2 == 1))
         .toList();
+  }
+
+  /**
+   * Half of the seeds with transactions lose no writes. No domain may lose its last region, so
+   * those with domains either lose one region, or remove some and get older disks.
+   */
+  private boolean isIn(Play play, boolean isOdd) {
+    boolean isBasic = compareTo(MOVE_TRANSACTIONAL) < 0;
+    boolean relocates = compareTo(RELOCATE) >= 0;
+    return switch (play) {
+      case PLAIN -> isBasic;
+      case TRANSACTIONS -> this != FINALIZE && !relocates && (isOdd || !canLoseWrites());
+      case DOMAINS ->
+          (isBasic || relocates)
+              && this != FINALIZE
+              && this != FORGET
+              && (isOdd ? this != REMOVE && this != OLDER_DISKS : this != DESTROY);
+      case RELOCATED_TRANSACTIONS -> this != FINALIZE && !canLoseWrites();
+    };
   }
 
   /** Some of these actions. Leaving some out lets the others meet more often. */
   static List<Action> some(List<Action> actions, SimulationScheduler scheduler) {
-    return actions.stream().filter(action -> action == MOVE || scheduler.chance(60)).toList();
+    return actions.stream()
+        .filter(action -> action == MOVE || action == RELOCATE || scheduler.chance(60))
+        .toList();
   }
 
   /** Each action as often as its weight says. */

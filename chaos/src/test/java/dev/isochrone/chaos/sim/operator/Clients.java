@@ -73,6 +73,9 @@ final class Clients extends Server {
           .ifPresent(
               directory -> {
                 Row row = chooseRow();
+                if (world.play() == Play.DOMAINS) {
+                  readNearby(row);
+                }
                 read(
                     directory,
                     row,
@@ -121,6 +124,38 @@ final class Clients extends Server {
           row.reads().add(new Row.Read(answer, row.lineage(read.document())));
         },
         onOutcome);
+  }
+
+  /** Asks any node for its own copy. */
+  private void readNearby(Row row) {
+    Node node =
+        scheduler.oneOf(world.sites().stream().flatMap(site -> site.openNodes().stream()).toList());
+    RequestHeader header =
+        new RequestHeader("r-1", Optional.empty(), /* noForward= */ true, Optional.empty());
+    ReadRequest request =
+        new ReadRequest(header, Row.TABLE, new KeyForm.Typed(row.key()), Consistency.EVENTUAL);
+    long began = scheduler.millis();
+    this.<ReadAnswer>call(
+        node,
+        () -> node.ifOpen(() -> node.gateway().read(request, deadline())),
+        outcome ->
+            outcome
+                .toOptional()
+                .ifPresent(
+                    answer ->
+                        answer
+                            .header()
+                            .staleness()
+                            .ifPresent(
+                                age -> {
+                                  scheduler.count("nearby reads");
+                                  row.nearbyReads()
+                                      .add(
+                                          new Row.NearbyRead(
+                                              node,
+                                              began - age.toMillis(),
+                                              row.lineage(answer.document())));
+                                })));
   }
 
   /** Writes a row, unless it has changed since the read or may have been deleted. */

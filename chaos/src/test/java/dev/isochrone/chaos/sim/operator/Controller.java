@@ -3,6 +3,7 @@ package dev.isochrone.chaos.sim.operator;
 import dev.isochrone.chaos.sim.SimulatedClock;
 import dev.isochrone.consensus.LogPosition;
 import dev.isochrone.consensus.leadership.MemberMover;
+import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.hlc.PhysicalClock;
 import dev.isochrone.model.ClusterId;
 import dev.isochrone.model.NodeId;
@@ -14,6 +15,7 @@ import dev.isochrone.model.row.OriginPartition;
 import dev.isochrone.model.table.Cut;
 import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.NodeEntry;
+import dev.isochrone.placement.RegionEntry;
 import dev.isochrone.region.core.ControlPlane;
 import dev.isochrone.region.core.DepartureCalls;
 import dev.isochrone.region.core.GlobalDirectory;
@@ -29,15 +31,18 @@ import dev.isochrone.region.format.GlobalStateCodec;
 import dev.isochrone.region.homes.HomeMover;
 import dev.isochrone.region.homes.RegionFailovers;
 import dev.isochrone.region.nodes.RegionNodes;
+import dev.isochrone.region.relocation.RelocationDriver;
 import dev.isochrone.region.store.DirectoryCheckpoint;
 import dev.isochrone.region.store.DirectoryCheckpointStore;
 import dev.isochrone.region.store.DirectoryStateMachine;
 import dev.isochrone.region.store.DirectoryType;
 import dev.isochrone.region.store.ReplicatedDirectory;
+import dev.isochrone.region.tables.FreezeSurvey;
 import dev.isochrone.wire.cluster.NodeStatus;
 import dev.isochrone.wire.failover.CutAnswer;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -107,6 +112,7 @@ final class Controller extends Server implements DepartureCalls {
       RegionRemover remover,
       RegionFailovers failovers,
       HomeMover homes,
+      RelocationDriver relocations,
       MemberMover voters) {}
 
   private final Site site;
@@ -161,6 +167,7 @@ final class Controller extends Server implements DepartureCalls {
             new RegionRemover(plane, failovers, () -> voters, this, new VirtualThread(this)),
             failovers,
             new HomeMover(plane, clock),
+            new RelocationDriver(plane, this::findRelocated, clock),
             RaftLog.mover());
     every(TICK_MILLIS, this::tick);
   }
@@ -214,6 +221,7 @@ final class Controller extends Server implements DepartureCalls {
     Parts running = parts();
     running.remover().advance();
     running.failovers().advance();
+    running.relocations().advance();
     copyGlobal(running.global());
     GlobalDirectoryState global = running.global().state();
     running
@@ -265,6 +273,25 @@ final class Controller extends Server implements DepartureCalls {
     List<NodeStatus> answers = world.survey(this, directory);
     CompletableFuture<List<NodeStatus>> result = new CompletableFuture<>();
     after(scheduler.between(1, 1_000), () -> result.complete(answers));
+    return result;
+  }
+
+  private CompletableFuture<List<FreezeSurvey.Frozen>> findRelocated(
+      ClusterId cluster, List<RegionEntry> regions, int homeVersion) {
+    List<FreezeSurvey.Frozen> answers = new ArrayList<>();
+    for (RegionEntry region : regions) {
+      world.site(region.region()).openNodes().stream()
+          .filter(this::reaches)
+          .forEach(
+              node ->
+                  answers.add(
+                      new FreezeSurvey.Frozen(
+                          region.origin(),
+                          node.replicas().relocatedSlots(homeVersion),
+                          HlcTimestamp.MIN)));
+    }
+    CompletableFuture<List<FreezeSurvey.Frozen>> result = new CompletableFuture<>();
+    after(scheduler.between(1, 200), () -> result.complete(answers));
     return result;
   }
 

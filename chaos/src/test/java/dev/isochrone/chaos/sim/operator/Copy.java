@@ -5,6 +5,8 @@ import dev.isochrone.model.document.Document;
 import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.model.row.ConflictRecord;
 import dev.isochrone.model.row.RowVersion;
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.RowPlace;
 import java.util.List;
 import java.util.Optional;
@@ -14,8 +16,26 @@ import java.util.stream.Stream;
 record Copy(Node node, Optional<RowVersion> version, List<ConflictRecord> conflicts) {
   private static final int CONFLICTS_MAX = 10_000;
 
-  /** The copies on the running nodes of the cluster's regions. */
+  /** The copies on the running nodes of the regions that hold the row. */
   static List<Copy> all(World world, Row row) {
+    return stored(world, row).stream()
+        .filter(copy -> copy.isHeld(row, world.global().directory()))
+        .toList();
+  }
+
+  /** Whether the directory gives the row to this region. */
+  boolean isHeld(Row row, Directory directory) {
+    TableSpec table = directory.table(row.table()).orElseThrow();
+    return (table.placement().domains().isEmpty() && table.placement().copies().isAll())
+        || directory.holds(table, row.place(directory).home().region(), node.site().region());
+  }
+
+  boolean isEmpty() {
+    return version.isEmpty() && conflicts.isEmpty();
+  }
+
+  /** What all running nodes store, also those that should have nothing. */
+  static List<Copy> stored(World world, Row row) {
     RowPlace place = row.place(world.global().directory());
     return world.members().stream()
         .flatMap(site -> site.openNodes().stream())

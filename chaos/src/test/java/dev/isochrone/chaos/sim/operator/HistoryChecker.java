@@ -4,6 +4,7 @@ import com.google.common.collect.Maps;
 import dev.isochrone.chaos.sim.SimulationScheduler;
 import dev.isochrone.client.FailoverPreview;
 import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.hlc.HybridClock;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.request.WriteConcern;
 import dev.isochrone.model.row.ConflictRecord;
@@ -18,6 +19,8 @@ import java.util.stream.Stream;
  * Judges all writes and strong reads, after {@link Recovery} has made the copies of each row equal.
  */
 final class HistoryChecker {
+  private static final long CLOCKS_APART_MILLIS = HybridClock.OFFSET_MAX.toMillis();
+
   private final World world;
   private final SimulationScheduler scheduler;
   private final History history;
@@ -49,6 +52,9 @@ final class HistoryChecker {
         checkLost(row, write, copy.conflicts());
       }
     }
+    if (history.ousters().isEmpty() && history.rollback().isEmpty()) {
+      row.nearbyReads().forEach(read -> checkStaleness(row, kept, read));
+    }
     for (Row.Read read : row.reads()) {
       checkOneHome(row, read.answer());
       if (history.ousters().stream().noneMatch(ouster -> mayMissHeir(ouster, read.answer()))) {
@@ -64,6 +70,17 @@ final class HistoryChecker {
                         row,
                         read.answer() + " missed " + missed));
       }
+    }
+  }
+
+  private void checkStaleness(Row row, List<Write> kept, Row.NearbyRead read) {
+    for (Write write : kept) {
+      require(
+          read.lineage().contains(write)
+              || !wasKnown(row, write, read.freshUpToMillis() - CLOCKS_APART_MILLIS),
+          "a staleness was too low",
+          row,
+          read + " missed " + write);
     }
   }
 
@@ -98,7 +115,7 @@ final class HistoryChecker {
   /** A region must not serve rows that it has lost, unless nothing could tell it. */
   private void checkOneHome(Row row, History.Answer answer) {
     for (History.Ouster ouster : history.ousters()) {
-      if (ouster.precedes(answer)) {
+      if (ouster.precedes(answer) && !hadNoHeir(row, ouster)) {
         scheduler.count("answers of regions that had lost the row");
         require(!ouster.isFenced(), "a fenced region served", row, answer + ", after " + ouster);
         require(
@@ -108,6 +125,15 @@ final class HistoryChecker {
             answer + ", after " + ouster);
       }
     }
+  }
+
+  /** A failover leaves rows where they are if no region with the same copies is left. */
+  private boolean hadNoHeir(Row row, History.Ouster ouster) {
+    return world.placements().stream()
+        .filter(directory -> directory.overrides().versions().current() == ouster.version())
+        .findFirst()
+        .filter(directory -> row.place(directory).home().region().equals(ouster.region()))
+        .isPresent();
   }
 
   /** The documented exception: without leases, a region serves until it hears of its failover. */

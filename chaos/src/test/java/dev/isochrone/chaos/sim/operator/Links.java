@@ -104,6 +104,10 @@ final class Links implements PartitionReplica.Listener, LinkTransport {
     pollSoon();
   }
 
+  PartitionLinks product() {
+    return links;
+  }
+
   void tick() {
     links.tick();
     pollSoon();

@@ -368,6 +368,10 @@ final class Node extends Server implements RequestForwarder, ClockBound.Store {
                 .find(partition)
                 .filter(PartitionReplica::isLeader)
                 .filter(leader -> leader.metadata().parts().split().partitions() <= partitions)
+                .filter(
+                    leader ->
+                        asked.copyPlan().byTable().isEmpty()
+                            || replicas().hasHandedOver(partition, flush.departures()))
                 .map(leader -> flush.run(leader, TimeLimit.in(FLUSH_MAX, scheduler::nanos)))
                 .orElse(CompletableFuture.completedFuture(Optional.of(NOT_READY)))
                 .thenApply(

@@ -24,7 +24,7 @@ import java.util.function.Function;
 /** One seed of the random operator. */
 final class OperatorRun {
   /** From this seed on, clients also run transactions. */
-  static final long TRANSACTIONS_FROM = 1_000_000;
+  static final long TRANSACTIONS_FROM = Play.TRANSACTIONS.firstSeed();
 
   private static final long SETUP_MILLIS_MAX = 30_000;
   private static final long ACTION_MILLIS = 20_000;
@@ -36,17 +36,19 @@ final class OperatorRun {
   private final Clients clients;
   private final TransactionClients transactions;
   private final Faults faults;
+  private final Relocator relocator;
 
   /** Half of all actions concern this region, so that they meet. */
   private Site suspect;
 
-  private OperatorRun(SimulationScheduler scheduler, boolean hasTransactions) {
+  private OperatorRun(SimulationScheduler scheduler, Play play) {
     this.scheduler = scheduler;
-    this.world = new World(scheduler, hasTransactions);
+    this.world = new World(scheduler, play);
     this.operator = new Operator(world);
     this.clients = new Clients(world);
     this.transactions = new TransactionClients(world, clients);
     this.faults = new Faults(world);
+    this.relocator = new Relocator(world, operator, transactions);
     this.suspect = scheduler.oneOf(world.sites());
   }
 
@@ -63,15 +65,11 @@ final class OperatorRun {
     return run(seed, scheduler -> actions);
   }
 
-  static boolean hasTransactions(long seed) {
-    return seed >= TRANSACTIONS_FROM;
-  }
-
   private static SimulationScheduler run(
       long seed, Function<SimulationScheduler, Collection<Action>> actions) {
     SimulationScheduler scheduler = new SimulationScheduler(seed);
     try {
-      OperatorRun run = new OperatorRun(scheduler, hasTransactions(seed));
+      OperatorRun run = new OperatorRun(scheduler, Play.of(seed));
       run.run(Action.weighted(actions.apply(scheduler)));
     } catch (RuntimeException | Error e) {
       throw new AssertionError(
@@ -96,13 +94,15 @@ final class OperatorRun {
       if (!action.canLoseWrites() || world.isUpgraded()) {
         action.begin(this);
       }
+      relocator.checkBorders();
       scheduler.runUntil(scheduler.millis() + scheduler.between(1, PAUSE_MILLIS_MAX));
     }
     faults.stop();
     scheduler.runUntil(scheduler.millis() + 1_000);
     clients.stop();
     transactions.stop();
-    new Recovery(world, operator, clients, transactions).run();
+    new Recovery(world, operator, clients, transactions, relocator).run();
+    relocator.checkBorders();
     new HistoryChecker(world).check();
     if (world.hasTransactions()) {
       new TransactionChecker(world, transactions).check();
@@ -118,8 +118,14 @@ final class OperatorRun {
             isUpgrading ? FormatLevel.NEWEST - 1 : FormatLevel.NEWEST));
     commit(
         new GlobalDirectoryCommand.Init(new Directory.Cluster(World.CLUSTER, World.NAME), regions));
-    create(
-        Row.define(Row.TABLE, /* partitionKeyColumns= */ 2, TableAttributes.NONE, world.sites()));
+    TableSpec table =
+        Row.define(Row.TABLE, /* partitionKeyColumns= */ 2, TableAttributes.NONE, world.sites());
+    if (world.play() == Play.DOMAINS) {
+      await(() -> world.global().unplacedRegions().isEmpty());
+      Relocator.DOMAINS.forEach(domain -> commit(new TableCommand.CreateDomain(domain)));
+      table = table.with(table.placement().withResidencyByHome(world.global().domains().keySet()));
+    }
+    create(table);
     if (world.hasTransactions()) {
       transactions.tables().forEach(this::create);
     }
@@ -177,6 +183,10 @@ final class OperatorRun {
 
   Operator operator() {
     return operator;
+  }
+
+  Relocator relocator() {
+    return relocator;
   }
 
   Faults faults() {

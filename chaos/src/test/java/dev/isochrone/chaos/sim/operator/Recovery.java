@@ -45,11 +45,18 @@ final class Recovery {
   private final Operator operator;
   private final Clients clients;
   private final TransactionClients transactions;
+  private final Relocator relocator;
 
   /** The regions whose failback the status has named. */
   private final Set<Site> failedOver = new LinkedHashSet<>();
 
-  Recovery(World world, Operator operator, Clients clients, TransactionClients transactions) {
+  Recovery(
+      World world,
+      Operator operator,
+      Clients clients,
+      TransactionClients transactions,
+      Relocator relocator) {
+    this.relocator = relocator;
     this.transactions = transactions;
     this.world = world;
     this.scheduler = world.scheduler();
@@ -65,7 +72,7 @@ final class Recovery {
       finishOwnWork();
       List<Problem> problems = status();
       problems.forEach(this::takeStep);
-      if (problems.isEmpty()) {
+      if (problems.isEmpty() && world.global().openRelocation().isEmpty()) {
         failedOver.forEach(operator::failBack);
         failedOver.clear();
       }
@@ -246,6 +253,9 @@ final class Recovery {
         return Optional.of(row + " has different copies: " + copies);
       }
     }
-    return transactions.findUnfinished().or(() -> status().stream().map(Problem::says).findFirst());
+    return transactions
+        .findUnfinished()
+        .or(relocator::findUnfinished)
+        .or(() -> status().stream().map(Problem::says).findFirst());
   }
 }

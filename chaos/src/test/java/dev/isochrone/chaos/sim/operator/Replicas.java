@@ -17,11 +17,13 @@ import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.row.ChangeBatch;
 import dev.isochrone.model.row.OriginPartition;
+import dev.isochrone.placement.Departure;
 import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.Layout;
 import dev.isochrone.placement.Move;
 import dev.isochrone.placement.PartitionEntry;
 import dev.isochrone.placement.RegionEntry;
+import dev.isochrone.placement.SlotRange;
 import dev.isochrone.region.nodes.LayoutCommand;
 import dev.isochrone.replication.FeatureLevels;
 import dev.isochrone.replication.Inbox;
@@ -103,6 +105,16 @@ final class Replicas implements LocalReplicas {
     this.preambles = new Preambles(region, this::region, Optional.of(node::formatLevel));
     this.splits = new SplitRunner(this::find, () -> false, context.ticker());
     this.historyFetch = new HistoryFetch(this::otherHistories, context.ticker());
+  }
+
+  boolean hasHandedOver(int partition, List<Departure> departures) {
+    return Objects.requireNonNull(open.get(partition)).links().product().hasHandedOver(departures);
+  }
+
+  List<SlotRange> relocatedSlots(int homeVersion) {
+    return open.values().stream()
+        .flatMap(each -> each.links().product().relocatedSlots(homeVersion).stream())
+        .toList();
   }
 
   @Override

@@ -14,6 +14,7 @@ import dev.isochrone.placement.RowPlace;
 import dev.isochrone.placement.TableHomes;
 import dev.isochrone.zone.partition.OwnSlots;
 import dev.isochrone.zone.partition.replica.PartitionReplica;
+import dev.isochrone.zone.routing.DepartingHomes;
 import dev.isochrone.zone.routing.Moments;
 import dev.isochrone.zone.store.PartitionStore;
 import dev.isochrone.zone.store.record.StoredRow;
@@ -26,7 +27,7 @@ import java.util.Optional;
 
 /** A node's copies of rows as of their safe time. */
 record ResolvedCopies(Node node, HlcTimestamp at, Map<Key, Optional<Document>> documents) {
-  /** Empty if the node lacks a replica, a first batch, or the history since then. */
+  /** Empty if the node lacks a replica, some rows, a first batch, or the history since then. */
   static Optional<ResolvedCopies> read(Node node, List<Row> rows) {
     Directory directory = node.directory();
     if (directory.table(rows.get(0).table()).isEmpty()
@@ -43,6 +44,11 @@ record ResolvedCopies(Node node, HlcTimestamp at, Map<Key, Optional<Document>> d
           .ifPresent(replicas::add);
     }
     TableSpec table = directory.table(rows.get(0).table()).orElseThrow();
+    if (!directory.holdsAll(table, region.region())
+        || replicas.stream()
+            .anyMatch(replica -> DepartingHomes.mayLackRows(table, directory, replica))) {
+      return Optional.empty();
+    }
     Moments.Rows all = new Moments.Rows(directory, table, TableHomes.of(directory, table));
     Optional<Moments.Span> span =
         replicas.stream()

@@ -28,7 +28,12 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /** A key, with its writes and strong reads. A deleted row is not written again. */
-record Row(TableName table, Key key, List<Write> writes, List<Row.Read> reads) {
+record Row(
+    TableName table,
+    Key key,
+    List<Write> writes,
+    List<Row.Read> reads,
+    List<Row.NearbyRead> nearbyReads) {
   static final TableName TABLE = TableName.parse("users");
 
   /** Rows move in groups. */
@@ -37,10 +42,14 @@ record Row(TableName table, Key key, List<Write> writes, List<Row.Read> reads) {
   /** A strong read, and the writes that it has returned or that these have superseded. */
   record Read(History.Answer answer, List<Write> lineage) {}
 
+  /** An eventual read, and the time up to which its staleness promises all writes. */
+  record NearbyRead(Node node, long freshUpToMillis, List<Write> lineage) {}
+
   Row(TableName table, int group, long id) {
     this(
         table,
         Key.of(new KeyPart.Text("g" + group), new KeyPart.Int64(id)),
+        new ArrayList<>(),
         new ArrayList<>(),
         new ArrayList<>());
   }

@@ -9,6 +9,7 @@ import dev.isochrone.placement.Directory;
 import dev.isochrone.region.directory.GlobalDirectoryState;
 import dev.isochrone.region.directory.InstanceId;
 import dev.isochrone.region.directory.RegionTopology;
+import dev.isochrone.region.directory.RelocationRecord;
 import dev.isochrone.wire.cluster.NodeStatus;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,25 +30,24 @@ final class World {
   private final History history;
   private final Losses losses;
   private final Doubts doubts;
-  private final boolean hasTransactions;
+  private final Play play;
+  private final List<Directory> placements = new ArrayList<>();
   private GlobalDirectoryState global = GlobalDirectoryState.EMPTY;
   private int disks;
 
-  World(SimulationScheduler scheduler, boolean hasTransactions) {
-    this.hasTransactions = hasTransactions;
+  World(SimulationScheduler scheduler, Play play) {
+    this.play = play;
     this.scheduler = scheduler;
-    this.network = new Network(scheduler, /* areClientsNear= */ hasTransactions);
+    this.network = new Network(scheduler, /* areClientsNear= */ play.hasTransactions());
     this.history = new History(scheduler);
     this.doubts = new Doubts(scheduler);
     this.losses = new Losses(scheduler, history);
-    for (int i = 0; i < FIRST_REGIONS; i++) {
+    for (int i = 0; i < FIRST_REGIONS + (play == Play.DOMAINS ? 1 : 0); i++) {
       addSite();
     }
     this.globalLog =
         new RaftLog(
-            scheduler,
-            network.wan(),
-            sites.stream().map(site -> site.controller().member()).toList());
+            scheduler, network.wan(), firstVoters().stream().map(Controller::member).toList());
   }
 
   /** Adds the machines of a region: one node or three, with one partition or two. */
@@ -58,7 +58,7 @@ final class World {
             this,
             new Region(REGIONS.get(sites.size())),
             new RegionTopology(
-                scheduler.chance(hasTransactions ? 60 : 25) ? 2 : 1, replicas, replicas));
+                scheduler.chance(hasTransactions() ? 60 : 25) ? 2 : 1, replicas, replicas));
     sites.add(site);
     scheduler.trace("region " + site + " has " + site.spec().topology());
     return site;
@@ -69,8 +69,20 @@ final class World {
     if (state.version() > global.version()) {
       history.onChange(global, state);
       losses.onChange(state);
+      if (play.hasRelocations() && state.cluster().isPresent()) {
+        placements.add(state.directory());
+      }
+      if (!state.relocation().equals(global.relocation())) {
+        state.relocation().ifPresent(this::onRelocation);
+      }
       global = state;
     }
+  }
+
+  private void onRelocation(RelocationRecord now) {
+    String stage = "relocations in " + now.shared().stage() + (now.isGivenUp() ? ", given up" : "");
+    scheduler.trace(stage + ": " + now.order() + " at home version " + now.shared().homeVersion());
+    scheduler.count(stage);
   }
 
   /** The newest global directory that any controller has. */
@@ -144,7 +156,16 @@ final class World {
   }
 
   boolean hasTransactions() {
-    return hasTransactions;
+    return play.hasTransactions();
+  }
+
+  Play play() {
+    return play;
+  }
+
+  /** All directories so far, in seeds with relocations. */
+  List<Directory> placements() {
+    return placements;
   }
 
   Doubts doubts() {
