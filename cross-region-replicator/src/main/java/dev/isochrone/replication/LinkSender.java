@@ -179,7 +179,8 @@ public final class LinkSender {
     } else if (event instanceof SenderEvent.OutboxAdvanced advanced) {
       announced = announced.later(advanced.announced());
       settled = Math.max(settled, advanced.settled());
-      outboxLast = Math.max(outboxLast, announced.sequence());
+      // Before a copy of all rows, the watermark has no time, and so is not the later one.
+      outboxLast = Math.max(outboxLast, advanced.announced().sequence());
     } else if (event instanceof SenderEvent.Read read) {
       read(read.slice());
     } else if (event instanceof SenderEvent.ReadFailed readFailed) {

@@ -8,6 +8,7 @@ import java.util.TreeMap;
 import java.util.stream.LongStream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Runs the random operator with relocations. {@code -Drelocations.seeds=N} runs more seeds of each
@@ -33,5 +34,17 @@ class RandomRelocationsTest {
     if (seeds >= 50) {
       assertThat(counts).containsKeys("relocations in ENDED, given up", "steps Take");
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      longs = {
+        2_000_051, // The removal of a lost region and the failover of its only heir waited for each
+                   // other.
+        2_000_286 // After older disks, a link that began with a copy took its peer's position for
+                  // invalid.
+      })
+  void run_seedThatOnceFailed_passes(long seed) {
+    assertThat(OperatorRun.run(seed).counts()).containsKey("relocate");
   }
 }
