@@ -51,7 +51,7 @@ record ConflictCalls(IsochroneClient client, ClientDirectoryCache directories, T
       return list(client.servingNodes(table), Optional.empty(), from, max);
     }
     DomainToken position = DomainToken.decode(from, domains, spec.versions().rule());
-    position.requireUnchanged(spec.versions().rule());
+
     ConflictPage page =
         list(
             client.nodesIn(position.domain()),

@@ -1,22 +1,29 @@
 package dev.isochrone.client;
 
 import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.scan.ScanPage;
+import dev.isochrone.model.scan.ScanRange;
 import dev.isochrone.model.scan.ScannedRow;
 import dev.isochrone.model.table.DomainName;
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.placement.Directory;
+import dev.isochrone.wire.FieldPath;
+import dev.isochrone.wire.home.ScopePaths;
 import java.util.SortedSet;
 import java.util.function.Function;
-import java.util.function.IntSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The pages of a table with residency by home: one scan for each domain in turn. Not thread-safe.
  */
 final class DomainPages implements RowScan.Pages {
-  private final SortedSet<DomainName> domains;
+  private final Supplier<Directory> directory;
+  private final TableSpec table;
+  private final ScanRange range;
   private final ScanOptions options;
-  private final IntSupplier ruleVersion;
   private final Function<ScanOptions, RowScan> open;
   private long rows;
   private @Nullable RowScan scan;
@@ -24,24 +31,49 @@ final class DomainPages implements RowScan.Pages {
   /**
    * Creates the pages; sends nothing.
    *
-   * @param ruleVersion that of the table in the client's directory. Nodes refuse a scan by an older
-   *     one
+   * @param directory the client's. Nodes refuse a scan by an older placement, and then the client
+   *     fetches a newer one
    * @param open creates the scan of one domain
    */
   DomainPages(
-      SortedSet<DomainName> domains,
+      Supplier<Directory> directory,
+      TableSpec table,
+      ScanRange range,
       ScanOptions options,
-      IntSupplier ruleVersion,
       Function<ScanOptions, RowScan> open) {
+    this.directory = directory;
+    this.table = table;
+    this.range = range;
     this.options = options;
-    this.domains = domains;
-    this.ruleVersion = ruleVersion;
     this.open = open;
   }
 
   @Override
   public ScanPage<ScannedRow> fetch(Bytes resume, int rowsMax) throws RefusedException {
-    DomainToken from = DomainToken.decode(resume, domains, ruleVersion.getAsInt());
+    Directory known = directory.get();
+    TableSpec spec = known.table(table.id()).orElse(table);
+    SortedSet<DomainName> domains =
+        range
+            .prefix()
+            .map(new ScopePaths(known, spec)::findDomains)
+            .orElse(spec.placement().homeDomains());
+    DomainToken from = DomainToken.decode(resume, domains, spec.versions().rule());
+    Outcome<ScanPage<ScannedRow>> outcome = FieldPath.toOutcome(() -> read(from));
+    int ruleVersion = directory.get().table(table.id()).orElse(spec).versions().rule();
+    if (resume.isEmpty() && ruleVersion != from.ruleVersion()) {
+      close(); // The directory was old, and no row was returned yet.
+      return fetch(resume, rowsMax);
+    }
+    from.requireUnchanged(ruleVersion);
+    ScanPage<ScannedRow> page = outcome.orThrow();
+    rows += page.rows().size();
+    if (page.resume().isEmpty()) {
+      close();
+    }
+    return new ScanPage<>(page.header(), page.rows(), from.after(page.resume(), domains));
+  }
+
+  private ScanPage<ScannedRow> read(DomainToken from) throws RefusedException {
     if (scan == null) {
       scan =
           open.apply(
@@ -50,17 +82,7 @@ final class DomainPages implements RowScan.Pages {
                   .resumeFrom(from.inner())
                   .withLimit(Math.max(0, options.limit() - rows)));
     }
-    ScanPage<ScannedRow> page = scan.nextPage();
-    if (resume.isEmpty() && from.ruleVersion() != ruleVersion.getAsInt()) {
-      close(); // The client's directory was old, and no row was returned yet.
-      return fetch(resume, rowsMax);
-    }
-    from.requireUnchanged(ruleVersion.getAsInt());
-    rows += page.rows().size();
-    if (page.resume().isEmpty()) {
-      close();
-    }
-    return new ScanPage<>(page.header(), page.rows(), from.after(page.resume(), domains));
+    return scan.nextPage();
   }
 
   @Override

@@ -34,6 +34,7 @@ record DomainToken(DomainName domain, int ruleVersion, Bytes inner) {
       DomainToken decoded =
           new DomainToken(
               new DomainName(in.string()), in.nonNegativeInt("rule version"), in.rest());
+      decoded.requireUnchanged(ruleVersion);
       if (domains.contains(decoded.domain)) {
         return decoded;
       }

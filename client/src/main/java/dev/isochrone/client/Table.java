@@ -23,7 +23,6 @@ import dev.isochrone.model.request.WriteConcern;
 import dev.isochrone.model.request.WriteRequest;
 import dev.isochrone.model.row.Settlement;
 import dev.isochrone.model.scan.ScanRange;
-import dev.isochrone.model.table.DomainName;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.Directory;
@@ -31,15 +30,12 @@ import dev.isochrone.placement.RangePlacement;
 import dev.isochrone.wire.cluster.Whereabouts;
 import dev.isochrone.wire.conflict.Conflict;
 import dev.isochrone.wire.conflict.ConflictPage;
-import dev.isochrone.wire.home.ScopePaths;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
-import java.util.SortedSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
-import java.util.function.IntSupplier;
 
 /**
  * Reads, writes and scans the rows of one table. Most operations exist in a blocking form and in an
@@ -519,18 +515,15 @@ public final class Table {
         || spanned.filter(spec -> spec.placement().isResidentByHome()).isEmpty()) {
       return client.scan(scanned, complete);
     }
-    ScopePaths paths = new ScopePaths(client.directory(), spanned.orElseThrow());
-    SortedSet<DomainName> domains =
-        range
-            .prefix()
-            .map(paths::findDomains)
-            .orElse(spanned.orElseThrow().placement().homeDomains());
-    IntSupplier placement =
-        () -> client.directory().table(name).map(table -> table.versions().rule()).orElse(0);
     return client.scan(
         scanned,
         complete,
-        new DomainPages(domains, complete, placement, inOne -> client.scan(scanned, inOne)));
+        new DomainPages(
+            client::directory,
+            spanned.orElseThrow(),
+            range,
+            complete,
+            inOne -> client.scan(scanned, inOne)));
   }
 
   private Optional<TableSpec> findIfSeveralPartitionKeys(ScanRange range) {

@@ -88,23 +88,21 @@ public final class ScopePaths {
         .flatMap(this::domainOf);
   }
 
-  /** The domains that may have rows whose keys begin like this. */
+  /** The domains that may have rows whose keys begin like this, with less than a partition key. */
   public SortedSet<DomainName> findDomains(Key prefix) {
     Optional<DomainName> own =
-        prefix.parts().size() >= table.partitionKeyColumns()
-            ? findDomain(new HomeScope.PartitionKey(new KeyForm.Typed(prefix)))
-            : column
-                .filter(index -> index < prefix.parts().size())
-                .flatMap(
-                    index ->
-                        findDomain(
-                            new HomeScope.Value(
-                                new KeyForm.Typed(Key.of(prefix.parts().get(index))))));
+        column
+            .filter(index -> index < prefix.parts().size())
+            .flatMap(
+                index ->
+                    findDomain(
+                        new HomeScope.Value(new KeyForm.Typed(Key.of(prefix.parts().get(index))))));
+
     if (own.isEmpty()) {
       return table.placement().homeDomains();
     }
     SortedSet<DomainName> domains = new TreeSet<>(Set.of(own.get()));
-    if (table.isRelocated() && prefix.parts().size() < table.partitionKeyColumns()) {
+    if (table.isRelocated()) {
       // Single keys may have left the domain of their value, and their tokens don't say which.
       moved().values().forEach(home -> domains.addAll(domainOf(home.home()).stream().toList()));
     }

@@ -58,6 +58,7 @@ class RelocationTest {
     dir = temporary;
     cluster = new SmallRegions(dir, WEST, NORTH, US);
     cluster.startAll(WEST, NORTH, US);
+    eventually(() -> assertThat(run("residency check").err()).contains("nothing to prove"));
     eventually(() -> done(run("residency create eu --regions eu-west,eu-north")));
     done(run("residency create us --regions us-east"));
     client =

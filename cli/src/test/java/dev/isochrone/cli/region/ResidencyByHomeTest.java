@@ -87,6 +87,7 @@ class ResidencyByHomeTest {
   private SmallRegions cluster;
   private IsochroneClient client;
   private int rows;
+  private boolean isLaterAmerican;
 
   @BeforeAll
   void start(@TempDir Path temporary) throws Exception {
@@ -242,6 +243,7 @@ class ResidencyByHomeTest {
     assertThat(check.code()).isOne();
     assertThat(check.out()).containsPattern("planted +eu +us-west +us-west-a +1 +0 +0 +OUTSIDE");
 
+    assertThat(run("residency check free").err()).contains("has no residency domain");
     done(run("table drop planted --yes"));
     cluster.stopNode(US_WEST);
     check = run("residency check --timeout 2");
@@ -277,6 +279,11 @@ class ResidencyByHomeTest {
             assertThat(done(Command.at(cluster.endpoint(LATER), "scan", "free")))
                 .contains(FREE_MARK));
     assertThat(run("put users ap-south/1 {}").err()).contains("NO_HOME");
+    assertMarksAreInside();
+
+    eventually(() -> done(run("residency alter us --regions us-east,us-west," + LATER)));
+    isLaterAmerican = true;
+    writeInEach(List.of(LATER));
 
     eventually(() -> done(run("region remove eu-north --to us-east --yes --timeout 60")));
     assertThat(run("region remove eu-west --yes").err()).contains("has no region left");
@@ -313,7 +320,7 @@ class ResidencyByHomeTest {
     for (String region : ALL) {
       if (Files.exists(dir.resolve("data-" + region))) {
         List<String> own =
-            region.equals(LATER)
+            region.equals(LATER) && !isLaterAmerican
                 ? List.of(FREE_MARK)
                 : List.of(FREE_MARK, region.startsWith("eu") ? EU_MARK : US_MARK);
         assertThat(marksIn(files("data-" + region)))
