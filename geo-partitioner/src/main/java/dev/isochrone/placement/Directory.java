@@ -1,6 +1,5 @@
 package dev.isochrone.placement;
 
-import com.google.common.collect.Sets;
 import dev.isochrone.model.ClusterId;
 import dev.isochrone.model.Coordinates;
 import dev.isochrone.model.Origin;
@@ -246,7 +245,8 @@ public record Directory(
 
   /** The regions that {@linkplain #holds hold} the table's rows with this home. */
   public SortedSet<Region> holders(TableSpec table, Region home) {
-    return new TreeSet<>(Sets.filter(regions.keySet(), region -> holds(table, home, region)));
+    return new TreeSet<>(
+        regions.keySet().stream().filter(each -> holds(table, home, each)).toList());
   }
 
   /**

@@ -59,6 +59,15 @@ public final class OriginFrontier {
             .noneMatch(cursor -> cursor.freezes().received().at().isAfter(resolved));
   }
 
+  /** The greatest home version in the log, also from links. */
+  public static int heardVersion(PartitionMetadata metadata) {
+    int heard = metadata.parts().freeze().homeVersion();
+    for (Cursor cursor : metadata.parts().cursors().values()) {
+      heard = Math.max(heard, cursor.heardFreeze());
+    }
+    return heard;
+  }
+
   private static HlcTimestamp leastResolved(Collection<Cursor> cursors) {
     return cursors.stream().map(Cursor::resolved).reduce(HlcTimestamp.MAX, HlcTimestamp::min);
   }

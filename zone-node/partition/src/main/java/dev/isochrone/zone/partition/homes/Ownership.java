@@ -49,7 +49,8 @@ public record Ownership(Region region, Directory directory, PartitionMetadata me
       return Optional.of(HomeRefusals.ROUTED_BEFORE_FREEZE);
     } else if (hasHeardOfOwnFailover()) {
       return Optional.of(HomeRefusals.FAILED_OVER);
-    } else if (!home.former().isEmpty() && versions().isRestoredBefore(heard(metadata))) {
+    } else if (!home.former().isEmpty()
+        && versions().isRestoredBefore(OriginFrontier.heardVersion(metadata))) {
       // The move may be lost. Then the former home goes on, although its freeze has arrived.
       return Optional.of(HomeRefusals.DIRECTORY_RESTORED);
     }
@@ -117,16 +118,7 @@ public record Ownership(Region region, Directory directory, PartitionMetadata me
 
   /** Whether the replica has heard of a move of homes that the directory lacks. */
   public boolean isDirectoryBehind() {
-    return heard(metadata) > versions().current();
-  }
-
-  /** The greatest home version in the log, also from links. */
-  public static int heard(PartitionMetadata metadata) {
-    int heard = metadata.parts().freeze().homeVersion();
-    for (Cursor cursor : metadata.parts().cursors().values()) {
-      heard = Math.max(heard, cursor.heardFreeze());
-    }
-    return heard;
+    return OriginFrontier.heardVersion(metadata) > versions().current();
   }
 
   /**

@@ -5,8 +5,8 @@ import dev.isochrone.model.row.RecordCodec;
 import dev.isochrone.model.row.RowKey;
 import dev.isochrone.zone.partition.ApplyResult;
 import dev.isochrone.zone.partition.HomeRefusals;
+import dev.isochrone.zone.partition.OriginFrontier;
 import dev.isochrone.zone.partition.StateView;
-import dev.isochrone.zone.partition.homes.Ownership;
 import dev.isochrone.zone.partition.rows.PartitionRows;
 import dev.isochrone.zone.partition.rows.RowObserver;
 import dev.isochrone.zone.store.record.ActiveRule;
@@ -36,7 +36,7 @@ public record RetentionHandler(StateView state, PartitionRows rows) {
   }
 
   ApplyResult forget(RetentionCommand.Forget command) {
-    if (Ownership.heard(state.current()) > command.homeVersion()) {
+    if (OriginFrontier.heardVersion(state.current()) > command.homeVersion()) {
       return new ApplyResult.Refused(HomeRefusals.ROUTED_BEFORE_FREEZE);
     }
     for (StoredKey key : command.rows()) {
