@@ -7,6 +7,7 @@ import dev.isochrone.api.v1.Key;
 import dev.isochrone.api.v1.LoadRequest;
 import dev.isochrone.api.v1.OperationAnswers;
 import dev.isochrone.api.v1.Operations;
+import dev.isochrone.api.v1.RelocateRequest;
 import dev.isochrone.api.v1.SetEnabledRequest;
 import dev.isochrone.api.v1.Table;
 import dev.isochrone.model.refusal.Refusal;
@@ -82,6 +83,8 @@ final class Rpcs {
     FieldDescriptor field = request.getDescriptorForType().findFieldByName("table");
     if (request instanceof LoadRequest.Builder load) {
       load.addTableBuilder().setName(table);
+    } else if (request instanceof RelocateRequest.Builder relocate) {
+      relocate.setDryRun(true).getTableBuilder().setTable(table);
     } else if (field != null) {
       request.setField(
           field,

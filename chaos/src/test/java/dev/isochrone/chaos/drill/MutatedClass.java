@@ -87,9 +87,25 @@ public enum MutatedClass {
 
   /** Rows that return after a failover don't wait for the heir's last writes. */
   HEIR_FORGOTTEN(
-      "HomeChanges",
-      "former.put(present.home(), next.current());",
-      "if (reason != MoveReason.FAILBACK) { former.put(present.home(), next.current()); }"),
+      "MovedScope",
+      "homes.put(home, version);",
+      "if (why != MoveReason.FAILBACK) { homes.put(home, version); }"),
+
+  /** The next holders of a relocation get only the rows that change meanwhile. */
+  NOTHING_HANDED_OVER(
+      "TablePass",
+      "isChosen = key -> handsOver(directory, table, key);",
+      "isChosen = key -> false;"),
+
+  /** Former holders keep their rows. */
+  NOTHING_FORGOTTEN(
+      "TablePass",
+      "isChosen = key -> directory.isForeign(table, key, region);",
+      "isChosen = key -> false;"),
+
+  /** A relocation sends all rows of its table to every region. */
+  BORDERS_OPEN(
+      "Recipients", "current.relocatesTo(table, key, region)", "current.relocation().isPresent()"),
 
   /** A node serves after its region's lease has ended. */
   LEASES_NEVER_END(

@@ -80,6 +80,17 @@ class OperatorMutantsTest {
     search(mutant, OperatorRun.TRANSACTIONS_FROM, actions, violation, dir);
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "NOTHING_HANDED_OVER, RELOCATE, different copies|vanished|was stale|too low",
+    "NOTHING_FORGOTTEN, RELOCATE, was not forgotten",
+    "BORDERS_OPEN, RELOCATE, has crossed a border"
+  })
+  void run_withMutantOfRelocations_fails(
+      MutatedClass mutant, String actions, String violation, @TempDir Path dir) throws Exception {
+    search(mutant, Play.DOMAINS.firstSeed(), actions, violation, dir);
+  }
+
   private static void search(
       MutatedClass mutant, long first, String actions, String violation, Path dir)
       throws Exception {

@@ -191,7 +191,7 @@ final class AnyHistory {
         new Mutation.RoutedBy(
             rule.map(ActiveRule::ruleVersion).orElse(1) - stale,
             rule.map(ActiveRule::homeEpoch).orElse(1),
-            0),
+            Math.max(0, rule.map(ActiveRule::relocatedAt).orElse(0) - stale)),
         new RowVersion.WrittenBy(1, 1),
         context(key));
   }

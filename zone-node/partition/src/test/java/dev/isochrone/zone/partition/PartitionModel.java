@@ -192,6 +192,10 @@ final class PartitionModel {
       if (rule(mutation.key().tableId()).isEmpty()) {
         return Result.refused(RefusalCode.NOT_READY);
       }
+      ActiveRule logged = rule(mutation.key().tableId()).orElseThrow();
+      if (mutation.routedBy().homeVersion() < logged.relocatedAt()) {
+        return Result.refused(RefusalCode.HOME_MOVING);
+      }
       if (!isRouted(mutation)) {
         return Result.refused(RefusalCode.RULE_CHANGED);
       }
@@ -243,7 +247,7 @@ final class PartitionModel {
     ActiveRule rule = rules.get(mutation.key().tableId());
     return rule != null
         && !rule.isDropped()
-        && new Mutation.RoutedBy(rule.ruleVersion(), rule.homeEpoch(), 0)
+        && new Mutation.RoutedBy(rule.ruleVersion(), rule.homeEpoch(), rule.relocatedAt())
             .equals(mutation.routedBy())
         && init.orElseThrow().identity().slots().stream()
             .anyMatch(range -> range.contains(mutation.key().slot().orElseThrow()));
