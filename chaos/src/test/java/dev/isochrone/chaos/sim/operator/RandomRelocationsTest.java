@@ -39,10 +39,8 @@ class RandomRelocationsTest {
   @ParameterizedTest
   @ValueSource(
       longs = {
-        2_000_051, // The removal of a lost region and the failover of its only heir waited for each
-                   // other.
-        2_000_286 // After older disks, a link that began with a copy took its peer's position for
-                  // invalid.
+        2_000_051, // A removal and the failover of its only heir waited for each other.
+        2_000_286 // A link that began with a copy took its peer's position for invalid.
       })
   void run_seedThatOnceFailed_passes(long seed) {
     assertThat(OperatorRun.run(seed).counts()).containsKey("relocate");
