@@ -17,6 +17,7 @@ import dev.isochrone.hlc.TimeLimit;
 import dev.isochrone.model.Endpoint;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
+import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.request.AnswerHeader;
 import dev.isochrone.model.request.RequestHeader;
 import dev.isochrone.model.request.RequestId;
@@ -87,8 +88,38 @@ final class RequestExecution<V> implements WriteSessionManager.Waiter {
    */
   static <V> CompletableFuture<V> execute(
       Dispatcher dispatcher, RowRequest<V> request, TimeLimit deadline) {
-    Outcome<RequestPlan> plan =
-        RequestPlan.of(request, dispatcher.directories().routingTable(), dispatcher.rotation());
+    Outcome<RequestPlan> plan = plan(dispatcher, request);
+    return plan instanceof Outcome.Refused<RequestPlan> refused
+            && refused.refusal().code() == RefusalCode.NO_HOME
+        ? executeAfterFetch(dispatcher, request, deadline)
+        : execute(dispatcher, request, deadline, plan);
+  }
+
+  /** The rule may have got the value since the client's directory, or the cluster the region. */
+  private static <V> CompletableFuture<V> executeAfterFetch(
+      Dispatcher dispatcher, RowRequest<V> request, TimeLimit deadline) {
+    CompletableFuture<V> result = new CompletableFuture<>();
+    var unused =
+        dispatcher
+            .directories()
+            .fetch(dispatcher.directories().servers().get(0), deadline)
+            .handle((routes, failure) -> plan(dispatcher, request))
+            .thenCompose(plan -> execute(dispatcher, request, deadline, plan))
+            // Callers get the refusal itself, which a dependent stage has wrapped.
+            .handle(
+                (answer, failure) ->
+                    failure == null
+                        ? result.complete(answer)
+                        : result.completeExceptionally(failure.getCause()));
+    return result;
+  }
+
+  private static Outcome<RequestPlan> plan(Dispatcher dispatcher, RowRequest<?> request) {
+    return RequestPlan.of(request, dispatcher.directories().routingTable(), dispatcher.rotation());
+  }
+
+  private static <V> CompletableFuture<V> execute(
+      Dispatcher dispatcher, RowRequest<V> request, TimeLimit deadline, Outcome<RequestPlan> plan) {
     if (plan instanceof Outcome.Refused<RequestPlan> unroutable) {
       dispatcher.release();
       return CompletableFuture.failedFuture(unroutable.refusal().asException());

@@ -192,7 +192,7 @@ public enum RefusalCode {
       404,
       NEVER,
       "The table's home rule assigns no region to this key.",
-      "Use a value that the rule maps, or create a table with another rule."),
+      "Use a value that the rule maps, or add it with `isochrone table relocate`."),
   TOO_LARGE(
       405,
       NEVER,
