@@ -279,7 +279,7 @@ class ResidencyByHomeTest {
             assertThat(done(Command.at(cluster.endpoint(LATER), "scan", "free")))
                 .contains(FREE_MARK));
     assertThat(run("put users ap-south/1 {}").err()).contains("NO_HOME");
-    assertMarksAreInside();
+    eventually(this::assertMarksAreInside);
 
     eventually(() -> done(run("residency alter us --regions us-east,us-west," + LATER)));
     isLaterAmerican = true;

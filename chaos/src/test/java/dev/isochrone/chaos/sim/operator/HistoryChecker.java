@@ -8,6 +8,7 @@ import dev.isochrone.hlc.HybridClock;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.request.WriteConcern;
 import dev.isochrone.model.row.ConflictRecord;
+import dev.isochrone.model.row.RowVersion;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -62,6 +63,7 @@ final class HistoryChecker {
             .filter(write -> !read.lineage().contains(write))
             .filter(missed -> wasKnown(row, missed, read.answer().beganMillis()))
             .filter(missed -> !wasLostMeanwhile(missed, read.answer()))
+            .filter(missed -> !onlyLooksKept(row, missed, copy))
             .forEach(
                 missed ->
                     require(
@@ -71,6 +73,16 @@ final class HistoryChecker {
                         read.answer() + " missed " + missed));
       }
     }
+  }
+
+  /** The tombstone of an heir that never had the row looks like a late deletion of it. */
+  private static boolean onlyLooksKept(Row row, Write write, Copy copy) {
+    return copy.version().filter(RowVersion::tombstone).isPresent()
+        && copy.conflicts().stream()
+            .anyMatch(
+                conflict ->
+                    !conflict.loser().tombstone()
+                        && row.lineage(conflict.loser()).indexOf(write) == 0);
   }
 
   private void checkStaleness(Row row, List<Write> kept, Row.NearbyRead read) {
