@@ -29,30 +29,10 @@ public final class Overlaps {
     SPLIT("a split", Map.of(SPLIT_OR_MERGE, ONE_TRANSFER, REPLICA_MOVE, SAME_NODES)),
     MERGE("a merge", Map.of(SPLIT_OR_MERGE, ONE_TRANSFER, REPLICA_MOVE, SAME_NODES)),
     REPLACE("a drain or replacement of a node", Map.of()),
-    MOVE(
-        "a move of homes",
-        Map.of(
-            JOIN,
-            FIXED_COPIES,
-            DEPARTURE,
-            FIXED_HEIRS,
-            FAILOVER,
-            LATE_WRITES,
-            RELOCATION,
-            FIXED_HOLDERS)),
+    MOVE("a move of homes", AGAINST_NEW_HOMES),
     FAIL_OVER("a failover", Map.of(DEPARTURE, FIXED_HEIRS)),
     END_FAILOVER("the end of a failover", Map.of(DEPARTURE, FIXED_HEIRS)),
-    FAIL_BACK(
-        "a failback",
-        Map.of(
-            JOIN,
-            FIXED_COPIES,
-            DEPARTURE,
-            FIXED_HEIRS,
-            FAILOVER,
-            LATE_WRITES,
-            RELOCATION,
-            FIXED_HOLDERS)),
+    FAIL_BACK("a failback", AGAINST_NEW_HOMES),
     ADD(
         "the addition of a region with data",
         Map.of(JOIN, FIXED_COPIES, DEPARTURE, FIXED_HEIRS, RELOCATION, FIXED_HOLDERS)),
@@ -61,17 +41,7 @@ public final class Overlaps {
     LOAD(
         "a load or truncation",
         Map.of(DEPARTURE, FIXED_HEIRS, FAILOVER, LATE_WRITES, RELOCATION, FIXED_HOLDERS)),
-    RELOCATE(
-        "a relocation",
-        Map.of(
-            JOIN,
-            FIXED_COPIES,
-            DEPARTURE,
-            FIXED_HEIRS,
-            FAILOVER,
-            LATE_WRITES,
-            RELOCATION,
-            FIXED_HOLDERS)),
+    RELOCATE("a relocation", AGAINST_NEW_HOMES),
     LEASES("a change of leases", Map.of(FENCING, FIXED_LEASE)),
     KEYS("a change of keys", Map.of()),
     ACCEPT_LOSS("the acceptance of a loss", Map.of()),
@@ -181,6 +151,17 @@ public final class Overlaps {
   private static final String LATE_WRITES = "a failed-over region may have writes that others lack";
   private static final String FIXED_LEASE = "the wait is measured by the present lease";
   private static final String AWAIT_NODES = "Try again when 'isochrone node list' shows the end";
+
+  private static final Map<Activity, String> AGAINST_NEW_HOMES =
+      Map.of(
+          JOIN,
+          FIXED_COPIES,
+          DEPARTURE,
+          FIXED_HEIRS,
+          FAILOVER,
+          LATE_WRITES,
+          RELOCATION,
+          FIXED_HOLDERS);
 
   private Overlaps() {}
 }
