@@ -166,7 +166,7 @@ class BadInputTest {
         .contains("XX");
     assertThat(refusalOf(put("cities", text("XX/1")))).contains("NO_HOME", "country = XX");
     assertThat(runOnCluster(2, "put", "cities", "XX/1", "{}"))
-        .contains("NO_HOME", "XX", "another rule");
+        .contains("NO_HOME", "XX", "table relocate");
   }
 
   @Test
