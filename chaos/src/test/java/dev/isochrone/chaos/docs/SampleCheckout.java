@@ -31,7 +31,7 @@ final class SampleCheckout {
       #!/usr/bin/env bash
       set -euo pipefail
       # The server has no standard input.
-      [ "${1:-}" != shell ] || exec "$DOCS_JAVA" -XX:TieredStopAtLevel=1 -cp "$DOCS_CLASSES" dev.isochrone.cli.Main "$@"
+      [ ! -p /dev/stdin ] || exec "$DOCS_JAVA" -XX:TieredStopAtLevel=1 -cp "$DOCS_CLASSES" dev.isochrone.cli.Main "$@"
       server=$DOCS_SERVERS/$({ pwd; env | grep ^ISOCHRONE_ | sort; } | cksum | tr ' ' -) || true
       if [ ! -f "$server" ] && mkdir "$server.starting" 2>/dev/null; then
         "$DOCS_JAVA" $DOCS_ARCHIVE -Xlog:cds=off -Xlog:cds+dynamic=off -XX:TieredStopAtLevel=1 \\
