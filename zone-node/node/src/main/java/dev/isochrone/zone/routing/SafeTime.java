@@ -2,6 +2,7 @@ package dev.isochrone.zone.routing;
 
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.Region;
+import dev.isochrone.placement.Home;
 import dev.isochrone.zone.partition.OriginFrontier;
 import dev.isochrone.zone.partition.homes.Ownership;
 import dev.isochrone.zone.partition.replica.PartitionReplica;
@@ -31,12 +32,19 @@ record SafeTime(RowRouter router, ReplicaStaleness staleness) {
     }
     return Stream.concat(
             rows.homes().stream()
-                .flatMap(home -> staleness.writersOf(ownership, home).stream())
+                .flatMap(home -> writers(ownership, home))
                 .map(writer -> resolved(writer, metadata)),
             staleness.removedHomes(metadata).stream()
                 .map(origin -> OriginFrontier.resolved(metadata, origin)))
         .reduce(HlcTimestamp::min)
         .orElse(HlcTimestamp.MIN);
+  }
+
+  /** This region's own freeze does not wait for its prepared transactions, which write later. */
+  private Stream<Region> writers(Ownership ownership, Home home) {
+    return Stream.concat(
+        staleness.writersOf(ownership, home).stream(),
+        Stream.of(router.localRegion()).filter(home.former()::containsKey));
   }
 
   private HlcTimestamp resolved(Region writer, PartitionMetadata metadata) {
