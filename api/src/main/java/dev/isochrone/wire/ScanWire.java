@@ -83,8 +83,7 @@ public final class ScanWire {
   }
 
   /** Reads a bound; no components mean no bound. */
-  private static Optional<Key> bound(KeyComponents components, FieldPath path)
-      throws RefusedException {
+  static Optional<Key> bound(KeyComponents components, FieldPath path) throws RefusedException {
     return components.getComponentCount() == 0
         ? Optional.empty()
         : Optional.of(KeyWire.components(components, path));

@@ -23,6 +23,8 @@ import dev.isochrone.cli.debug.DebugCommand;
 import dev.isochrone.cli.debug.LogCommand;
 import dev.isochrone.cli.demo.DemoCommand;
 import dev.isochrone.cli.encryption.EncryptionCommand;
+import dev.isochrone.cli.feed.FeedCommand;
+import dev.isochrone.cli.feed.WatchCommand;
 import dev.isochrone.cli.home.HomeCommand;
 import dev.isochrone.cli.local.LocalCommand;
 import dev.isochrone.cli.output.EscapingWriter;
@@ -99,6 +101,8 @@ import picocli.CommandLine.UnmatchedArgumentException;
       BatchCommand.class,
       ScanCommand.class,
       HistoryCommand.class,
+      WatchCommand.class,
+      FeedCommand.class,
       WhereCommand.class,
       TableCommand.class,
       ResidencyCommand.class,

@@ -13,6 +13,8 @@ import dev.isochrone.hlc.TimeLimit;
 import dev.isochrone.model.NodeId;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.document.MappingException;
+import dev.isochrone.model.feed.FeedScope;
+import dev.isochrone.model.feed.FeedStart;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
@@ -425,6 +427,11 @@ public final class IsochroneClient implements AutoCloseable {
     return new ReplicaMoves(this);
   }
 
+  /** Creates, joins and lists consumer groups. */
+  public FeedGroups feedGroups() {
+    return new FeedGroups(this);
+  }
+
   /** Moves rows to other home regions. */
   public Homes homes() {
     return new Homes(this);
@@ -645,6 +652,10 @@ public final class IsochroneClient implements AutoCloseable {
         ClusterWire.toProto(
             new RowLocationQuery(newHeader(), table, new KeyForm.Typed(route.key()))),
         ClusterWire::fromProto);
+  }
+
+  Feed feed(TableName table, FeedScope scope, FeedStart start) {
+    return new Feed(this, dispatcher, table, scope, start);
   }
 
   HistoryCalls history(TableName table) {

@@ -5,6 +5,8 @@ import dev.isochrone.model.NodeId;
 import dev.isochrone.model.Version;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.document.Document;
+import dev.isochrone.model.feed.FeedScope;
+import dev.isochrone.model.feed.FeedStart;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.refusal.RefusalKind;
@@ -553,6 +555,23 @@ public final class Table {
   /** Returns the first page of a row's versions. */
   public VersionPage history(String key) throws RefusedException, InterruptedException {
     return history(new KeyForm.Text(key), Optional.empty(), 0);
+  }
+
+  /**
+   * Follows the changes of rows.
+   *
+   * @throws RefusedException {@code HISTORY_GONE} if the table's history does not reach the start
+   */
+  public Feed watch(FeedScope scope, FeedStart start)
+      throws RefusedException, InterruptedException {
+    Feed feed = client.feed(name, scope, start);
+    var unusedMoment = feed.open();
+    return feed;
+  }
+
+  /** Follows the changes of all rows from now on, by region. */
+  public Feed watch() throws RefusedException, InterruptedException {
+    return watch(FeedScope.ALL, FeedStart.NOW);
   }
 
   /**

@@ -27,6 +27,8 @@ final class SampleCommands {
       scan: orders
       history: orders FR/1
       history purge: orders --yes
+      watch: orders --until -1h
+      feed create: of_ROLE orders
       where: orders FR/1
       import: orders DIR/rows.jsonl
       export: orders DIR/export.jsonl --force
@@ -104,7 +106,8 @@ final class SampleCommands {
       """;
 
   /** These only run other commands or calls, or don't call the cluster. */
-  static final Set<String> WITHOUT_SAMPLE = Set.of("bench", "logout", "shell");
+  static final Set<String> WITHOUT_SAMPLE =
+      Set.of("bench", "feed consume", "feed list", "feed reset", "logout", "shell");
 
   private SampleCommands() {}
 

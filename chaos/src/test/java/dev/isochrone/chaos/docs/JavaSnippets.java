@@ -25,7 +25,16 @@ public final class JavaSnippets {
   private static final String IMPORTS =
       Stream.concat(
               Stream.of("java.math", "java.time", "java.util", "dev.isochrone.client"),
-              Stream.of("", ".document", ".home", ".key", ".refusal", ".request", ".scan", ".table")
+              Stream.of(
+                      "",
+                      ".document",
+                      ".feed",
+                      ".home",
+                      ".key",
+                      ".refusal",
+                      ".request",
+                      ".scan",
+                      ".table")
                   .map(name -> "dev.isochrone.model" + name))
           .map(name -> "import " + name + ".*; ")
           .collect(joining());

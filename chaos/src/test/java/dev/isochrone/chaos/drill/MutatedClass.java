@@ -174,6 +174,16 @@ public enum MutatedClass {
   /** A region leaves although it has prepares or verdicts. */
   PREPARES_LEFT_BY_DEPARTURE("OwnershipHandler", "&& state.hasTransactions()", "&& false"),
 
+  /** The safe time of rows that have moved away ignores the prepares of their old home. */
+  OWN_PREPARES_SAFE(
+      "SafeTime", "filter(own -> home.former().containsKey(own))", "filter(any -> false)"),
+
+  /** A feed takes the bound of its fastest partition, and so skips changes of the others. */
+  FEEDS_PASS_PARTITIONS(
+      "FeedPart",
+      "bound.min(other.bound), frontier.min(other.frontier)",
+      "bound.max(other.bound), frontier.max(other.frontier)"),
+
   /** Heirs keep the versions after the cut. */
   CUT_NOT_REVERTED("CutRevert", "cut.at().orElseThrow().equals(HlcTimestamp.MAX)", "true"),
   /** Heirs don't complete the commits over regions. */

@@ -13,7 +13,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Parses and prints moments of the past. */
-final class MomentText {
+public final class MomentText {
   private static final Pattern HLC = Pattern.compile("([0-9]{10,15})\\.([0-9]{1,5})");
   private static final DateTimeFormatter MILLIS =
       new DateTimeFormatterBuilder().appendInstant(3).toFormatter(Locale.ROOT);
@@ -25,7 +25,7 @@ final class MomentText {
    *
    * @throws IllegalArgumentException the message lists the forms
    */
-  static HlcTimestamp parse(String text, PhysicalClock clock) {
+  public static HlcTimestamp parse(String text, PhysicalClock clock) {
     Matcher hlc = HLC.matcher(text);
     if (hlc.matches()) {
       return HlcTimestamp.of(Long.parseLong(hlc.group(1)), Long.parseLong(hlc.group(2)));
@@ -42,7 +42,7 @@ final class MomentText {
   }
 
   /** The time in UTC, to the millisecond. */
-  static String time(HlcTimestamp moment) {
+  public static String time(HlcTimestamp moment) {
     return MILLIS.format(Instant.ofEpochMilli(moment.millis()));
   }
 

@@ -2,15 +2,21 @@ package dev.isochrone.cli.region;
 
 import static dev.isochrone.cli.region.Outcomes.done;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.errorprone.annotations.FormatMethod;
 import dev.isochrone.cli.Command;
 import dev.isochrone.cli.command.ExitCode;
 import dev.isochrone.client.ClientConfig;
+import dev.isochrone.client.Feed;
 import dev.isochrone.client.IsochroneClient;
 import dev.isochrone.client.Table;
+import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.hlc.PhysicalClock;
 import dev.isochrone.model.document.Document;
 import dev.isochrone.model.document.Value;
+import dev.isochrone.model.feed.FeedScope;
+import dev.isochrone.model.feed.FeedStart;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.request.Consistency;
 import dev.isochrone.model.request.ReadAnswer;
@@ -21,6 +27,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ThrowingRunnable;
@@ -81,11 +88,19 @@ class RegionFailoverTest {
   private void failOverAndBack() throws Exception {
     try (IsochroneClient client = connect()) {
       Table users = client.table("users");
+      HlcTimestamp before = HlcTimestamp.endOf(PhysicalClock.system().millis() - 1_000);
       users.with(WriteConcern.ALL).put(key(1), row("replicated"));
+      // The write has used one link. The heir's feed has it once both links have passed it.
+      assertThat(done(run("watch users --from %s --limit 1", before))).contains("replicated");
       done(run("replication pause --from %s --to %s", failed, heir));
+
+      Feed ahead = users.watch();
+      Feed behind = users.watch(FeedScope.ALL, FeedStart.after(before));
       for (int id = 1; id <= 3; id++) {
         users.put(key(id), row("late"));
       }
+      assertThat(nextRow(ahead)).contains(row("late"));
+      assertThat(nextRow(behind)).contains(row("replicated"));
       assertThat(done(run("region failover %s --to %s --dry-run", failed, heir)))
           .containsPattern("default.users +" + heir + " +20\\S+ +3 +20")
           .containsPattern("default.alone +stays")
@@ -99,6 +114,8 @@ class RegionFailoverTest {
           .doesNotContain("home move");
       assertThat(users.get(key(1), Consistency.STRONG).document()).contains(row("replicated"));
       assertThat(users.put(key(2), row("heir")).header().home().region().name()).isEqualTo(heir);
+      assertThatThrownBy(ahead::next).hasMessageContaining("the consumer has read further");
+      assertThat(nextRow(behind)).contains(row("heir"));
       assertThat(done(run("region failover %s", failed))).contains("was failed over before");
       assertThat(run("status").out()).contains("is failed over", "region failback " + failed);
       assertThat(run("region list").out()).contains("is failed over");
@@ -196,6 +213,16 @@ class RegionFailoverTest {
     eventually(() -> assertThat(cluster.directory(failed).tables()).hasSize(3));
     return IsochroneClient.connect(
         ClientConfig.forEndpoints(cluster.endpoint(failed)).withTimeout(Duration.ofSeconds(60)));
+  }
+
+  private static Optional<Document> nextRow(Feed feed) {
+    return Awaitility.await()
+        .pollInSameThread()
+        .pollDelay(Duration.ZERO)
+        .atMost(Duration.ofSeconds(60))
+        .until(() -> feed.next(1).changes(), changes -> !changes.isEmpty())
+        .get(0)
+        .after();
   }
 
   private String key(int id) {

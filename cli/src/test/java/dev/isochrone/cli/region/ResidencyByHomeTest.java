@@ -132,6 +132,10 @@ class ResidencyByHomeTest {
     assertThat(done(run("scan users -c snapshot --domain eu"))).doesNotContain(US_MARK);
     done(run("export users " + dir.resolve("eu.jsonl") + " --domain eu"));
     assertThat(dir.resolve("eu.jsonl")).content().contains(EU_MARK).doesNotContain(US_MARK);
+    assertThat(done(run("watch users --domain eu --from -1h --until now")))
+        .contains(EU_MARK)
+        .doesNotContain(US_MARK);
+    assertThat(run("watch users").err()).contains("name one of them");
     done(run("table create visits --key region,day,id --residency by-home --pinned eu-west"));
     done(run("table create logins --key region,day,id --residency by-home"));
     assertThat(done(run("scan visits -c snapshot"))).contains("0 rows");

@@ -240,6 +240,9 @@ class SubjectErasureTest {
             .doesNotContain("gone");
       }
     }
+    assertThat(done(run(EU, "watch orders --from -1h --until now")))
+        .contains(mark("kept"))
+        .doesNotContain("gone");
     assertThat(lostNotes()).contains(canary("kept", EU)).doesNotContain(mark("gone"));
     assertRefused(US, "put orders gone/3 {}", 2, "SUBJECT_ERASED");
     assertRefused(EU, "put orders gone/1 {} --merge", 2, "SUBJECT_ERASED");

@@ -265,7 +265,7 @@ public enum RefusalCode {
       421,
       NEVER,
       "The table's history does not reach back to the time of the read.",
-      "Read as of a later time; the message names the earliest. `isochrone table alter --history` sets the window."),
+      "Read as of a later time; the message names the earliest. A feed must begin anew: docs/feeds.md. `isochrone table alter --history` sets the window."),
   TRANSACTION_ENDED(
       430,
       NEVER,

@@ -91,7 +91,7 @@ enum Action {
     boolean relocates = compareTo(RELOCATE) >= 0;
     return switch (play) {
       case PLAIN -> isBasic;
-      case TRANSACTIONS -> this != FINALIZE && !relocates && (isOdd || !canLoseWrites());
+      case TRANSACTIONS, FEEDS -> this != FINALIZE && !relocates && (isOdd || !canLoseWrites());
       case DOMAINS ->
           (isBasic || relocates)
               && this != FINALIZE

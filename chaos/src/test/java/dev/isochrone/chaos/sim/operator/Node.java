@@ -34,12 +34,16 @@ import dev.isochrone.zone.admin.ClusterView;
 import dev.isochrone.zone.budget.MemoryBudget;
 import dev.isochrone.zone.disk.DiskUsageMonitor;
 import dev.isochrone.zone.disk.DiskWatermarks;
+import dev.isochrone.zone.feed.FeedPart;
+import dev.isochrone.zone.feed.Feeds;
+import dev.isochrone.zone.feed.PartQuery;
 import dev.isochrone.zone.gateway.Gateway;
 import dev.isochrone.zone.links.LinkPauseHandler;
 import dev.isochrone.zone.partition.homes.DepartureFlush;
 import dev.isochrone.zone.partition.loss.TimeGaps;
 import dev.isochrone.zone.partition.replica.PartitionReplica;
 import dev.isochrone.zone.partition.replica.ResponseBatch;
+import dev.isochrone.zone.read.HistoryThreads;
 import dev.isochrone.zone.routing.LocalNode;
 import dev.isochrone.zone.routing.RequestForwarder;
 import dev.isochrone.zone.routing.RowSealer;
@@ -76,6 +80,7 @@ final class Node extends Server implements RequestForwarder, ClockBound.Store {
       Replicas replicas,
       Gateway gateway,
       Transactions transactions,
+      Feeds feeds,
       ClusterView view,
       LinkPauseHandler links) {}
 
@@ -282,6 +287,13 @@ final class Node extends Server implements RequestForwarder, ClockBound.Store {
                 new TransactionNetwork(this),
                 scheduler.random()::nextLong,
                 MemoryBudget.DEFAULT.writeBytes()),
+            new Feeds(
+                local,
+                gateway,
+                replicas,
+                bound.clock(),
+                this::readPart,
+                new HistoryThreads(this::onDisk)),
             new ClusterView(
                 local, entry(), gateway, bound.clock(), replicas, disk, monitoring(replicas)),
             new LinkPauseHandler(local, gateway, replicas, () -> {}, this::formatLevel));
@@ -290,6 +302,17 @@ final class Node extends Server implements RequestForwarder, ClockBound.Store {
     after(START_WAIT_MILLIS, lease::endStartWait);
     every(CLOSE_MILLIS, replicas::closeTimestamps);
     every(REPORT_MILLIS, this::report);
+  }
+
+  private void onDisk(Runnable read) {
+    after(scheduler.between(0, scheduler.chance(10) ? 100 : 2), read);
+  }
+
+  private CompletableFuture<Outcome<FeedPart>> readPart(NodeEntry entry, PartQuery query) {
+    Node other = site.node(entry.id());
+    CompletableFuture<Outcome<FeedPart>> part = new CompletableFuture<>();
+    call(other, () -> other.ifOpen(() -> other.feeds().readPart(query)), part::complete);
+    return part;
   }
 
   private ClusterView.MonitoringSources monitoring(Replicas replicas) {
@@ -465,6 +488,10 @@ final class Node extends Server implements RequestForwarder, ClockBound.Store {
 
   Transactions transactions() {
     return parts().transactions();
+  }
+
+  Feeds feeds() {
+    return parts().feeds();
   }
 
   LinkPauseHandler links() {

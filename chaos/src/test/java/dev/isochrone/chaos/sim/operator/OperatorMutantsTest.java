@@ -16,6 +16,7 @@ import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -67,6 +68,7 @@ class OperatorMutantsTest {
     "STRONG_READS_PASS_PREPARES, DOUBT, SERIALIZABLE",
     "FREEZE_RECEIVED_BY_CLOSED, MOVE_TRANSACTIONAL DOUBT, TOTAL_WRONG|LOST|SERIALIZABLE|TORN|DIVERGE|PHANTOM",
     "PREPARES_RESOLVED, DOUBT, TOTAL_WRONG in the copies",
+    "OWN_PREPARES_SAFE, MOVE_TRANSACTIONAL DOUBT, a safe time has passed a prepare",
     "ANSWERED_BEFORE_DECISIONS, MOVE, STALE_READ|LOST",
     "DOUBTS_ABORTED, DOUBT, TOTAL_WRONG|TORN|LOST|PHANTOM",
     "PREPARES_LEFT_BY_SPLIT, SPLIT MERGE DOUBT, TOTAL_WRONG|TORN|LOST|PHANTOM|SERIALIZABLE",
@@ -89,6 +91,16 @@ class OperatorMutantsTest {
   void run_withMutantOfRelocations_fails(
       MutatedClass mutant, String actions, String violation, @TempDir Path dir) throws Exception {
     search(mutant, Play.DOMAINS.firstSeed(), actions, violation, dir);
+  }
+
+  @Test
+  void run_withMutantOfFeeds_fails(@TempDir Path dir) throws Exception {
+    search(
+        MutatedClass.FEEDS_PASS_PARTITIONS,
+        Play.FEEDS.firstSeed(),
+        "SPLIT",
+        "a change|a mirror",
+        dir);
   }
 
   private static void search(

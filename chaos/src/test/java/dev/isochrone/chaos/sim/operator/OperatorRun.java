@@ -2,6 +2,7 @@ package dev.isochrone.chaos.sim.operator;
 
 import dev.isochrone.chaos.sim.SimulationScheduler;
 import dev.isochrone.model.FormatLevel;
+import dev.isochrone.model.feed.FeedOrder;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.table.LeasePolicy;
 import dev.isochrone.model.table.TableAttributes;
@@ -13,6 +14,7 @@ import dev.isochrone.region.directory.RegionSpec;
 import dev.isochrone.region.homes.LeaseCommand;
 import dev.isochrone.region.tables.TableCommand;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -35,6 +37,7 @@ final class OperatorRun {
   private final Operator operator;
   private final Clients clients;
   private final TransactionClients transactions;
+  private final List<Mirror> mirrors = new ArrayList<>();
   private final Faults faults;
   private final Relocator relocator;
 
@@ -84,6 +87,9 @@ final class OperatorRun {
     if (world.hasTransactions()) {
       transactions.start();
     }
+    if (world.play() == Play.FEEDS) {
+      startMirrors();
+    }
     long end = scheduler.millis() + ACTION_MILLIS;
     scheduler.runUntil(scheduler.millis() + 1_000);
     while (scheduler.millis() < end) {
@@ -107,6 +113,17 @@ final class OperatorRun {
     if (world.hasTransactions()) {
       new TransactionChecker(world, transactions).check();
     }
+    mirrors.forEach(Mirror::checkEnd);
+  }
+
+  private void startMirrors() {
+    for (FeedOrder order : FeedOrder.values()) {
+      mirrors.add(new Mirror(world, Row.TABLE, world.history()::rows, order, (reader, rows) -> {}));
+      mirrors.add(
+          new Mirror(
+              world, Bank.TABLE, transactions.bank()::accounts, order, transactions.bank()::note));
+    }
+    mirrors.forEach(Server::start);
   }
 
   private void createCluster(boolean isUpgrading) {
@@ -119,7 +136,11 @@ final class OperatorRun {
     commit(
         new GlobalDirectoryCommand.Init(new Directory.Cluster(World.CLUSTER, World.NAME), regions));
     TableSpec table =
-        Row.define(Row.TABLE, /* partitionKeyColumns= */ 2, TableAttributes.NONE, world.sites());
+        Row.define(
+            Row.TABLE,
+            /* partitionKeyColumns= */ 2,
+            world.play() == Play.FEEDS ? TableAttributes.DEFAULT : TableAttributes.NONE,
+            world.sites());
     if (world.play() == Play.DOMAINS) {
       await(() -> world.global().unplacedRegions().isEmpty());
       Relocator.DOMAINS.forEach(domain -> commit(new TableCommand.CreateDomain(domain)));

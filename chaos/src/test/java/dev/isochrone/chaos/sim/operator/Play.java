@@ -10,7 +10,9 @@ enum Play {
   /** Four regions in two domains, a table with residency by home, and relocations. */
   DOMAINS,
   /** Transactions on tables whose copies and homes are relocated. */
-  RELOCATED_TRANSACTIONS;
+  RELOCATED_TRANSACTIONS,
+  /** Transactions, and consumers that mirror the tables. */
+  FEEDS;
 
   private static final long SEEDS = 1_000_000;
 
@@ -23,7 +25,7 @@ enum Play {
   }
 
   boolean hasTransactions() {
-    return this == TRANSACTIONS || this == RELOCATED_TRANSACTIONS;
+    return this == TRANSACTIONS || this == RELOCATED_TRANSACTIONS || this == FEEDS;
   }
 
   boolean hasRelocations() {

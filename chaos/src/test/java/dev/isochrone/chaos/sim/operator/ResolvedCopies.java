@@ -14,6 +14,7 @@ import dev.isochrone.placement.RowPlace;
 import dev.isochrone.placement.TableHomes;
 import dev.isochrone.zone.partition.OwnSlots;
 import dev.isochrone.zone.partition.replica.PartitionReplica;
+import dev.isochrone.zone.partition.transaction.OpenTransactions;
 import dev.isochrone.zone.routing.DepartingHomes;
 import dev.isochrone.zone.routing.Moments;
 import dev.isochrone.zone.store.PartitionStore;
@@ -29,6 +30,11 @@ import java.util.Optional;
 record ResolvedCopies(Node node, HlcTimestamp at, Map<Key, Optional<Document>> documents) {
   /** Empty if the node lacks a replica, some rows, a first batch, or the history since then. */
   static Optional<ResolvedCopies> read(Node node, List<Row> rows) {
+    return read(node, rows, Optional.empty());
+  }
+
+  /** The same as of a moment. */
+  static Optional<ResolvedCopies> read(Node node, List<Row> rows, Optional<HlcTimestamp> moment) {
     Directory directory = node.directory();
     if (directory.table(rows.get(0).table()).isEmpty()
         || directory.region(node.site().region()).isEmpty()) {
@@ -54,7 +60,7 @@ record ResolvedCopies(Node node, HlcTimestamp at, Map<Key, Optional<Document>> d
         replicas.stream()
             .map(replica -> node.gateway().moments().span(all, replica))
             .reduce(Moments.Span::intersect);
-    HlcTimestamp at = span.map(Moments.Span::safe).orElse(HlcTimestamp.MIN);
+    HlcTimestamp at = moment.or(() -> span.map(Moments.Span::safe)).orElse(HlcTimestamp.MIN);
     if (replicas.size() < rows.size()
         || at.equals(HlcTimestamp.MIN)
         || span.orElseThrow().check(at).isPresent()) {
@@ -72,6 +78,26 @@ record ResolvedCopies(Node node, HlcTimestamp at, Map<Key, Optional<Document>> d
       documents.put(rows.get(i).key(), done.value().flatMap(row -> content(key, row)));
     }
     return Optional.of(new ResolvedCopies(node, at, documents));
+  }
+
+  /** A row's safe time must stay below each prepare that may still write it. */
+  static void checkPrepares(Node node, Row row) {
+    Directory directory = node.directory();
+    Optional<TableSpec> table = directory.table(row.table());
+    if (table.isEmpty() || directory.region(node.site().region()).isEmpty()) {
+      return;
+    }
+    RowPlace place = row.place(directory);
+    var rows = new Moments.Rows(directory, table.get(), List.of(place.home()));
+    for (PartitionReplica replica :
+        node.replicas().find(node.replicas().region().layout().owner(place.slot()).id()).stream()
+            .toList()) {
+      for (OpenTransactions.Prepared prepared : replica.transactions().writing(place.key())) {
+        node.scheduler.require(
+            prepared.at().isAfter(node.gateway().moments().span(rows, replica).safe()),
+            () -> "a safe time has passed a prepare: " + row + " on " + node);
+      }
+    }
   }
 
   private static Optional<Document> content(StoredKey key, StoredRow row) {

@@ -86,6 +86,7 @@ final class TransactionClients extends Server {
   }
 
   private void auditLocalCopies(Node node) {
+    bank.accounts().forEach(row -> ResolvedCopies.checkPrepares(node, row));
     ResolvedCopies.read(node, bank.accounts())
         .ifPresent(
             copies -> {

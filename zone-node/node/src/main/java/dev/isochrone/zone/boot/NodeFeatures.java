@@ -35,6 +35,7 @@ import dev.isochrone.zone.failover.grpc.FailoverFeature;
 import dev.isochrone.zone.feature.NodeFeature;
 import dev.isochrone.zone.feature.NodeParts;
 import dev.isochrone.zone.feature.NodeTasks;
+import dev.isochrone.zone.feed.grpc.FeedsFeature;
 import dev.isochrone.zone.gateway.Gateway;
 import dev.isochrone.zone.gateway.grpc.DataFeature;
 import dev.isochrone.zone.gateway.grpc.GrpcRequestForwarder;
@@ -68,6 +69,7 @@ import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /** Creates the features of a node, and takes them through the steps of {@link NodeFeature}. */
 final class NodeFeatures {
@@ -89,20 +91,13 @@ final class NodeFeatures {
     ExecutorService historyReads = HistoryFeature.newThreads(localNode.node());
     Gateway gateway = gateway(node, localNode, replicas, historyReads);
     var comparisons = new ComparisonFeature(node, localNode, gateway, replicas, replicas::links);
-    ScanManager scans =
-        new ScanManager(
-            new ScanManager.Context(localNode, gateway, replicas, node.ticker()),
-            ScanLimits.DEFAULT);
+    var scanContext = new ScanManager.Context(localNode, gateway, replicas, node.ticker());
+    ScanManager scans = new ScanManager(scanContext, ScanLimits.DEFAULT);
     long scanBytes = node.config().memory().scanBytes();
     DataFeature data = new DataFeature(node, gateway, scans);
+    Supplier<String> requestIds = data.requestIds();
     LinksFeature links = new LinksFeature(node, localNode, gateway, replicas);
-    ConflictSettler conflicts =
-        new ConflictSettler(
-            localNode,
-            gateway,
-            ConflictView.of(localNode, gateway, node.clock(), replicas),
-            replicas,
-            node::formatLevel);
+    ConflictSettler conflicts = conflictSettler(localNode, gateway, replicas);
     this.view =
         new ClusterView(
             localNode,
@@ -119,6 +114,8 @@ final class NodeFeatures {
     this.historyUpkeep = new HistoryUpkeep(node, replicas, gateway::directory);
     var expiry = new ExpiryFeature(localNode, gateway, node.clock(), replicas::all);
     expiry.bind(metrics.registry());
+    var feeds = new FeedsFeature(node, localNode, gateway, replicas, historyReads, requestIds);
+    feeds.bind(metrics.registry());
     this.features =
         List.of(
             security,
@@ -134,10 +131,11 @@ final class NodeFeatures {
             comparisons,
             new ResidencyFeature(localNode.node(), gateway, replicas, comparisons.threads()),
             new ScanFeature(scans, () -> replicas.divideMemory(scans.limitMemory(scanBytes))),
-            new ConflictsService(conflicts, scans, data.requestIds(), gateway.redirects()),
-            new HistoryFeature(gateway, replicas::all, historyReads, data.requestIds()),
+            new ConflictsService(conflicts, scans, requestIds, gateway.redirects()),
+            new HistoryFeature(gateway, replicas::all, historyReads, requestIds),
+            feeds,
             new MembershipFeature(node, security.audit()),
-            new ClusterService(view, data.requestIds()),
+            new ClusterService(view, requestIds),
             new TablesFeature(node),
             new LoadsFeature(node, replicas::all),
             new HomesFeature(node),
@@ -172,6 +170,12 @@ final class NodeFeatures {
         node.random(),
         memory,
         historyReads);
+  }
+
+  private ConflictSettler conflictSettler(
+      LocalNode local, Gateway gateway, ReplicaManager replicas) {
+    ConflictView conflicts = ConflictView.of(local, gateway, node.clock(), replicas);
+    return new ConflictSettler(local, gateway, conflicts, replicas, node::formatLevel);
   }
 
   private ClusterView.MonitoringSources monitors(

@@ -8,6 +8,7 @@ import dev.isochrone.api.v1.Key;
 import dev.isochrone.api.v1.ListVersionsRequest;
 import dev.isochrone.api.v1.PatchRequest;
 import dev.isochrone.api.v1.PutRequest;
+import dev.isochrone.api.v1.ReadFeedRequest;
 import dev.isochrone.api.v1.RowWrite;
 import dev.isochrone.api.v1.ScanRequest;
 import dev.isochrone.api.v1.Statement;
@@ -22,6 +23,7 @@ import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.key.KeyTuple;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.model.scan.ScanRange;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.Directory;
@@ -31,6 +33,7 @@ import dev.isochrone.placement.RangePlacement;
 import dev.isochrone.placement.RowPlace;
 import dev.isochrone.server.access.Demand;
 import dev.isochrone.server.audit.AuditLevel;
+import dev.isochrone.wire.FeedWire;
 import dev.isochrone.wire.KeyWire;
 import dev.isochrone.wire.RequestWire;
 import dev.isochrone.wire.ScanWire;
@@ -160,18 +163,29 @@ public record RowDemands(Directory directory, PhysicalClock clock) {
   public Demand scan(ScanRequest scan) {
     var parsed = valueOf(ScanWire.fromProto(scan, () -> "scan"));
     Target target =
-        target(
-            scan.getTable(),
-            table ->
-                parsed
-                    .filter(request -> table.placement().locality().isHomed())
-                    .flatMap(
-                        request -> valueOf(RangePlacement.place(directory, table, request.range())))
-                    .flatMap(RangeLocation::partitionKey)
-                    .map(key -> Set.of(key.home().region()))
-                    .orElseGet(() -> homesIn(table, scan.getDomain())));
+        range(scan.getTable(), parsed.map(request -> request.range()), scan.getDomain());
     Demand present = new Demand(READ, target, AuditLevel.ALL, max -> List.of(), "");
     return parsed.flatMap(request -> request.moment()).map(at -> asOf(present, at)).orElse(present);
+  }
+
+  /** A feed shows replaced rows, however recent. */
+  public Demand feed(ReadFeedRequest feed) {
+    var range =
+        valueOf(FeedWire.fromProto(feed, () -> "feed")).map(request -> request.scope().range());
+    Target target = range(feed.getTable(), range, feed.getDomain());
+    return new Demand(READ_AND_HISTORY, target, AuditLevel.ALL, max -> List.of(), "");
+  }
+
+  private Target range(String name, Optional<ScanRange> range, String domain) {
+    return target(
+        name,
+        table ->
+            range
+                .filter(any -> table.placement().locality().isHomed())
+                .flatMap(rows -> valueOf(RangePlacement.place(directory, table, rows)))
+                .flatMap(RangeLocation::partitionKey)
+                .map(key -> Set.of(key.home().region()))
+                .orElseGet(() -> homesIn(table, domain)));
   }
 
   /** All homes of the table, or those in one of its domains. */

@@ -7,7 +7,6 @@ import dev.isochrone.model.document.Document;
 import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
-import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.request.AnswerHeader;
 import dev.isochrone.model.request.ReadAnswer;
@@ -26,22 +25,15 @@ import dev.isochrone.zone.routing.Moments;
 import dev.isochrone.zone.routing.ReplicaStaleness;
 import dev.isochrone.zone.routing.RowSealer;
 import dev.isochrone.zone.store.record.StoredRow;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Supplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Reads the past of single rows from this node's replicas. History is on the disk, so the reads run
  * on an executor. Thread-safe; never blocks. No future that it returns completes exceptionally.
- *
- * @param executor may reject tasks
  */
 record PastReads(
     LocalReplicas replicas,
@@ -49,19 +41,10 @@ record PastReads(
     Moments moments,
     RowSealer sealer,
     Answers answers,
-    Executor executor) {
-  private static final Logger LOG = LoggerFactory.getLogger(PastReads.class);
+    HistoryThreads threads) {
+
   private static final int PAGE_VERSIONS_MAX = 32;
   private static final int PAGE_BYTES_MAX = 2 << 20;
-  private static final Duration RETRY_AFTER = Duration.ofMillis(100);
-  private static final Refusal BUSY =
-      Refusal.later(
-          RefusalCode.OVERLOADED,
-          "too many reads of the past wait on this node, or it is stopping; retry later",
-          RETRY_AFTER);
-  private static final Refusal UNREADABLE =
-      Refusal.later(
-          RefusalCode.NOT_READY, "this replica can't read its history; ask another", RETRY_AFTER);
 
   /** Reads a row as of the level's moment, or of the replica's snapshot. May wait briefly. */
   CompletableFuture<Outcome<ReadAnswer>> read(
@@ -79,7 +62,7 @@ record PastReads(
               Optional<Refusal> refusal = span.get().check(moment);
               return refusal.isPresent()
                   ? CompletableFuture.completedFuture(Outcome.refused(refusal.get()))
-                  : onDisk(() -> read(row, request, replica, moment));
+                  : threads.run(() -> read(row, request, replica, moment));
             });
   }
 
@@ -110,13 +93,15 @@ record PastReads(
    */
   CompletableFuture<Outcome<VersionPage>> list(
       LocatedRow row, VersionsRequest request, AnswerHeader header) {
-    return onDisk(() -> page(row, request, header));
+    return threads.run(() -> page(row, request, header));
   }
 
   private VersionPage page(LocatedRow row, VersionsRequest request, AnswerHeader header)
       throws FormatException, RefusedException {
     PartitionReplica replica =
-        replicas.findReadable(row.partition().id()).orElseThrow(UNREADABLE::asException);
+        replicas
+            .findReadable(row.partition().id())
+            .orElseThrow(HistoryThreads.UNREADABLE::asException);
     StoredKey key = row.place().key();
     int limit =
         request.limit() == 0 ? PAGE_VERSIONS_MAX : Math.min(request.limit(), PAGE_VERSIONS_MAX);
@@ -149,31 +134,6 @@ record PastReads(
   private static void require(Optional<Refusal> refusal) throws RefusedException {
     if (refusal.isPresent()) {
       throw refusal.get().asException();
-    }
-  }
-
-  private interface DiskRead<T> {
-    T run() throws FormatException, RefusedException;
-  }
-
-  private <T> CompletableFuture<Outcome<T>> onDisk(DiskRead<T> read) {
-    try {
-      return CompletableFuture.supplyAsync(() -> run(read), executor);
-    } catch (RejectedExecutionException e) {
-      return CompletableFuture.completedFuture(Outcome.refused(BUSY));
-    }
-  }
-
-  private static <T> Outcome<T> run(DiskRead<T> read) {
-    try {
-      return Outcome.done(read.run());
-    } catch (RefusedException e) {
-      return Outcome.refused(e.refusal());
-    } catch (FormatException e) {
-      return Outcome.refused(LocalRowReader.CORRUPT);
-    } catch (RuntimeException e) {
-      LOG.warn("a read of the past failed", e);
-      return Outcome.refused(UNREADABLE);
     }
   }
 }

@@ -76,7 +76,12 @@ public final class RowReads {
     this.moments = new Moments(router, replicaStaleness, answers.clock());
     this.pastReads =
         new PastReads(
-            replicas, replicaStaleness, moments, localNode.sealer(), answers, historyReads);
+            replicas,
+            replicaStaleness,
+            moments,
+            localNode.sealer(),
+            answers,
+            new HistoryThreads(historyReads));
   }
 
   /** Reads one row with the requested consistency. */

@@ -265,7 +265,7 @@ public final class ReplicaStaleness {
   }
 
   /** Removed regions whose last changes the replica may lack, because it lags behind its log. */
-  List<Origin> removedHomes(PartitionMetadata metadata) {
+  public List<Origin> removedHomes(PartitionMetadata metadata) {
     List<Departure> departures = directory.get().departures();
     return departures.isEmpty()
         ? List.of()

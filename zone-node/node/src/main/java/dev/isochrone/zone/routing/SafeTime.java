@@ -44,7 +44,7 @@ record SafeTime(RowRouter router, ReplicaStaleness staleness) {
   private Stream<Region> writers(Ownership ownership, Home home) {
     return Stream.concat(
         staleness.writersOf(ownership, home).stream(),
-        Stream.of(router.localRegion()).filter(home.former()::containsKey));
+        Stream.of(router.localRegion()).filter(own -> home.former().containsKey(own)));
   }
 
   private HlcTimestamp resolved(Region writer, PartitionMetadata metadata) {

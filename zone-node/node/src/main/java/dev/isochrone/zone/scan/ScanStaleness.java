@@ -16,17 +16,16 @@ import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.Home;
 import dev.isochrone.placement.RegionEntry;
 import dev.isochrone.placement.TableHomes;
+import dev.isochrone.zone.partition.OriginFrontier;
 import dev.isochrone.zone.partition.homes.Ownership;
 import dev.isochrone.zone.partition.replica.PartitionReplica;
 import dev.isochrone.zone.routing.DepartingHomes;
 import dev.isochrone.zone.routing.Moments;
 import dev.isochrone.zone.routing.ReplicaStaleness;
-import dev.isochrone.zone.store.record.Cursor;
 import dev.isochrone.zone.store.record.PartitionMetadata;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -170,22 +169,14 @@ record ScanStaleness(ScanManager.Context context) {
       HlcTimestamp last =
           writer.equals(localRegion())
               ? metadata.time().closed()
-              : origin.map(value -> greatestFrontier(metadata, value)).orElse(HlcTimestamp.MIN);
+              : origin
+                  .map(value -> OriginFrontier.greatest(metadata, value))
+                  .orElse(HlcTimestamp.MIN);
       if (last.isAfter(HlcTimestamp.MIN)) {
         origin.ifPresent(value -> upTo.put(value, last));
       }
     }
     return new CausalContext(upTo);
-  }
-
-  /** The greatest frontier of the origin's partitions, because a row may come from any of them. */
-  private static HlcTimestamp greatestFrontier(PartitionMetadata metadata, Origin origin) {
-    return metadata.parts().cursors().entrySet().stream()
-        .filter(cursor -> cursor.getKey().origin().equals(origin))
-        .map(Map.Entry::getValue)
-        .filter(cursor -> !cursor.isMerged())
-        .map(Cursor::frontier)
-        .reduce(HlcTimestamp.MIN, HlcTimestamp::max);
   }
 
   /** The regions of which a replica in this state may lack writes to the scanned rows. */

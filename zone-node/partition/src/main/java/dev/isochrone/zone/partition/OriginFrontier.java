@@ -59,6 +59,14 @@ public final class OriginFrontier {
             .noneMatch(cursor -> cursor.freezes().received().at().isAfter(resolved));
   }
 
+  /** The greatest frontier of the origin's partitions. No change that has arrived is later. */
+  public static HlcTimestamp greatest(PartitionMetadata metadata, Origin origin) {
+    return ofOrigin(metadata.parts().cursors(), origin).stream()
+        .filter(cursor -> !cursor.isMerged())
+        .map(Cursor::frontier)
+        .reduce(HlcTimestamp.MIN, HlcTimestamp::max);
+  }
+
   /** The greatest home version in the log, also from links. */
   public static int heardVersion(PartitionMetadata metadata) {
     int heard = metadata.parts().freeze().homeVersion();

@@ -5,6 +5,7 @@ import static dev.isochrone.zone.partition.Entries.at;
 import static dev.isochrone.zone.partition.Entries.key;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.Comparators;
 import com.google.common.collect.Streams;
 import com.google.common.reflect.Reflection;
 import dev.isochrone.consensus.LogPosition;
@@ -15,9 +16,12 @@ import dev.isochrone.model.Version;
 import dev.isochrone.model.bytes.ByteWriter;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.bytes.FormatException;
+import dev.isochrone.model.feed.FeedOrder;
+import dev.isochrone.model.feed.FeedPosition;
 import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.row.CausalContext;
 import dev.isochrone.model.row.Cause;
 import dev.isochrone.model.row.Change;
@@ -33,6 +37,8 @@ import dev.isochrone.zone.store.PartitionStore;
 import dev.isochrone.zone.store.RecoveryPoints;
 import dev.isochrone.zone.store.Samples;
 import dev.isochrone.zone.store.StoreConfig;
+import dev.isochrone.zone.store.history.ChangeRun;
+import dev.isochrone.zone.store.history.ChangeSearch;
 import dev.isochrone.zone.store.history.HistoryConfig;
 import dev.isochrone.zone.store.history.HistoryCopy;
 import dev.isochrone.zone.store.history.HistoryFiles;
@@ -41,6 +47,7 @@ import dev.isochrone.zone.store.history.HistoryPage;
 import dev.isochrone.zone.store.history.IndexCache;
 import dev.isochrone.zone.store.history.MemoryHistoryFiles;
 import dev.isochrone.zone.store.history.RowHistory;
+import dev.isochrone.zone.store.history.StoredChange;
 import dev.isochrone.zone.store.kv.ColumnFamily;
 import dev.isochrone.zone.store.kv.KvBatch;
 import dev.isochrone.zone.store.kv.KvChange;
@@ -93,6 +100,7 @@ class HistoryModelTest {
     run(seed, /* mayLose= */ false);
 
     assertThat(faulty.store.history().floor(TABLE)).isEqualTo(HlcTimestamp.MIN);
+    checkChanges(seed % 4 < 2 ? FeedOrder.REGION : FeedOrder.TRANSACTION);
   }
 
   @ForSeeds(40)
@@ -268,6 +276,48 @@ class HistoryModelTest {
       checkChangedKeys(randomTime(key(0)));
     }
     assertThat(history.floor(TABLE)).isLessThanOrEqualTo(floorMax);
+  }
+
+  /** Reads the other region's changes in small pages. */
+  private void checkChanges(FeedOrder order) throws RefusedException {
+    List<StoredChange> found = new ArrayList<>();
+    FeedPosition position = FeedPosition.endOf(HlcTimestamp.MIN);
+    while (!position.equals(FeedPosition.END)) {
+      var limit = new ChangeRun.Limit(1 + random.nextInt(40), 1 + random.nextInt(500_000));
+      var query =
+          new ChangeSearch.Query(
+              TABLE,
+              Entries.REMOTE,
+              order,
+              position,
+              HlcTimestamp.MAX,
+              HlcTimestamp.MIN,
+              HlcTimestamp.MAX,
+              key -> true,
+              limit);
+      ChangeRun run = faulty.store.history().findChanges(query).orThrow().run();
+      assertThat(run.upTo()).isGreaterThan(position);
+      found.addAll(run.changes());
+      position = run.upTo();
+    }
+    assertThat(found).isSortedAccordingTo(StoredChange.IN_ORDER);
+    for (int id = FIRST_REMOTE_ROW; id < ROWS; id++) {
+      StoredKey key = key(id);
+      List<StoredChange> ofRow = found.stream().filter(change -> change.key().equals(key)).toList();
+      assertThat(ofRow)
+          .extracting(StoredChange::after)
+          .containsExactlyInAnyOrderElementsOf(versions(key).values());
+      // A lesser version with a later time was lost in a failover, which raises the floor.
+      boolean hasLostVersions =
+          !Comparators.isInOrder(
+              versions(key).descendingMap().values(), Comparator.comparing(StoredRow::time));
+      for (StoredChange change : hasLostVersions ? List.<StoredChange>of() : ofRow) {
+        assertThat(change.before())
+            .isEqualTo(
+                Optional.ofNullable(versions(key).higherEntry(change.after().version()))
+                    .map(Map.Entry::getValue));
+      }
+    }
   }
 
   private void checkVersions(StoredKey key) {

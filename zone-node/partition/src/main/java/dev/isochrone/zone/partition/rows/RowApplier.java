@@ -408,10 +408,7 @@ public record RowApplier(PartitionRows rows, OutboxAppender outbox, RowLocks loc
       ConflictRecord conflict = ConflictCodec.decode(change.key(), change.record());
       if (conflict.arrivedLate().isPresent()) {
         changes.putConflict(conflict);
-        if (!conflict.winner().stamp().origin().equals(rules.identity().self().origin())) {
-          // This region may have applied the late version, which never was the row at the heir.
-          changes.skipHistory(change.key(), conflict.arrivedLate().get());
-        }
+        noteLateVersion(changes, conflict, rules, conflict.arrivedLate().get());
         return Optional.empty();
       }
     }
@@ -431,7 +428,11 @@ public record RowApplier(PartitionRows rows, OutboxAppender outbox, RowLocks loc
                     .or(() -> LostMoves.findLoss(change, arrived, stored, named, rules, at))
                     .or(() -> StartContext.findLoss(change, sender, stored, arrived, at)))
         .filter(loss -> changes.conflict(loss.id()).isEmpty())
-        .ifPresent(changes::shareConflict);
+        .ifPresent(
+            loss -> {
+              changes.shareConflict(loss);
+              noteLateVersion(changes, loss, rules, at);
+            });
     if (comparison == HomedVersionOrder.Comparison.NEWEST) {
       changes.replace(key, arrived, newest);
     } else if (newest.orElseThrow().version().compareTo(version) > 0) {
@@ -442,6 +443,14 @@ public record RowApplier(PartitionRows rows, OutboxAppender outbox, RowLocks loc
       return invalid("a version of " + version.stamp().origin() + " differs from the stored one");
     }
     return Optional.empty();
+  }
+
+  /** This region may have applied the late version, which never was the row at the heir. */
+  private static void noteLateVersion(
+      RowChangeSet changes, ConflictRecord late, RoutingRules rules, HlcTimestamp at) {
+    if (!late.winner().stamp().origin().equals(rules.identity().self().origin())) {
+      changes.skipHistory(late.key(), at);
+    }
   }
 
   private static Optional<Refusal> invalid(String message) {

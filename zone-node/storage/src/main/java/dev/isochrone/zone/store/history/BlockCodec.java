@@ -1,7 +1,9 @@
 package dev.isochrone.zone.store.history;
 
-import com.google.common.math.LongMath;
 import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.Origin;
+import dev.isochrone.model.Stamp;
+import dev.isochrone.model.Version;
 import dev.isochrone.model.bytes.ByteReader;
 import dev.isochrone.model.bytes.ByteWriter;
 import dev.isochrone.model.bytes.Bytes;
@@ -72,7 +74,9 @@ record BlockCodec(Keyring keys) {
     for (OldVersion entry : entries) {
       out.u8(entry.isOvertaken() ? OVERTAKEN : 0)
           .hlc(entry.until())
-          .varint(entry.changedAt().packed() - entry.until().packed())
+          .varint(entry.greater().stamp().at().packed() - entry.until().packed())
+          .varint(entry.greater().stamp().origin().number())
+          .varint(entry.greater().homeEpoch())
           .bytes(entry.key().bytes())
           .bytes(entry.row().isEmpty() ? Bytes.EMPTY : entry.row().get().record());
     }
@@ -91,13 +95,26 @@ record BlockCodec(Keyring keys) {
       throw new FormatException(FormatException.Problem.NEWER_FORMAT, "flags " + flags);
     }
     HlcTimestamp until = in.hlc();
-    HlcTimestamp changedAt = new HlcTimestamp(LongMath.saturatedAdd(until.packed(), in.varint()));
+    Version greater = decodeVersion(until, in);
     StoredKey key = StoredKey.decode(in.bytes());
     Bytes record = in.bytes();
     Optional<StoredRow> row =
         record.isEmpty()
             ? Optional.empty()
             : Optional.of(new StoredRow(RecordCodec.version(record), record));
-    return new OldVersion(key, row, until, changedAt, flags == OVERTAKEN);
+    if (flags == OVERTAKEN && row.isEmpty()) {
+      throw FormatException.malformed("an overtaken version has no record");
+    }
+    return new OldVersion(key, row, greater, until, flags == OVERTAKEN);
+  }
+
+  private static Version decodeVersion(HlcTimestamp time, ByteReader in) throws FormatException {
+    try {
+      HlcTimestamp at = new HlcTimestamp(Math.addExact(time.packed(), in.varint()));
+      Stamp stamp = new Stamp(at, new Origin(Math.toIntExact(in.varint())));
+      return new Version(Math.toIntExact(in.varint()), stamp);
+    } catch (ArithmeticException | IllegalArgumentException e) {
+      throw FormatException.malformed("an entry has an invalid version: " + e.getMessage());
+    }
   }
 }

@@ -15,15 +15,14 @@ import java.util.Optional;
  * <p>An entry states a fact that stays true. So a replay or a copy may add it twice, in any order.
  *
  * @param row empty if the row had no version
- * @param until the time of the greater version
- * @param changedAt the later of the two versions' stamps; not before {@code until}
+ * @param until the time of the greater version; not after its stamp
  * @param isOvertaken whether {@code row} arrived after the greater version, as after a move
  */
 public record OldVersion(
     StoredKey key,
     Optional<StoredRow> row,
+    Version greater,
     HlcTimestamp until,
-    HlcTimestamp changedAt,
     boolean isOvertaken) {
   /** Orders the entries of a row by version. No version comes first. */
   static final Comparator<OldVersion> BY_VERSION =
@@ -33,19 +32,30 @@ public record OldVersion(
 
   /** The row that {@code successor} replaces. */
   public static OldVersion replaced(StoredKey key, Optional<StoredRow> row, StoredRow successor) {
-    return of(key, row, successor, /* isOvertaken= */ false);
+    return new OldVersion(
+        key, row, successor.version(), successor.time(), /* isOvertaken= */ false);
   }
 
   /** A version that arrives when the row already has a greater one. */
   public static OldVersion overtaken(StoredKey key, StoredRow row, StoredRow newest) {
-    return of(key, Optional.of(row), newest, /* isOvertaken= */ true);
+    return new OldVersion(
+        key, Optional.of(row), newest.version(), newest.time(), /* isOvertaken= */ true);
   }
 
-  private static OldVersion of(
-      StoredKey key, Optional<StoredRow> row, StoredRow greater, boolean isOvertaken) {
-    HlcTimestamp changedAt =
-        row.isEmpty() ? greater.stampedAt() : greater.stampedAt().max(row.get().stampedAt());
-    return new OldVersion(key, row, greater.time(), changedAt, isOvertaken);
+  /** The later of the two versions' stamps. */
+  public HlcTimestamp changedAt() {
+    HlcTimestamp at = greater.stamp().at();
+    return row.isEmpty() ? at : at.max(row.get().stampedAt());
+  }
+
+  /** The version whose arrival has caused this entry. */
+  Version arrived() {
+    return isOvertaken ? row.orElseThrow().version() : greater;
+  }
+
+  /** The time of that version. */
+  HlcTimestamp arrivedAt() {
+    return isOvertaken ? since() : until;
   }
 
   /** Whether the time lies from this version's up to, but not including, the greater one's. */
@@ -64,6 +74,6 @@ public record OldVersion(
 
   /** The approximate size in a block. */
   int bytes() {
-    return 16 + key.bytes().length() + (row.isEmpty() ? 0 : row.get().record().length());
+    return 18 + key.bytes().length() + (row.isEmpty() ? 0 : row.get().record().length());
   }
 }

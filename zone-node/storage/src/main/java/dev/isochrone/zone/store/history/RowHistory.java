@@ -188,6 +188,49 @@ public final class RowHistory {
         });
   }
 
+  /** Finds the next changes of a feed. The caller then checks the table's {@link #floor}. */
+  public Outcome<ChangeSearch.Found> findChanges(ChangeSearch.Query query) {
+    return search(() -> Outcome.done(new ChangeSearch(query, log, this).run()));
+  }
+
+  Optional<StoredRow> newest(StoredKey key) {
+    return newestRows.apply(key);
+  }
+
+  /** The version before the one that an entry has brought, in whichever order they have arrived. */
+  Optional<StoredRow> findBefore(OldVersion arrival) {
+    Version version = arrival.arrived();
+    Predicate<OldVersion> isLesser =
+        entry -> entry.row().filter(row -> row.version().compareTo(version) >= 0).isEmpty();
+    Stream<OldVersion> inOrder =
+        arrival.isOvertaken()
+            ? entriesOf(arrival.key(), arrival.arrivedAt(), block -> true)
+                .filter(entry -> !entry.isOvertaken() && entry.greater().compareTo(version) > 0)
+                .filter(isLesser)
+                .findFirst()
+                .stream()
+            : Stream.of(arrival);
+    Stream<OldVersion> overtaken =
+        entriesOf(arrival.key(), arrival.arrivedAt(), SegmentIndex.Block::hasOvertaken)
+            .filter(OldVersion::isOvertaken)
+            .filter(isLesser);
+    return Stream.concat(inOrder, overtaken).max(OldVersion.BY_VERSION).flatMap(OldVersion::row);
+  }
+
+  /** A row's entries in the chosen blocks, from about this time on. Lazy. */
+  private Stream<OldVersion> entriesOf(
+      StoredKey key, HlcTimestamp from, Predicate<SegmentIndex.Block> blocks) {
+    Predicate<OldVersion> isOfRow = entry -> entry.key().equals(key);
+    HistoryLog.View view = log.view(key.tableId(), isOfRow);
+    return Stream.concat(
+        view.buffered().stream(),
+        entries(
+                view.series().segments(),
+                span -> !from.isAfter(span.latest()),
+                index -> index.blocksOf(key).stream().filter(blocks).toList())
+            .filter(isOfRow));
+  }
+
   /**
    * The earliest time as of which all rows of the table can be read here; MIN if history has all
    * its changes. For a table without a window it follows the last change. Does not block.

@@ -2,6 +2,7 @@ package dev.isochrone.zone.store.history;
 
 import com.dynatrace.hash4j.hashing.Hashing;
 import com.google.common.primitives.Longs;
+import dev.isochrone.model.Origin;
 import dev.isochrone.model.bytes.ByteReader;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.bytes.FormatException;
@@ -9,7 +10,9 @@ import dev.isochrone.model.key.StoredKey;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.LongStream;
 
 /**
@@ -19,7 +22,28 @@ import java.util.stream.LongStream;
 final class SegmentIndex {
   static final SegmentIndex EMPTY = new SegmentIndex(List.of(), new long[0]);
 
-  record Block(int offset, int bytes, Span span) {}
+  /**
+   * A block of a segment.
+   *
+   * @param byOrigin the spans of each region's changes. They lie far apart while a link catches up
+   */
+  record Block(int offset, int bytes, Span span, Map<Origin, Span> byOrigin, boolean hasOvertaken) {
+    static Block of(int offset, int bytes, List<OldVersion> entries) {
+      Map<Origin, Span> byOrigin = new HashMap<>();
+      entries.forEach(
+          entry -> byOrigin.merge(entry.arrived().stamp().origin(), Span.of(entry), Span::join));
+      return new Block(
+          offset,
+          bytes,
+          Span.of(entries),
+          Map.copyOf(byOrigin),
+          entries.stream().anyMatch(OldVersion::isOvertaken));
+    }
+
+    Span spanOf(Origin origin) {
+      return byOrigin.getOrDefault(origin, Span.EMPTY);
+    }
+  }
 
   private final List<Block> blocks;
 
@@ -38,7 +62,7 @@ final class SegmentIndex {
   }
 
   int memoryBytes() {
-    return 200 + 100 * blocks.size() + Long.BYTES * postings.length;
+    return 200 + 300 * blocks.size() + Long.BYTES * postings.length;
   }
 
   List<Block> blocks() {
@@ -68,7 +92,7 @@ final class SegmentIndex {
       int before = in.remaining();
       List<OldVersion> entries = codec.decode(segment, offset, in);
       entries.forEach(entry -> added.add(posting(entry.key(), all.size())));
-      all.add(new Block(offset, before - in.remaining(), Span.of(entries)));
+      all.add(Block.of(offset, before - in.remaining(), entries));
       offset += before - in.remaining();
     }
     long[] merged = Longs.concat(postings, added.build().sorted().distinct().toArray());

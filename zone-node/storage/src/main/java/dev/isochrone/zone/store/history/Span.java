@@ -4,16 +4,22 @@ import dev.isochrone.hlc.HlcTimestamp;
 import java.time.Duration;
 import java.util.List;
 
-/** The least and the greatest {@link OldVersion#changedAt} of some entries. */
+/**
+ * The least {@link OldVersion#arrivedAt} and the greatest {@link OldVersion#changedAt} of entries.
+ */
 record Span(HlcTimestamp earliest, HlcTimestamp latest) {
   static final Span EMPTY = new Span(HlcTimestamp.MAX, HlcTimestamp.MIN);
 
   static Span of(List<OldVersion> entries) {
     Span span = EMPTY;
     for (OldVersion entry : entries) {
-      span = span.join(new Span(entry.changedAt(), entry.changedAt()));
+      span = span.join(of(entry));
     }
     return span;
+  }
+
+  static Span of(OldVersion entry) {
+    return new Span(entry.arrivedAt(), entry.changedAt());
   }
 
   Span join(Span other) {

@@ -1,0 +1,55 @@
+package dev.isochrone.chaos.sim.operator;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertAll;
+
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs the random operator with consumers of feeds. {@code -Dfeeds.seeds=N -Dfeeds.from=S} selects
+ * other seeds, from 4000000 on.
+ */
+class RandomFeedsTest {
+  private static final Logger LOG = LoggerFactory.getLogger(RandomFeedsTest.class);
+
+  @Test
+  void run_feedsAmidOperationsAndFaults_mirrorTheirTables() {
+    long from = Long.getLong("feeds.from", Play.FEEDS.firstSeed());
+    long seeds = Long.getLong("feeds.seeds", 2);
+    SortedMap<String, Integer> counts = new TreeMap<>();
+
+    assertAll(
+        LongStream.range(from, from + seeds)
+            .mapToObj(
+                seed ->
+                    () ->
+                        OperatorRun.run(seed)
+                            .counts()
+                            .forEach((event, times) -> counts.merge(event, times, Integer::sum))));
+
+    LOG.info("{} seeds: {}", seeds, counts);
+    assertThat(counts).containsKeys("changes in feeds", "mirrors compared at resolved times");
+    if (seeds >= 50) {
+      assertThat(counts).containsKeys("feeds ahead of an heir", "feeds without history");
+    }
+  }
+
+  @Tag("full")
+  @ParameterizedTest
+  @ValueSource(
+      longs = {
+        4_000_011, // Only the heir's deletion of a row that it never had repairs the mirror.
+        4_000_018 // Rows had returned to a home whose earlier changes had not arrived.
+      })
+  void run_seedThatOnceFailed_passes(long seed) {
+    assertThat(OperatorRun.run(seed).counts()).containsKey("changes in feeds");
+  }
+}

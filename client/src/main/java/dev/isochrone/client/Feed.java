@@ -1,0 +1,169 @@
+package dev.isochrone.client;
+
+import dev.isochrone.api.v1.FeedsGrpc;
+import dev.isochrone.client.routing.RoutingTable;
+import dev.isochrone.client.routing.ScanRoute;
+import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.hlc.TimeLimit;
+import dev.isochrone.model.Endpoint;
+import dev.isochrone.model.NodeId;
+import dev.isochrone.model.feed.FeedPage;
+import dev.isochrone.model.feed.FeedRequest;
+import dev.isochrone.model.feed.FeedScope;
+import dev.isochrone.model.feed.FeedStart;
+import dev.isochrone.model.feed.FeedToken;
+import dev.isochrone.model.refusal.Outcome;
+import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.model.refusal.RefusalKind;
+import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.model.request.ReadLevel;
+import dev.isochrone.model.table.TableName;
+import dev.isochrone.wire.FeedWire;
+import dev.isochrone.wire.FieldPath;
+import dev.isochrone.wire.ProtoBytes;
+import dev.isochrone.wire.grpc.Address;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * The changes of a table, page by page: docs/feeds.md. It holds nothing at any server, so it needs
+ * no closing. Not thread-safe.
+ */
+public final class Feed {
+  private static final long RETRY_MILLIS = 100;
+  private static final Duration PREFERRED_FOR = Duration.ofSeconds(30);
+
+  private static final Set<RefusalCode> PASSING =
+      Set.of(RefusalCode.NOT_READY, RefusalCode.OVERLOADED);
+
+  private final IsochroneClient client;
+  private final Dispatcher dispatcher;
+  private final TableName table;
+  private final FeedScope scope;
+  private FeedStart start;
+
+  /** The node that has answered last is asked first, until a nearer one gets another chance. */
+  private Optional<NodeId> preferred = Optional.empty();
+
+  private TimeLimit preferredUntil;
+
+  Feed(
+      IsochroneClient client,
+      Dispatcher dispatcher,
+      TableName table,
+      FeedScope scope,
+      FeedStart start) {
+    this.client = client;
+    this.dispatcher = dispatcher;
+    this.table = table;
+    this.scope = scope;
+    this.start = start;
+    this.preferredUntil = dispatcher.deadlineAfter(PREFERRED_FOR);
+  }
+
+  /**
+   * Returns the next page. If no change comes within a second, the page has none.
+   *
+   * @throws RefusedException {@code HISTORY_GONE} if changes are missing. After a refusal that can
+   *     pass, the next call continues at the same place
+   */
+  public FeedPage next() throws RefusedException, InterruptedException {
+    return next(FeedRequest.CHANGES_MAX);
+  }
+
+  /** The same with at most this many changes. */
+  public FeedPage next(int changesMax) throws RefusedException, InterruptedException {
+    return next(changesMax, FeedRequest.WAIT_MAX);
+  }
+
+  /** Refuses a feed that can't be read. Otherwise fixes its start, and returns its first moment. */
+  HlcTimestamp open() throws RefusedException, InterruptedException {
+    FeedStart given = start;
+    FeedPage page = next(1, Duration.ZERO);
+    FeedToken first =
+        FieldPath.of("token").decode(ProtoBytes.toProto(page.token()), FeedToken::decode).rewound();
+    start = given instanceof FeedStart.Token ? given : FeedStart.after(first.encode());
+    return first.since();
+  }
+
+  void seek(FeedStart other) {
+    start = other;
+  }
+
+  private FeedPage next(int changesMax, Duration waitMax)
+      throws RefusedException, InterruptedException {
+    TimeLimit deadline = dispatcher.deadlineAfter(client.newDeadline().remaining().plus(waitMax));
+    while (true) {
+      var request = new FeedRequest(client.newHeader(), table, scope, start, changesMax, waitMax);
+      try {
+        FeedPage page = ask(request, deadline);
+        start = FeedStart.after(page.token());
+        preferred = Optional.of(page.served().node());
+        return page;
+      } catch (RefusedException e) {
+        if (e.refusal().kind() == RefusalKind.NEVER
+            || deadline.remaining().compareTo(waitMax.plusMillis(2 * RETRY_MILLIS)) < 0) {
+          throw e;
+        }
+      }
+      IsochroneClient.pause(RETRY_MILLIS);
+      ClientDirectoryCache directories = dispatcher.directories();
+      Outcome<RoutingTable> unusedRoutes =
+          IsochroneClient.outcome(directories.fetch(directories.servers().get(0), deadline));
+    }
+  }
+
+  /** Each region has its own history, so the others are asked if one lacks changes. */
+  private FeedPage ask(FeedRequest request, TimeLimit deadline) throws RefusedException {
+    List<Endpoint> nodes = candidates();
+    try {
+      return ask(nodes, request, deadline);
+    } catch (RefusedException e) {
+      if (e.refusal().code() != RefusalCode.HISTORY_GONE) {
+        throw e;
+      }
+      RefusedException failure = e;
+      for (Endpoint node : nodes) {
+        try {
+          return ask(List.of(node), request, FailoverCall.attemptDeadline(deadline));
+        } catch (RefusedException other) { // A node that may soon serve the feed has the last word.
+          failure = PASSING.contains(other.refusal().code()) ? other : failure;
+        }
+      }
+      throw failure;
+    }
+  }
+
+  private FeedPage ask(List<Endpoint> nodes, FeedRequest request, TimeLimit deadline)
+      throws RefusedException {
+    return IsochroneClient.join(
+        client
+            .failoverCall(
+                FeedsGrpc.getReadMethod(), FeedWire.toProto(request), FeedWire::fromProto, deadline)
+            .send(nodes.stream().map(Address::of).toList()));
+  }
+
+  /** Nodes in the regions that hold the rows, the nearest first. */
+  private List<Endpoint> candidates() throws RefusedException {
+    if (preferredUntil.isExpired()) {
+      preferred = Optional.empty();
+      preferredUntil = dispatcher.deadlineAfter(PREFERRED_FOR);
+    }
+    return ScanRoute.find(
+            dispatcher.directories().routingTable(),
+            table,
+            scope.range(),
+            Optional.of(ReadLevel.EVENTUAL),
+            scope.domain(),
+            scope.shard().first(),
+            dispatcher.rotation())
+        .orThrow()
+        .candidates()
+        .stream()
+        .sorted(Comparator.comparing(node -> !preferred.equals(Optional.of(node.node()))))
+        .toList();
+  }
+}

@@ -1,0 +1,66 @@
+package dev.isochrone.client;
+
+import dev.isochrone.hlc.Ticker;
+import dev.isochrone.hlc.TimeLimit;
+import dev.isochrone.model.Version;
+import dev.isochrone.model.key.Key;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/**
+ * Decides from the members' signs of life which shards one member takes. It compares no clocks.
+ * Members can disagree for a moment; then only one of them can commit a batch. Not thread-safe.
+ */
+final class GroupShares {
+  static final Duration SILENCE_MAX = Duration.ofSeconds(6);
+
+  private record Sign(Version version, TimeLimit expiry) {}
+
+  private final Key self;
+  private final int shards;
+  private final Ticker ticker;
+  private Map<Key, Sign> signs = Map.of();
+
+  GroupShares(Key self, int shards, Ticker ticker) {
+    this.self = self;
+    this.shards = shards;
+    this.ticker = ticker;
+  }
+
+  /**
+   * What follows from one look at the members.
+   *
+   * @param silent their rows shall be deleted
+   */
+  record Share(Set<Integer> shards, List<Key> silent) {}
+
+  /** Takes the versions of the members' rows, in the order of their keys. */
+  Share update(Map<Key, Version> members) {
+    Map<Key, Sign> next = new HashMap<>();
+    List<Key> living = new ArrayList<>();
+    List<Key> silent = new ArrayList<>();
+    members.forEach(
+        (member, version) -> {
+          Sign known = signs.get(member);
+          Sign sign =
+              known != null && known.version.equals(version)
+                  ? known
+                  : new Sign(version, TimeLimit.in(SILENCE_MAX, ticker));
+          next.put(member, sign);
+          (sign.expiry.isExpired() ? silent : living).add(member);
+        });
+    signs = next;
+    return new Share(
+        IntStream.range(0, living.isEmpty() ? 0 : shards)
+            .filter(shard -> living.get(shard % living.size()).equals(self))
+            .boxed()
+            .collect(Collectors.toSet()),
+        silent);
+  }
+}

@@ -1,0 +1,140 @@
+package dev.isochrone.client;
+
+import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.Version;
+import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.model.bytes.FormatException;
+import dev.isochrone.model.document.Document;
+import dev.isochrone.model.feed.GroupRows;
+import dev.isochrone.model.feed.GroupRows.Definition;
+import dev.isochrone.model.feed.GroupRows.Position;
+import dev.isochrone.model.key.Key;
+import dev.isochrone.model.refusal.Refusal;
+import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.model.request.Consistency;
+import dev.isochrone.model.request.KeyForm;
+import dev.isochrone.model.request.ReadLevel;
+import dev.isochrone.model.scan.ScanRange;
+import dev.isochrone.model.scan.ScannedRow;
+import dev.isochrone.model.table.TableName;
+import dev.isochrone.wire.FieldPath;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/** Reads and writes the rows of a consumer group. All reads are strong. Thread-safe. */
+record GroupTable(IsochroneClient client, Table table) {
+  private static final KeyForm DEFINITION = new KeyForm.Typed(GroupRows.DEFINITION);
+
+  static TableName nameOf(String group) throws RefusedException {
+    return FieldPath.of("name").construct(() -> new TableName(GroupRows.NAMESPACE, group));
+  }
+
+  static GroupTable open(IsochroneClient client, String group) throws RefusedException {
+    return new GroupTable(client, client.table(nameOf(group).toString()));
+  }
+
+  Optional<Definition> findDefinition() throws RefusedException {
+    Optional<Document> row = table.get(DEFINITION, Consistency.STRONG).document();
+    try {
+      return row.isEmpty() ? Optional.empty() : Optional.of(Definition.of(row.get()));
+    } catch (FormatException | IllegalArgumentException e) {
+      throw damaged("an invalid definition");
+    }
+  }
+
+  Definition definition() throws RefusedException {
+    return findDefinition().orElseThrow(() -> damaged("no definition"));
+  }
+
+  /** Writes the first rows, unless another client has done so. */
+  void define(Definition feed, HlcTimestamp start) throws RefusedException {
+    client.transact(
+        transaction -> {
+          if (transaction.getForUpdate(table, DEFINITION).isEmpty()) {
+            transaction.put(table, DEFINITION, feed.toDocument());
+            reset(transaction, feed, start);
+          }
+        });
+  }
+
+  void reset(Definition feed, HlcTimestamp start) throws RefusedException {
+    client.transact(transaction -> reset(transaction, feed, start));
+  }
+
+  private void reset(Transaction transaction, Definition feed, HlcTimestamp start)
+      throws RefusedException {
+    for (int shard = 0; shard < feed.shards(); shard++) {
+      transaction.put(table, keyOf(shard), new Position(Bytes.EMPTY, start).toDocument());
+    }
+  }
+
+  /** The positions by their rows' keys. */
+  Map<Key, Position> positions() throws RefusedException {
+    Map<Key, Position> positions = new HashMap<>();
+    try {
+      scan(
+          GroupRows.POSITIONS,
+          row -> positions.put(row.key(), Position.of(row.document().orElseThrow())));
+    } catch (IllegalArgumentException e) {
+      throw damaged("an invalid position");
+    }
+    return positions;
+  }
+
+  /**
+   * Runs the effects and moves a shard in one transaction, if the shard is still at {@code from}.
+   */
+  boolean advance(int shard, Position from, Position to, Transaction.Body effects)
+      throws RefusedException {
+    return client.transactAndGet(
+        transaction -> {
+          if (!transaction.get(table, keyOf(shard)).equals(Optional.of(from.toDocument()))) {
+            return false;
+          }
+          effects.run(transaction);
+          transaction.put(table, keyOf(shard), to.toDocument());
+          return true;
+        });
+  }
+
+  /** The keys of the members in their order, each with its last sign of life. */
+  Map<Key, Version> members() throws RefusedException {
+    Map<Key, Version> members = new LinkedHashMap<>();
+    scan(GroupRows.MEMBERS, row -> members.put(row.key(), row.version()));
+    return members;
+  }
+
+  void beat(Key member) throws RefusedException {
+    table.put(new KeyForm.Typed(member), Document.EMPTY);
+  }
+
+  /** A member that lives returns with its next beat. */
+  void remove(Key member) throws RefusedException {
+    table.delete(new KeyForm.Typed(member));
+  }
+
+  private void scan(Key prefix, Consumer<ScannedRow> action) throws RefusedException {
+    ScanOptions strong = ScanOptions.DEFAULT.withLevel(ReadLevel.of(Consistency.STRONG));
+    try (RowScan scan = table.scan(ScanRange.of(prefix), strong)) {
+      for (Optional<ScannedRow> row = scan.next(); row.isPresent(); row = scan.next()) {
+        action.accept(row.get());
+      }
+    }
+  }
+
+  private static KeyForm keyOf(int shard) {
+    return new KeyForm.Typed(GroupRows.positionKey(shard));
+  }
+
+  RefusedException damaged(String what) {
+    return Refusal.of(
+            RefusalCode.INVALID_REQUEST,
+            "%s has %s; drop that table, and run 'isochrone feed create' again"
+                .formatted(table.name(), what))
+        .asException();
+  }
+}

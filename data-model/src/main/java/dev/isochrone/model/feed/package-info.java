@@ -1,0 +1,5 @@
+/** The requests, pages and tokens of feeds: docs/feeds.md. */
+@NullMarked
+package dev.isochrone.model.feed;
+
+import org.jspecify.annotations.NullMarked;

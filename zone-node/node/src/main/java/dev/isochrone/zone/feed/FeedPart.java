@@ -1,0 +1,95 @@
+package dev.isochrone.zone.feed;
+
+import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.Origin;
+import dev.isochrone.model.bytes.ByteReader;
+import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.model.bytes.ChecksummedFormat;
+import dev.isochrone.model.bytes.FormatException;
+import dev.isochrone.model.feed.FeedPosition;
+import dev.isochrone.model.key.StoredKey;
+import dev.isochrone.model.row.RecordCodec;
+import dev.isochrone.zone.store.history.StoredChange;
+import dev.isochrone.zone.store.record.StoredRow;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/** A partition's share of a page: its next changes, and how far they reach for each region. */
+public record FeedPart(List<StoredChange> changes, SortedMap<Origin, Reach> reaches) {
+  private static final ChecksummedFormat FORMAT = new ChecksummedFormat("part of a feed", 1);
+
+  /**
+   * How far partitions have read the changes of one region.
+   *
+   * <p>A region that is no home of the rows adds no changes, so its bound is the end. But a
+   * failover can make it a home at any time. So the token follows only its frontier and its
+   * changes.
+   *
+   * @param bound the parts have all its changes up to here
+   * @param frontier it makes no further changes up to this time
+   * @param seen its last change that a search has passed
+   */
+  public record Reach(FeedPosition bound, HlcTimestamp frontier, FeedPosition seen) {
+    Reach join(Reach other) {
+      return new Reach(bound.min(other.bound), frontier.min(other.frontier), seen.max(other.seen));
+    }
+
+    Reach upTo(FeedPosition limit) {
+      return new Reach(bound.min(limit), frontier, seen);
+    }
+
+    /** The position of a consumer that has all changes up to the bound. */
+    FeedPosition position() {
+      return bound.min(FeedPosition.endOf(frontier).max(seen));
+    }
+  }
+
+  /** See docs/formats.md, section 26. */
+  public Bytes encode() {
+    return FORMAT.encode(
+        out -> {
+          out.varint(changes.size());
+          for (StoredChange change : changes) {
+            change.position().encode(out);
+            out.bytes(change.key().bytes())
+                .bytes(change.before().map(StoredRow::record).orElse(Bytes.EMPTY))
+                .bytes(change.after().record());
+          }
+          out.varint(reaches.size());
+          reaches.forEach(
+              (origin, reach) -> {
+                reach.bound.encode(out.origin(origin));
+                reach.seen.encode(out.hlc(reach.frontier));
+              });
+        });
+  }
+
+  public static FeedPart decode(Bytes bytes) throws FormatException {
+    ByteReader in = FORMAT.decode(bytes);
+    List<StoredChange> changes = in.list(1, FeedPart::decodeChange);
+    SortedMap<Origin, Reach> reaches = new TreeMap<>();
+    for (int left = in.count(1); left > 0; left--) {
+      reaches.put(
+          in.origin(), new Reach(FeedPosition.decode(in), in.hlc(), FeedPosition.decode(in)));
+    }
+    in.checkEnd(FORMAT.name());
+    return new FeedPart(changes, reaches);
+  }
+
+  private static StoredChange decodeChange(ByteReader in) throws FormatException {
+    FeedPosition position = FeedPosition.decode(in);
+    StoredKey key = StoredKey.decode(in.bytes());
+    Bytes before = in.bytes();
+    return new StoredChange(
+        position,
+        key,
+        before.isEmpty() ? Optional.empty() : Optional.of(row(before)),
+        row(in.bytes()));
+  }
+
+  private static StoredRow row(Bytes record) throws FormatException {
+    return new StoredRow(RecordCodec.version(record), record);
+  }
+}

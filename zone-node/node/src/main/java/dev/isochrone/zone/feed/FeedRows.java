@@ -1,0 +1,142 @@
+package dev.isochrone.zone.feed;
+
+import dev.isochrone.model.Region;
+import dev.isochrone.model.feed.FeedScope;
+import dev.isochrone.model.key.StoredKey;
+import dev.isochrone.model.refusal.Refusal;
+import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.model.table.DomainName;
+import dev.isochrone.model.table.HomeVersions;
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.placement.Directory;
+import dev.isochrone.placement.Home;
+import dev.isochrone.placement.Layout;
+import dev.isochrone.placement.PartitionEntry;
+import dev.isochrone.placement.RangeLocation;
+import dev.isochrone.placement.RangePlacement;
+import dev.isochrone.placement.ResidencyDomain;
+import dev.isochrone.placement.SlotRange;
+import dev.isochrone.placement.TableHomes;
+import dev.isochrone.zone.routing.Moments;
+import dev.isochrone.zone.routing.RowRouter;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * The rows of a feed, as a region finds them in its directory. Pure.
+ *
+ * @param homes those of the rows; with residency by home, only within the region's domain
+ */
+record FeedRows(
+    Directory directory,
+    Region region,
+    TableSpec table,
+    FeedScope scope,
+    RangeLocation place,
+    List<Home> homes) {
+
+  static FeedRows locate(Directory directory, Region region, TableSpec table, FeedScope scope)
+      throws RefusedException {
+    Optional<Refusal> refusal = Moments.check(table);
+    if (refusal.isPresent()) {
+      throw refusal.get().asException();
+    }
+    RangeLocation place = RangePlacement.place(directory, table, scope.range()).orThrow();
+    List<Home> homes =
+        place
+            .partitionKey()
+            .map(key -> List.of(key.home()))
+            .orElseGet(
+                () ->
+                    TableHomes.of(directory, table).stream()
+                        .filter(home -> directory.mayHold(table, home.region(), region))
+                        .toList());
+    return new FeedRows(directory, region, table, scope, place, homes);
+  }
+
+  /** Refuses a feed without its domain, and one whose rows this region does not all hold. */
+  Optional<Refusal> checkHeld() {
+    Set<DomainName> domains = table.placement().homeDomains();
+    boolean needsDomain = !domains.isEmpty() && place.partitionKey().isEmpty();
+    if (needsDomain
+        ? scope.domain().filter(domains::contains).isEmpty()
+        : scope.domain().isPresent()) {
+      return Optional.of(
+          Refusal.of(
+              RefusalCode.INVALID_REQUEST,
+              needsDomain
+                  ? "domain: the rows of %s stay in the domains %s; name one of them, or watch within a partition key"
+                      .formatted(table.name(), domains)
+                  : "domain: these rows are not spread over several domains; leave the domain out"));
+    }
+    return isHeldBy(region)
+        ? Optional.empty()
+        : Optional.of(
+            directory.regions().keySet().stream()
+                .filter(this::isHeldBy)
+                .findFirst()
+                .map(holder -> Refusal.notHome(holder, 0))
+                .orElseGet(
+                    () ->
+                        Refusal.of(
+                            RefusalCode.NOT_SUPPORTED,
+                            "no region holds all rows of %s; watch within a partition key"
+                                .formatted(table.name()))));
+  }
+
+  private boolean isHeldBy(Region other) {
+    return place.partitionKey().isPresent()
+        ? directory.holds(table, homes.get(0).region(), other)
+        : directory.holdsDomain(table, other)
+            && (scope.domain().isEmpty()
+                || directory
+                    .domain(table, other)
+                    .map(ResidencyDomain::name)
+                    .equals(scope.domain()));
+  }
+
+  /** The partitions of this region that may have rows. */
+  List<PartitionEntry> partitions() {
+    Layout layout = layout();
+    return place
+        .partitionKey()
+        .map(key -> List.of(layout.owner(key.slot())))
+        .orElseGet(
+            () ->
+                layout.partitions().stream()
+                    .filter(partition -> partition.slots().stream().anyMatch(this::isInShard))
+                    .toList());
+  }
+
+  private boolean isInShard(SlotRange slots) {
+    return slots.first() <= scope.shard().last().number()
+        && slots.last() >= scope.shard().first().number();
+  }
+
+  boolean contains(StoredKey key) {
+    int slot = key.slot().orElseThrow().number();
+    return isInShard(new SlotRange(slot, slot))
+        && place.contains(key)
+        && !RowRouter.isOfOtherDomain(directory, table, key, region);
+  }
+
+  /** The regions that may have written the rows, now or earlier. */
+  boolean mayBeWrittenBy(Region other) {
+    return homes.stream()
+        .anyMatch(home -> home.region().equals(other) || home.former().containsKey(other));
+  }
+
+  Layout layout() {
+    return directory.region(region).orElseThrow().layout();
+  }
+
+  HomeVersions homeVersions() {
+    return directory.overrides().versions();
+  }
+
+  Moments.Rows moments() {
+    return new Moments.Rows(directory, table, homes);
+  }
+}

@@ -1,0 +1,251 @@
+package dev.isochrone.zone.feed;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.hlc.HybridClock;
+import dev.isochrone.hlc.TimeLimit;
+import dev.isochrone.model.NodeId;
+import dev.isochrone.model.Region;
+import dev.isochrone.model.bytes.FormatException;
+import dev.isochrone.model.document.Document;
+import dev.isochrone.model.feed.FeedOrder;
+import dev.isochrone.model.feed.FeedPage;
+import dev.isochrone.model.feed.FeedRequest;
+import dev.isochrone.model.feed.FeedStart;
+import dev.isochrone.model.feed.FeedToken;
+import dev.isochrone.model.feed.RowChange;
+import dev.isochrone.model.key.KeyTuple;
+import dev.isochrone.model.key.StoredKey;
+import dev.isochrone.model.refusal.Outcome;
+import dev.isochrone.model.refusal.Refusal;
+import dev.isochrone.model.refusal.RefusalKind;
+import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.model.request.AnswerHeader;
+import dev.isochrone.model.row.RecordCodec;
+import dev.isochrone.model.row.RowVersion;
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.placement.Directory;
+import dev.isochrone.placement.NodeEntry;
+import dev.isochrone.placement.PartitionEntry;
+import dev.isochrone.zone.gateway.Gateway;
+import dev.isochrone.zone.partition.replica.PartitionReplica;
+import dev.isochrone.zone.read.HistoryThreads;
+import dev.isochrone.zone.routing.LocalNode;
+import dev.isochrone.zone.routing.LocalReplicas;
+import dev.isochrone.zone.routing.TableLookup;
+import dev.isochrone.zone.store.history.ChangeRun;
+import dev.isochrone.zone.store.history.StoredChange;
+import dev.isochrone.zone.store.record.StoredRow;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Answers the requests of feeds. Thread-safe; never blocks. No future that it returns completes
+ * exceptionally.
+ */
+public record Feeds(
+    LocalNode node,
+    Gateway gateway,
+    LocalReplicas replicas,
+    HybridClock clock,
+    OtherNodes otherNodes,
+    HistoryThreads threads) {
+
+  /** A change can have two rows of 1 MiB, and a page has its first one in any case. */
+  private static final int PAGE_BYTES_MAX = 3 << 19;
+
+  /** A request that waits looks again this often: at first quickly, then at less cost. */
+  private static final int QUICK_ROUNDS = 10;
+
+  private static final Executor QUICK = after(5);
+  private static final Executor SLOW = after(25);
+
+  /** The other nodes of this region. */
+  @FunctionalInterface
+  public interface OtherNodes {
+    /** Calls {@link Feeds#readPart} there. */
+    CompletableFuture<Outcome<FeedPart>> readPart(NodeEntry node, PartQuery query);
+  }
+
+  /** Reads the next page, and waits for a change as long as the request allows. */
+  public CompletableFuture<Outcome<FeedPage>> read(FeedRequest request) {
+    TimeLimit end = TimeLimit.in(request.waitMax(), gateway.ticker());
+    return read(request, request.start(), HlcTimestamp.MIN, end, 1);
+  }
+
+  private CompletableFuture<Outcome<FeedPage>> read(
+      FeedRequest request, FeedStart start, HlcTimestamp closeUpTo, TimeLimit end, int round) {
+    return readOnce(request, start, closeUpTo)
+        .thenCompose(
+            outcome -> {
+              if (!(outcome instanceof Outcome.Done<Round> done)
+                  || !done.value().page.changes().isEmpty()
+                  || end.isExpired()) {
+                return completedFuture(outcome.map(Round::page));
+              }
+              FeedStart next = FeedStart.after(done.value().page.token());
+              HlcTimestamp held = done.value().heldUpTo;
+              boolean isQuick = round <= QUICK_ROUNDS || held.isAfter(closeUpTo);
+              return CompletableFuture.runAsync(() -> {}, isQuick ? QUICK : SLOW)
+                  .thenCompose(waited -> read(request, next, held, end, round + 1));
+            });
+  }
+
+  private record Round(FeedPage page, HlcTimestamp heldUpTo) {}
+
+  private CompletableFuture<Outcome<Round>> readOnce(
+      FeedRequest request, FeedStart start, HlcTimestamp closeUpTo) {
+    FeedRows rows;
+    FeedToken token;
+    try {
+      rows = locate(request);
+      token = FeedTokens.open(rows, start, clock.now());
+    } catch (RefusedException e) {
+      return completedFuture(Outcome.refused(e.refusal()));
+    }
+    List<PartitionEntry> partitions = rows.partitions();
+    var limit = new ChangeRun.Limit(request.changesMax(), PAGE_BYTES_MAX / partitions.size());
+    List<CompletableFuture<Outcome<FeedPart>>> parts = new ArrayList<>();
+    for (PartitionEntry partition : partitions) {
+      var query =
+          new PartQuery(
+              partition.id(),
+              rows.layout().version(),
+              rows.homeVersions().current(),
+              request.scope(),
+              token,
+              limit,
+              closeUpTo);
+      parts.add(ask(candidates(rows, partition).iterator(), query));
+    }
+    return CompletableFuture.allOf(parts.toArray(CompletableFuture<?>[]::new))
+        .thenCompose(all -> threads.run(() -> merge(request, rows, token, parts)));
+  }
+
+  private FeedRows locate(FeedRequest request) throws RefusedException {
+    Directory directory = gateway.directory();
+    Region region = gateway.localRegion();
+    TableSpec table =
+        TableLookup.find(directory, region, request.table(), request.header().routedBy()).orThrow();
+    FeedRows rows = FeedRows.locate(directory, region, table, request.scope());
+    Optional<HlcTimestamp> moment =
+        request.start() instanceof FeedStart.Moment at
+            ? Optional.of(at.moment())
+            : Optional.empty();
+    Optional<Refusal> refusal = rows.checkHeld().or(() -> gateway.moments().check(table, moment));
+    if (refusal.isPresent()) {
+      throw refusal.get().asException();
+    }
+    return rows;
+  }
+
+  /** The leader comes first: it has the newest changes, and can close a time at once. */
+  private List<NodeEntry> candidates(FeedRows rows, PartitionEntry partition) {
+    Map<NodeId, NodeEntry> nodes = rows.directory().region(rows.region()).orElseThrow().nodes();
+    Optional<NodeId> leader = gateway.leader(partition.id()).map(NodeEntry::id);
+    return partition.replicas().stream()
+        .sorted(
+            Comparator.comparing((NodeId id) -> !leader.equals(Optional.of(id)))
+                .thenComparing(id -> !id.equals(node.node())))
+        .map(nodes::get)
+        .toList();
+  }
+
+  /** Each replica has its own history, so it is gone only if all say so. */
+  private CompletableFuture<Outcome<FeedPart>> ask(Iterator<NodeEntry> nodes, PartQuery query) {
+    NodeEntry next = nodes.next();
+    return (next.id().equals(node.node()) ? readPart(query) : otherNodes.readPart(next, query))
+        .thenCompose(
+            first ->
+                first instanceof Outcome.Refused<FeedPart> refused && nodes.hasNext()
+                    ? ask(nodes, query).thenApply(other -> better(refused, other))
+                    : completedFuture(first));
+  }
+
+  private static Outcome<FeedPart> better(
+      Outcome.Refused<FeedPart> first, Outcome<FeedPart> other) {
+    return other instanceof Outcome.Done<?> || first.refusal().kind() == RefusalKind.NEVER
+        ? other
+        : first;
+  }
+
+  /** Reads the part of this node's replica. */
+  public CompletableFuture<Outcome<FeedPart>> readPart(PartQuery query) {
+    return threads.run(
+        () -> {
+          PartitionReplica replica =
+              replicas
+                  .findReadable(query.partition())
+                  .orElseThrow(ReplicaFeed.UNSETTLED::asException);
+          return new ReplicaFeed(gateway, replica, query).read();
+        });
+  }
+
+  private Round merge(
+      FeedRequest request,
+      FeedRows rows,
+      FeedToken token,
+      List<CompletableFuture<Outcome<FeedPart>>> answers)
+      throws RefusedException, FormatException {
+    List<FeedPart> parts = new ArrayList<>();
+    for (CompletableFuture<Outcome<FeedPart>> answer : answers) {
+      parts.add(answer.join().orThrow());
+    }
+    FeedOrder order = request.scope().order();
+    var limit = new ChangeRun.Limit(request.changesMax(), PAGE_BYTES_MAX);
+    FeedMerge merged = FeedMerge.of(order, token.positions(), parts, limit);
+    List<RowChange> changes = new ArrayList<>();
+    for (StoredChange change : merged.changes()) {
+      open(change, rows.directory()).ifPresent(changes::add);
+    }
+    boolean isResolved =
+        order == FeedOrder.TRANSACTION
+            && merged.isExact()
+            && rows.moments().cuts().stream().noneMatch(cut -> cut.hides(merged.upTo()));
+    FeedPage page =
+        new FeedPage(
+            changes,
+            token
+                .at(merged.positions())
+                .after(rows.homeVersions().current(), merged.lastChange())
+                .encode(),
+            merged.upTo().max(token.since()),
+            isResolved,
+            new AnswerHeader.Served(rows.region(), node.node()));
+    return new Round(page, merged.heldUpTo());
+  }
+
+  /** Of an erased row, only a deletion shows. */
+  private Optional<RowChange> open(StoredChange change, Directory directory)
+      throws FormatException, RefusedException {
+    StoredKey key = change.key();
+    RowVersion after = RecordCodec.decode(key, change.after().record());
+    Optional<Document> document = node.sealer().document(key, after);
+    Optional<StoredRow> before = change.before();
+    if (document.isEmpty() && !after.tombstone()) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        new RowChange(
+            KeyTuple.decode(key.tuple()),
+            before.isEmpty()
+                ? Optional.empty()
+                : node.sealer().document(key, RecordCodec.decode(key, before.get().record())),
+            document,
+            after.version(),
+            after.time(),
+            directory.regionName(change.origin()).orElseThrow()));
+  }
+
+  private static Executor after(int millis) {
+    return CompletableFuture.delayedExecutor(millis, TimeUnit.MILLISECONDS, Runnable::run);
+  }
+}

@@ -1,0 +1,294 @@
+package dev.isochrone.zone.feed;
+
+import com.google.common.collect.Sets;
+import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.Origin;
+import dev.isochrone.model.Region;
+import dev.isochrone.model.feed.FeedOrder;
+import dev.isochrone.model.feed.FeedPosition;
+import dev.isochrone.model.refusal.Refusal;
+import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.placement.Directory;
+import dev.isochrone.placement.Home;
+import dev.isochrone.placement.RegionEntry;
+import dev.isochrone.placement.SlotRange;
+import dev.isochrone.zone.feed.FeedPart.Reach;
+import dev.isochrone.zone.gateway.Gateway;
+import dev.isochrone.zone.partition.DroppedTable;
+import dev.isochrone.zone.partition.OriginFrontier;
+import dev.isochrone.zone.partition.OwnSlots;
+import dev.isochrone.zone.partition.homes.Ownership;
+import dev.isochrone.zone.partition.replica.PartitionReplica;
+import dev.isochrone.zone.routing.DepartingHomes;
+import dev.isochrone.zone.store.history.ChangeSearch;
+import dev.isochrone.zone.store.history.RowHistory;
+import dev.isochrone.zone.store.history.StoredChange;
+import dev.isochrone.zone.store.record.PartitionIdentity;
+import dev.isochrone.zone.store.record.PartitionMetadata;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/**
+ * Reads one replica's part of a page, once. Blocks on the disk.
+ *
+ * <pre>
+ *   a region that            its changes are due up to           the token then follows
+ *   may write the rows       its frontier                        its frontier
+ *   does not, or no longer   the end: they are all here          its frontier, or its last change
+ *   was failed over          the end: the heir takes no others   the frontiers of the writers
+ * </pre>
+ *
+ * The regions of rows that move also wait for the old home, and by transaction all wait for all.
+ */
+final class ReplicaFeed {
+  static final Refusal UNSETTLED =
+      Refusal.later(
+          RefusalCode.NOT_READY,
+          "the replica is starting, or the homes or partitions of the rows are changing; retry in a moment",
+          Duration.ofMillis(100));
+
+  private final Gateway gateway;
+  private final PartitionReplica replica;
+  private final PartQuery query;
+  private final FeedRows rows;
+  private final PartitionMetadata metadata;
+
+  /** The regions whose changes may still arrive. */
+  private final Set<Region> writers = new HashSet<>();
+
+  /** For some regions: their later changes may follow a version that has not arrived. */
+  private final Map<Region, HlcTimestamp> waitsAfter = new HashMap<>();
+
+  private final List<StoredChange> changes = new ArrayList<>();
+
+  ReplicaFeed(Gateway gateway, PartitionReplica replica, PartQuery query) throws RefusedException {
+    Directory directory = gateway.directory();
+    Optional<RegionEntry> region = directory.region(gateway.localRegion());
+    Optional<TableSpec> table = directory.table(query.token().tableId());
+    if (table.isEmpty()
+        || region.filter(own -> own.layout().version() == query.layoutVersion()).isEmpty()
+        || directory.overrides().versions().current() != query.homeVersion()) {
+      throw UNSETTLED.asException();
+    }
+    this.gateway = gateway;
+    this.replica = replica;
+    this.query = query;
+    this.rows = FeedRows.locate(directory, gateway.localRegion(), table.get(), query.scope());
+    this.metadata = replica.metadata();
+  }
+
+  FeedPart read() throws RefusedException {
+    if (query.closeUpTo().isAfter(metadata.time().closed())) {
+      replica.closeTimestamp();
+    }
+    requireSettled(metadata);
+    requireNothingLost();
+    findWriters();
+    SortedMap<Origin, Reach> reaches = new TreeMap<>();
+    for (RegionEntry region : rows.directory().regions().values()) {
+      reaches.put(region.origin(), search(region));
+    }
+    requireSettled(replica.metadata());
+    return new FeedPart(changes, reaches);
+  }
+
+  private void requireSettled(PartitionMetadata state) throws RefusedException {
+    List<SlotRange> slots = rows.layout().partition(query.partition()).slots();
+    if (replica.isInDoubt()
+        || (replica.mayLackOwnWrites() && !replica.isLeader())
+        || OwnSlots.checkBegun(replica).isPresent()
+        || state.identity().filter(own -> own.slots().equals(slots)).isEmpty()
+        || new Ownership(rows.region(), rows.directory(), state).isDirectoryBehind()
+        || !gateway.replicaStaleness().removedHomes(state).isEmpty()
+        || DroppedTable.check(state, rows.table().id()).isPresent()
+        || DepartingHomes.mayLackRows(rows.table(), rows.directory(), replica)) {
+      throw UNSETTLED.asException();
+    }
+  }
+
+  /**
+   * Until a failed region has delivered its last writes, only its heir knows which of them count.
+   * The consumer must not have read others.
+   */
+  private void requireNothingLost() throws RefusedException {
+    SortedSet<Region> heirs = new TreeSet<>();
+    SortedSet<Region> failed = new TreeSet<>();
+    for (Home home : rows.homes()) {
+      home.former()
+          .forEach(
+              (former, version) -> {
+                if (rows.homeVersions().isForced(former, version) && !hasFreeze(former, version)) {
+                  heirs.add(home.region());
+                  failed.add(former);
+                }
+              });
+    }
+    if (!heirs.isEmpty() && !heirs.contains(rows.region())) {
+      throw Refusal.notCaughtUp(rows.region(), heirs.first(), 0).asException();
+    }
+    for (Region region : failed) {
+      if (rows.homeVersions().isForced(region, query.token().homeVersion() + 1)
+          && readUpTo(region).isAfter(frontier(region))) {
+        throw gone(
+            "the failover of %s has lost its changes after %s, and the consumer has read further"
+                .formatted(region, text(frontier(region))));
+      }
+    }
+  }
+
+  private void findWriters() {
+    Ownership ownership = new Ownership(rows.region(), rows.directory(), metadata);
+    writers.add(rows.region()); // Its prepared transactions write even after the rows have left.
+    for (Home home : rows.homes()) {
+      Collection<Region> ofHome = gateway.replicaStaleness().writersOf(ownership, home);
+      writers.addAll(ofHome);
+      waitForEarlierVersions(home, ofHome);
+    }
+    if (query.scope().order() == FeedOrder.TRANSACTION) {
+      waitAfter(
+          gateway.moments().span(rows.moments(), replica).safe(),
+          rows.directory().regions().keySet());
+    }
+  }
+
+  private void waitForEarlierVersions(Home home, Collection<Region> writersOfHome) {
+    Set<Region> homes = Sets.union(Set.of(home.region()), home.former().keySet());
+    for (Region writer : writersOfHome) {
+      if (!writer.equals(home.region())) {
+        waitAfter(frontier(writer), homes);
+      }
+      // The consumer may have an heir's version from elsewhere. Only that shows here which
+      // versions of the failed home came too late.
+      if (readUpTo(writer).isAfter(frontier(writer).max(query.token().since()))) {
+        waitAfter(HlcTimestamp.MIN, Sets.difference(homes, Set.of(writer)));
+      }
+    }
+    // The rows may have returned to their home, whose earlier versions then come first.
+    if (!home.region().equals(rows.region())
+        && home.former().values().stream()
+            .anyMatch(version -> !hasFreeze(home.region(), version))) {
+      waitAfter(frontier(home.region()), home.former().keySet());
+    }
+  }
+
+  /** The consumer has no later change of the region. */
+  private HlcTimestamp readUpTo(Region region) {
+    return position(region).time().min(query.token().lastChange());
+  }
+
+  private boolean hasFreeze(Region region, int version) {
+    return OriginFrontier.receivedFreeze(metadata.parts(), originOf(region)) >= version;
+  }
+
+  private void waitAfter(HlcTimestamp time, Set<Region> regions) {
+    regions.forEach(region -> waitsAfter.merge(region, time, HlcTimestamp::min));
+  }
+
+  /** Adds the next changes of a region. */
+  private Reach search(RegionEntry entry) throws RefusedException {
+    Region region = entry.region();
+    HlcTimestamp frontier = frontier(region);
+    HlcTimestamp bound = waitsAfter.getOrDefault(region, HlcTimestamp.MAX);
+    HlcTimestamp last = bound;
+    if (writers.contains(region)) {
+      bound = bound.min(frontier);
+      last = bound;
+    } else if (rows.homeVersions().failovers().containsKey(region)) {
+      frontier =
+          frontier.max(
+              writers.stream().map(this::frontier).reduce(HlcTimestamp.MAX, HlcTimestamp::min));
+    } else {
+      last = bound.min(OriginFrontier.greatest(metadata, entry.origin()));
+    }
+    FeedPosition after = position(region);
+    if (!FeedPosition.endOf(last).isAfter(after)) {
+      return new Reach(FeedPosition.endOf(bound), frontier, after);
+    }
+    PartitionIdentity own = metadata.identity().orElseThrow();
+    var search =
+        new ChangeSearch.Query(
+            rows.table().id(),
+            entry.origin(),
+            query.scope().order(),
+            after,
+            last,
+            query.token().since(),
+            frontier,
+            key -> own.contains(key) && rows.contains(key),
+            query.limit());
+    requireHistory(region);
+    ChangeSearch.Found found = replica.store().history().findChanges(search).orThrow();
+    requireHistory(region); // The floor may have risen meanwhile.
+    changes.addAll(found.run().changes());
+    boolean hasMore = FeedPosition.endOf(last).isAfter(found.run().upTo());
+    return new Reach(
+        hasMore ? found.run().upTo() : FeedPosition.endOf(bound), frontier, found.seen());
+  }
+
+  /**
+   * The time up to which the replica has all changes of a region, in the feed's order. A region
+   * that has restarted may bring earlier changes back, until its peers have confirmed its disks.
+   */
+  private HlcTimestamp frontier(Region region) {
+    boolean isByStamp = query.scope().order() == FeedOrder.REGION;
+    if (region.equals(rows.region())) {
+      HlcTimestamp own = isByStamp ? metadata.time().closed() : metadata.time().resolved();
+      return replica.mayLackOwnWrites() ? HlcTimestamp.MIN : own;
+    }
+    Origin origin = originOf(region);
+    return OriginFrontier.unverifiedAfter(metadata.parts().cursors(), origin)
+        .min(
+            isByStamp
+                ? OriginFrontier.of(metadata, origin).frontier()
+                : OriginFrontier.resolved(metadata, origin));
+  }
+
+  private void requireHistory(Region region) throws RefusedException {
+    boolean isCopying = replica.store().history().isCopying(rows.table().id());
+    HlcTimestamp floor = gateway.moments().floor(rows.table(), replica);
+    if ((region.equals(rows.region()) || rows.mayBeWrittenBy(region))
+        && floor.isAfter(position(region).wholeUpTo())) {
+      throw isCopying
+          ? RowHistory.COPYING.asException()
+          : gone(
+              "the history of %s in %s begins at %s, after the feed's position"
+                  .formatted(rows.table().name(), rows.region(), text(floor)));
+    }
+  }
+
+  private FeedPosition position(Region region) {
+    return query
+        .token()
+        .positions()
+        .getOrDefault(originOf(region), FeedPosition.endOf(query.token().since()));
+  }
+
+  private Origin originOf(Region region) {
+    return rows.directory().region(region).orElseThrow().origin();
+  }
+
+  static RefusedException gone(String cause) {
+    return Refusal.of(
+            RefusalCode.HISTORY_GONE,
+            cause + "; scan the table with consistency snapshot, and watch from that moment")
+        .asException();
+  }
+
+  private static Instant text(HlcTimestamp time) {
+    return Instant.ofEpochMilli(time.millis());
+  }
+}

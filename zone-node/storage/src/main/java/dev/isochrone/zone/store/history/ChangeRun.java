@@ -1,0 +1,48 @@
+package dev.isochrone.zone.store.history;
+
+import dev.isochrone.model.feed.FeedPosition;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Consecutive changes of a feed.
+ *
+ * @param upTo none is missing up to here
+ */
+public record ChangeRun(List<StoredChange> changes, FeedPosition upTo) {
+  /** The size of a run. It has its first change in any case. */
+  public record Limit(int changesMax, int bytesMax) {}
+
+  /**
+   * Takes changes until the limit is reached. The run ends between two times, unless the changes of
+   * its first time exceed the limit.
+   *
+   * @param all the changes up to {@code upTo}, in order
+   * @param hasTakenLong ends the run like the limit
+   */
+  public static ChangeRun take(
+      Iterator<StoredChange> all, FeedPosition upTo, Limit limit, BooleanSupplier hasTakenLong) {
+    List<StoredChange> taken = new ArrayList<>();
+    long bytes = 0;
+    while (all.hasNext()) {
+      StoredChange next = all.next();
+      bytes += next.bytes();
+      if (!taken.isEmpty()
+          && (taken.size() >= limit.changesMax
+              || bytes > limit.bytesMax
+              || hasTakenLong.getAsBoolean())) {
+        FeedPosition last = taken.get(taken.size() - 1).position();
+        if (next.position().isAfter(last)) { // No token lies between equal positions.
+          FeedPosition whole = next.position().beforeTime();
+          FeedPosition end = taken.get(0).position().isAfter(whole) ? last : whole;
+          taken.removeIf(change -> change.position().isAfter(end));
+          return new ChangeRun(taken, end);
+        }
+      }
+      taken.add(next);
+    }
+    return new ChangeRun(taken, upTo);
+  }
+}

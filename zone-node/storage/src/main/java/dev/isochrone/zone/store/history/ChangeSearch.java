@@ -1,0 +1,227 @@
+package dev.isochrone.zone.store.history;
+
+import com.google.common.collect.Iterators;
+import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.Origin;
+import dev.isochrone.model.Version;
+import dev.isochrone.model.feed.FeedOrder;
+import dev.isochrone.model.feed.FeedPosition;
+import dev.isochrone.model.key.StoredKey;
+import dev.isochrone.zone.store.record.StoredRow;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/**
+ * Finds in a replica's history the next changes that one region has made to a table. An entry has
+ * the old row and names the new one, which is in the row's next entry or in the store.
+ *
+ * <p>A search reads a bounded number of blocks, however far back it begins.
+ */
+public final class ChangeSearch {
+  /**
+   * What to search.
+   *
+   * @param upTo the replica has all changes of the region up to this time
+   * @param since only versions with later times count
+   * @param skipsUpTo up to this time the search may end early, even if it has seen no change
+   */
+  public record Query(
+      int tableId,
+      Origin origin,
+      FeedOrder order,
+      FeedPosition after,
+      HlcTimestamp upTo,
+      HlcTimestamp since,
+      HlcTimestamp skipsUpTo,
+      Predicate<StoredKey> isWanted,
+      ChangeRun.Limit limit) {}
+
+  /**
+   * What a search has found.
+   *
+   * @param seen the last change that it has passed, wanted or not
+   */
+  public record Found(ChangeRun run, FeedPosition seen) {}
+
+  private record Arrival(FeedPosition position, OldVersion entry) {}
+
+  private record RowAndVersion(StoredKey key, Version version) {}
+
+  private record Located(Segment segment, SegmentIndex.Block block) {}
+
+  /** To find new rows, a search reads this many times the bytes that it may return. */
+  private static final int READ_FACTOR = 8;
+
+  private final Query query;
+  private final HistoryLog log;
+  private final HistoryLog.View view;
+  private final Segments segments;
+  private final RowHistory history;
+
+  /** A set, because entries may repeat. */
+  private final NavigableSet<Arrival> arrivals =
+      new TreeSet<>(
+          Comparator.comparing(Arrival::position)
+              .thenComparing(arrival -> arrival.entry.arrived())
+              .thenComparing(arrival -> arrival.entry.key()));
+
+  /** The rows of the entries that were read. Most changes of a backlog find their new row here. */
+  private final Map<RowAndVersion, StoredRow> replaced = new HashMap<>();
+
+  /** The numbers of segments and the offsets of their blocks. */
+  private final Set<Map.Entry<Long, Integer>> readBlocks = new HashSet<>();
+
+  private long readBytes;
+  private HlcTimestamp upTo;
+  private FeedPosition seen;
+
+  ChangeSearch(Query query, HistoryLog log, RowHistory history) {
+    this.query = query;
+    this.log = log;
+    this.view = log.view(query.tableId, entry -> true);
+    this.segments = log.segments();
+    this.history = history;
+    this.upTo = query.upTo;
+    this.seen = query.after;
+  }
+
+  /** Searches once. The caller then checks the table's floor. */
+  Found run() {
+    for (Located each : chooseBlocks()) {
+      read(each.segment, each.block).forEach(this::add);
+    }
+    view.buffered().forEach(this::keepRow);
+    view.buffered().forEach(this::add);
+    long readBytesMax =
+        readBytes
+            + (long) READ_FACTOR * Math.max(query.limit.bytesMax(), HistoryConfig.BLOCK_BYTES);
+    Iterator<StoredChange> changes = Iterators.transform(arrivals.iterator(), this::complete);
+    ChangeRun run =
+        ChangeRun.take(
+            changes, FeedPosition.endOf(upTo), query.limit, () -> readBytes > readBytesMax);
+    return new Found(run, seen.min(run.upTo()));
+  }
+
+  /** Lowers {@link #upTo} until few blocks have changes up to it, and returns these. */
+  private List<Located> chooseBlocks() {
+    List<Segment> all = view.series().segments();
+    HlcTimestamp segmentStart = findStart(all.stream().map(Segment::span), 2);
+    upTo = segmentStart.isAfter(query.skipsUpTo) ? upTo : upTo.min(segmentStart);
+    List<Located> blocks =
+        all.stream()
+            .filter(segment -> isDue(segment.span()))
+            .flatMap(
+                segment ->
+                    segments.index(segment).blocks().stream()
+                        .filter(block -> isDue(block.spanOf(query.origin)))
+                        .map(block -> new Located(segment, block)))
+            .toList();
+    int count = 2 + query.limit.bytesMax() / HistoryConfig.BLOCK_BYTES / 4;
+    upTo = upTo.min(findStart(blocks.stream().map(each -> each.block.spanOf(query.origin)), count));
+    return blocks.stream().filter(each -> isDue(each.block.spanOf(query.origin))).toList();
+  }
+
+  /** The start of the nth span that begins after the query's position; MAX if there are fewer. */
+  private HlcTimestamp findStart(Stream<Span> spans, int nth) {
+    return spans
+        .map(Span::earliest)
+        .filter(start -> start.isAfter(query.after.time()))
+        .sorted()
+        .skip(nth - 1L)
+        .findFirst()
+        .orElse(HlcTimestamp.MAX);
+  }
+
+  private boolean isDue(Span span) {
+    return span.endsAfter(query.after.wholeUpTo()) && !span.earliest().isAfter(upTo);
+  }
+
+  private List<OldVersion> read(Segment segment, SegmentIndex.Block block) {
+    if (!readBlocks.add(Map.entry(segment.number(), block.offset()))) {
+      return List.of();
+    }
+    readBytes += block.bytes();
+    List<OldVersion> entries = segments.read(segment, block);
+    entries.forEach(this::keepRow);
+    return entries;
+  }
+
+  private void keepRow(OldVersion entry) {
+    entry
+        .row()
+        .filter(row -> !query.after.time().isAfter(row.stampedAt()))
+        .ifPresent(row -> replaced.put(new RowAndVersion(entry.key(), row.version()), row));
+  }
+
+  private void add(OldVersion entry) {
+    FeedPosition position = StoredChange.positionOf(timeOf(entry), entry.key());
+    if (entry.arrived().stamp().origin().equals(query.origin)
+        && position.isAfter(query.after)
+        && !position.time().isAfter(upTo)) {
+      seen = seen.max(position);
+      if (entry.arrivedAt().isAfter(query.since) && query.isWanted.test(entry.key())) {
+        arrivals.add(new Arrival(position, entry));
+      }
+    }
+  }
+
+  /**
+   * Frontiers speak of stamps, and resolved times of commit times. An heir can complete a
+   * transaction after it has reverted the row; that version takes its stamp, to stay behind.
+   */
+  private HlcTimestamp timeOf(OldVersion entry) {
+    boolean isCompletion =
+        !entry.isOvertaken()
+            && entry.row().filter(row -> !entry.until().isAfter(row.stampedAt())).isPresent();
+    return query.order == FeedOrder.REGION || isCompletion
+        ? entry.arrived().stamp().at()
+        : entry.arrivedAt();
+  }
+
+  private StoredChange complete(Arrival arrival) {
+    OldVersion entry = arrival.entry;
+    StoredKey key = entry.key();
+    StoredRow after = findRow(new RowAndVersion(key, entry.arrived()));
+    boolean isInOrder = entry.arrivedAt().isAfter(view.series().disorderedUpTo());
+    readBytes += entry.isOvertaken() ? HistoryConfig.BLOCK_BYTES : 0;
+    return new StoredChange(
+        arrival.position, key, isInOrder ? entry.row() : history.findBefore(entry), after);
+  }
+
+  /** Fails like a disk if the floor has passed the version meanwhile. */
+  private StoredRow findRow(RowAndVersion wanted) {
+    return Optional.ofNullable(replaced.get(wanted))
+        .or(() -> history.newest(wanted.key).filter(row -> row.version().equals(wanted.version)))
+        .or(() -> findReplaced(wanted))
+        .orElseThrow(() -> new UncheckedIOException(new IOException("it lacks " + wanted.version)));
+  }
+
+  /** Takes a new view, because the row may have been replaced a moment ago. */
+  private Optional<StoredRow> findReplaced(RowAndVersion wanted) {
+    HistoryLog.View now = log.view(query.tableId, entry -> entry.key().equals(wanted.key));
+    now.buffered().forEach(this::keepRow);
+    Predicate<Span> isLater = span -> !wanted.version.stamp().at().isAfter(span.latest());
+    for (Segment segment : now.series().segments()) {
+      if (!replaced.containsKey(wanted) && isLater.test(segment.span())) {
+        for (SegmentIndex.Block block : segments.index(segment).blocksOf(wanted.key)) {
+          if (!replaced.containsKey(wanted) && isLater.test(block.span())) {
+            var unusedEntries = read(segment, block);
+          }
+        }
+      }
+    }
+    return Optional.ofNullable(replaced.get(wanted));
+  }
+}

@@ -1,0 +1,38 @@
+package dev.isochrone.zone.store.history;
+
+import com.dynatrace.hash4j.hashing.Hashing;
+import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.Origin;
+import dev.isochrone.model.feed.FeedPosition;
+import dev.isochrone.model.key.StoredKey;
+import dev.isochrone.zone.store.record.StoredRow;
+import java.util.Comparator;
+import java.util.Optional;
+
+/**
+ * A version of a row, and the one before it.
+ *
+ * @param position in the changes of the version's region
+ */
+public record StoredChange(
+    FeedPosition position, StoredKey key, Optional<StoredRow> before, StoredRow after) {
+  public static final Comparator<StoredChange> IN_ORDER =
+      Comparator.comparing(StoredChange::position).thenComparing(change -> change.after.version());
+
+  /** The position of a row's change at this time. */
+  public static FeedPosition positionOf(HlcTimestamp time, StoredKey key) {
+    return new FeedPosition(time, Hashing.murmur3_32().hashBytesToInt(key.bytes().shared()));
+  }
+
+  public Origin origin() {
+    return after.version().stamp().origin();
+  }
+
+  /** The approximate size in a message. */
+  int bytes() {
+    return 64
+        + key.bytes().length()
+        + before.map(row -> row.record().length()).orElse(0)
+        + after.record().length();
+  }
+}
