@@ -47,7 +47,8 @@ class RandomFeedsTest {
   @ValueSource(
       longs = {
         4_000_011, // Only the heir's deletion of a row that it never had repairs the mirror.
-        4_000_018 // Rows had returned to a home whose earlier changes had not arrived.
+        4_000_018, // Rows had returned to a home whose earlier changes had not arrived.
+        4_000_053 // A token lost the position of a removed region, and an older node began it anew.
       })
   void run_seedThatOnceFailed_passes(long seed) {
     assertThat(OperatorRun.run(seed).counts()).containsKey("changes in feeds");

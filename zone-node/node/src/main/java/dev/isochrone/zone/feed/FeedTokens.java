@@ -10,6 +10,7 @@ import dev.isochrone.model.feed.FeedToken;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.placement.Departure;
 import dev.isochrone.placement.RegionEntry;
 import java.util.Comparator;
 import java.util.SortedMap;
@@ -55,6 +56,11 @@ final class FeedTokens {
         && rows.table().isRelocated()) {
       throw ReplicaFeed.gone("a relocation may have brought rows into the domain, or out of it");
     }
+    for (Departure departure : rows.directory().departures()) {
+      if (!departure.isPending() && token.positions().containsKey(departure.origin())) {
+        throw ReplicaFeed.gone("region " + departure.region() + " was removed");
+      }
+    }
   }
 
   /**
@@ -70,10 +76,7 @@ final class FeedTokens {
             .orElse(HlcTimestamp.MIN)
             .max(token.since());
     SortedMap<Origin, FeedPosition> positions = new TreeMap<>(token.positions());
-    positions
-        .keySet()
-        .removeIf(
-            origin -> rows.directory().departure(origin).filter(it -> !it.isPending()).isPresent());
+
     for (RegionEntry region : rows.directory().regions().values()) {
       positions.putIfAbsent(region.origin(), FeedPosition.endOf(joined));
     }
