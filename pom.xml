@@ -32,6 +32,7 @@
     <module>client/import</module>
     <module>client</module>
     <module>client/diagnosis</module>
+    <module>client/backup</module>
     <module>local-cluster</module>
     <module>chaos/engine</module>
     <module>chaos/drills</module>
@@ -93,6 +94,7 @@
     <jmh.version>1.37</jmh.version>
     <jspecify.version>1.0.1</jspecify.version>
     <junit.version>5.14.4</junit.version>
+    <kafka.version>4.4.0</kafka.version>
     <kotlin.version>2.4.21</kotlin.version>
     <lincheck.version>3.7</lincheck.version>
     <logback.version>1.6.6</logback.version>
@@ -203,6 +205,11 @@
       <dependency>
         <groupId>dev.isochrone</groupId>
         <artifactId>isochrone-diagnosis</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.isochrone</groupId>
+        <artifactId>isochrone-backup</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -356,6 +363,41 @@
           <exclusion>
             <groupId>software.amazon.awssdk</groupId>
             <artifactId>netty-nio-client</artifactId>
+          </exclusion>
+        </exclusions>
+      </dependency>
+      <dependency>
+        <groupId>software.amazon.awssdk</groupId>
+        <artifactId>s3</artifactId>
+        <version>${aws-sdk.version}</version>
+        <exclusions>
+          <exclusion>
+            <groupId>software.amazon.awssdk</groupId>
+            <artifactId>apache-client</artifactId>
+          </exclusion>
+          <exclusion>
+            <groupId>software.amazon.awssdk</groupId>
+            <artifactId>apache5-client</artifactId>
+          </exclusion>
+          <exclusion>
+            <groupId>software.amazon.awssdk</groupId>
+            <artifactId>netty-nio-client</artifactId>
+          </exclusion>
+        </exclusions>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.kafka</groupId>
+        <artifactId>kafka-clients</artifactId>
+        <version>${kafka.version}</version>
+        <!-- The sink compresses with Zstandard, which we have anyway. -->
+        <exclusions>
+          <exclusion>
+            <groupId>at.yawk.lz4</groupId>
+            <artifactId>lz4-java</artifactId>
+          </exclusion>
+          <exclusion>
+            <groupId>org.xerial.snappy</groupId>
+            <artifactId>snappy-java</artifactId>
           </exclusion>
         </exclusions>
       </dependency>

@@ -31,6 +31,10 @@
     </dependency>
     <dependency>
       <groupId>dev.isochrone</groupId>
+      <artifactId>isochrone-backup</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.isochrone</groupId>
       <artifactId>isochrone-import</artifactId>
     </dependency>
     <dependency>
@@ -40,6 +44,10 @@
     <dependency>
       <groupId>info.picocli</groupId>
       <artifactId>picocli</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.kafka</groupId>
+      <artifactId>kafka-clients</artifactId>
     </dependency>
     <dependency>
       <groupId>org.jline</groupId>

@@ -162,3 +162,8 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "the controllers' directory is older than that of another server: tables can't be changed"
+      - alert: IsochroneBackupOld
+        expr: min by (backup) (isochrone_backup_age_seconds) > 900
+        labels: { severity: critical }
+        annotations:
+          summary: "backup {{ $labels.backup }} can restore nothing of the last 15 minutes"

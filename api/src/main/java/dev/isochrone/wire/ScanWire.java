@@ -78,12 +78,14 @@ public final class ScanWire {
                 FieldPath.of("domain").optional(scan.getDomain(), DomainName::new)));
   }
 
-  static KeyComponents components(Key bound) {
+  /** Converts a bound. */
+  public static KeyComponents components(Key bound) {
     return KeyWire.toComponents(bound).getComponents();
   }
 
   /** Reads a bound; no components mean no bound. */
-  static Optional<Key> bound(KeyComponents components, FieldPath path) throws RefusedException {
+  public static Optional<Key> bound(KeyComponents components, FieldPath path)
+      throws RefusedException {
     return components.getComponentCount() == 0
         ? Optional.empty()
         : Optional.of(KeyWire.components(components, path));

@@ -9,6 +9,8 @@ import dev.isochrone.cli.access.RoleCommand;
 import dev.isochrone.cli.access.UserCommand;
 import dev.isochrone.cli.access.WhoAmICommand;
 import dev.isochrone.cli.audit.AuditCommand;
+import dev.isochrone.cli.backup.BackupCommand;
+import dev.isochrone.cli.backup.RestoreCommand;
 import dev.isochrone.cli.bench.BenchCommand;
 import dev.isochrone.cli.bench.TrainCommand;
 import dev.isochrone.cli.certificate.CertCommand;
@@ -39,6 +41,7 @@ import dev.isochrone.cli.replication.ReplicationCommand;
 import dev.isochrone.cli.replication.VerifyCommand;
 import dev.isochrone.cli.row.BatchCommand;
 import dev.isochrone.cli.row.DeleteCommand;
+import dev.isochrone.cli.row.EraseCommand;
 import dev.isochrone.cli.row.GetCommand;
 import dev.isochrone.cli.row.HistoryCommand;
 import dev.isochrone.cli.row.LevelOption;
@@ -98,6 +101,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
       PatchCommand.class,
       GetCommand.class,
       DeleteCommand.class,
+      EraseCommand.class,
       BatchCommand.class,
       ScanCommand.class,
       HistoryCommand.class,
@@ -138,6 +142,8 @@ import picocli.CommandLine.UnmatchedArgumentException;
       SubjectCommand.class,
       ImportCommand.class,
       ExportCommand.class,
+      BackupCommand.class,
+      RestoreCommand.class,
       LocalCommand.class,
       BenchCommand.class,
       TrainCommand.class,
@@ -149,7 +155,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
     exitCodeListHeading = "%nExit codes:%n",
     exitCodeList = {
       "0:success",
-      "1:get, conflicts: the row or record does not exist; verify: regions have different rows; audit: a log is damaged; bench: transfers changed the total",
+      "1:get, conflicts: the row or record does not exist; verify: regions have different rows; audit, backup: a file is damaged; bench: transfers changed the total",
       "2:the command line or the input is invalid, or the output can't be written; do not retry",
       "3:temporarily refused, or a part of the cluster did not respond; retry",
       "4:refused because the row has changed; read it again before retrying",

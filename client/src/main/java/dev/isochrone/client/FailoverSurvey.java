@@ -18,12 +18,15 @@ import dev.isochrone.wire.failover.RevertedWrites;
 import dev.isochrone.wire.failover.UnreceivedQuery;
 import dev.isochrone.wire.failover.UnreceivedWrites;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -100,11 +103,42 @@ public record FailoverSurvey(
     FailoverPlan actual =
         new FailoverPlan(
             plan.stage(),
-            plan.tables().stream().map(table -> withHeirOf(later, table)).toList(),
+            plan.tables().stream()
+                .map(table -> isDropped(table) ? table : withHeirOf(later, table))
+                .toList(),
             plan.isControllerAnswering(),
             plan.lease(),
             plan.homeVersion());
-    return new FailoverSurvey(later, failed, actual, nodes, keepsAll);
+    return new FailoverSurvey(
+        withDropped(later, directory.tables().values()), failed, actual, nodes, keepsAll);
+  }
+
+  private boolean isDropped(FailoverPlan.TableHeir table) {
+    return directory.table(table.table()).flatMap(TableSpec::dropped).isPresent();
+  }
+
+  /**
+   * Adds those tables that are dropped and kept. They are failed over too, and can hold the cut
+   * back.
+   */
+  static Directory withDropped(Directory known, Collection<TableSpec> tables) {
+    SortedMap<TableName, TableSpec> all = new TreeMap<>(known.tables());
+    tables.stream()
+        .filter(table -> table.dropped().isPresent() && known.wasDropped(table.id()))
+        .filter(table -> known.domains().keySet().containsAll(table.placement().domains()))
+        .forEach(table -> all.put(table.name(), table));
+    return new Directory(
+        known.version(),
+        known.cluster(),
+        known.regions(),
+        all,
+        known.domains(),
+        known.overrides(),
+        known.lastTableId(),
+        known.departures(),
+        known.joinedLater(),
+        known.copyPlan(),
+        known.relocation());
   }
 
   /** Another order may have come first, or a change of the directory just before this order. */

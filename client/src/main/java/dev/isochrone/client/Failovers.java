@@ -16,9 +16,11 @@ import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.refusal.RefusalKind;
 import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.model.table.Dropped;
 import dev.isochrone.model.table.HomeVersions;
 import dev.isochrone.model.table.LeasePolicy;
 import dev.isochrone.model.table.TableName;
+import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.NodeEntry;
 import dev.isochrone.placement.RegionEntry;
@@ -255,7 +257,12 @@ public final class Failovers {
                 () ->
                     Refusal.of(RefusalCode.REGION_BUSY, region + " has just joined; try again")
                         .asException());
-    return new FailoverSurvey(directory, failed, plan, nodes, order.keepsAll());
+    boolean hasDropped =
+        plan.tables().stream()
+            .anyMatch(table -> table.table().namespace().equals(Dropped.NAMESPACE));
+    List<TableSpec> dropped = hasDropped ? client.schema().droppedTables() : List.of();
+    return new FailoverSurvey(
+        FailoverSurvey.withDropped(directory, dropped), failed, plan, nodes, order.keepsAll());
   }
 
   private FailoverPreview preview(FailoverSurvey survey) {

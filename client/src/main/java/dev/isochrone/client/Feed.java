@@ -17,6 +17,7 @@ import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.refusal.RefusalKind;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.request.ReadLevel;
+import dev.isochrone.model.table.Dropped;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.wire.FeedWire;
 import dev.isochrone.wire.FieldPath;
@@ -77,6 +78,16 @@ public final class Feed {
   /** The same with at most this many changes. */
   public FeedPage next(int changesMax) throws RefusedException, InterruptedException {
     return next(changesMax, FeedRequest.WAIT_MAX);
+  }
+
+  /** Like {@link #next()}, but does not wait for a change. */
+  public FeedPage poll() throws RefusedException, InterruptedException {
+    return next(FeedRequest.CHANGES_MAX, Duration.ZERO);
+  }
+
+  /** The place at which the next page begins. */
+  public FeedStart position() {
+    return start;
   }
 
   /** Refuses a feed that can't be read. Otherwise fixes its start, and returns its first moment. */
@@ -152,6 +163,16 @@ public final class Feed {
       preferred = Optional.empty();
       preferredUntil = dispatcher.deadlineAfter(PREFERRED_FOR);
     }
+    return holders().stream()
+        .sorted(Comparator.comparing(node -> !preferred.equals(Optional.of(node.node()))))
+        .toList();
+  }
+
+  /** The client's directory lacks dropped tables, so any node may have those. */
+  private List<Endpoint> holders() throws RefusedException {
+    if (table.namespace().equals(Dropped.NAMESPACE)) {
+      return dispatcher.directories().routingTable().allNodes(dispatcher.nextRotation());
+    }
     return ScanRoute.find(
             dispatcher.directories().routingTable(),
             table,
@@ -161,9 +182,6 @@ public final class Feed {
             scope.shard().first(),
             dispatcher.rotation())
         .orThrow()
-        .candidates()
-        .stream()
-        .sorted(Comparator.comparing(node -> !preferred.equals(Optional.of(node.node()))))
-        .toList();
+        .candidates();
   }
 }

@@ -432,6 +432,11 @@ public final class IsochroneClient implements AutoCloseable {
     return new FeedGroups(this);
   }
 
+  /** Serves backups and restores. */
+  public Backups backups() {
+    return new Backups(this, dispatcher.directories());
+  }
+
   /** Moves rows to other home regions. */
   public Homes homes() {
     return new Homes(this);

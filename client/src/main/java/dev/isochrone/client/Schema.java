@@ -6,10 +6,12 @@ import dev.isochrone.api.v1.CreateTableRequest;
 import dev.isochrone.api.v1.DropDomainRequest;
 import dev.isochrone.api.v1.DropTableRequest;
 import dev.isochrone.api.v1.FollowingGrpc;
+import dev.isochrone.api.v1.ListDroppedTablesRequest;
 import dev.isochrone.api.v1.SetAttributesRequest;
 import dev.isochrone.api.v1.SetFollowUsersRequest;
 import dev.isochrone.api.v1.TableAnswer;
 import dev.isochrone.api.v1.TablesGrpc;
+import dev.isochrone.api.v1.UndropTableRequest;
 import dev.isochrone.model.NodeId;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.RefusedException;
@@ -21,10 +23,13 @@ import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.ResidencyDomain;
+import dev.isochrone.wire.FieldPath;
 import dev.isochrone.wire.cluster.DirectoryWire;
 import dev.isochrone.wire.cluster.FollowUsersWire;
 import dev.isochrone.wire.cluster.TableAttributesWire;
 import dev.isochrone.wire.cluster.TableWire;
+import java.util.Comparator;
+import java.util.List;
 import java.util.SortedSet;
 import java.util.function.Predicate;
 
@@ -68,10 +73,16 @@ public final class Schema {
    */
   public TableSpec createTable(TableSpec table, TableAttributes.Change attributes)
       throws RefusedException {
+    return createTable(table, attributes, /* subjectsOf= */ 0);
+  }
+
+  TableSpec createTable(TableSpec table, TableAttributes.Change attributes, int subjectsOf)
+      throws RefusedException {
     TableSpec created =
         client.askAnyNode(
             TablesGrpc.getCreateTableMethod(),
             CreateTableRequest.newBuilder()
+                .setSubjectsOf(subjectsOf)
                 .setRequest(client.nextRequestId())
                 .setTable(toRequest(table).setAttributes(TableAttributesWire.toProto(attributes)))
                 .build(),
@@ -136,18 +147,69 @@ public final class Schema {
   }
 
   /**
-   * Drops a table and its rows.
+   * Drops a table and its rows. A table with history is kept for its window: see {@link
+   * #undropTable}.
    *
    * @throws RefusedException {@code NO_SUCH_TABLE}
    */
   public void dropTable(TableName table) throws RefusedException {
+    drop(client.findTable(table), /* isPurge= */ false);
+  }
+
+  /** Like {@link #dropTable}, but for good. */
+  public void purgeTable(TableName table) throws RefusedException {
+    purgeTable(client.findTable(table));
+  }
+
+  /** Drops a table for good. It may be one of the {@link #droppedTables}. */
+  public void purgeTable(TableSpec table) throws RefusedException {
+    drop(table, /* isPurge= */ true);
+  }
+
+  private void drop(TableSpec table, boolean isPurge) throws RefusedException {
     client.askAnyNode(
         TablesGrpc.getDropTableMethod(),
         DropTableRequest.newBuilder()
-            .setTable(table.toString())
-            .setTableId(client.findTable(table).id())
+            .setTable(table.name().toString())
+            .setTableId(table.id())
+            .setPurge(isPurge)
             .build(),
         Outcome::done);
+  }
+
+  /** The dropped tables that are kept, the last drop first. */
+  public List<TableSpec> droppedTables() throws RefusedException {
+    return client
+        .askAnyNode(
+            TablesGrpc.getListDroppedTablesMethod(),
+            ListDroppedTablesRequest.getDefaultInstance(),
+            answer ->
+                FieldPath.toOutcome(
+                    () ->
+                        FieldPath.of("table")
+                            .list(
+                                answer.getTableList(),
+                                (table, path) -> TableWire.fromProto(table).orThrow())))
+        .stream()
+        .sorted(
+            Comparator.comparing((TableSpec table) -> table.dropped().orElseThrow().at())
+                .reversed())
+        .toList();
+  }
+
+  /**
+   * Gives one of the {@link #droppedTables} its name back, with its rows, history and moved homes.
+   *
+   * @throws RefusedException {@code NO_SUCH_TABLE} if it was purged; or another table has the name
+   */
+  public TableSpec undropTable(TableSpec dropped) throws RefusedException {
+    return client.askAnyNode(
+        TablesGrpc.getUndropTableMethod(),
+        UndropTableRequest.newBuilder()
+            .setTable(dropped.undropped().name().toString())
+            .setTableId(dropped.id())
+            .build(),
+        Schema::table);
   }
 
   /**
@@ -163,7 +225,7 @@ public final class Schema {
   }
 
   /**
-   * Drops a residency domain. Does nothing if it does not exist.
+   * Drops a residency domain, and purges its dropped tables. Does nothing if it does not exist.
    *
    * @throws RefusedException a table uses the domain
    */

@@ -1,5 +1,6 @@
 package dev.isochrone.client;
 
+import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.hlc.TimeLimit;
 import dev.isochrone.model.NodeId;
 import dev.isochrone.model.Version;
@@ -7,6 +8,7 @@ import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.document.Document;
 import dev.isochrone.model.feed.FeedScope;
 import dev.isochrone.model.feed.FeedStart;
+import dev.isochrone.model.key.Key;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.refusal.RefusalKind;
@@ -572,6 +574,25 @@ public final class Table {
   /** Follows the changes of all rows from now on, by region. */
   public Feed watch() throws RefusedException, InterruptedException {
     return watch(FeedScope.ALL, FeedStart.NOW);
+  }
+
+  /**
+   * The result of an erasure.
+   *
+   * @param rows how many rows it has deleted; too few if an attempt was repeated
+   */
+  public record Erased(long rows, HlcTimestamp at) {}
+
+  /**
+   * Deletes the rows whose keys begin with a prefix, with their conflict records. It hides their
+   * history, and keeps restores from bringing them back: docs/operating/erasure.md. Stop writing
+   * these rows first.
+   *
+   * @throws RefusedException some rows may be erased; call it again. It needs all regions that hold
+   *     the rows
+   */
+  public Erased erase(Key prefix) throws RefusedException, InterruptedException {
+    return new Erasure(client, client.findTable(name), prefix).run();
   }
 
   /**

@@ -50,7 +50,7 @@ public record ForgottenDeletions(CausalContext context) {
       return write; // The context could cover live versions that the writer has not read.
     }
     CausalContext seen = write.context().orElse(CausalContext.EMPTY).join(context);
-    return new NewVersion(write.stamp(), write.document(), write.writtenBy(), Optional.of(seen));
+    return write.with(write.document(), seen);
   }
 
   /**

@@ -17,7 +17,21 @@ public record NewVersion(
     Stamp stamp,
     Optional<Bytes> document,
     RowVersion.WrittenBy writtenBy,
-    Optional<CausalContext> context) {
+    Optional<CausalContext> context,
+    RowVersion.CauseOf cause) {
+  /** A plain write. */
+  public NewVersion(
+      Stamp stamp,
+      Optional<Bytes> document,
+      RowVersion.WrittenBy writtenBy,
+      Optional<CausalContext> context) {
+    this(stamp, document, writtenBy, context, RowVersion.CauseOf.WRITE);
+  }
+
+  /** The same write with another document and context. */
+  public NewVersion with(Optional<Bytes> other, CausalContext seen) {
+    return new NewVersion(stamp, other, writtenBy, Optional.of(seen), cause);
+  }
 
   /** The row version with this causal context. */
   RowVersion toRowVersion(CausalContext context) {
@@ -25,7 +39,7 @@ public record NewVersion(
         new Version(0, stamp),
         document.isEmpty(),
         writtenBy,
-        RowVersion.CauseOf.WRITE,
+        cause,
         context,
         document.orElse(Bytes.EMPTY));
   }

@@ -60,7 +60,11 @@ public enum FormatFeature {
   /** The rows of one table stay in the domains of their homes. */
   RESIDENCY_BY_HOME(3),
   /** Rows get other holders, and regions forget rows. */
-  RELOCATIONS(3);
+  RELOCATIONS(3),
+  /** A dropped table is kept for its window of history. */
+  KEPT_DROPS(3),
+  /** A deletion can erase the earlier versions and the conflict records of its row. */
+  ERASURES(3);
 
   private final int level;
 

@@ -403,7 +403,8 @@ public record Directory(
   /** Finds a table by the id that it had before its first load. */
   public Optional<TableSpec> tableByFirstId(int firstId) {
     return tables.values().stream()
-        .filter(table -> table.firstId() == firstId && !table.isHidden())
+        .filter(
+            table -> table.firstId() == firstId && !table.isHidden() && table.dropped().isEmpty())
         .findAny();
   }
 

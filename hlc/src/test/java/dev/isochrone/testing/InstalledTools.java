@@ -9,14 +9,14 @@ import java.util.stream.Stream;
 import org.opentest4j.TestAbortedException;
 
 /** Finds the programs of {@code chaos/install-NAME.sh}. */
-final class InstalledTools {
+public final class InstalledTools {
   private InstalledTools() {}
 
   /**
    * Returns the program in {@code chaos/.tools}, else on the PATH. Without it, the test is skipped,
    * or fails if {@code chaos.required} is set.
    */
-  static Path find(String name) {
+  public static Path find(String name) {
     Stream<Path> path =
         Arrays.stream(System.getenv().getOrDefault("PATH", "").split(":", -1)).map(Path::of);
     Optional<Path> found =

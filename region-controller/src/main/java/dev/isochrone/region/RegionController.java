@@ -40,6 +40,7 @@ import dev.isochrone.region.relocation.RelocationDriver;
 import dev.isochrone.region.relocation.grpc.RelocationsService;
 import dev.isochrone.region.store.ReplicatedDirectory;
 import dev.isochrone.region.store.ReplicatedDirectory.MemberEndpoint;
+import dev.isochrone.region.tables.DroppedTables;
 import dev.isochrone.region.tables.LoadDriver;
 import dev.isochrone.region.tables.grpc.GrpcFreezeSurvey;
 import dev.isochrone.region.tables.grpc.LoadsService;
@@ -53,6 +54,7 @@ import dev.isochrone.server.metrics.CertificateMeter;
 import dev.isochrone.wire.tls.Credentials;
 import java.io.IOException;
 import java.security.SecureRandom;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -258,7 +260,20 @@ public final class RegionController implements AutoCloseable {
           balance.advance();
           loads.advance(controlPlane.isGlobalLeader());
           relocations.advance();
+          purgeDroppedTables();
         });
+  }
+
+  /** What fails is tried again in the next round. */
+  private void purgeDroppedTables() {
+    if (controlPlane.isGlobalLeader()) {
+      new DroppedTables(controlPlane.global())
+          .expired(Instant.ofEpochMilli(PhysicalClock.system().millis()))
+          .forEach(
+              purge -> {
+                var unused = controlPlane.submit(purge);
+              });
+    }
   }
 
   /** The region of this controller. */

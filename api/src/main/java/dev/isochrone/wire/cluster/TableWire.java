@@ -1,6 +1,7 @@
 package dev.isochrone.wire.cluster;
 
 import dev.isochrone.api.v1.Table;
+import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.document.ValueType;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.RefusedException;
@@ -9,6 +10,7 @@ import dev.isochrone.model.table.Column;
 import dev.isochrone.model.table.ConflictPolicy;
 import dev.isochrone.model.table.Copies;
 import dev.isochrone.model.table.DomainName;
+import dev.isochrone.model.table.Dropped;
 import dev.isochrone.model.table.FollowUsers;
 import dev.isochrone.model.table.HomeRule;
 import dev.isochrone.model.table.KeyColumn;
@@ -59,6 +61,14 @@ public final class TableWire {
     if (!table.load().equals(LoadState.NONE)) {
       proto.setLoad(toProto(table.load()));
     }
+    table
+        .dropped()
+        .ifPresent(
+            drop ->
+                proto
+                    .getDroppedBuilder()
+                    .setName(drop.name().toString())
+                    .setHlc(drop.at().packed()));
     Copies copies = table.placement().copies();
     if (!copies.isAll()) {
       proto.setCopiesElsewhere(copies.elsewhere());
@@ -141,6 +151,12 @@ public final class TableWire {
         TableAttributesWire.read(
             table.getAttributes(), TableAttributes.NONE, path.field("attributes"));
     LoadState load = load(table.getLoad(), path.field("load"));
+    HlcTimestamp droppedAt = path.field("dropped").hlc(table.getDropped().getHlc());
+    Optional<Dropped> dropped =
+        path.field("dropped")
+            .optional(
+                table.getDropped().getName(),
+                former -> new Dropped(TableName.parse(former), droppedAt));
     return path.construct(
         () ->
             new TableSpec(
@@ -152,7 +168,8 @@ public final class TableWire {
                 placement,
                 versions,
                 attributes,
-                load));
+                load,
+                dropped));
   }
 
   private static TableSpec.Placement placement(Table table, FieldPath path)

@@ -43,6 +43,8 @@ final class SampleCommands {
       table relocate: orders --dry-run
       table truncate: old_ROLE --yes
       table drop: old_ROLE --yes
+      erase: orders US --yes
+      backup run: --to DIR/backup --key file:DIR/missing.key --once
       residency create: eu --regions eu-west
       residency alter: eu --regions eu-west --dry-run
       residency list:
@@ -107,7 +109,16 @@ final class SampleCommands {
 
   /** These only run other commands or calls, or don't call the cluster. */
   static final Set<String> WITHOUT_SAMPLE =
-      Set.of("bench", "feed consume", "feed list", "feed reset", "logout", "shell");
+      Set.of(
+          "bench",
+          "feed consume",
+          "feed list",
+          "feed reset",
+          "feed run",
+          "logout",
+          "restore",
+          "shell",
+          "table undrop");
 
   private SampleCommands() {}
 

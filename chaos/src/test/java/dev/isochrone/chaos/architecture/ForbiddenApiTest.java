@@ -34,6 +34,8 @@ class ForbiddenApiTest {
           "dev.isochrone.client.Dispatcher$RequestIds -> java.util.UUID.randomUUID",
           // The key of a hash table's function, which changes no result.
           "dev.isochrone.zone.store.memory.HashIndex -> java.security.SecureRandom.<init>",
+          // Two processes that write one backup must differ in their ids.
+          "dev.isochrone.cli.backup.RunCommand -> java.security.SecureRandom.<init>",
           // Jitter of retries. RetryState receives it as an argument.
           "dev.isochrone.client.Dispatcher -> java.util.concurrent.ThreadLocalRandom.current",
           "dev.isochrone.cli.Main -> java.lang.System.exit");

@@ -207,3 +207,16 @@ tests:
             exp_annotations: { summary: "partition 0 of eu-west has no leader and accepts no writes" }
           - exp_labels: { severity: critical, region: us-east, partition: "1" }
             exp_annotations: { summary: "partition 1 of us-east has no leader and accepts no writes" }
+
+  - name: a backup that stops raises an alert, but a region that does not hear of it raises none
+    interval: 1m
+    input_series:
+      - { series: 'isochrone_backup_age_seconds{backup="eu",instance="a"}', values: '30x10 30+60x30' }
+      - { series: 'isochrone_backup_age_seconds{backup="eu",instance="d"}', values: '30+60x41' }
+    alert_rule_test:
+      - { alertname: IsochroneBackupOld, eval_time: 20m, exp_alerts: [] }
+      - alertname: IsochroneBackupOld
+        eval_time: 30m
+        exp_alerts:
+          - exp_labels: { severity: critical, backup: eu }
+            exp_annotations: { summary: "backup eu can restore nothing of the last 15 minutes" }

@@ -1,11 +1,11 @@
 package dev.isochrone.cli.bench;
 
 import dev.isochrone.cli.command.InputException;
-import dev.isochrone.cli.command.PutWindow;
 import dev.isochrone.cli.output.Terminal;
 import dev.isochrone.client.IsochroneClient;
 import dev.isochrone.client.Table;
 import dev.isochrone.hlc.Ticker;
+import dev.isochrone.importer.PutWindow;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.home.HomeMove;
 import dev.isochrone.model.refusal.RefusedException;

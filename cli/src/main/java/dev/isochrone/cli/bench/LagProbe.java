@@ -1,8 +1,8 @@
 package dev.isochrone.cli.bench;
 
 import dev.isochrone.cli.command.InputException;
-import dev.isochrone.cli.command.PutWindow;
 import dev.isochrone.hlc.Ticker;
+import dev.isochrone.importer.PutWindow;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.Version;
 import dev.isochrone.model.refusal.RefusedException;

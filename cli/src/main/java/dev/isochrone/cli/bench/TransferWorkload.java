@@ -1,12 +1,12 @@
 package dev.isochrone.cli.bench;
 
 import com.google.common.collect.Lists;
-import dev.isochrone.cli.command.PutWindow;
 import dev.isochrone.cli.output.CommandOutput;
 import dev.isochrone.client.IsochroneClient;
 import dev.isochrone.client.Table;
 import dev.isochrone.client.Transaction;
 import dev.isochrone.hlc.Ticker;
+import dev.isochrone.importer.PutWindow;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.document.Document;
 import dev.isochrone.model.refusal.RefusedException;

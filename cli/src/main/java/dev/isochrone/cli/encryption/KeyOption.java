@@ -7,7 +7,7 @@ import java.nio.file.Path;
 import picocli.CommandLine.Option;
 
 /** The option that names a wrapping key. */
-final class KeyOption {
+public final class KeyOption {
   @Option(
       names = "--key",
       required = true,
@@ -18,8 +18,12 @@ final class KeyOption {
       })
   private String text = "";
 
-  /** A relative path is relative to the working directory. */
   WrappingKeyUri uri() throws InputException {
+    return parse(text);
+  }
+
+  /** A relative path is relative to the working directory. */
+  public static WrappingKeyUri parse(String text) throws InputException {
     return Inputs.parse(
         "--key: ",
         () ->

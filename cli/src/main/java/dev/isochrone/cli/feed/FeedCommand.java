@@ -41,6 +41,7 @@ import picocli.CommandLine.Parameters;
     subcommands = {
       FeedCommand.Create.class,
       FeedCommand.Consume.class,
+      SinkCommand.class,
       FeedCommand.ListGroups.class,
       FeedCommand.Reset.class,
       CommandLine.HelpCommand.class

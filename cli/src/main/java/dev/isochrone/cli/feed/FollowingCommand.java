@@ -18,7 +18,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import picocli.CommandLine.Option;
 
-/** A command that prints changes until Ctrl-C or a limit. */
+/** A command that takes changes until Ctrl-C or a limit. */
 abstract class FollowingCommand extends ClientCommand {
   private static final int STOP_SECONDS_MAX = 5;
 
@@ -54,11 +54,12 @@ abstract class FollowingCommand extends ClientCommand {
   }
 
   interface Read<T> {
-    Optional<T> run() throws RefusedException, InterruptedException;
+    Optional<T> run() throws RefusedException, InterruptedException, InputException;
   }
 
   /** Reports a refusal that can pass, and lets the command go on. */
-  final <T> Optional<T> unlessPassing(Read<T> read) throws RefusedException, InterruptedException {
+  final <T> Optional<T> unlessPassing(Read<T> read)
+      throws RefusedException, InterruptedException, InputException {
     try {
       return read.run();
     } catch (RefusedException e) {

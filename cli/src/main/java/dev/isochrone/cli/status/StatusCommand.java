@@ -5,6 +5,7 @@ import dev.isochrone.cli.command.ExitCode;
 import dev.isochrone.cli.output.CommandOutput;
 import dev.isochrone.cli.output.TableColumns;
 import dev.isochrone.client.IsochroneClient;
+import dev.isochrone.diagnosis.BackupProblems;
 import dev.isochrone.diagnosis.Diagnosis;
 import dev.isochrone.diagnosis.OpenFailovers;
 import dev.isochrone.diagnosis.OpenRelocation;
@@ -13,6 +14,7 @@ import dev.isochrone.diagnosis.Problem;
 import dev.isochrone.diagnosis.StatusResponses;
 import dev.isochrone.diagnosis.StatusResponses.ReplicaReport;
 import dev.isochrone.diagnosis.TransactionsInDoubt;
+import dev.isochrone.hlc.PhysicalClock;
 import dev.isochrone.model.NodeId;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.refusal.RefusedException;
@@ -20,6 +22,7 @@ import dev.isochrone.wire.cluster.NodeStatus;
 import dev.isochrone.wire.cluster.ReplicaStatus;
 import dev.isochrone.wire.cluster.ReplicaStatus.Leadership;
 import dev.isochrone.wire.cluster.ReplicaStatus.Storage;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -109,6 +112,7 @@ public final class StatusCommand extends ClientCommand {
             .table(REPLICAS.headers(), rows(responses))
             .json("nodes", nodes(responses).toJson(responses.byNode().keySet()));
     addProblems(result, problems);
+    addBackups(result, client);
     addUpkeep(result, client, responses);
     output.print(result);
     boolean anyFailure = problems.stream().anyMatch(problem -> problem.kind().isFailure());
@@ -138,6 +142,17 @@ public final class StatusCommand extends ClientCommand {
         .json(
             "partitions",
             node -> responses.find(node).map(status -> REPLICAS.toJson(ReplicaReport.of(status))));
+  }
+
+  /**
+   * These warnings have their own member in JSON: programs take no findings for a healthy cluster.
+   */
+  private static void addBackups(CommandOutput result, IsochroneClient client) {
+    List<Problem> warnings =
+        BackupProblems.request(client, Instant.ofEpochMilli(PhysicalClock.system().millis()));
+    warnings.forEach(
+        warning -> result.text("backup", warning.line()).text("  next", warning.next()));
+    result.json("backup_findings", PROBLEMS.toJson(warnings));
   }
 
   /** Adds what the controllers do by themselves, of regions in which they answer. */

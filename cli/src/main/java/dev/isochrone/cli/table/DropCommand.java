@@ -5,8 +5,10 @@ import dev.isochrone.cli.command.ExitCode;
 import dev.isochrone.cli.command.InputException;
 import dev.isochrone.cli.output.CommandOutput;
 import dev.isochrone.client.IsochroneClient;
+import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.server.config.DurationText;
 import java.io.Console;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -16,7 +18,10 @@ import picocli.CommandLine.Parameters;
 /** {@code isochrone table drop}. */
 @Command(
     name = "drop",
-    description = {"Drops a table and its rows in all regions.", "This cannot be undone."},
+    description = {
+      "Drops a table and its rows in all regions.",
+      "A table with history is kept for its window: 'isochrone table undrop' brings it back."
+    },
     footer = "  isochrone table drop cities --yes")
 final class DropCommand extends ClientCommand {
   @Parameters(paramLabel = "NAME", description = "The table.")
@@ -25,20 +30,43 @@ final class DropCommand extends ClientCommand {
   @Option(names = "--yes", description = "Do not ask for confirmation.")
   private boolean yes;
 
+  @Option(names = "--purge", description = "Delete the rows at once. This cannot be undone.")
+  private boolean isPurge;
+
+  @Option(
+      names = "--id",
+      paramLabel = "ID",
+      description =
+          "With --purge: a table that was dropped before; see 'isochrone table list --dropped'.")
+  private @Nullable Integer id;
+
   @Override
   protected ExitCode run() throws Exception {
-    IsochroneClient client = connect();
-    TableName table = client.table(name).name();
-    TableSpec tableSpec =
-        client.directory().table(table).orElseThrow(); // client.table() has checked that it exists.
-    if (!yes) {
-      confirm(table, System.console());
+    if (id != null && !isPurge) {
+      throw new InputException("--id names a table that is dropped already, so it needs --purge");
     }
-    client.schema().dropTable(table);
+    IsochroneClient client = connect();
+    TableSpec table = id == null ? find(client) : UndropCommand.find(client, name, id);
+    if (!yes) {
+      confirm(table.undropped().name(), System.console());
+    }
+    if (isPurge) {
+      client.schema().purgeTable(table);
+    } else {
+      client.schema().dropTable(table.name());
+    }
     print(
-        tableSpec,
-        SchemaPropagation.await(client, directory -> directory.wasDropped(tableSpec.id())));
+        table.undropped(),
+        SchemaPropagation.await(client, directory -> directory.wasDropped(table.id())));
     return ExitCode.DONE;
+  }
+
+  private TableSpec find(IsochroneClient client) throws RefusedException {
+    TableName table = client.table(name).name();
+    return client
+        .directory()
+        .table(table)
+        .orElseThrow(); // client.table() has checked that it exists.
   }
 
   static void confirm(TableName table, @Nullable Console console) throws InputException {
@@ -75,6 +103,12 @@ final class DropCommand extends ClientCommand {
             .json("id", table.id())
             .json("dropped", true);
     schemaPropagation.addTo(result);
+    if (!isPurge && table.attributes().hasHistory()) {
+      result.text(
+          "to undo",
+          "isochrone table undrop %s, within %s"
+              .formatted(table.name(), DurationText.inLargestUnit(table.attributes().history())));
+    }
     output.print(result);
   }
 }

@@ -4,11 +4,13 @@ import dev.isochrone.cli.command.ClientCommand;
 import dev.isochrone.cli.command.ExitCode;
 import dev.isochrone.cli.output.CommandOutput;
 import dev.isochrone.cli.output.TableColumns;
+import dev.isochrone.cli.row.MomentText;
 import dev.isochrone.client.IsochroneClient;
 import dev.isochrone.diagnosis.StatusResponses;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.server.config.TablePart;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 
 /** {@code isochrone table list}. */
 @Command(
@@ -19,9 +21,29 @@ import picocli.CommandLine.Command;
     },
     footer = "  isochrone table list")
 final class ListCommand extends ClientCommand {
+  private static final TableColumns<TableSpec> DROPPED =
+      new TableColumns<TableSpec>()
+          .add("TABLE", "table", table -> table.undropped().name())
+          .add("ID", "id", TableSpec::id)
+          .add(
+              "DROPPED", "dropped_at", table -> MomentText.time(table.dropped().orElseThrow().at()))
+          .add(
+              "KEPT UNTIL",
+              "kept_until",
+              table -> table.dropped().orElseThrow().keptUntil(table.attributes().history()));
+
+  @Option(
+      names = "--dropped",
+      description = "List the dropped tables that can be undropped instead.")
+  private boolean listsDropped;
+
   @Override
   protected ExitCode run() throws Exception {
     IsochroneClient client = connect();
+    if (listsDropped) {
+      output.print(new CommandOutput().table("tables", DROPPED, client.schema().droppedTables()));
+      return ExitCode.DONE;
+    }
     RowCounts live = RowCounts.of(StatusResponses.requestIfPermitted(client));
     output.print(
         new CommandOutput()

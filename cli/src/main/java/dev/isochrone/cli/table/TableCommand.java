@@ -7,7 +7,8 @@ import picocli.CommandLine.Command;
 /** {@code isochrone table}. */
 @Command(
     name = "table",
-    description = "Creates, lists, describes, changes, relocates, empties and drops tables.",
+    description =
+        "Creates, lists, describes, changes, relocates, empties, drops and undrops tables.",
     synopsisSubcommandLabel = "COMMAND",
     subcommands = {
       CreateCommand.class,
@@ -17,6 +18,7 @@ import picocli.CommandLine.Command;
       RelocateCommand.class,
       TruncateCommand.class,
       DropCommand.class,
+      UndropCommand.class,
       CommandLine.HelpCommand.class
     },
     footerHeading = "%nExample:%n",

@@ -89,7 +89,7 @@ class NodeUpkeepTest {
                     .contains("DISK_FULL"));
     assertThat(replica(A, 0).metadata().parts().rowCounts()).isNotEmpty();
 
-    run("table drop rows --yes");
+    run("table drop rows --yes --purge");
 
     await().atMost(PATIENCE).until(() -> replica(A, 0).metadata().parts().rowCounts().isEmpty());
   }

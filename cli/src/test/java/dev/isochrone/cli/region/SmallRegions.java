@@ -81,7 +81,7 @@ final class SmallRegions implements AutoCloseable {
     String file = describe(List.of(regions), List.of());
     startControllers(regions);
     Outcomes.done(Command.run("init", "-f", file));
-    startNodes(regions);
+    startNodes(Stream.of(regions).filter(region -> !region.equals(WITNESS)).toArray(String[]::new));
   }
 
   /** Writes the cluster's file, and returns its path. */

@@ -49,7 +49,8 @@ public record Problem(Kind kind, String where, String says, Optional<Instant> si
     FEW_VOTES,
     UPGRADE_NOT_FINAL,
     RESIDENCY,
-    RELOCATION;
+    RELOCATION,
+    BACKUP;
 
     /** Returns the name in JSON output, such as {@code node-silent}. */
     public String label() {
@@ -64,6 +65,7 @@ public record Problem(Kind kind, String where, String says, Optional<Instant> si
       return this != FEW_VOTES
           && this != RESIDENCY
           && this != RELOCATION
+          && this != BACKUP
           && this != UPGRADE_NOT_FINAL;
     }
   }

@@ -34,6 +34,11 @@ public record MovedScope(
     }
   }
 
+  /** The same scope after its table was renamed. */
+  public MovedScope of(TableName renamed) {
+    return new MovedScope(renamed, scope, home, epoch, former, reason, time, takenFrom);
+  }
+
   /** The same home for the rows of another scope. */
   public MovedScope as(ScopeId other) {
     return new MovedScope(table, other, home, epoch, former, reason, time, takenFrom);

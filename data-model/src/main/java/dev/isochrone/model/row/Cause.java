@@ -10,7 +10,9 @@ public enum Cause {
   MERGE(3),
   OPERATOR(4),
   RE_HOME(5),
-  ADOPTED_TENTATIVE(6);
+  ADOPTED_TENTATIVE(6),
+  /** A deletion that also hides the earlier versions, and removes the conflict records. */
+  ERASURE(7);
 
   private static final List<Cause> BY_NUMBER = List.of(values());
 
@@ -20,7 +22,7 @@ public enum Cause {
     this.number = number;
   }
 
-  /** The number in stored records; 1 to 6, in the order of declaration. */
+  /** The number in stored records; 1 to 7, in the order of declaration. */
   public int number() {
     return number;
   }

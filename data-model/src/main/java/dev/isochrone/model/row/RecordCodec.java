@@ -124,6 +124,11 @@ public final class RecordCodec {
     return (record.at(FLAGS_OFFSET) & TOMBSTONE) != 0;
   }
 
+  /** Whether a verified record has the cause {@link Cause#ERASURE}. */
+  public static boolean isErasure(Bytes record) {
+    return isTombstone(record) && record.at(FIXED_BYTES - 1) == Cause.ERASURE.number();
+  }
+
   /** Whether a verified record is a set of siblings. */
   public static boolean isSiblings(Bytes record) {
     return (record.at(FLAGS_OFFSET) & SIBLINGS) != 0;

@@ -2,10 +2,9 @@ package dev.isochrone.model.subject;
 
 import dev.isochrone.model.bytes.ByteWriter;
 import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.model.bytes.Sha256;
 import dev.isochrone.model.key.Key;
 import dev.isochrone.model.key.KeyTuple;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 
 /**
@@ -31,13 +30,8 @@ public record SubjectScope(int table, Bytes selector) {
 
   /** The rows whose keys begin with the same value as this key. */
   public static SubjectScope of(int table, Key key) {
-    byte[] input = new ByteWriter().u32(table).raw(KeyTuple.encode(key.prefix(1))).toArray();
-    try {
-      byte[] digest = MessageDigest.getInstance("SHA-256").digest(input);
-      return new SubjectScope(table, Bytes.wrap(Arrays.copyOf(digest, SELECTOR_BYTES)));
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every JDK has SHA-256", e);
-    }
+    byte[] digest = Sha256.of(new ByteWriter().u32(table).raw(KeyTuple.encode(key.prefix(1))));
+    return new SubjectScope(table, Bytes.wrap(Arrays.copyOf(digest, SELECTOR_BYTES)));
   }
 
   boolean overlaps(SubjectScope other) {

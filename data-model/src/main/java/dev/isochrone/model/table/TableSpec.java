@@ -1,5 +1,6 @@
 package dev.isochrone.model.table;
 
+import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.document.ValueType;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
@@ -24,6 +25,7 @@ import java.util.stream.Stream;
  * @param columns the declared columns; if there are none, any document is valid
  * @param versions the current versions of schema, conflict policy and home rule. They are stored
  *     with each row, so that later readers know what applied when it was written.
+ * @param dropped empty in the directories of clients
  */
 public record TableSpec(
     int id,
@@ -34,7 +36,8 @@ public record TableSpec(
     Placement placement,
     Versions versions,
     TableAttributes attributes,
-    LoadState load) {
+    LoadState load,
+    Optional<Dropped> dropped) {
 
   public static final int KEY_COLUMNS_MAX = 16;
 
@@ -363,7 +366,8 @@ public record TableSpec(
         placement,
         versions,
         attributes,
-        LoadState.NONE);
+        LoadState.NONE,
+        Optional.empty());
   }
 
   /** A table with {@link TableAttributes#NONE}. */
@@ -383,7 +387,9 @@ public record TableSpec(
    * have the table keep it.
    */
   public Optional<Refusal> checkCreatable() {
-    if (placement.locality() == TableLocality.GLOBAL) {
+    if (name.namespace().equals(Dropped.NAMESPACE)) {
+      return notSupported("this namespace is reserved for dropped tables");
+    } else if (placement.locality() == TableLocality.GLOBAL) {
       return notSupported(
           "locality global is not supported; use regional-by-table, and read the copies in other"
               + " regions with consistency eventual or bounded-staleness");
@@ -400,14 +406,14 @@ public record TableSpec(
   /** A copy with another placement. */
   public TableSpec with(Placement other) {
     return new TableSpec(
-        id, name, key, partitionKeyColumns, columns, other, versions, attributes, load);
+        id, name, key, partitionKeyColumns, columns, other, versions, attributes, load, dropped);
   }
 
   /** A copy that a stage of a relocation has reached, at this home version. */
   public TableSpec relocatedAt(int homeVersion) {
     Versions next = new Versions(homeVersion, versions.schema(), versions.policy());
     return new TableSpec(
-        id, name, key, partitionKeyColumns, columns, placement, next, attributes, load);
+        id, name, key, partitionKeyColumns, columns, placement, next, attributes, load, dropped);
   }
 
   /** Whether a relocation has ever begun. Since then, the writer of a row need not hold it. */
@@ -418,7 +424,7 @@ public record TableSpec(
   /** A copy with other attributes. */
   public TableSpec with(TableAttributes other) {
     return new TableSpec(
-        id, name, key, partitionKeyColumns, columns, placement, versions, other, load);
+        id, name, key, partitionKeyColumns, columns, placement, versions, other, load, dropped);
   }
 
   /** A copy with another state of loads. */
@@ -437,10 +443,26 @@ public record TableSpec(
         placement,
         versions,
         attributes,
-        otherLoad);
+        otherLoad,
+        dropped);
   }
 
-  /** The id that the table had before its first load. Subjects name the table by it. */
+  /** The table as it is kept after a drop at this time. */
+  public TableSpec droppedAt(HlcTimestamp at) {
+    return renamed(Dropped.keptName(id), Optional.of(new Dropped(name, at)));
+  }
+
+  /** The table as it was before its drop; itself if it is not dropped. */
+  public TableSpec undropped() {
+    return dropped.isEmpty() ? this : renamed(dropped.get().name(), Optional.empty());
+  }
+
+  private TableSpec renamed(TableName other, Optional<Dropped> drop) {
+    return new TableSpec(
+        id, other, key, partitionKeyColumns, columns, placement, versions, attributes, load, drop);
+  }
+
+  /** The id that the table had before its first load or restore. Subjects name the table by it. */
   public int firstId() {
     return load.firstId() == 0 ? id : load.firstId();
   }
@@ -460,14 +482,21 @@ public record TableSpec(
     return load.open().isPresent() ? load.open().get().table() : name;
   }
 
-  /** Refuses a change of the table's definition or homes while a load is open. */
-  public Optional<Refusal> checkNoLoad() {
+  /** Refuses a change of the table's definition or homes while it is dropped or a load is open. */
+  public Optional<Refusal> checkChangeable() {
+    if (dropped.isPresent()) {
+      return Optional.of(
+          Refusal.of(
+              RefusalCode.NO_SUCH_TABLE,
+              "%s is dropped, but kept; undrop it, or run 'isochrone table drop %1$s --purge --id %s'"
+                  .formatted(dropped.get().name(), id)));
+    }
     return load.open().isPresent() ? closed() : Optional.empty();
   }
 
   /** Refuses a write that a load would lose. */
   public Optional<Refusal> checkWritable() {
-    return isHidden() ? checkReadable() : checkNoLoad();
+    return isHidden() ? checkReadable() : checkChangeable();
   }
 
   /** Refuses a strong read if other nodes may know already that a load has committed. */

@@ -34,16 +34,29 @@ public sealed interface SubjectCommand extends GlobalDirectoryCommand.Feature {
       Optional<TableSpec> table = directory.tableByFirstId(scope.table());
       if (table.isEmpty()) {
         return state.refused(RefusalCode.NO_SUCH_TABLE, "a table of the subject does not exist");
+      } else if (directory.tables().values().stream()
+          .anyMatch(other -> isCopy(other, table.get()))) {
+        return state.refused(
+            RefusalCode.NOT_SUPPORTED,
+            table.get().name()
+                + " shares its subjects with a restored copy; drop one of the two first");
       } else if (table.get().placement().isMerging()) {
         return state.refused(
             RefusalCode.NOT_SUPPORTED,
             table.get().name()
                 + " has the policy merge, and encrypted rows can't merge; use the policy lww or vector");
       } else if (table.get().load().open().isPresent()) { // The hidden table may have plain rows.
-        return new CommandResult<>(state, table.get().checkNoLoad());
+        return new CommandResult<>(state, table.get().checkChangeable());
       }
     }
     return result(state, state.subjects().add(subject));
+  }
+
+  private static boolean isCopy(TableSpec other, TableSpec table) {
+    return other.firstId() == table.firstId()
+        && other.id() != table.id()
+        && !other.isHidden()
+        && other.dropped().isEmpty();
   }
 
   private static CommandResult<GlobalDirectoryState> result(

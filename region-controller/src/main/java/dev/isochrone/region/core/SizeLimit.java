@@ -48,7 +48,7 @@ final class SizeLimit {
     return refused(
         Refusal.of(
             RefusalCode.TOO_LARGE,
-            "the cluster's directory has %s bytes, this change adds %s, and the limit is %s. Drop tables with many mapped values or moved keys, or use shorter values"
+            "the cluster's directory has %s bytes, this change adds %s, and the limit is %s. Drop tables with many mapped values or moved keys, with --purge, or use shorter values"
                 .formatted(size, growth, BYTES_MAX)));
   }
 }

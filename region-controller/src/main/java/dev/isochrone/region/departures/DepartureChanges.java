@@ -56,18 +56,20 @@ record DepartureChanges(GlobalDirectoryState state) {
     }
     DepartureChanges begun =
         new DepartureChanges(
-            state.change(
-                next -> {
-                  next.departures =
-                      state.departures().with(departure, begin.heir().or(() -> earlierHeir));
-                  next.homes = homesWithout(departure);
-                  LostDomains.removeFrom(next);
-                  if (state.openRelocation().isPresent()) {
-                    // Learners must not forget what they get now. They hear of this version first.
-                    next.homes = next.homes.withNextVersion();
-                    next.relocation = next.relocation.map(RelocationRecord::interrupted);
-                  }
-                }));
+                state.change(
+                    next -> {
+                      next.departures =
+                          state.departures().with(departure, begin.heir().or(() -> earlierHeir));
+                      next.homes = homesWithout(departure);
+                      LostDomains.removeFrom(next);
+                      if (state.openRelocation().isPresent()) {
+                        // Learners must not forget what they get now. They hear of this version
+                        // first.
+                        next.homes = next.homes.withNextVersion();
+                        next.relocation = next.relocation.map(RelocationRecord::interrupted);
+                      }
+                    }))
+            .withoutStrandedDrops(region);
     boolean hasRows = known.published().isPresent();
     Optional<Refusal> refusal =
         begun
@@ -177,6 +179,28 @@ record DepartureChanges(GlobalDirectoryState state) {
     return Optional.empty();
   }
 
+  /** A dropped table that is kept must not hold the departure up. */
+  private DepartureChanges withoutStrandedDrops(Region region) {
+    return new DepartureChanges(
+        state.copy(
+            next -> {
+              if (next.tables
+                  .values()
+                  .removeIf(
+                      table ->
+                          table.dropped().isPresent()
+                              && !hasHeir(state.directory(), table, region))) {
+                next.forgetDroppedTables();
+              }
+            }));
+  }
+
+  private boolean hasHeir(Directory directory, TableSpec table, Region region) {
+    return Succession.heir(directory, table, region, Optional.empty())
+        .filter(this::mayInherit)
+        .isPresent();
+  }
+
   private Optional<Refusal> checkRows(Region region) {
     Optional<Refusal> overlap = Operation.REMOVE.check(state);
     if (overlap.isPresent()) {
@@ -184,9 +208,7 @@ record DepartureChanges(GlobalDirectoryState state) {
     }
     Directory directory = state.directory();
     for (TableSpec table : state.tables().values()) {
-      if (Succession.heir(directory, table, region, Optional.empty())
-          .filter(this::mayInherit)
-          .isEmpty()) {
+      if (!hasHeir(directory, table, region)) {
         return refuse(
             RefusalCode.INVALID_REQUEST,
             "the residency domain of table "

@@ -124,6 +124,14 @@ public record MovedHomes(
     return new MovedHomes(next, byTable, history);
   }
 
+  /** Gives the scopes of a table its new name. */
+  public MovedHomes renaming(TableName from, TableName to) {
+    return of(
+        versions,
+        all().stream().map(moved -> moved.table().equals(from) ? moved.of(to) : moved).toList(),
+        history);
+  }
+
   /** Forgets the scopes of all other tables. */
   public MovedHomes retaining(Set<TableName> tables) {
     SortedMap<TableName, SortedMap<Bytes, MovedScope>> kept = new TreeMap<>(byTable);

@@ -41,6 +41,7 @@ public final class Overlaps {
     LOAD(
         "a load or truncation",
         Map.of(DEPARTURE, FIXED_HEIRS, FAILOVER, LATE_WRITES, RELOCATION, FIXED_HOLDERS)),
+    DROP("a drop that keeps the table, or an undrop", Map.of(RELOCATION, FIXED_HOLDERS)),
     RELOCATE("a relocation", AGAINST_NEW_HOMES),
     LEASES("a change of leases", Map.of(FENCING, FIXED_LEASE)),
     KEYS("a change of keys", Map.of()),

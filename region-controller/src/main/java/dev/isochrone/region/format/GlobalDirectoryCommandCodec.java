@@ -47,6 +47,8 @@ public final class GlobalDirectoryCommandCodec implements Codec<GlobalDirectoryC
   private static final int CREATE_SUBJECT = 50;
   private static final int ERASE_SUBJECT = 51;
   private static final int SET_ATTRIBUTES = 60;
+  private static final int KEEP_DROPPED = 61;
+  private static final int UNDROP_TABLE = 62;
 
   @Override
   public Bytes encode(GlobalDirectoryCommand command) {
@@ -112,6 +114,12 @@ public final class GlobalDirectoryCommandCodec implements Codec<GlobalDirectoryC
       LoadCodecs.command(out, load);
     } else if (command instanceof RelocationCommand relocation) {
       RelocationCodecs.command(out, relocation);
+    } else if (command instanceof TableCommand.KeepDropped drop) {
+      TableCodecs.name(out.u8(KEEP_DROPPED), drop.table());
+      out.u32(drop.id()).hlc(drop.at());
+    } else if (command instanceof TableCommand.UndropTable undrop) {
+      TableCodecs.name(out.u8(UNDROP_TABLE), undrop.table());
+      out.u32(undrop.id());
     } else if (command instanceof TableCommand.DropTable drop) {
       TableCodecs.name(out.u8(DROP_TABLE), drop.table());
       out.u32(drop.id());
@@ -152,6 +160,11 @@ public final class GlobalDirectoryCommandCodec implements Codec<GlobalDirectoryC
               TableCodecs.name(in), in.nonNegativeInt("table id"), TableCodecs.attributes(in));
       case DROP_TABLE ->
           new TableCommand.DropTable(TableCodecs.name(in), in.nonNegativeInt("table id"));
+      case KEEP_DROPPED ->
+          new TableCommand.KeepDropped(
+              TableCodecs.name(in), in.nonNegativeInt("table id"), in.hlc());
+      case UNDROP_TABLE ->
+          new TableCommand.UndropTable(TableCodecs.name(in), in.nonNegativeInt("table id"));
       case LoadCodecs.LOAD -> LoadCodecs.command(in);
       case RelocationCodecs.BEGIN, RelocationCodecs.ADVANCE, RelocationCodecs.CANCEL ->
           RelocationCodecs.command(in, kind);

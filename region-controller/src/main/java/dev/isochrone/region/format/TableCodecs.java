@@ -44,11 +44,14 @@ final class TableCodecs {
   /** Added to the same number if a state of loads follows. */
   private static final int HAS_LOAD = 64;
 
+  /** Added to the same number if the table is dropped and kept. */
+  private static final int IS_DROPPED = 32;
+
   private TableCodecs() {}
 
   static void table(ByteWriter out, TableSpec table) {
     out.u32(table.id());
-    name(out, table.name());
+    name(out, table.undropped().name());
     CodecSupport.<KeyColumn>list(
         out, table.key(), (to, column) -> to.string(column.name()).u8(column.type().number()));
     boolean hasAttributes = !table.attributes().equals(TableAttributes.NONE);
@@ -56,7 +59,8 @@ final class TableCodecs {
     out.u8(
         table.partitionKeyColumns()
             | (hasAttributes ? HAS_ATTRIBUTES : 0)
-            | (hasLoad ? HAS_LOAD : 0));
+            | (hasLoad ? HAS_LOAD : 0)
+            | (table.dropped().isPresent() ? IS_DROPPED : 0));
     CodecSupport.<Column>list(out, table.columns(), TableCodecs::column);
     placement(out, table.placement());
     TableSpec.Versions versions = table.versions();
@@ -67,6 +71,7 @@ final class TableCodecs {
     if (hasLoad) {
       LoadCodecs.state(out, table.load());
     }
+    table.dropped().ifPresent(drop -> out.hlc(drop.at()));
   }
 
   static TableSpec table(ByteReader in) throws FormatException {
@@ -79,12 +84,13 @@ final class TableCodecs {
             id,
             name,
             key,
-            partitionKey & ~(HAS_ATTRIBUTES | HAS_LOAD),
+            partitionKey & ~(HAS_ATTRIBUTES | HAS_LOAD | IS_DROPPED),
             CodecSupport.<Column>list(in, TableCodecs::column),
             placement(in),
             new TableSpec.Versions(in.u32(), in.u32(), in.u32()));
     table = (partitionKey & HAS_ATTRIBUTES) == 0 ? table : table.with(attributes(in));
-    return (partitionKey & HAS_LOAD) == 0 ? table : table.with(LoadCodecs.state(in));
+    table = (partitionKey & HAS_LOAD) == 0 ? table : table.with(LoadCodecs.state(in));
+    return (partitionKey & IS_DROPPED) == 0 ? table : table.droppedAt(in.hlc());
   }
 
   private static KeyColumn keyColumn(ByteReader in) throws FormatException {

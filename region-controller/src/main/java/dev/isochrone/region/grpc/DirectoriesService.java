@@ -19,6 +19,9 @@ import dev.isochrone.api.internal.v1.TableAnswer;
 import dev.isochrone.api.v1.RegionsGrpc;
 import dev.isochrone.api.v1.SetAttributesRequest;
 import dev.isochrone.api.v1.TablesGrpc;
+import dev.isochrone.api.v1.UndropTableRequest;
+import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.hlc.PhysicalClock;
 import dev.isochrone.model.ClusterId;
 import dev.isochrone.model.FormatLevel;
 import dev.isochrone.model.refusal.Outcome;
@@ -36,6 +39,7 @@ import dev.isochrone.region.directory.DirectoryView;
 import dev.isochrone.region.directory.GlobalDirectoryState;
 import dev.isochrone.region.format.GlobalStateCodec;
 import dev.isochrone.region.nodes.RegionNodes;
+import dev.isochrone.region.tables.DroppedTables;
 import dev.isochrone.region.tables.TableCommand;
 import dev.isochrone.server.Services;
 import dev.isochrone.server.directory.Relays;
@@ -149,16 +153,21 @@ public final class DirectoriesService {
         services,
         TablesGrpc.getSetAttributesMethod(),
         this::setAttributes,
-        answer ->
-            dev.isochrone.api.v1.TableAnswer.newBuilder().setTable(answer.getTable()).build());
+        DirectoriesService::toPublic);
     services.add(
         DirectoriesGrpc.getDropTableMethod(),
         request ->
             controlPlane.change(
                 DirectoriesWire.cluster(request.getClusterId()),
-                new TableCommand.DropTable(
-                    parseTableName(request.getTable()), request.getTableId())),
+                new DroppedTables(controlPlane.global())
+                    .drop(
+                        parseTableName(request.getTable()),
+                        request.getTableId(),
+                        request.getPurge(),
+                        HlcTimestamp.of(PhysicalClock.system().millis(), 0))),
         DirectoriesService::toAnswer);
+    Relays.serve(
+        services, TablesGrpc.getUndropTableMethod(), this::undrop, DirectoriesService::toPublic);
     services.add(
         DirectoriesGrpc.getCreateDomainMethod(),
         request ->
@@ -208,7 +217,10 @@ public final class DirectoriesService {
       throws RefusedException {
     TableCommand.CreateTable create =
         DirectoriesWire.createTable(
-            request.getRequest(), request.getTable(), controlPlane.global());
+            request.getRequest(),
+            request.getTable(),
+            request.getSubjectsOf(),
+            controlPlane.global());
     ClusterId cluster = DirectoriesWire.cluster(request.getClusterId());
     return tableAfter(
         controlPlane.createTable(cluster, create, request.getKnownTable()),
@@ -238,6 +250,18 @@ public final class DirectoriesService {
                         command -> controlPlane.change(cluster, command),
                         refusal -> refused(refusal))),
         name);
+  }
+
+  private CompletableFuture<Outcome<TableAnswer>> undrop(
+      ClusterId cluster, UndropTableRequest request) throws RefusedException {
+    TableName name = parseTableName(request.getTable());
+    return tableAfter(
+        controlPlane.change(cluster, new TableCommand.UndropTable(name, request.getTableId())),
+        name);
+  }
+
+  private static dev.isochrone.api.v1.TableAnswer toPublic(TableAnswer answer) {
+    return dev.isochrone.api.v1.TableAnswer.newBuilder().setTable(answer.getTable()).build();
   }
 
   /** The table after a change. If the command was repeated, it may have been dropped. */

@@ -11,6 +11,7 @@ import dev.isochrone.api.internal.v1.SubmitRequest;
 import dev.isochrone.api.v1.ResidencyDomain;
 import dev.isochrone.api.v1.SetAttributesRequest;
 import dev.isochrone.consensus.LogPosition;
+import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.ClusterId;
 import dev.isochrone.model.Coordinates;
 import dev.isochrone.model.Endpoint;
@@ -23,6 +24,7 @@ import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.table.DomainName;
+import dev.isochrone.model.table.LoadState;
 import dev.isochrone.model.table.TableAttributes;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
@@ -212,7 +214,7 @@ public final class DirectoriesWire {
   }
 
   static TableCommand.CreateTable createTable(
-      String request, dev.isochrone.api.v1.Table table, GlobalDirectoryState state)
+      String request, dev.isochrone.api.v1.Table table, int subjectsOf, GlobalDirectoryState state)
       throws RefusedException {
     // Placeholders: the global directory assigns the id and versions later.
     dev.isochrone.api.v1.Table definition =
@@ -223,12 +225,18 @@ public final class DirectoriesWire {
             .setPolicyVersion(1)
             .clearAttributes()
             .clearLoad()
+            .clearDropped()
             .build();
     TableSpec plain = TableWire.fromProto(definition).orThrow();
     FieldPath path = FieldPath.of("table").field("attributes");
     TableAttributes attributes =
         TableAttributesWire.read(table.getAttributes(), defaultAttributes(plain, state), path);
-    TableSpec spec = path.construct(() -> plain.with(attributes));
+    var load =
+        new LoadState(
+            FieldPath.of("subjects_of").nonNegative(subjectsOf),
+            HlcTimestamp.MIN,
+            Optional.empty());
+    TableSpec spec = path.construct(() -> plain.with(attributes).with(load));
     return FieldPath.of("request").construct(() -> new TableCommand.CreateTable(request, spec));
   }
 

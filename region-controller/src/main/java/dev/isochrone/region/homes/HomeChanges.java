@@ -93,7 +93,7 @@ final class HomeChanges {
     }
     return unless(
         HomeChecks.checkUnmoved(move.request(), List.of(present))
-            .or(table::checkNoLoad)
+            .or(table::checkChangeable)
             .or(() -> Operation.MOVE.check(state))
             .or(() -> checks.checkMove(Operation.MOVE, table, present, move.to()))
             .or(() -> checks.checkLimit(table, scope)),

@@ -69,13 +69,15 @@ record RelocationPlan(GlobalDirectoryState after, List<Scope> scopes) {
   static RelocationPlan of(GlobalDirectoryState state, RelocationOrder order, Instant time)
       throws RefusedException {
     NextPlacement next = new NextPlacement(state, time);
+    for (TableSpec table : next.tables(order)) {
+      Optional<Refusal> closed = table.checkChangeable();
+      if (closed.isPresent()) {
+        throw closed.get().asException();
+      }
+    }
     GlobalDirectoryState after = next.of(order);
     List<Scope> scopes = new ArrayList<>();
     for (TableSpec table : next.tables(order)) {
-      Optional<Refusal> loading = table.checkNoLoad();
-      if (loading.isPresent()) {
-        throw loading.get().asException();
-      }
       Side old = new Side(state, table.name(), order);
       Side changed = new Side(after, table.name(), order);
       for (Optional<ScopeId> id : Sets.union(old.scopes(), changed.scopes())) {

@@ -131,7 +131,7 @@ record LoadChanges(GlobalDirectoryState state, LoadCommand command) {
     }
     Optional<Refusal> refusal =
         table
-            .checkNoLoad()
+            .checkChangeable()
             .or(() -> Overlaps.Operation.LOAD.check(state))
             .or(() -> Overlaps.Operation.LOAD.checkRelocation(state, table))
             .or(() -> checkRuleSuffices(table))

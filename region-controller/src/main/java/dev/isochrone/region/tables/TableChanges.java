@@ -23,6 +23,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /**
  * Applies commands that change tables and residency domains. Pure functions that return the next
@@ -43,6 +44,10 @@ record TableChanges(GlobalDirectoryState state) {
       return alter(set.table(), set.id(), table -> setAttributes(table, set.attributes()));
     } else if (command instanceof TableCommand.DropTable drop) {
       return drop(drop.table(), drop.id());
+    } else if (command instanceof TableCommand.KeepDropped drop) {
+      return new DroppedTables(state).keep(drop);
+    } else if (command instanceof TableCommand.UndropTable undrop) {
+      return new DroppedTables(state).undrop(undrop.table(), undrop.id());
     } else if (command instanceof TableCommand.CreateDomain create) {
       return createDomain(create.domain());
     }
@@ -66,9 +71,13 @@ record TableChanges(GlobalDirectoryState state) {
     if (overlap.isPresent()) {
       return new CommandResult<>(state, overlap);
     } else if (state.tables().size() == GlobalDirectoryState.TABLES_MAX) {
-      return tooMany(GlobalDirectoryState.TABLES_MAX + " tables");
+      return createInPlaceOfDropped(
+          request, definition, GlobalDirectoryState.TABLES_MAX + " tables");
     } else if (countNames() + countNames(definition) > NAMES_MAX) {
-      return tooMany(NAMES_MAX + " columns and mapped values in all tables");
+      return createInPlaceOfDropped(
+          request, definition, NAMES_MAX + " columns and mapped values in all tables");
+    } else if (definition.load().firstId() >= state.numbers().table()) {
+      return state.refused(RefusalCode.INVALID_REQUEST, "subjects_of: no table has had this id");
     }
     TableSpec tableSpec =
         new TableSpec(
@@ -79,8 +88,19 @@ record TableChanges(GlobalDirectoryState state) {
             definition.columns(),
             definition.placement(),
             TableSpec.Versions.FIRST,
-            definition.attributes());
+            definition.attributes(),
+            definition.load(),
+            Optional.empty());
     return withTable(tableSpec, state.numbers().withCreatedTable(request));
+  }
+
+  private CommandResult<GlobalDirectoryState> createInPlaceOfDropped(
+      String request, TableSpec definition, String bound) {
+    return new DroppedTables(state)
+        .withoutOldest()
+        .map(room -> new TableChanges(room).create(request, definition))
+        .filter(result -> result.refusal().isEmpty())
+        .orElseGet(() -> tooMany(bound));
   }
 
   /** The next members of a domain would not get the new table's rows. */
@@ -108,7 +128,7 @@ record TableChanges(GlobalDirectoryState state) {
     if (table.isEmpty()) {
       return noSuchTable(name, id);
     }
-    Optional<Refusal> loading = table.get().checkNoLoad();
+    Optional<Refusal> loading = table.get().checkChangeable();
     return loading.isPresent() ? new CommandResult<>(state, loading) : change.apply(table.get());
   }
 
@@ -136,7 +156,8 @@ record TableChanges(GlobalDirectoryState state) {
               table.placement(),
               new TableSpec.Versions(old.rule(), old.schema() + 1, old.policy()),
               table.attributes(),
-              table.load()),
+              table.load(),
+              table.dropped()),
           state.numbers());
     } catch (IllegalArgumentException e) {
       return state.refused(RefusalCode.INVALID_REQUEST, String.valueOf(e.getMessage()));
@@ -177,7 +198,7 @@ record TableChanges(GlobalDirectoryState state) {
     }
   }
 
-  private CommandResult<GlobalDirectoryState> drop(TableName name, int id) {
+  CommandResult<GlobalDirectoryState> drop(TableName name, int id) {
     Optional<TableSpec> table = find(name, id);
     if (table.isPresent()) {
       return withTables(
@@ -264,17 +285,16 @@ record TableChanges(GlobalDirectoryState state) {
   }
 
   private CommandResult<GlobalDirectoryState> dropDomain(DomainName name) {
-    Optional<TableSpec> bound =
-        state.tables().values().stream()
-            .filter(table -> table.placement().domains().contains(name))
-            .findFirst();
+    Predicate<TableSpec> isBound = table -> table.placement().domains().contains(name);
+    GlobalDirectoryState purged = new DroppedTables(state).without(isBound);
+    Optional<TableSpec> bound = purged.tables().values().stream().filter(isBound).findFirst();
     if (bound.isPresent()) {
       return state.refused(
           RefusalCode.INVALID_REQUEST,
           "table " + bound.get().name() + " is bound to domain " + name + "; drop the table first");
     }
     return state.domains().containsKey(name)
-        ? state.validated(state.change(next -> next.domains.remove(name)))
+        ? state.validated(purged.change(next -> next.domains.remove(name)))
         : CommandResult.done(state);
   }
 }

@@ -8,6 +8,7 @@ import dev.isochrone.model.table.Column;
 import dev.isochrone.model.table.FollowUsers;
 import dev.isochrone.model.table.KeyColumn;
 import dev.isochrone.model.table.KeyType;
+import dev.isochrone.model.table.LoadState;
 import dev.isochrone.model.table.TableAttributes;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.region.directory.GlobalDirectoryState;
@@ -34,8 +35,13 @@ final class TableCheck {
           .or(() -> check(state, table.placement()))
           .or(() -> check(state, table.attributes()))
           .or(() -> checkReadable(table, table.attributes()))
+          .or(
+              () ->
+                  table.load().equals(LoadState.NONE) ? Optional.empty() : checkAttributesOn(state))
           .or(() -> table.key().stream().flatMap(key -> check(state, key).stream()).findFirst())
           .or(() -> table.columns().stream().flatMap(c -> check(state, c).stream()).findFirst());
+    } else if (command instanceof TableCommand.UndropTable) {
+      return checkAttributesOn(state);
     } else if (command instanceof TableCommand.SetPlacement set) {
       return check(state, set.placement());
     } else if (command instanceof TableCommand.SetAttributes set) {

@@ -1,5 +1,6 @@
 package dev.isochrone.region.tables;
 
+import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.table.Column;
 import dev.isochrone.model.table.DomainName;
@@ -61,7 +62,13 @@ public sealed interface TableCommand extends GlobalDirectoryCommand.Feature {
   record SetAttributes(TableName table, int id, TableAttributes attributes)
       implements TableCommand {}
 
-  /** Drops a table. Its id is never reused. */
+  /** Drops a table with history, and keeps it under another name. */
+  record KeepDropped(TableName table, int id, HlcTimestamp at) implements TableCommand {}
+
+  /** Gives a dropped table that is kept its name back. */
+  record UndropTable(TableName table, int id) implements TableCommand {}
+
+  /** Drops a table for good, also one that is kept. Its id is never reused. */
   record DropTable(TableName table, int id) implements TableCommand {}
 
   /** Creates a residency domain. Only a relocation changes its regions. */

@@ -246,6 +246,13 @@ class DirectoryGoldenTest {
     requirePlaced("reads-bounded", all, two.withReadLevel(ReadLevel.within(Duration.ofSeconds(5))));
   }
 
+  @Test
+  void keptDrops() throws Exception {
+    TableName users = TableName.parse("users");
+    requireGlobal("keep-dropped", new TableCommand.KeepDropped(users, 7, HlcTimestamp.of(9, 0)));
+    requireGlobal("undrop-table", new TableCommand.UndropTable(users, 7));
+  }
+
   private static void requirePlaced(String name, TableSpec table, TableSpec.Placement placement)
       throws Exception {
     TableSpec with =

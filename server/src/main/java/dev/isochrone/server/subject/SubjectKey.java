@@ -61,7 +61,7 @@ public final class SubjectKey {
   }
 
   /** Blocks. */
-  static SubjectKey unwrap(long subject, Bytes wrapped, WrappingKey wrapping)
+  public static SubjectKey unwrap(long subject, Bytes wrapped, WrappingKey wrapping)
       throws WrappingKeyException {
     return new SubjectKey(subject, wrapping.unwrap(wrapped.shared(), context(subject)));
   }

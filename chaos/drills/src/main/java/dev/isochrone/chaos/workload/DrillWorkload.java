@@ -170,7 +170,7 @@ public final class DrillWorkload implements AutoCloseable {
 
   private void drop(Schema schema) throws RefusedException {
     try {
-      schema.dropTable(context.table());
+      schema.purgeTable(context.table());
     } catch (RefusedException e) {
       if (e.refusal().code() != RefusalCode.NO_SUCH_TABLE) {
         throw e;

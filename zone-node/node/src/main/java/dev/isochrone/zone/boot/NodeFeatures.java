@@ -30,6 +30,8 @@ import dev.isochrone.zone.conflicts.ConflictSettler;
 import dev.isochrone.zone.conflicts.ConflictView;
 import dev.isochrone.zone.conflicts.grpc.ConflictsService;
 import dev.isochrone.zone.encryption.grpc.EncryptionFeature;
+import dev.isochrone.zone.erasure.RowEraser;
+import dev.isochrone.zone.erasure.grpc.ErasureFeature;
 import dev.isochrone.zone.expiry.ExpiryFeature;
 import dev.isochrone.zone.failover.grpc.FailoverFeature;
 import dev.isochrone.zone.feature.NodeFeature;
@@ -47,6 +49,7 @@ import dev.isochrone.zone.health.watchdog.Watchdog;
 import dev.isochrone.zone.history.grpc.HistoryFeature;
 import dev.isochrone.zone.idle.grpc.IdleFeature;
 import dev.isochrone.zone.links.grpc.LinksFeature;
+import dev.isochrone.zone.read.HistoryThreads;
 import dev.isochrone.zone.replicas.HistoryUpkeep;
 import dev.isochrone.zone.replicas.ReplicaManager;
 import dev.isochrone.zone.replicas.ReplicasFeature;
@@ -134,6 +137,9 @@ final class NodeFeatures {
             new ConflictsService(conflicts, scans, requestIds, gateway.redirects()),
             new HistoryFeature(gateway, replicas::all, historyReads, requestIds),
             feeds,
+            new ErasureFeature(
+                node,
+                new RowEraser(gateway, replicas, node.clock(), new HistoryThreads(historyReads))),
             new MembershipFeature(node, security.audit()),
             new ClusterService(view, requestIds),
             new TablesFeature(node),

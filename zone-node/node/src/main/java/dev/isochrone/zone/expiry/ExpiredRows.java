@@ -95,7 +95,7 @@ record ExpiredRows(Gateway gateway, RowSealer sealer, HybridClock clock) {
 
   /** A load takes no other writes than its own. */
   static boolean canExpire(TableSpec table) {
-    return !table.attributes().ttl().isNone() && table.checkNoLoad().isEmpty();
+    return !table.attributes().ttl().isNone() && table.checkChangeable().isEmpty();
   }
 
   /**

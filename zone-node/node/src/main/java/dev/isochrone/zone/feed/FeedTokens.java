@@ -48,7 +48,10 @@ final class FeedTokens {
         || token.tableId() > rows.directory().lastTableId()) {
       throw ReplicaFeed.UNSETTLED.asException();
     } else if (token.tableId() != rows.table().id()) {
-      throw rows.directory().table(token.tableId()).isPresent()
+      throw rows.directory()
+              .table(token.tableId())
+              .filter(table -> table.dropped().isEmpty())
+              .isPresent()
           ? invalid("belongs to another table")
           : ReplicaFeed.gone("the token's table was dropped, or replaced by a load");
     } else if (rows.scope().domain().isPresent()

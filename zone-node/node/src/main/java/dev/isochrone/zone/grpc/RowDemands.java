@@ -232,6 +232,23 @@ public record RowDemands(Directory directory, PhysicalClock clock) {
     return isOther ? Target.ofUnknown(parsed.orElseThrow()) : table(name);
   }
 
+  /**
+   * The same, or all rows of the dropped table with this id and either of its names. Grants apply
+   * to the name that it had.
+   */
+  public Target tableOrDropped(String name, int id) {
+    return directory
+        .table(id)
+        .filter(table -> table.dropped().isPresent())
+        .filter(
+            table ->
+                Stream.of(table, table.undropped())
+                    .anyMatch(named -> name(name).equals(Optional.of(named.name()))))
+        .map(TableSpec::undropped)
+        .map(this::table)
+        .orElseGet(() -> tableIfCurrent(name, id));
+  }
+
   public Target table(TableSpec table) {
     return Target.of(table, () -> directory.homes(table));
   }
@@ -256,6 +273,7 @@ public record RowDemands(Directory directory, PhysicalClock clock) {
             .setSchemaVersion(1)
             .setPolicyVersion(1)
             .clearLoad()
+            .clearDropped()
             .build();
     return valueOf(TableWire.fromProto(complete))
         .map(this::table)

@@ -23,7 +23,7 @@ public record ScanSegment(int partition, StoredKeyRange keys, Optional<Slot> nex
    *
    * @param resume a token of this scan with a slot
    */
-  static ScanSegment first(
+  public static ScanSegment first(
       Layout layout, RangeLocation rangeLocation, Optional<ResumeToken> resume) {
     StoredKeyRange remaining =
         resume.map(token -> token.remaining(rangeLocation.keys())).orElse(rangeLocation.keys());

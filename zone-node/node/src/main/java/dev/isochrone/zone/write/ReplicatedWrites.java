@@ -69,7 +69,7 @@ public final class ReplicatedWrites {
    *
    * @param row one of the rows
    */
-  CompletableFuture<Outcome<Version>> write(
+  public CompletableFuture<Outcome<Version>> write(
       PartitionReplica replica,
       LocatedRow row,
       WriteConcern concern,

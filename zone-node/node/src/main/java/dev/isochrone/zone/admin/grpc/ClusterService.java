@@ -79,11 +79,12 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase implements
     observer.onCompleted();
   }
 
-  /** Keeps the tables for which the caller has any grant. */
+  /** Keeps the tables for which the caller has any grant, unless they are dropped. */
   private static DescribeAnswer visible(DescribeAnswer answer, Caller caller, RowDemands demands) {
     Directory all = answer.getDirectory();
     List<Table> visible =
         all.getTableList().stream()
+            .filter(table -> !table.hasDropped())
             .filter(
                 table ->
                     caller.meets(

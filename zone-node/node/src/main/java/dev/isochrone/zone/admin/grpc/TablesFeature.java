@@ -2,6 +2,7 @@ package dev.isochrone.zone.admin.grpc;
 
 import static dev.isochrone.model.access.Action.SCHEMA;
 import static dev.isochrone.server.access.Demand.toChange;
+import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import com.google.protobuf.TextFormat;
 import dev.isochrone.api.internal.v1.AddColumnRequest;
@@ -13,18 +14,25 @@ import dev.isochrone.api.internal.v1.DropTableRequest;
 import dev.isochrone.api.v1.CreateDomainAnswer;
 import dev.isochrone.api.v1.DropDomainAnswer;
 import dev.isochrone.api.v1.DropTableAnswer;
+import dev.isochrone.api.v1.ListDroppedTablesAnswer;
 import dev.isochrone.api.v1.TableAnswer;
 import dev.isochrone.api.v1.TableAttributes;
 import dev.isochrone.api.v1.TablesGrpc;
+import dev.isochrone.model.access.Action;
+import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.server.Services;
+import dev.isochrone.server.access.Caller;
+import dev.isochrone.server.access.Demand;
 import dev.isochrone.server.config.DurationText;
+import dev.isochrone.wire.cluster.TableWire;
 import dev.isochrone.zone.feature.NodeFeature;
 import dev.isochrone.zone.feature.NodeParts;
 import dev.isochrone.zone.grpc.Permissions;
 import dev.isochrone.zone.grpc.Relay;
+import dev.isochrone.zone.grpc.RowDemands;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -34,7 +42,10 @@ public record TablesFeature(NodeParts node) implements NodeFeature {
   public void declare(Permissions permissions) {
     permissions.declare(
         TablesGrpc.getCreateTableMethod(),
-        (rows, q) -> toChange(SCHEMA).on(rows.newTable(q.getTable())));
+        (rows, q) ->
+            q.getSubjectsOf() == 0
+                ? toChange(SCHEMA).on(rows.newTable(q.getTable()))
+                : toChange(Action.ADMIN, q.getTable().getName(), "subjects of", q.getSubjectsOf()));
     permissions.declare(
         TablesGrpc.getAddColumnMethod(),
         (rows, q) ->
@@ -52,7 +63,14 @@ public record TablesFeature(NodeParts node) implements NodeFeature {
                 .on(rows.tableIfCurrent(q.getTable(), q.getTableId())));
     permissions.declare(
         TablesGrpc.getDropTableMethod(),
-        (rows, q) -> toChange(SCHEMA).on(rows.tableIfCurrent(q.getTable(), q.getTableId())));
+        (rows, q) ->
+            toChange(SCHEMA, Permissions.flag(q.getPurge(), "purge"))
+                .on(rows.tableOrDropped(q.getTable(), q.getTableId())));
+    permissions.declare(
+        TablesGrpc.getUndropTableMethod(),
+        (rows, q) -> toChange(SCHEMA).on(rows.tableOrDropped(q.getTable(), q.getTableId())));
+    permissions.filtered(
+        TablesGrpc.getListDroppedTablesMethod(), Demand.KNOWN_CALLER, TablesFeature::visible);
     permissions.needs(
         TablesGrpc.getCreateDomainMethod(),
         q -> toChange(SCHEMA, q.getDomain().getName(), q.getDomain().getRegionList()));
@@ -93,8 +111,14 @@ public record TablesFeature(NodeParts node) implements NodeFeature {
                 .setClusterId(cluster)
                 .setTable(request.getTable())
                 .setTableId(request.getTableId())
+                .setPurge(request.getPurge())
                 .build(),
         done -> DropTableAnswer.getDefaultInstance());
+    relay.forward(TablesGrpc.getUndropTableMethod());
+    clients.add(
+        TablesGrpc.getListDroppedTablesMethod(),
+        request -> completedFuture(Outcome.done(listDropped())),
+        answer -> answer);
     relay.translate(
         TablesGrpc.getCreateDomainMethod(),
         DirectoriesGrpc.getCreateDomainMethod(),
@@ -115,6 +139,30 @@ public record TablesFeature(NodeParts node) implements NodeFeature {
         done -> DropDomainAnswer.getDefaultInstance());
   }
 
+  private ListDroppedTablesAnswer listDropped() {
+    return ListDroppedTablesAnswer.newBuilder()
+        .addAllTable(
+            node.directory().get().tables().values().stream()
+                .filter(table -> table.dropped().isPresent())
+                .map(TableWire::toProto)
+                .toList())
+        .build();
+  }
+
+  private static ListDroppedTablesAnswer visible(
+      ListDroppedTablesAnswer answer, Caller caller, RowDemands rows) {
+    return ListDroppedTablesAnswer.newBuilder()
+        .addAllTable(
+            answer.getTableList().stream()
+                .filter(
+                    table ->
+                        caller.meets(
+                            Demand.toSee(
+                                rows.tableOrDropped(table.getDropped().getName(), table.getId()))))
+                .toList())
+        .build();
+  }
+
   private CreateTableRequest createTable(dev.isochrone.api.v1.CreateTableRequest request)
       throws RefusedException {
     Optional<Refusal> refusal = checkWindow(request.getTable().getAttributes());
@@ -125,6 +173,7 @@ public record TablesFeature(NodeParts node) implements NodeFeature {
         .setClusterId(node.cluster().hex())
         .setRequest(request.getRequest())
         .setTable(request.getTable())
+        .setSubjectsOf(request.getSubjectsOf())
         .setKnownTable(node.directory().get().lastTableId())
         .build();
   }

@@ -24,7 +24,8 @@ import dev.isochrone.zone.feature.NodeParts;
 import dev.isochrone.zone.feature.NodeTasks;
 import dev.isochrone.zone.feed.FeedPart;
 import dev.isochrone.zone.feed.Feeds;
-import dev.isochrone.zone.feed.GroupMeters;
+import dev.isochrone.zone.feed.LagMeters;
+import dev.isochrone.zone.feed.LeaderRows;
 import dev.isochrone.zone.feed.PartQuery;
 import dev.isochrone.zone.gateway.Gateway;
 import dev.isochrone.zone.grpc.Permissions;
@@ -58,7 +59,7 @@ public final class FeedsFeature implements NodeFeature {
   private final NodeParts node;
   private final Gateway gateway;
   private final HistoryThreads threads;
-  private final GroupMeters meters;
+  private final LagMeters meters;
   private final Feeds feeds;
   private final Supplier<String> requestIds;
   private final ForwardingGateway self;
@@ -73,7 +74,7 @@ public final class FeedsFeature implements NodeFeature {
       Supplier<String> requestIds) {
     this.node = node;
     this.threads = new HistoryThreads(historyReads);
-    this.meters = new GroupMeters(localNode, gateway, replicas, node.clock());
+    this.meters = new LagMeters(new LeaderRows(localNode, gateway, replicas), node.clock());
     this.gateway = gateway;
     this.requestIds = requestIds;
     this.self = new ForwardingGateway(node.cluster(), localNode.node(), gateway.localRegion());

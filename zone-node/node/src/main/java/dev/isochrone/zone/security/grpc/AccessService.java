@@ -2,11 +2,14 @@ package dev.isochrone.zone.security.grpc;
 
 import dev.isochrone.api.internal.v1.AccessDirectoryGrpc;
 import dev.isochrone.api.v1.AccessGrpc;
+import dev.isochrone.api.v1.BackupsGrpc;
 import dev.isochrone.api.v1.ListLossesAnswer;
 import dev.isochrone.api.v1.PolicyChanged;
+import dev.isochrone.api.v1.RestoreUserRequest;
 import dev.isochrone.api.v1.SetEnabledRequest;
 import dev.isochrone.api.v1.UserPassword;
 import dev.isochrone.model.access.AccessChange;
+import dev.isochrone.model.access.AccessCodec;
 import dev.isochrone.model.access.Action;
 import dev.isochrone.model.access.Grant;
 import dev.isochrone.model.access.Identity;
@@ -20,6 +23,7 @@ import dev.isochrone.server.Services;
 import dev.isochrone.server.access.AccessControl;
 import dev.isochrone.server.access.Caller;
 import dev.isochrone.server.directory.AccessDirectoryClient;
+import dev.isochrone.wire.FieldPath;
 import dev.isochrone.wire.access.AccessWire;
 import dev.isochrone.zone.grpc.ControllerLink;
 import dev.isochrone.zone.grpc.RowDemands;
@@ -63,6 +67,10 @@ record AccessService(
         AccessGrpc.getSetPasswordMethod(),
         q -> withNewKey(q, key -> new AccessChange.SetPassword(q.getUser(), key, Optional.empty())),
         AccessService::changed);
+    clients.add(
+        BackupsGrpc.getRestoreUserMethod(),
+        q -> propose(restoredUser(q).orThrow()),
+        AccessService::changed);
     clients.add(AccessGrpc.getSetEnabledMethod(), this::setEnabled, AccessService::changed);
     add(clients, AccessGrpc.getDropUserMethod(), q -> new AccessChange.DropUser(q.getName()));
     add(clients, AccessGrpc.getCreateRoleMethod(), q -> new AccessChange.CreateRole(q.getName()));
@@ -75,6 +83,18 @@ record AccessService(
         clients,
         AccessGrpc.getRevokeMethod(),
         q -> new AccessChange.RemoveGrant(Grant.parse(q.getGrant())));
+  }
+
+  static Outcome<AccessChange.CreateUser> restoredUser(RestoreUserRequest request) {
+    FieldPath path = FieldPath.of("change");
+    return FieldPath.toOutcome(
+        () -> {
+          if (path.decode(request.getChange(), AccessCodec::decodeChange)
+              instanceof AccessChange.CreateUser user) {
+            return user;
+          }
+          throw path.refused(RefusalCode.INVALID_REQUEST, "does not create a user");
+        });
   }
 
   private static <Q, A> void show(

@@ -3,14 +3,22 @@ package dev.isochrone.zone.security.grpc;
 import static dev.isochrone.model.access.Action.ADMIN;
 import static dev.isochrone.server.access.Demand.toChange;
 import static dev.isochrone.server.access.Demand.toInspect;
+import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import dev.isochrone.api.v1.AccessGrpc;
 import dev.isochrone.api.v1.AuditGrpc;
+import dev.isochrone.api.v1.BackupsGrpc;
 import dev.isochrone.api.v1.SubjectsGrpc;
+import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.Region;
+import dev.isochrone.model.access.AccessChange;
 import dev.isochrone.model.access.AccessPolicy;
 import dev.isochrone.model.access.Action;
+import dev.isochrone.model.refusal.Outcome;
+import dev.isochrone.model.refusal.Refusal;
+import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.subject.Subject;
+import dev.isochrone.model.subject.SubjectScope;
 import dev.isochrone.model.subject.Subjects;
 import dev.isochrone.placement.Directory;
 import dev.isochrone.server.CloseOnFailure;
@@ -25,6 +33,8 @@ import dev.isochrone.server.encryption.RegionKeys;
 import dev.isochrone.server.encryption.WrappingKeyUri;
 import dev.isochrone.server.encryption.WrappingKeys;
 import dev.isochrone.server.subject.SubjectKeyring;
+import dev.isochrone.wire.backup.Catalog;
+import dev.isochrone.wire.backup.CatalogWire;
 import dev.isochrone.zone.config.ZoneNodeConfig;
 import dev.isochrone.zone.feature.NodeFeature;
 import dev.isochrone.zone.feature.NodeParts;
@@ -32,7 +42,10 @@ import dev.isochrone.zone.grpc.ControllerLink;
 import dev.isochrone.zone.grpc.Permission;
 import dev.isochrone.zone.grpc.Permissions;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /** A node's audit log, access control and subject keys, which calls use until the ports close. */
 public record SecurityFeature(
@@ -93,9 +106,10 @@ public record SecurityFeature(
   }
 
   private static boolean mayHold(Directory directory, Region region, Subject subject) {
-    return subject.scopes().stream()
-        .flatMap(scope -> directory.tableByFirstId(scope.table()).stream())
-        .anyMatch(table -> directory.mayHold(table, region));
+    Set<Integer> ids =
+        subject.scopes().stream().map(SubjectScope::table).collect(Collectors.toSet());
+    return directory.tables().values().stream()
+        .anyMatch(table -> ids.contains(table.firstId()) && directory.mayHold(table, region));
   }
 
   @Override
@@ -114,6 +128,13 @@ public record SecurityFeature(
     permissions.needs(AccessGrpc.getRevokeMethod(), q -> toChange(ADMIN, q.getGrant()));
     permissions.needs(
         AccessGrpc.getSetEnabledMethod(), q -> toChange(ADMIN, q.getEnabled() ? "on" : "off"));
+    permissions.needs(BackupsGrpc.getReadCatalogMethod(), toInspect(ADMIN));
+    permissions.needs(
+        BackupsGrpc.getRestoreUserMethod(),
+        q ->
+            toChange(
+                ADMIN,
+                AccessService.restoredUser(q).fold(AccessChange.CreateUser::name, refusal -> "")));
     permissions.needs(AuditGrpc.getReadAuditMethod(), toInspect(Action.AUDIT));
     permissions.needs(SubjectsGrpc.getListSubjectsMethod(), toInspect(ADMIN));
     permissions.needs(SubjectsGrpc.getCreateSubjectMethod(), q -> toChange(ADMIN, q.getName()));
@@ -127,6 +148,35 @@ public record SecurityFeature(
     clients.add(
         new SubjectsService(
             node.directory(), node.controllers(), subjects, this::regionKey, node.random()));
+    clients.add(
+        BackupsGrpc.getReadCatalogMethod(),
+        request -> completedFuture(catalog(request.getVersionMin())),
+        CatalogWire::toProto);
+  }
+
+  private Outcome<Catalog> catalog(long versionMin) {
+    HlcTimestamp now = node.clock().now();
+    Catalog catalog =
+        node.controllers()
+            .newestCopy()
+            .map(
+                copy ->
+                    new Catalog(
+                        copy.directory(),
+                        copy.access(),
+                        copy.subjects(),
+                        now,
+                        copy.globalVersion()))
+            .orElseGet(
+                () ->
+                    new Catalog(node.directory().get(), AccessPolicy.NONE, Subjects.NONE, now, 0));
+    return catalog.version() >= versionMin
+        ? Outcome.done(catalog)
+        : Outcome.refused(
+            Refusal.later(
+                RefusalCode.NOT_READY,
+                "this node's directory is older than the caller's",
+                Duration.ZERO));
   }
 
   private Optional<WrappingKeyUri> regionKey() {

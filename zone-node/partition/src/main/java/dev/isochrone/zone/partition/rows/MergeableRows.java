@@ -5,7 +5,6 @@ import dev.isochrone.conflict.merge.Edit;
 import dev.isochrone.conflict.merge.Elements;
 import dev.isochrone.conflict.merge.LostValues;
 import dev.isochrone.model.Stamp;
-import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.model.refusal.Outcome;
@@ -30,22 +29,18 @@ final class MergeableRows {
   static Outcome<NewVersion> edit(NewVersion write, Optional<SiblingSet> stored) {
     CausalContext all = stored.map(SiblingSet::context).orElse(CausalContext.EMPTY);
     if (write.document().isEmpty()) {
-      return Outcome.done(with(write, Optional.empty(), write.context().orElse(all)));
+      return Outcome.done(write.with(Optional.empty(), write.context().orElse(all)));
     }
     Predicate<Stamp> wasRead =
         stamp -> write.context().isEmpty() || write.context().get().covers(stamp);
     try {
       return Edit.decode(write.document().get())
           .applyTo(elements(stored), write.stamp(), wasRead)
-          .map(row -> with(write, Optional.of(row.encode()), all));
+          .map(row -> write.with(Optional.of(row.encode()), all));
     } catch (FormatException e) {
       return Outcome.refused(
           Refusal.of(RefusalCode.INVALID_REQUEST, "the write is no edit: " + e.problem()));
     }
-  }
-
-  private static NewVersion with(NewVersion write, Optional<Bytes> payload, CausalContext context) {
-    return new NewVersion(write.stamp(), payload, write.writtenBy(), Optional.of(context));
   }
 
   /** The records of the values that one state of a row hides, and another one does not. */

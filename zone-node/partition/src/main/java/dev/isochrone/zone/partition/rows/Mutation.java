@@ -4,6 +4,7 @@ import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.model.request.Condition;
 import dev.isochrone.model.row.CausalContext;
+import dev.isochrone.model.row.Cause;
 import dev.isochrone.model.row.RowVersion;
 import java.util.List;
 import java.util.Optional;
@@ -15,7 +16,6 @@ import java.util.Optional;
  * @param condition checked when the entry is applied, not when it is proposed
  * @param routedBy the rule and home epoch that routed the write; apply refuses outdated ones
  * @param context the causal context that the client had read; empty for a blind write
- * @param isCheck whether the row stays as it is, and only has to meet the condition
  */
 public record Mutation(
     StoredKey key,
@@ -24,7 +24,17 @@ public record Mutation(
     RoutedBy routedBy,
     RowVersion.WrittenBy writtenBy,
     Optional<CausalContext> context,
-    boolean isCheck) {
+    Effect effect) {
+  /** What happens to a row that meets the condition. */
+  public enum Effect {
+    /** It is put or deleted. */
+    WRITE,
+    /** It stays as it is. */
+    CHECK,
+    /** It is deleted with the cause {@link Cause#ERASURE}. */
+    ERASURE
+  }
+
   private static final RowVersion.WrittenBy NOT_WRITTEN = new RowVersion.WrittenBy(0, 0);
 
   /** A put or a deletion. */
@@ -35,19 +45,21 @@ public record Mutation(
       RoutedBy routedBy,
       RowVersion.WrittenBy writtenBy,
       Optional<CausalContext> context) {
-    this(key, document, condition, routedBy, writtenBy, context, /* isCheck= */ false);
+    this(key, document, condition, routedBy, writtenBy, context, Effect.WRITE);
   }
 
   /** A check that the row meets the condition. */
   public static Mutation check(StoredKey key, Condition condition, RoutedBy routedBy) {
     return new Mutation(
-        key,
-        Optional.empty(),
-        condition,
-        routedBy,
-        NOT_WRITTEN,
-        Optional.empty(),
-        /* isCheck= */ true);
+        key, Optional.empty(), condition, routedBy, NOT_WRITTEN, Optional.empty(), Effect.CHECK);
+  }
+
+  public boolean isCheck() {
+    return effect == Effect.CHECK;
+  }
+
+  RowVersion.CauseOf cause() {
+    return effect == Effect.ERASURE ? RowVersion.CauseOf.ERASURE : RowVersion.CauseOf.WRITE;
   }
 
   /** The greatest size of the encoded mutation, if it has no context. */

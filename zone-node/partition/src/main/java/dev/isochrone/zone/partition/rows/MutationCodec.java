@@ -19,6 +19,7 @@ public final class MutationCodec {
   private static final int PUT = 1;
   private static final int DELETE = 2;
   private static final int CHECK = 3;
+  private static final int ERASE = 4;
   private static final int CONTEXT_GIVEN = 1;
   private static final int HAS_HOME_VERSION = 2;
   private static final int NONE = 0;
@@ -40,7 +41,19 @@ public final class MutationCodec {
   }
 
   static int kind(Mutation mutation) {
-    return mutation.isCheck() ? CHECK : mutation.document().isPresent() ? PUT : DELETE;
+    return switch (mutation.effect()) {
+      case WRITE -> mutation.document().isPresent() ? PUT : DELETE;
+      case CHECK -> CHECK;
+      case ERASURE -> ERASE;
+    };
+  }
+
+  private static Mutation.Effect effect(int kind) {
+    return switch (kind) {
+      case CHECK -> Mutation.Effect.CHECK;
+      case ERASE -> Mutation.Effect.ERASURE;
+      default -> Mutation.Effect.WRITE;
+    };
   }
 
   /** The encoded mutation, still in the writer's buffer, so that callers copy it only once. */
@@ -66,7 +79,7 @@ public final class MutationCodec {
   static Mutation decode(ByteReader in) throws FormatException {
     int kind = in.u8();
     int flags = in.u8();
-    if (kind < PUT || kind > CHECK || (flags & ~(CONTEXT_GIVEN | HAS_HOME_VERSION)) != 0) {
+    if (kind < PUT || kind > ERASE || (flags & ~(CONTEXT_GIVEN | HAS_HOME_VERSION)) != 0) {
       throw new FormatException(
           Problem.NEWER_FORMAT, "mutation of kind " + kind + ", flags " + flags);
     }
@@ -88,7 +101,7 @@ public final class MutationCodec {
       throw FormatException.malformed("put without a document");
     }
     Optional<Bytes> document = kind == PUT ? Optional.of(in.rest()) : Optional.empty();
-    return new Mutation(key, document, condition, routedBy, writtenBy, context, kind == CHECK);
+    return new Mutation(key, document, condition, routedBy, writtenBy, context, effect(kind));
   }
 
   static void condition(ByteWriter out, Condition condition) {

@@ -50,7 +50,7 @@ public record RowApplier(PartitionRows rows, OutboxAppender outbox, RowLocks loc
     List<Mutation> mutations = write.mutations();
     for (int i = 0; i < mutations.size(); i++) {
       Optional<ApplyResult.Refused> refused =
-          addMutation(changes, write, i, rules, at, RowVersion.CauseOf.WRITE);
+          addMutation(changes, write, i, rules, at, mutations.get(i).cause());
       if (refused.isPresent()) {
         return refused.get();
       }
@@ -123,7 +123,11 @@ public record RowApplier(PartitionRows rows, OutboxAppender outbox, RowLocks loc
     }
     NewVersion newVersion =
         new NewVersion(
-            version.stamp(), mutation.document(), mutation.writtenBy(), mutation.context());
+            version.stamp(),
+            mutation.document(),
+            mutation.writtenBy(),
+            mutation.context(),
+            mutation.cause());
     return rules
         .multiMaster()
         .write(changes, rule, key, newVersion, newest)

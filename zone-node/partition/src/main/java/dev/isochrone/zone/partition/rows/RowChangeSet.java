@@ -6,8 +6,10 @@ import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.model.row.Change;
 import dev.isochrone.model.row.ConflictId;
 import dev.isochrone.model.row.ConflictRecord;
+import dev.isochrone.model.row.RecordCodec;
 import dev.isochrone.zone.store.history.HistoryLog;
 import dev.isochrone.zone.store.history.OldVersion;
+import dev.isochrone.zone.store.record.KeyedRow;
 import dev.isochrone.zone.store.record.StoredRow;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -34,6 +36,8 @@ public final class RowChangeSet {
   private final Map<ConflictId, Optional<ConflictRecord>> conflicts = new LinkedHashMap<>(2);
 
   private final List<LongFunction<Change>> outboxChanges = new ArrayList<>(2);
+
+  private final List<KeyedRow> erasures = new ArrayList<>();
 
   /** Also has the versions that later changes of this set replace. */
   private final List<Consumer<HistoryLog>> historyChanges = new ArrayList<>(2);
@@ -75,11 +79,19 @@ public final class RowChangeSet {
     RowChange before = rowChanges.get(key);
     rowChanges.put(key, new RowChange(row, before == null ? newest : before.replaced(), cause));
     historyChanges.add(history -> history.append(OldVersion.replaced(key, newest, row)));
+    noteErasure(key, row);
+  }
+
+  private void noteErasure(StoredKey key, StoredRow arrived) {
+    if (RecordCodec.isErasure(arrived.record())) {
+      erasures.add(new KeyedRow(key, arrived));
+    }
   }
 
   /** Keeps for reads of the past a version that arrives after a greater one. */
   void addOvertaken(StoredKey key, StoredRow row, StoredRow newest) {
     historyChanges.add(history -> history.append(OldVersion.overtaken(key, row, newest)));
+    noteErasure(key, row);
   }
 
   /** Notes that this region does not know all that happened to the row up to a time. */
@@ -145,5 +157,14 @@ public final class RowChangeSet {
         (id, conflict) ->
             conflict.ifPresentOrElse(rows::putConflict, () -> rows.removeConflict(id)));
     outboxChanges.forEach(outbox::append);
+    erasures.forEach(this::removeConflicts);
+  }
+
+  private void removeConflicts(KeyedRow erasure) {
+    for (ConflictRecord conflict : rows.conflicts(erasure.key())) {
+      if (conflict.loser().version().compareTo(erasure.row().version()) < 0) {
+        rows.removeConflict(conflict.id());
+      }
+    }
   }
 }

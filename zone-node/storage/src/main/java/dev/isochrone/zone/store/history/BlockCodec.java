@@ -24,6 +24,7 @@ record BlockCodec(Keyring keys) {
   private static final int PLAIN = 0;
   private static final int ENCRYPTED = 1;
   private static final int OVERTAKEN = 1;
+  private static final int ERASED = 2;
   private static final int ENTRY_BYTES_MIN = 12;
 
   /** Encodes the block that continues a segment, under the primary key if there is one. */
@@ -72,7 +73,7 @@ record BlockCodec(Keyring keys) {
     ByteWriter out = new ByteWriter(entries.stream().mapToInt(OldVersion::bytes).sum());
     out.varint(entries.size());
     for (OldVersion entry : entries) {
-      out.u8(entry.isOvertaken() ? OVERTAKEN : 0)
+      out.u8((entry.isOvertaken() ? OVERTAKEN : 0) | (entry.isErased() ? ERASED : 0))
           .hlc(entry.until())
           .varint(entry.greater().stamp().at().packed() - entry.until().packed())
           .varint(entry.greater().stamp().origin().number())
@@ -91,7 +92,7 @@ record BlockCodec(Keyring keys) {
 
   private static OldVersion decodeEntry(ByteReader in) throws FormatException {
     int flags = in.u8();
-    if ((flags & ~OVERTAKEN) != 0) {
+    if ((flags & ~(OVERTAKEN | ERASED)) != 0) {
       throw new FormatException(FormatException.Problem.NEWER_FORMAT, "flags " + flags);
     }
     HlcTimestamp until = in.hlc();
@@ -102,10 +103,11 @@ record BlockCodec(Keyring keys) {
         record.isEmpty()
             ? Optional.empty()
             : Optional.of(new StoredRow(RecordCodec.version(record), record));
-    if (flags == OVERTAKEN && row.isEmpty()) {
+    boolean isOvertaken = (flags & OVERTAKEN) != 0;
+    if (isOvertaken && row.isEmpty()) {
       throw FormatException.malformed("an overtaken version has no record");
     }
-    return new OldVersion(key, row, greater, until, flags == OVERTAKEN);
+    return new OldVersion(key, row, greater, until, isOvertaken, (flags & ERASED) != 0);
   }
 
   private static Version decodeVersion(HlcTimestamp time, ByteReader in) throws FormatException {

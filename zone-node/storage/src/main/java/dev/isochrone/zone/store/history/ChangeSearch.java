@@ -1,6 +1,6 @@
 package dev.isochrone.zone.store.history;
 
-import com.google.common.collect.Iterators;
+import com.google.common.collect.FluentIterable;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.Origin;
 import dev.isochrone.model.Version;
@@ -69,6 +69,7 @@ public final class ChangeSearch {
   private final HistoryLog.View view;
   private final Segments segments;
   private final RowHistory history;
+  private final Erasures erasures;
 
   /** A set, because entries may repeat. */
   private final NavigableSet<Arrival> arrivals =
@@ -93,6 +94,7 @@ public final class ChangeSearch {
     this.view = log.view(query.tableId, entry -> true);
     this.segments = log.segments();
     this.history = history;
+    this.erasures = new Erasures(segments, view);
     this.upTo = query.upTo;
     this.seen = query.after;
   }
@@ -107,7 +109,11 @@ public final class ChangeSearch {
     long readBytesMax =
         readBytes
             + (long) READ_FACTOR * Math.max(query.limit.bytesMax(), HistoryConfig.BLOCK_BYTES);
-    Iterator<StoredChange> changes = Iterators.transform(arrivals.iterator(), this::complete);
+    Iterator<StoredChange> changes =
+        FluentIterable.from(arrivals)
+            .transform(this::complete)
+            .filter(change -> !erasures.hides(change.key(), change.after()))
+            .iterator();
     ChangeRun run =
         ChangeRun.take(
             changes, FeedPosition.endOf(upTo), query.limit, () -> readBytes > readBytesMax);
@@ -196,8 +202,9 @@ public final class ChangeSearch {
     StoredRow after = findRow(new RowAndVersion(key, entry.arrived()));
     boolean isInOrder = entry.arrivedAt().isAfter(view.series().disorderedUpTo());
     readBytes += entry.isOvertaken() ? HistoryConfig.BLOCK_BYTES : 0;
+    Optional<StoredRow> before = isInOrder ? entry.row() : history.findBefore(entry);
     return new StoredChange(
-        arrival.position, key, isInOrder ? entry.row() : history.findBefore(entry), after);
+        arrival.position, key, before.filter(row -> !erasures.hides(key, row)), after);
   }
 
   /** Fails like a disk if the floor has passed the version meanwhile. */

@@ -34,6 +34,9 @@ record Manifest(LogPosition position, SortedMap<Integer, Series> tables) {
   private static final ChecksummedFormat FORMAT = new ChecksummedFormat("manifest of history", 1);
   private static final int SEGMENT_BYTES = 28;
 
+  /** A flag in the size of a segment. */
+  private static final int HAS_ERASURE = 1 << 31;
+
   Bytes encode() {
     return FORMAT.encode(
         out -> {
@@ -43,7 +46,8 @@ record Manifest(LogPosition position, SortedMap<Integer, Series> tables) {
                 out.u32(id).hlc(series.floor()).hlc(series.disorderedUpTo());
                 out.varint(series.segments().size());
                 for (Segment segment : series.segments()) {
-                  out.u64(segment.number()).u32(segment.bytes());
+                  out.u64(segment.number())
+                      .u32(segment.bytes() | (segment.hasErasure() ? HAS_ERASURE : 0));
                   out.hlc(segment.span().earliest()).hlc(segment.span().latest());
                 }
               });
@@ -67,11 +71,14 @@ record Manifest(LogPosition position, SortedMap<Integer, Series> tables) {
   }
 
   private static Segment decodeSegment(int tableId, ByteReader in) throws FormatException {
+    long number = in.nonNegativeLong("number");
+    int size = in.u32();
     return new Segment(
         tableId,
-        in.nonNegativeLong("number"),
-        in.nonNegativeInt("size"),
-        new Span(in.hlc(), in.hlc()));
+        number,
+        size & ~HAS_ERASURE,
+        new Span(in.hlc(), in.hlc()),
+        (size & HAS_ERASURE) != 0);
   }
 
   /**

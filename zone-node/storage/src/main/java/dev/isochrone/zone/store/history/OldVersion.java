@@ -4,8 +4,10 @@ import com.google.common.collect.Comparators;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.Version;
 import dev.isochrone.model.key.StoredKey;
+import dev.isochrone.model.row.RecordCodec;
 import dev.isochrone.zone.store.record.StoredRow;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -17,13 +19,15 @@ import java.util.Optional;
  * @param row empty if the row had no version
  * @param until the time of the greater version; not after its stamp
  * @param isOvertaken whether {@code row} arrived after the greater version, as after a move
+ * @param isErased whether the greater version is an erasure
  */
 public record OldVersion(
     StoredKey key,
     Optional<StoredRow> row,
     Version greater,
     HlcTimestamp until,
-    boolean isOvertaken) {
+    boolean isOvertaken,
+    boolean isErased) {
   /** Orders the entries of a row by version. No version comes first. */
   static final Comparator<OldVersion> BY_VERSION =
       Comparator.comparing(
@@ -33,13 +37,27 @@ public record OldVersion(
   /** The row that {@code successor} replaces. */
   public static OldVersion replaced(StoredKey key, Optional<StoredRow> row, StoredRow successor) {
     return new OldVersion(
-        key, row, successor.version(), successor.time(), /* isOvertaken= */ false);
+        key,
+        row,
+        successor.version(),
+        successor.time(),
+        /* isOvertaken= */ false,
+        RecordCodec.isErasure(successor.record()));
   }
 
   /** A version that arrives when the row already has a greater one. */
   public static OldVersion overtaken(StoredKey key, StoredRow row, StoredRow newest) {
     return new OldVersion(
-        key, Optional.of(row), newest.version(), newest.time(), /* isOvertaken= */ true);
+        key,
+        Optional.of(row),
+        newest.version(),
+        newest.time(),
+        /* isOvertaken= */ true,
+        RecordCodec.isErasure(newest.record()));
+  }
+
+  static boolean hasErasure(List<OldVersion> entries) {
+    return entries.stream().anyMatch(entry -> entry.erasure().isPresent());
   }
 
   /** The later of the two versions' stamps. */
@@ -53,7 +71,14 @@ public record OldVersion(
     return isOvertaken ? row.orElseThrow().version() : greater;
   }
 
-  /** The time of that version. */
+  /** The erasure that this entry shows. It hides all lesser versions of the row. */
+  Optional<Version> erasure() {
+    return isErased
+        ? Optional.of(greater)
+        : row.filter(old -> RecordCodec.isErasure(old.record())).map(StoredRow::version);
+  }
+
+  /** The time of {@link #arrived}. */
   HlcTimestamp arrivedAt() {
     return isOvertaken ? since() : until;
   }

@@ -58,8 +58,9 @@ public final class RowHistory {
   }
 
   /**
-   * The row as of a time: empty if it had no version then; a tombstone is a version. {@code
-   * HISTORY_GONE} if that can't be known. Does not block if {@code newest} is empty or the answer.
+   * The row as of a time: empty if it had no version then, or that is erased; a tombstone is a
+   * version. {@code HISTORY_GONE} if that can't be known. Does not block if {@code newest} is empty
+   * or the answer.
    *
    * @param newest the row's newest version, read after the replica had all versions up to {@code
    *     at}
@@ -78,7 +79,8 @@ public final class RowHistory {
 
   private Outcome<Optional<StoredRow>> findOld(StoredKey key, StoredRow newest, HlcTimestamp at) {
     Predicate<OldVersion> isMatch = entry -> entry.covers(at) && entry.key().equals(key);
-    HistoryLog.View view = log.view(key.tableId(), isMatch);
+    HistoryLog.View view = log.view(key.tableId(), entry -> entry.key().equals(key));
+    Stream<OldVersion> buffered = view.buffered().stream().filter(isMatch);
     Series series = view.series();
     if (view.floor().isAfter(at)) {
       return refuse(key.tableId(), at, view.floor());
@@ -88,14 +90,16 @@ public final class RowHistory {
     Predicate<Span> later = span -> span.endsAfter(at);
     Optional<OldVersion> found =
         series.disorderedUpTo().isAfter(at)
-            ? Stream.concat(view.buffered().stream(), written.apply(later))
-                .max(OldVersion.BY_VERSION)
+            ? Stream.concat(buffered, written.apply(later)).max(OldVersion.BY_VERSION)
             // Any match is the answer. Most rows changed either only once, or soon after the time.
-            : view.buffered().stream()
+            : buffered
                 .findAny()
                 .or(() -> written.apply(span -> span.contains(newest.stampedAt())).findFirst())
                 .or(() -> written.apply(later).findFirst());
-    return found.isPresent() ? Outcome.done(found.get().row()) : gone(key.tableId(), newest.time());
+    Erasures erasures = new Erasures(segments, view);
+    return found.isPresent()
+        ? Outcome.done(found.get().row().filter(row -> !erasures.hides(key, row)))
+        : gone(key.tableId(), newest.time());
   }
 
   /**
@@ -147,7 +151,8 @@ public final class RowHistory {
         .filter(entry -> entry.key().equals(key))
         .filter(entry -> entry.changedAt().isAfter(view.floor()))
         .forEachOrdered(entry -> entry.row().ifPresent(add));
-    return List.copyOf(page.values());
+    Erasures erasures = new Erasures(segments, view);
+    return page.values().stream().filter(row -> !erasures.hides(key, row)).toList();
   }
 
   /**

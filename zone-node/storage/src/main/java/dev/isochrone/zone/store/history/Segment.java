@@ -6,7 +6,7 @@ package dev.isochrone.zone.store.history;
  * @param number names the file; unique in its replica
  * @param bytes the end of its last block. After a crash the file can be longer
  */
-record Segment(int tableId, long number, int bytes, Span span) {
+record Segment(int tableId, long number, int bytes, Span span, boolean hasErasure) {
   String fileName() {
     return Long.toString(number);
   }

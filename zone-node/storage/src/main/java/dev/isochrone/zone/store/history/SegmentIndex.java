@@ -27,7 +27,13 @@ final class SegmentIndex {
    *
    * @param byOrigin the spans of each region's changes. They lie far apart while a link catches up
    */
-  record Block(int offset, int bytes, Span span, Map<Origin, Span> byOrigin, boolean hasOvertaken) {
+  record Block(
+      int offset,
+      int bytes,
+      Span span,
+      Map<Origin, Span> byOrigin,
+      boolean hasOvertaken,
+      boolean hasErasure) {
     static Block of(int offset, int bytes, List<OldVersion> entries) {
       Map<Origin, Span> byOrigin = new HashMap<>();
       entries.forEach(
@@ -37,7 +43,8 @@ final class SegmentIndex {
           bytes,
           Span.of(entries),
           Map.copyOf(byOrigin),
-          entries.stream().anyMatch(OldVersion::isOvertaken));
+          entries.stream().anyMatch(OldVersion::isOvertaken),
+          OldVersion.hasErasure(entries));
     }
 
     Span spanOf(Origin origin) {

@@ -44,7 +44,8 @@ final class Segments {
 
   /** A new segment, which has no file yet. */
   Segment create(int tableId) {
-    return new Segment(tableId, lastNumber.incrementAndGet(), 0, Span.EMPTY);
+    return new Segment(
+        tableId, lastNumber.incrementAndGet(), 0, Span.EMPTY, /* hasErasure= */ false);
   }
 
   /** Writes a block, and returns the segment with it. */
@@ -55,7 +56,8 @@ final class Segments {
         segment.tableId(),
         segment.number(),
         segment.bytes() + block.length(),
-        segment.span().join(Span.of(entries)));
+        segment.span().join(Span.of(entries)),
+        segment.hasErasure() || OldVersion.hasErasure(entries));
   }
 
   void delete(Segment segment) throws IOException {

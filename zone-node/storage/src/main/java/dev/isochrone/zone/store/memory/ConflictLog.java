@@ -7,6 +7,7 @@ import dev.isochrone.model.bytes.ByteWriter;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.model.key.StoredKey;
+import dev.isochrone.model.key.StoredKeyRange;
 import dev.isochrone.model.row.ConflictId;
 import dev.isochrone.zone.store.kv.ColumnFamily;
 import dev.isochrone.zone.store.kv.StoreException;
@@ -15,9 +16,13 @@ import dev.isochrone.zone.store.record.StoredConflict;
 import dev.isochrone.zone.store.record.StoredRecord;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeSet;
 
 /** Reads the conflict records of a store by id, row and table. Thread-safe. */
 public final class ConflictLog {
+  private static final int PAGE = 64;
+
   private final RecordLookup records;
   private final ConflictCounters counters = new ConflictCounters();
 
@@ -52,6 +57,27 @@ public final class ConflictLog {
     return records.list(table, after.map(ConflictId::encode).orElse(table), max).stream()
         .map(ConflictLog::withId)
         .toList();
+  }
+
+  /** The first rows of a range that have records, ascending. */
+  public SortedSet<StoredKey> keys(StoredKeyRange range, int max) {
+    Bytes table = new ByteWriter(4).u32(range.tableId()).toBytes();
+    SortedSet<StoredKey> keys = new TreeSet<>();
+    for (Bytes after = range.from(); ; ) {
+      List<StoredRecord> page = records.list(table, after, PAGE);
+      for (StoredRecord record : page) {
+        StoredKey key = withId(record).id().key();
+        if (keys.size() == max || key.bytes().compareTo(range.to()) >= 0) {
+          return keys;
+        } else if (range.contains(key)) { // The records of the row before it can come first.
+          keys.add(key);
+        }
+        after = record.key();
+      }
+      if (page.size() < PAGE) {
+        return keys;
+      }
+    }
   }
 
   /** Whether a row has any record. */

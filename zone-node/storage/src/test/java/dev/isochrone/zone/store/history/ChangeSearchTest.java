@@ -28,7 +28,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** The work of a search. {@code HistoryModelTest} checks its results. */
+/** The work of a search, and erasures. {@code HistoryModelTest} checks other results. */
 class ChangeSearchTest {
   private static final int TABLE = 1;
   private static final int ROWS = 3_000;
@@ -60,10 +60,54 @@ class ChangeSearchTest {
     assertThat(find(log, 1, new ChangeRun.Limit(50, 1 << 15))).hasSize(50);
   }
 
+  @Test
+  void erasure_inTheBufferOrAfterARestart_hidesOnlyEarlierVersionsOfItsRow() throws Exception {
+    HistoryFiles files = new MemoryHistoryFiles();
+    HistoryLog log = open(files);
+    put(log, 1, 1);
+    put(log, 2, 2);
+    log.sync();
+    StoredRow erasure = row(key(1), 3, RowVersion.CauseOf.ERASURE);
+    log.append(
+        OldVersion.replaced(key(1), Optional.ofNullable(newest.put(key(1), erasure)), erasure));
+    put(log, 1, 4);
+    put(log, 2, 5);
+
+    assertErased(log);
+    log.sync();
+    assertErased(open(files));
+  }
+
+  private void assertErased(HistoryLog log) throws RefusedException {
+    RowHistory history = new RowHistory(log, key -> Optional.ofNullable(newest.get(key)));
+    assertThat(history.asOf(key(1), history.newest(key(1)), HlcTimestamp.of(2, 0)).orThrow())
+        .isEmpty();
+    assertThat(history.asOf(key(2), history.newest(key(2)), HlcTimestamp.of(2, 0)).orThrow())
+        .isPresent();
+    assertThat(history.versions(key(1), Optional.empty(), 9).orThrow())
+        .map(row -> row.time().millis())
+        .containsExactly(4L, 3L);
+    assertThat(find(log, 0, new ChangeRun.Limit(9, 1 << 20)))
+        .map(
+            change ->
+                change.before().map(row -> row.time().millis()).orElse(0L)
+                    + "->"
+                    + change.after().time().millis())
+        .containsExactly("0->2", "0->3", "3->4", "2->5");
+  }
+
+  private static StoredKey key(int id) {
+    return StoredKey.row(TABLE, Slot.FIRST, KeyTuple.encode(Key.of(id)));
+  }
+
   private HistoryLog open() {
+    return open(countingFiles());
+  }
+
+  private static HistoryLog open(HistoryFiles files) {
     var config =
         new HistoryConfig(
-            countingFiles(),
+            files,
             Keyring.of(),
             table -> Duration.ofDays(1),
             new IndexCache(1 << 20),
@@ -73,8 +117,8 @@ class ChangeSearchTest {
   }
 
   private void put(HistoryLog log, int id, long millis) {
-    StoredKey key = StoredKey.row(TABLE, Slot.FIRST, KeyTuple.encode(Key.of(id)));
-    StoredRow row = row(key, millis);
+    StoredKey key = key(id);
+    StoredRow row = row(key, millis, RowVersion.CauseOf.WRITE);
     log.append(OldVersion.replaced(key, Optional.ofNullable(newest.put(key, row)), row));
   }
 
@@ -110,16 +154,17 @@ class ChangeSearchTest {
             });
   }
 
-  private static StoredRow row(StoredKey key, long millis) {
+  private static StoredRow row(StoredKey key, long millis, RowVersion.CauseOf cause) {
+    boolean isErasure = cause.equals(RowVersion.CauseOf.ERASURE);
     Version version = new Version(1, new Stamp(HlcTimestamp.of(millis, 0), ORIGIN));
     var row =
         new RowVersion(
             version,
-            /* tombstone= */ false,
+            isErasure,
             new RowVersion.WrittenBy(1, 1),
-            RowVersion.CauseOf.WRITE,
+            cause,
             CausalContext.EMPTY,
-            Bytes.wrap(new byte[100]));
+            Bytes.wrap(new byte[isErasure ? 0 : 100]));
     return new StoredRow(version, RecordCodec.encode(key, row));
   }
 }

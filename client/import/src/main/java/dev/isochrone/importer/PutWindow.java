@@ -1,4 +1,4 @@
-package dev.isochrone.cli.command;
+package dev.isochrone.importer;
 
 import dev.isochrone.model.refusal.RefusedException;
 import java.util.concurrent.CompletableFuture;

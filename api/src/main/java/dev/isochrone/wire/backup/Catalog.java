@@ -1,0 +1,33 @@
+package dev.isochrone.wire.backup;
+
+import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.access.AccessPolicy;
+import dev.isochrone.model.subject.Subjects;
+import dev.isochrone.placement.Directory;
+import java.util.List;
+
+/**
+ * The definitions of a cluster, as one node knows them.
+ *
+ * @param directory with the dropped tables that are kept
+ * @param at by the node's clock
+ * @param version that of the global directory
+ */
+public record Catalog(
+    Directory directory, AccessPolicy access, Subjects subjects, HlcTimestamp at, long version) {
+  /**
+   * Whether a restore would find the same in both. Nodes, partitions and moved homes don't count.
+   */
+  public boolean hasSameDefinitions(Catalog other) {
+    return definitions().equals(other.definitions());
+  }
+
+  private List<Object> definitions() {
+    return List.of(
+        access,
+        subjects,
+        directory.tables(),
+        directory.domains(),
+        directory.overrides().versions().cuts());
+  }
+}

@@ -1,0 +1,67 @@
+package dev.isochrone.wire.backup;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import dev.isochrone.api.v1.ReadCatalogAnswer;
+import dev.isochrone.model.access.AccessCodec;
+import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.model.bytes.FormatException;
+import dev.isochrone.model.refusal.Outcome;
+import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.model.subject.SubjectCodec;
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.wire.FieldPath;
+import dev.isochrone.wire.ProtoBytes;
+import dev.isochrone.wire.cluster.DirectoryWire;
+import dev.isochrone.wire.cluster.TableWire;
+
+/** Converts catalogs to and from protobuf. */
+public final class CatalogWire {
+  private CatalogWire() {}
+
+  public static ReadCatalogAnswer toProto(Catalog catalog) {
+    return ReadCatalogAnswer.newBuilder()
+        .setDirectory(DirectoryWire.toProto(catalog.directory()))
+        .setAccess(ProtoBytes.toProto(AccessCodec.encode(catalog.access())))
+        .setSubjects(ProtoBytes.toProto(SubjectCodec.encode(catalog.subjects())))
+        .setHlc(catalog.at().packed())
+        .setVersion(catalog.version())
+        .build();
+  }
+
+  public static Outcome<Catalog> fromProto(ReadCatalogAnswer answer) {
+    return FieldPath.toOutcome(
+        () ->
+            new Catalog(
+                DirectoryWire.fromProto(answer.getDirectory()).orThrow(),
+                FieldPath.of("access").decode(answer.getAccess(), AccessCodec::decodePolicy),
+                FieldPath.of("subjects").decode(answer.getSubjects(), SubjectCodec::decodeAll),
+                FieldPath.of("hlc").hlc(answer.getHlc()),
+                answer.getVersion()));
+  }
+
+  /** The bytes that a backup stores of a catalog. */
+  public static Bytes encode(Catalog catalog) {
+    return Bytes.wrap(toProto(catalog).toByteArray());
+  }
+
+  public static Catalog decode(Bytes bytes) throws FormatException {
+    try {
+      return fromProto(ReadCatalogAnswer.parseFrom(bytes.shared())).orThrow();
+    } catch (InvalidProtocolBufferException | RefusedException e) {
+      throw FormatException.malformed("a catalog: " + e.getMessage());
+    }
+  }
+
+  /** The bytes that a backup stores of a table. */
+  public static Bytes encode(TableSpec table) {
+    return Bytes.wrap(TableWire.toProto(table).toByteArray());
+  }
+
+  public static TableSpec decodeTable(Bytes bytes) throws FormatException {
+    try {
+      return TableWire.fromProto(dev.isochrone.api.v1.Table.parseFrom(bytes.shared())).orThrow();
+    } catch (InvalidProtocolBufferException | RefusedException e) {
+      throw FormatException.malformed("the definition of a table: " + e.getMessage());
+    }
+  }
+}

@@ -1,0 +1,218 @@
+package dev.isochrone.cli.feed;
+
+import com.google.common.base.Splitter;
+import com.google.common.base.Throwables;
+import dev.isochrone.cli.command.InputException;
+import dev.isochrone.cli.output.DocumentJson;
+import dev.isochrone.hlc.PhysicalClock;
+import dev.isochrone.model.feed.RowChange;
+import dev.isochrone.model.refusal.Refusal;
+import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.model.refusal.RefusedException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Properties;
+import java.util.Set;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.apache.kafka.clients.CommonClientConfigs;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.Producer;
+import org.apache.kafka.clients.producer.ProducerConfig;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.errors.ApplicationRecoverableException;
+import org.apache.kafka.common.errors.InvalidProducerEpochException;
+import org.apache.kafka.common.errors.InvalidTxnStateException;
+import org.apache.kafka.common.errors.ProducerFencedException;
+import org.apache.kafka.common.errors.RetriableException;
+import org.apache.kafka.common.errors.TransactionAbortableException;
+import org.apache.kafka.common.serialization.StringSerializer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sends changes to a topic, in their order. It uses Kafka's transactions as a fence: a sink that
+ * has stalled can't put old changes behind the newer ones of its successor. Not thread-safe.
+ */
+final class KafkaSink implements AutoCloseable {
+  private static final String SCHEME = "kafka://";
+  private static final Pattern ADDRESS =
+      Pattern.compile(SCHEME + "([^/@\\s]+:\\d+)(?:/([\\w.-]{1,249})?)?");
+  private static final Pattern LOOPBACK =
+      Pattern.compile("(localhost|\\[::1]|127(\\.\\d{1,3}){3}):\\d+");
+
+  /** Two rows of 1 MiB, which JSON makes larger. */
+  private static final int REQUEST_BYTES_MAX = 16 << 20;
+
+  /** Failures after which a new producer can go on. */
+  private static final List<Class<?>> PASSING =
+      List.of(
+          RetriableException.class,
+          ApplicationRecoverableException.class,
+          TransactionAbortableException.class,
+          InvalidTxnStateException.class);
+
+  /**
+   * Where changes go.
+   *
+   * @param topic empty for one that is named after the table
+   */
+  record Target(Properties settings, Optional<String> topic) {
+    /**
+     * Parses {@code kafka://HOST:PORT,…/TOPIC}. The order of changes depends on settings that it
+     * fixes.
+     */
+    static Target of(String address, Properties given) {
+      Matcher parts = ADDRESS.matcher(address);
+      if (!parts.matches()) {
+        throw new IllegalArgumentException(
+            "write kafka://HOST:PORT or kafka://HOST:PORT,HOST:PORT/TOPIC");
+      } else if (!given.containsKey(CommonClientConfigs.SECURITY_PROTOCOL_CONFIG)
+          && !Splitter.on(',')
+              .splitToStream(parts.group(1))
+              .allMatch(LOOPBACK.asMatchPredicate())) {
+        throw new IllegalArgumentException(
+            "rows would cross the network without TLS; set security.protocol in the file of --kafka-config");
+      }
+      Properties settings = new Properties();
+      settings.put(ProducerConfig.COMPRESSION_TYPE_CONFIG, "zstd");
+      settings.put(ProducerConfig.MAX_REQUEST_SIZE_CONFIG, REQUEST_BYTES_MAX);
+      settings.putAll(given);
+      settings.put(ProducerConfig.BOOTSTRAP_SERVERS_CONFIG, parts.group(1));
+      settings.put(ProducerConfig.ACKS_CONFIG, "all");
+      settings.put(ProducerConfig.ENABLE_IDEMPOTENCE_CONFIG, true);
+      if (!Set.of("none", "gzip", "zstd")
+          .contains(settings.get(ProducerConfig.COMPRESSION_TYPE_CONFIG))) {
+        throw new IllegalArgumentException("compression.type must be zstd, gzip or none");
+      }
+      return new Target(settings, Optional.ofNullable(parts.group(2)));
+    }
+  }
+
+  private final Target target;
+  private final DebeziumEnvelope envelope;
+  private final PhysicalClock clock;
+  private final Properties settings = new Properties();
+  private @Nullable Producer<String, String> producer;
+  private boolean hasValidSettings;
+
+  /** All sinks of one group have the same id. */
+  KafkaSink(Target target, String id, DebeziumEnvelope envelope, PhysicalClock clock) {
+    this.target = target;
+    this.envelope = envelope;
+    this.clock = clock;
+    settings.putAll(target.settings);
+    settings.put(ProducerConfig.TRANSACTIONAL_ID_CONFIG, id);
+  }
+
+  /** Debezium's name for the topic of a table. */
+  String topic() {
+    return target.topic.orElse("isochrone." + envelope.table().name());
+  }
+
+  /**
+   * Makes this sink the only one that can write for its group. Does nothing while it is connected.
+   *
+   * @throws RefusedException the brokers are away
+   * @throws InputException the brokers or the settings will never accept it
+   */
+  void connect() throws RefusedException, InputException {
+    if (producer != null) {
+      return;
+    }
+    try {
+      producer = new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer());
+      hasValidSettings = true;
+      producer.initTransactions();
+    } catch (KafkaException e) {
+      if (producer == null && hasValidSettings) { // The names of the brokers don't resolve now.
+        throw away(e);
+      } else if (producer == null
+          && Throwables.getRootCause(e) instanceof IllegalArgumentException) {
+        throw new InputException(
+            "Kafka can't parse --kafka-config; check sasl.jaas.config"); // Its message quotes that.
+      }
+      fail(e);
+    }
+  }
+
+  /**
+   * Returns when all replicas in sync have the changes. Throws like {@link #connect}; some may have
+   * arrived then.
+   */
+  void send(List<RowChange> changes) throws RefusedException, InputException, InterruptedException {
+    Producer<String, String> connected = Objects.requireNonNull(producer);
+    try {
+      connected.beginTransaction();
+      for (ProducerRecord<String, String> record : toRecords(changes)) {
+        Future<?> answer = connected.send(record);
+        if (answer.isDone()) {
+          answer.get(); // Without brokers, each further record would wait for them anew.
+        }
+      }
+      connected.commitTransaction();
+    } catch (ExecutionException | KafkaException e) {
+      fail(e);
+    }
+  }
+
+  private void fail(Exception failure) throws RefusedException, InputException {
+    close();
+    List<Throwable> causes = Throwables.getCausalChain(failure);
+    if (causes.stream()
+        .anyMatch(
+            cause ->
+                cause instanceof ProducerFencedException
+                    || cause instanceof InvalidProducerEpochException)) {
+      throw new InputException(
+          "another sink has taken over this group, or this one was paused for a minute; run only one");
+    } else if (causes.stream()
+        .anyMatch(cause -> PASSING.stream().anyMatch(kind -> kind.isInstance(cause)))) {
+      throw away(failure);
+    }
+    throw new InputException(
+        "Kafka: "
+            + Throwables.getRootCause(failure).getMessage()
+            + "; the group keeps its position");
+  }
+
+  private static RefusedException away(Exception failure) {
+    return Refusal.later(
+            RefusalCode.NOT_READY,
+            "Kafka: " + Throwables.getRootCause(failure).getMessage(),
+            Duration.ZERO)
+        .asException();
+  }
+
+  /**
+   * A deletion is followed by a record without a value, with which a compacted topic forgets the
+   * row.
+   */
+  private List<ProducerRecord<String, String>> toRecords(List<RowChange> changes) {
+    Instant now = Instant.ofEpochMilli(clock.millis());
+    List<ProducerRecord<String, String>> records = new ArrayList<>();
+    for (RowChange change : changes) {
+      String key = DocumentJson.text(envelope.key(change));
+      records.add(
+          new ProducerRecord<>(topic(), key, DocumentJson.text(envelope.value(change, now))));
+      if (change.after().isEmpty()) {
+        records.add(new ProducerRecord<>(topic(), key, null));
+      }
+    }
+    return records;
+  }
+
+  @Override
+  public void close() {
+    if (producer != null) {
+      producer.close(Duration.ZERO);
+      producer = null;
+    }
+  }
+}

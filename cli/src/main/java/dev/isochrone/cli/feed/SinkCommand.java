@@ -1,0 +1,139 @@
+package dev.isochrone.cli.feed;
+
+import dev.isochrone.cli.command.InputException;
+import dev.isochrone.cli.command.Inputs;
+import dev.isochrone.cli.output.CommandOutput;
+import dev.isochrone.client.GroupMember;
+import dev.isochrone.client.IsochroneClient;
+import dev.isochrone.client.Transit;
+import dev.isochrone.hlc.PhysicalClock;
+import dev.isochrone.model.feed.GroupRows;
+import dev.isochrone.model.feed.RowChange;
+import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.model.table.DomainName;
+import dev.isochrone.model.table.TableName;
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.placement.Directory;
+import dev.isochrone.wire.home.ScopePaths;
+import java.io.IOException;
+import java.io.StringReader;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Properties;
+import java.util.Set;
+import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code isochrone feed run}. */
+@Command(
+    name = "run",
+    description = {
+      "Joins a group and sends its changes to Kafka, until Ctrl-C.",
+      "Records are keyed by row, have Debezium's envelope, and arrive at least once. A second sink of the group replaces the first."
+    },
+    footer = "  isochrone feed run mailer --to kafka://localhost:9092/orders")
+final class SinkCommand extends FollowingCommand {
+  private static final Duration RETRY_PAUSE = Duration.ofSeconds(1);
+
+  @Parameters(paramLabel = "NAME", description = "The group, from 'isochrone feed create'.")
+  private String name = "";
+
+  @Option(
+      names = "--to",
+      required = true,
+      paramLabel = "ADDRESS",
+      description = "kafka://HOST:PORT,HOST:PORT/TOPIC (default topic: isochrone.NAMESPACE.TABLE).")
+  private String address = "";
+
+  @Option(
+      names = "--kafka-config",
+      paramLabel = "FILE",
+      description = "Properties of Kafka's producer, as for TLS and SASL.")
+  private @Nullable Path settings;
+
+  private long sent;
+
+  @Override
+  void follow(IsochroneClient client) throws Exception {
+    Properties given = readSettings();
+    KafkaSink.Target target = Inputs.parse("--to: ", () -> KafkaSink.Target.of(address, given));
+    try (GroupMember member = client.feedGroups().join(name);
+        KafkaSink sink =
+            new KafkaSink(
+                target,
+                "isochrone-" + client.directory().cluster().id().hex() + "-" + name,
+                envelope(client, member.definition()),
+                PhysicalClock.system())) {
+      err()
+          .println(
+              "sending the changes of %s to the topic %s; 'isochrone feed list' shows the lag"
+                  .formatted(member.definition().table(), sink.topic()));
+      err().flush();
+      while (wanted() > 0) {
+        if (unlessPassing(() -> Optional.of(forward(member, sink))).isEmpty()) {
+          LockSupport.parkNanos(RETRY_PAUSE.toNanos());
+        }
+      }
+      output.print(new CommandOutput().add("sent", "changes", sent));
+    }
+  }
+
+  /** Returns whether the group has moved. */
+  private boolean forward(GroupMember member, KafkaSink sink)
+      throws RefusedException, InterruptedException, InputException {
+    sink.connect(); // Before the position is read, so that no earlier sink can still pass it.
+    Optional<GroupMember.Batch> batch = member.poll();
+    if (batch.isEmpty()) {
+      return false;
+    }
+    List<RowChange> changes = batch.get().page().changes();
+    sink.send(changes);
+    boolean isCommitted = batch.get().commit();
+    sent += changes.size();
+    count(changes.size());
+    return isCommitted;
+  }
+
+  private static DebeziumEnvelope envelope(IsochroneClient client, GroupRows.Definition feed)
+      throws RefusedException, InputException {
+    TableName name = client.table(feed.table().toString()).name();
+    Directory directory = client.directory();
+    TableSpec table = directory.table(name).orElseThrow();
+    Set<DomainName> domains =
+        feed.scope()
+            .domain()
+            .map(Set::of)
+            .orElseGet(
+                () ->
+                    table.placement().isResidentByHome()
+                        ? new ScopePaths(directory, table)
+                            .findDomains(feed.scope().prefix().orElseThrow())
+                        : table.placement().domains());
+    for (DomainName domain : domains) {
+      Optional<String> problem = Transit.check(client, directory, domain);
+      if (problem.isPresent()) {
+        throw new InputException(problem.get());
+      }
+    }
+    return new DebeziumEnvelope(directory.cluster().name(), table);
+  }
+
+  private Properties readSettings() throws IOException {
+    Properties properties = new Properties();
+    if (settings != null) {
+      String text = new String(Files.readAllBytes(settings), StandardCharsets.UTF_8);
+      if (text.contains("\uFFFD") || text.contains("\0")) {
+        throw new IOException(settings + " is not in UTF-8");
+      }
+      properties.load(new StringReader(text.startsWith("\uFEFF") ? text.substring(1) : text));
+    }
+    return properties;
+  }
+}

@@ -1,0 +1,133 @@
+package dev.isochrone.cli.row;
+
+import dev.isochrone.cli.command.ClientCommand;
+import dev.isochrone.cli.command.ExitCode;
+import dev.isochrone.cli.command.InputException;
+import dev.isochrone.cli.output.CommandOutput;
+import dev.isochrone.cli.output.TableColumns;
+import dev.isochrone.client.IsochroneClient;
+import dev.isochrone.client.Table;
+import dev.isochrone.model.key.Key;
+import dev.isochrone.model.key.KeyText;
+import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.model.table.TableSpec;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code isochrone erase}. */
+@Command(
+    name = "erase",
+    description = {
+      "Erases the rows of a prefix in all regions, with their history and conflict records.",
+      "Restores leave them out. It reports where their bytes remain, and until when."
+    },
+    footer = "  isochrone erase orders eu-west/42 --yes")
+public final class EraseCommand extends ClientCommand {
+  /** A place that may still have bytes of the rows. */
+  private record Remainder(String where, String what, String until) {}
+
+  private static final TableColumns<Remainder> REMAINDERS =
+      new TableColumns<Remainder>()
+          .add("BYTES REMAIN IN", "where", Remainder::where)
+          .add("OF", "what", Remainder::what)
+          .add("UNTIL", "until", Remainder::until);
+
+  /** A segment of history spans an eighth of the window, and leaves the disk as a whole. */
+  private static final int SEGMENTS_PER_WINDOW = 8;
+
+  @Parameters(index = "0", paramLabel = "TABLE", description = "The table, such as orders.")
+  private String table = "";
+
+  @Parameters(
+      index = "1",
+      paramLabel = "PREFIX",
+      description = "The first components of the keys, such as eu-west/42.")
+  private String prefix = "";
+
+  @Option(names = "--yes", description = "Confirm: this can't be undone.")
+  private boolean isConfirmed;
+
+  public EraseCommand() {
+    super(/* timeoutSeconds= */ 30);
+  }
+
+  @Override
+  protected ExitCode run() throws Exception {
+    if (prefix.isEmpty()) {
+      throw new InputException(
+          "the prefix is empty; to erase all rows, run 'isochrone table drop --purge'");
+    }
+    IsochroneClient client = connect();
+    Table rows = client.table(table);
+    TableSpec spec = client.directory().table(rows.name()).orElseThrow();
+    Key first = KeyText.parsePrefix(spec, prefix).orThrow();
+    if (!isConfirmed) {
+      throw new InputException(
+          "this erases the rows for good, also for restores; see them with 'isochrone scan', and confirm with --yes");
+    }
+    Table.Erased erased = rows.erase(first);
+    output.print(
+        new CommandOutput()
+            .add("erased rows", "rows", erased.rows())
+            .add("at", "time", MomentText.time(erased.at()))
+            .line("")
+            .table(
+                "remains",
+                REMAINDERS,
+                remainders(client, spec, Instant.ofEpochMilli(erased.at().millis()))));
+    return ExitCode.DONE;
+  }
+
+  private static List<Remainder> remainders(IsochroneClient client, TableSpec spec, Instant at)
+      throws RefusedException {
+    List<Remainder> all = new ArrayList<>();
+    Duration window = spec.attributes().history();
+    if (!window.isZero()) {
+      Instant end =
+          at.plus(window)
+              .plus(window.dividedBy(SEGMENTS_PER_WINDOW))
+              .truncatedTo(ChronoUnit.SECONDS);
+      all.add(
+          new Remainder(
+              "history",
+              "hidden versions",
+              end + ", or 'isochrone history purge " + spec.name() + "'"));
+    }
+    all.add(
+        new Remainder(
+            "traces of deletions", "keys", "the nodes' retention.deleted-rows has passed"));
+    all.add(
+        new Remainder(
+            "logs, checkpoints, store files",
+            "unreachable versions",
+            "later writes have replaced them"));
+    for (TableSpec dropped : client.schema().droppedTables()) {
+      if (dropped.undropped().name().equals(spec.name())) {
+        Instant end =
+            dropped
+                .dropped()
+                .orElseThrow()
+                .keptUntil(dropped.attributes().history())
+                .truncatedTo(ChronoUnit.SECONDS);
+        all.add(
+            new Remainder(
+                "dropped table " + dropped.id(),
+                "rows, for an undrop",
+                "%s, or 'isochrone table drop %s --purge --id %s'"
+                    .formatted(end, spec.name(), dropped.id())));
+      }
+    }
+    all.add(
+        new Remainder(
+            "backups, if any",
+            "versions that restores leave out",
+            "the chains from before now are pruned"));
+    return all;
+  }
+}

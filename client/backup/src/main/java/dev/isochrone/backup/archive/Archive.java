@@ -1,0 +1,289 @@
+package dev.isochrone.backup.archive;
+
+import com.github.luben.zstd.Zstd;
+import com.google.common.collect.Streams;
+import dev.isochrone.backup.store.ObjectStore;
+import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.Region;
+import dev.isochrone.model.bytes.ByteReader;
+import dev.isochrone.model.bytes.ByteWriter;
+import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.model.bytes.ChecksummedFormat;
+import dev.isochrone.model.bytes.FormatException;
+import dev.isochrone.server.encryption.DataKey;
+import dev.isochrone.server.encryption.WrappingKey;
+import dev.isochrone.server.encryption.WrappingKeyException;
+import dev.isochrone.wire.backup.Catalog;
+import dev.isochrone.wire.backup.CatalogWire;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BiConsumer;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * The files of one backup, compressed and encrypted with its own key. Each is bound to its name, so
+ * a file that was renamed, or comes from another backup, is recognised. Thread-safe.
+ */
+public final class Archive {
+  private static final String KEY = "key";
+  private static final String MANIFESTS = "manifests";
+  private static final Pattern MANIFEST = Pattern.compile(MANIFESTS + "/\\d{12}");
+  private static final ChecksummedFormat FORMAT = new ChecksummedFormat("file of a backup", 1);
+
+  /** Stands in the wrapped key where a region's keys have the name of their region. */
+  private static final Region KEY_OWNER = new Region("backup");
+
+  /** The older one can take the place of a damaged one. */
+  private static final int MANIFESTS_KEPT = 2;
+
+  private static final int COMPRESSION_LEVEL = 1;
+
+  private final ObjectStore store;
+  private final DataKey key;
+
+  private Archive(ObjectStore store, DataKey key) {
+    this.store = store;
+    this.key = key;
+  }
+
+  /** Opens a backup that exists. */
+  public static Archive open(ObjectStore store, WrappingKey wrapping) throws IOException {
+    byte[] file =
+        store
+            .read(KEY)
+            .orElseThrow(
+                () ->
+                    new BackupException(
+                        "there is no backup in %s: the file '%s' is missing"
+                            .formatted(store, KEY)));
+    try {
+      return new Archive(
+          store, DataKey.unwrap(1, FORMAT.decode(Bytes.wrap(file)).rest(), wrapping, KEY_OWNER));
+    } catch (FormatException e) {
+      throw damaged(store, KEY, e);
+    } catch (WrappingKeyException e) {
+      throw new BackupException(
+          "the backup in %s can't be opened: %s".formatted(store, e.getMessage()));
+    }
+  }
+
+  public static boolean isIn(ObjectStore store) throws IOException {
+    return store.read(KEY).isPresent() || !store.list(MANIFESTS).isEmpty();
+  }
+
+  /** Opens a backup, and creates its key if the store has none yet. */
+  public static Archive openOrCreate(ObjectStore store, WrappingKey wrapping) throws IOException {
+    if (!isIn(store)) {
+      try {
+        Bytes wrapped = DataKey.generate(1).wrap(wrapping, KEY_OWNER);
+        boolean unusedWasFirst = store.create(KEY, FORMAT.encode(out -> out.raw(wrapped)).shared());
+      } catch (WrappingKeyException e) {
+        throw new BackupException(
+            "the backup in %s can't be created: %s".formatted(store, e.getMessage()));
+      }
+    }
+    return open(store, wrapping);
+  }
+
+  /** The newest manifest; empty if the backup has not begun. */
+  public Optional<Manifest> findManifest() throws IOException {
+    for (Optional<String> name = newestManifest(); name.isPresent(); ) {
+      Optional<byte[]> file = store.read(name.get());
+      if (file.isPresent()) {
+        return Optional.of(decode(name.get(), file.get(), ManifestCodec::decode));
+      }
+      Optional<String> newer = newestManifest(); // Its writer has gone on meanwhile.
+      if (newer.equals(name)) {
+        throw missing(name.get());
+      }
+      name = newer;
+    }
+    return Optional.empty();
+  }
+
+  public Manifest manifest() throws IOException {
+    return findManifest()
+        .orElseThrow(
+            () ->
+                new BackupException(
+                    "the backup in %s has no manifest: it has not begun, or the folder '%s' is missing"
+                        .formatted(store, MANIFESTS)));
+  }
+
+  /** Makes a manifest the newest. Returns false if another process has used its number first. */
+  public boolean commit(Manifest manifest) throws IOException {
+    String name = String.format(Locale.ROOT, "%s/%012d", MANIFESTS, manifest.number());
+    if (!store.create(name, encode(name, ManifestCodec.encode(manifest)))) {
+      return false;
+    }
+    List<String> all = manifests();
+    if (manifest.number() > 1 && all.equals(List.of(name))) {
+      store.delete(name);
+      throw new IOException(store + " has lost the earlier manifests; is it still mounted?");
+    }
+    for (String old : all.subList(0, Math.max(0, all.size() - MANIFESTS_KEPT))) {
+      store.delete(old);
+    }
+    return all.indexOf(name) == all.size() - 1; // Its number may have been used and deleted.
+  }
+
+  private Optional<String> newestManifest() throws IOException {
+    return Streams.findLast(manifests().stream());
+  }
+
+  private List<String> manifests() throws IOException {
+    return store.list(MANIFESTS).stream().filter(MANIFEST.asMatchPredicate()).toList();
+  }
+
+  /** Writes a catalog, and returns the manifest that names it. */
+  public Manifest add(Manifest manifest, Catalog catalog) throws IOException {
+    String name =
+        new FileName(FileName.CATALOGS, manifest.lastId() + 1, 0, manifest.writer()).toString();
+    int unusedBytes = write(name, new ByteWriter().raw(CatalogWire.encode(catalog)));
+    return manifest.plus(
+        new Manifest.SavedCatalog(manifest.readAt(), catalog.at().max(manifest.readAt()), name));
+  }
+
+  /** Writes the next file of a chain, and returns the chain that names it. */
+  public Chain add(Chain chain, long writer, SavedRows rows) throws IOException {
+    String name = new FileName(FileName.ROWS, chain.id(), chain.files().count(), writer).toString();
+    return chain.with(chain.files().plus(writer, write(name, rows.encode())));
+  }
+
+  /** The catalog that was the newest at a moment. */
+  public Catalog readCatalog(Manifest manifest, HlcTimestamp moment) throws IOException {
+    return read(manifest.catalogAt(moment).file(), in -> CatalogWire.decode(in.rest()));
+  }
+
+  public SavedRows readRows(String name) throws IOException {
+    return read(name, SavedRows::decode);
+  }
+
+  /**
+   * Reads and decrypts every file.
+   *
+   * @param onFile gets the number of files that are done, and of all
+   * @return what is wrong, with one line for each file
+   */
+  public List<String> verify(Manifest manifest, BiConsumer<Integer, Integer> onFile)
+      throws IOException {
+    List<String> names =
+        Stream.concat(manifests().stream(), manifest.fileNames().stream()).toList();
+    List<String> problems = new ArrayList<>();
+    for (int i = 0; i < names.size(); i++) {
+      String name = names.get(i);
+      try {
+        Optional<byte[]> file = store.read(name);
+        if (file.isPresent()) {
+          var unused = decode(name, file.get(), ByteReader::rest);
+        } else if (!name.startsWith(MANIFESTS)) {
+          throw missing(name);
+        }
+      } catch (BackupException e) {
+        problems.add(e.getMessage());
+      }
+      onFile.accept(i + 1, names.size());
+    }
+    return problems;
+  }
+
+  /**
+   * Gives up the moments before a time, and deletes all files that nothing needs. A writer may run
+   * meanwhile.
+   *
+   * @return the number of deleted files
+   */
+  int prune(HlcTimestamp floor) throws IOException {
+    // Listed first: these files are of the writer that the manifest names, or of earlier ones.
+    List<String> listed = new ArrayList<>(store.list(FileName.ROWS));
+    listed.addAll(store.list(FileName.CATALOGS));
+    Manifest pruned;
+    do {
+      Manifest newest = manifest();
+      pruned = newest.prunedTo(floor).after(newest, newest.writer());
+    } while (!commit(pruned));
+    Set<String> needed = Set.copyOf(pruned.fileNames());
+    int deleted = 0;
+    for (String name : listed) {
+      Optional<FileName> file = FileName.parse(name);
+      if (file.isPresent() && !needed.contains(name) && !pruned.mayAdd(file.get())) {
+        store.delete(name);
+        deleted++;
+      }
+    }
+    return deleted;
+  }
+
+  private int write(String name, ByteWriter content) throws IOException {
+    byte[] file = encode(name, content);
+    if (!store.create(name, file)) {
+      throw new IOException("%s: the file %s exists already".formatted(store, name));
+    }
+    return file.length;
+  }
+
+  private <T> T read(String name, ByteReader.Decoder<T> decoder) throws IOException {
+    return decode(name, store.read(name).orElseThrow(() -> missing(name)), decoder);
+  }
+
+  private byte[] encode(String name, ByteWriter content) {
+    byte[] encrypted =
+        key.encrypt(
+            Zstd.compress(content.toArray(), COMPRESSION_LEVEL),
+            name.getBytes(StandardCharsets.UTF_8),
+            0);
+    return FORMAT.encode(out -> out.raw(Bytes.wrap(encrypted))).shared();
+  }
+
+  private <T> T decode(String name, byte[] file, ByteReader.Decoder<T> decoder)
+      throws BackupException {
+    try {
+      byte[] compressed = decrypt(name, FORMAT.decode(Bytes.wrap(file)).rest());
+      return decoder.read(new ByteReader(Bytes.wrap(Zstd.decompress(compressed))));
+    } catch (FormatException e) {
+      throw damaged(store, name, e);
+    }
+  }
+
+  private byte[] decrypt(String name, Bytes encrypted) throws BackupException {
+    try {
+      return key.decrypt(encrypted.shared(), name.getBytes(StandardCharsets.UTF_8), 0);
+    } catch (FormatException e) {
+      throw new BackupException(
+          "%s: the file %s comes from another backup, or had another name; %s"
+              .formatted(store, name, remedy(name)));
+    }
+  }
+
+  private static BackupException damaged(ObjectStore store, String name, FormatException cause) {
+    return new BackupException(
+        cause.problem() == FormatException.Problem.NEWER_FORMAT
+            ? "%s: the file %s needs a newer release of Isochrone".formatted(store, name)
+            : "%s: the file %s is damaged; %s".formatted(store, name, remedy(name)));
+  }
+
+  private BackupException missing(String name) {
+    return new BackupException(
+        "%s: the file %s is missing; %s".formatted(store, name, remedy(name)));
+  }
+
+  private static String remedy(String name) {
+    if (name.equals(KEY)) {
+      return "nothing can be read without a copy of it";
+    }
+    return name.startsWith(MANIFESTS)
+        ? "move it away, and the other manifest takes its place"
+        : "put a copy back, or choose another moment or other tables";
+  }
+
+  @Override
+  public String toString() {
+    return store.toString();
+  }
+}

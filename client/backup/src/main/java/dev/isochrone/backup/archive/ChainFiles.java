@@ -1,0 +1,40 @@
+package dev.isochrone.backup.archive;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The files of a chain. They are numbered, so a manifest stays small however many there are. Their
+ * names also have their writer, so a process that was replaced can't put a file into the chain.
+ */
+public record ChainFiles(List<Run> runs, long bytes) {
+  static final ChainFiles NONE = new ChainFiles(List.of(), 0);
+
+  /** Consecutive files of one writer. */
+  public record Run(long writer, int count) {}
+
+  public ChainFiles {
+    runs = List.copyOf(runs);
+  }
+
+  public int count() {
+    return runs.stream().mapToInt(Run::count).sum();
+  }
+
+  ChainFiles plus(long writer, int fileBytes) {
+    List<Run> all = new ArrayList<>(runs);
+    boolean continues = !all.isEmpty() && all.get(all.size() - 1).writer == writer;
+    all.add(new Run(writer, continues ? all.remove(all.size() - 1).count + 1 : 1));
+    return new ChainFiles(all, bytes + fileBytes);
+  }
+
+  List<String> names(int chain) {
+    List<String> names = new ArrayList<>();
+    for (Run run : runs) {
+      for (int i = 0; i < run.count; i++) {
+        names.add(new FileName(FileName.ROWS, chain, names.size(), run.writer).toString());
+      }
+    }
+    return names;
+  }
+}

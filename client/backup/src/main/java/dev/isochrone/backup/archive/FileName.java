@@ -1,0 +1,37 @@
+package dev.isochrone.backup.archive;
+
+import java.util.Locale;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * The name of a file of rows or of a catalog.
+ *
+ * @param id of the chain or catalog. A manifest has not used the ids above its last one
+ */
+record FileName(String folder, int id, int index, long writer) {
+  static final String ROWS = "rows";
+  static final String CATALOGS = "catalogs";
+
+  /** A file that was never finished has a further ending. */
+  private static final Pattern FORM =
+      Pattern.compile("(\\w+)/(\\d{9})-(\\d{9})-([0-9a-f]{16})(\\..*)?");
+
+  static Optional<FileName> parse(String text) {
+    Matcher parts = FORM.matcher(text);
+    return parts.matches()
+        ? Optional.of(
+            new FileName(
+                parts.group(1),
+                Integer.parseInt(parts.group(2)),
+                Integer.parseInt(parts.group(3)),
+                Long.parseUnsignedLong(parts.group(4), 16)))
+        : Optional.empty();
+  }
+
+  @Override
+  public String toString() {
+    return String.format(Locale.ROOT, "%s/%09d-%09d-%016x", folder, id, index, writer);
+  }
+}

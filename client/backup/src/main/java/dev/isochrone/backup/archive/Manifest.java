@@ -1,0 +1,190 @@
+package dev.isochrone.backup.archive;
+
+import com.google.common.collect.Range;
+import com.google.common.collect.RangeSet;
+import com.google.common.collect.Streams;
+import com.google.common.collect.TreeRangeSet;
+import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.ClusterId;
+import dev.isochrone.model.backup.BackupTables;
+import dev.isochrone.model.table.Cut;
+import dev.isochrone.model.table.DomainName;
+import dev.isochrone.wire.backup.Catalog;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * The state of a backup. Only the manifest with the greatest number counts, and only the files that
+ * it names. So a writer can be killed at any point.
+ *
+ * @param writer the process that continues the backup; any other one stops when it sees this
+ * @param readAt the time of the last catalog that was read. Later tables are not known
+ * @param floor earlier moments were pruned, or precede the backup
+ * @param lastId of any chain or catalog
+ * @param catalogs the oldest first; at least one
+ * @param tables by their ids
+ */
+public record Manifest(
+    long number,
+    long writer,
+    Source source,
+    HlcTimestamp readAt,
+    HlcTimestamp floor,
+    int lastId,
+    List<SavedCatalog> catalogs,
+    SortedMap<Integer, SavedTable> tables) {
+  /**
+   * Which rows a backup has.
+   *
+   * @param domain empty for the rows that no residency domain binds
+   */
+  public record Source(ClusterId cluster, Optional<DomainName> domain) {
+    @Override
+    public String toString() {
+      return "cluster "
+          + cluster.hex()
+          + domain.map(name -> ", domain " + name).orElse(", rows without a domain");
+    }
+  }
+
+  /**
+   * A catalog that differs from its predecessor.
+   *
+   * @param unchangedUpTo when the predecessor was last read
+   * @param since when this one was first read
+   */
+  public record SavedCatalog(HlcTimestamp unchangedUpTo, HlcTimestamp since, String file) {}
+
+  public Manifest {
+    catalogs = List.copyOf(catalogs);
+    tables = Collections.unmodifiableSortedMap(new TreeMap<>(tables));
+  }
+
+  /** A backup before its first round. */
+  public static Manifest empty(Source source, HlcTimestamp now) {
+    return new Manifest(0, 0, source, HlcTimestamp.MIN, now, 0, List.of(), new TreeMap<>());
+  }
+
+  /** The same state as the successor of a manifest. */
+  public Manifest after(Manifest previous, long nextWriter) {
+    return new Manifest(
+        previous.number + 1, nextWriter, source, readAt, floor, lastId, catalogs, tables);
+  }
+
+  public Manifest with(Map<Integer, SavedTable> others, HlcTimestamp time, int nextLastId) {
+    return new Manifest(
+        number, writer, source, time, floor, nextLastId, catalogs, new TreeMap<>(others));
+  }
+
+  /** Replaces a chain of a table. */
+  public Manifest with(int tableId, Chain chain) {
+    SortedMap<Integer, SavedTable> changed = new TreeMap<>(tables);
+    changed.computeIfPresent(tableId, (id, table) -> table.with(chain));
+    return with(changed, readAt, lastId);
+  }
+
+  Manifest plus(SavedCatalog catalog) {
+    List<SavedCatalog> all = Stream.concat(catalogs.stream(), Stream.of(catalog)).toList();
+    return new Manifest(number, writer, source, readAt, floor, lastId + 1, all, tables);
+  }
+
+  /** The last catalog that was read by then, or else the first. */
+  public SavedCatalog catalogAt(HlcTimestamp moment) {
+    return Streams.findLast(catalogs.stream().filter(catalog -> !catalog.since.isAfter(moment)))
+        .orElse(catalogs.get(0));
+  }
+
+  /** The next catalog, if it may have been in force at this moment already. */
+  public Optional<SavedCatalog> catalogMaybeAt(HlcTimestamp moment) {
+    return catalogs.stream()
+        .filter(catalog -> moment.isAfter(catalog.unchangedUpTo) && catalog.since.isAfter(moment))
+        .findFirst();
+  }
+
+  /** Without what only moments before this time need. */
+  public Manifest prunedTo(HlcTimestamp time) {
+    SortedMap<Integer, SavedTable> kept = new TreeMap<>(tables);
+    kept.replaceAll(
+        (id, table) ->
+            table.with(
+                table.chains().stream().filter(chain -> isNeeded(table, chain, time)).toList()));
+    kept.values().removeIf(table -> table.chains().isEmpty() && time.isAfter(table.until()));
+    List<SavedCatalog> later = catalogs.subList(catalogs.indexOf(catalogAt(time)), catalogs.size());
+    return new Manifest(number, writer, source, readAt, floor.max(time), lastId, later, kept);
+  }
+
+  /** A restore to any moment needs the newest erasures. */
+  private static boolean isNeeded(SavedTable table, Chain chain, HlcTimestamp floor) {
+    return chain.stage() != Chain.Stage.ENDED
+        || !floor.isAfter(chain.upTo())
+        || (table.spec().name().equals(BackupTables.ERASURES)
+            && table.lastWithBase().equals(Optional.of(chain)));
+  }
+
+  /** The tables that a restore of everything creates. */
+  public List<SavedTable> tablesOfUsers() {
+    return tables.values().stream().filter(table -> BackupTables.isOfUsers(table.spec())).toList();
+  }
+
+  /**
+   * The moments at which these tables are restorable together, as far as they existed.
+   *
+   * @param wanted ascending by id
+   * @param newest the last catalog, which has the cuts of failovers
+   */
+  public RangeSet<HlcTimestamp> moments(Collection<SavedTable> wanted, Catalog newest) {
+    RangeSet<HlcTimestamp> moments =
+        TreeRangeSet.create(List.of(Range.closedOpen(floor, readAt.max(floor).next())));
+    wanted.forEach(table -> moments.removeAll(table.holes()));
+    for (List<SavedTable> namesakes :
+        wanted.stream().collect(Collectors.groupingBy(table -> table.spec().name())).values()) {
+      for (int later = 1; later < namesakes.size(); later++) {
+        for (SavedTable earlier : namesakes.subList(0, later)) {
+          earlier.ambiguityWith(namesakes.get(later)).ifPresent(moments::remove);
+        }
+      }
+    }
+    if (wanted.stream().anyMatch(table -> table.spec().attributes().isTransactional())) {
+      for (Cut cut : newest.directory().overrides().versions().cuts()) {
+        HlcTimestamp end = cut.endedAt().orElse(HlcTimestamp.MAX);
+        cut.at()
+            .filter(end::isAfter)
+            .ifPresent(at -> moments.remove(Range.closedOpen(at.next(), end)));
+      }
+    }
+    return moments;
+  }
+
+  /** The last of some moments. */
+  public static Optional<HlcTimestamp> newestOf(RangeSet<HlcTimestamp> moments) {
+    return moments.isEmpty()
+        ? Optional.empty()
+        : Optional.of(new HlcTimestamp(moments.span().upperEndpoint().packed() - 1));
+  }
+
+  /** All files that it names. */
+  public List<String> fileNames() {
+    return Stream.concat(
+            catalogs.stream().map(SavedCatalog::file),
+            tables.values().stream()
+                .flatMap(table -> table.chains().stream())
+                .flatMap(chain -> chain.fileNames().stream()))
+        .toList();
+  }
+
+  /** Whether the writer may yet add this file to a later manifest. */
+  boolean mayAdd(FileName file) {
+    return file.writer() == writer
+        && (file.id() > lastId
+            || tables.values().stream()
+                .flatMap(table -> table.chains().stream())
+                .anyMatch(chain -> chain.id() == file.id() && chain.stage() != Chain.Stage.ENDED));
+  }
+}

@@ -1,0 +1,84 @@
+package dev.isochrone.backup.archive;
+
+import com.google.common.collect.Maps;
+import dev.isochrone.model.ClusterId;
+import dev.isochrone.model.bytes.ByteReader;
+import dev.isochrone.model.bytes.ByteWriter;
+import dev.isochrone.model.bytes.FormatException;
+import dev.isochrone.model.table.DomainName;
+import dev.isochrone.wire.backup.CatalogWire;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/** Encodes manifests: docs/formats.md, section 27. */
+final class ManifestCodec {
+  /** By their stored numbers. */
+  private static final List<Chain.Stage> STAGES =
+      List.of(Chain.Stage.COPYING, Chain.Stage.FOLLOWING, Chain.Stage.ENDED);
+
+  private ManifestCodec() {}
+
+  static ByteWriter encode(Manifest manifest) {
+    ByteWriter out = new ByteWriter().u64(manifest.number()).u64(manifest.writer());
+    out.string(manifest.source().cluster().hex())
+        .string(manifest.source().domain().map(DomainName::name).orElse(""));
+    out.hlc(manifest.readAt()).hlc(manifest.floor()).u32(manifest.lastId());
+    out.varint(manifest.catalogs().size());
+    manifest
+        .catalogs()
+        .forEach(
+            catalog ->
+                out.hlc(catalog.unchangedUpTo()).hlc(catalog.since()).string(catalog.file()));
+    out.varint(manifest.tables().size());
+    for (SavedTable table : manifest.tables().values()) {
+      out.bytes(CatalogWire.encode(table.spec())).hlc(table.since()).hlc(table.until());
+      out.varint(table.chains().size());
+      table.chains().forEach(chain -> encode(out, chain));
+    }
+    return out;
+  }
+
+  private static void encode(ByteWriter out, Chain chain) {
+    out.u32(chain.id())
+        .u8(STAGES.indexOf(chain.stage()))
+        .hlc(chain.from())
+        .hlc(chain.upTo())
+        .hlc(chain.lastChange());
+    out.bytes(chain.resume()).bytes(chain.token()).varint(chain.files().runs().size());
+    chain.files().runs().forEach(run -> out.u64(run.writer()).u32(run.count()));
+    out.u64(chain.files().bytes());
+  }
+
+  static Manifest decode(ByteReader in) throws FormatException {
+    return new Manifest(
+        in.u64(),
+        in.u64(),
+        new Manifest.Source(
+            new ClusterId(in.string()),
+            Optional.of(in.string()).filter(name -> !name.isEmpty()).map(DomainName::new)),
+        in.hlc(),
+        in.hlc(),
+        in.u32(),
+        in.list(1, each -> new Manifest.SavedCatalog(each.hlc(), each.hlc(), each.string())),
+        new TreeMap<>(
+            Maps.uniqueIndex(in.list(1, ManifestCodec::table), table -> table.spec().id())));
+  }
+
+  private static SavedTable table(ByteReader in) throws FormatException {
+    return new SavedTable(
+        CatalogWire.decodeTable(in.bytes()), in.hlc(), in.hlc(), in.list(1, ManifestCodec::chain));
+  }
+
+  private static Chain chain(ByteReader in) throws FormatException {
+    return new Chain(
+        in.u32(),
+        STAGES.get(in.u8()),
+        in.hlc(),
+        in.hlc(),
+        in.hlc(),
+        in.bytes(),
+        in.bytes(),
+        new ChainFiles(in.list(1, each -> new ChainFiles.Run(each.u64(), each.u32())), in.u64()));
+  }
+}

@@ -1,0 +1,91 @@
+package dev.isochrone.backup.archive;
+
+import com.google.common.collect.Range;
+import com.google.common.collect.RangeSet;
+import com.google.common.collect.Streams;
+import com.google.common.collect.TreeRangeSet;
+import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.table.TableSpec;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * A table in a backup.
+ *
+ * @param spec its last known definition, under its own name also after a drop
+ * @param since it had no rows for this backup before. MIN if it is older than the backup
+ * @param until when it was dropped or replaced, or left this backup; MAX if it has not
+ * @param chains the oldest first
+ */
+public record SavedTable(
+    TableSpec spec, HlcTimestamp since, HlcTimestamp until, List<Chain> chains) {
+  /** How long after a drop the feed is followed, for the writes of nodes that heard of it late. */
+  public static final Duration DROP_MARGIN = Duration.ofMinutes(1);
+
+  public SavedTable {
+    until = until.max(since);
+    chains = List.copyOf(chains);
+  }
+
+  public boolean hasFeed() {
+    return spec.placement().locality().isHomed();
+  }
+
+  public boolean isGone() {
+    return !until.equals(HlcTimestamp.MAX);
+  }
+
+  public boolean isCopying() {
+    return !chains.stream().allMatch(Chain::hasBase);
+  }
+
+  /**
+   * The moments at which it is unknown which of two tables of one name had that name, because one
+   * was undropped. A table that merely outlasts its drop by a few writes comes first.
+   */
+  Optional<Range<HlcTimestamp>> ambiguityWith(SavedTable later) {
+    boolean isSuccession =
+        later.since.millis() + DROP_MARGIN.toMillis() > until.millis()
+            && later.until.isAfter(until);
+    return isSuccession || !life().isConnected(later.life())
+        ? Optional.empty()
+        : Optional.of(life().intersection(later.life()));
+  }
+
+  /** The moments at which the table existed. */
+  public Range<HlcTimestamp> life() {
+    return Range.closedOpen(since, until);
+  }
+
+  /** The moments of its life that no chain can restore. */
+  public RangeSet<HlcTimestamp> holes() {
+    RangeSet<HlcTimestamp> holes = TreeRangeSet.create(List.of(life()));
+    chains.forEach(chain -> holes.remove(chain.moments()));
+    return holes;
+  }
+
+  /** The chain with the fewest changes before a moment. */
+  public Optional<Chain> chainAt(HlcTimestamp moment) {
+    return Streams.findLast(chains.stream().filter(chain -> chain.moments().contains(moment)));
+  }
+
+  public Optional<Chain> lastWithBase() {
+    return Streams.findLast(chains.stream().filter(Chain::hasBase));
+  }
+
+  public SavedTable with(List<Chain> others) {
+    return new SavedTable(spec, since, until, others);
+  }
+
+  public SavedTable plus(Chain next) {
+    return with(Stream.concat(chains.stream(), Stream.of(next)).toList());
+  }
+
+  /** Replaces the chain with the same id. */
+  public SavedTable with(Chain changed) {
+    return with(
+        chains.stream().map(chain -> chain.id() == changed.id() ? changed : chain).toList());
+  }
+}

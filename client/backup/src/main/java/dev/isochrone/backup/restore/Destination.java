@@ -1,0 +1,134 @@
+package dev.isochrone.backup.restore;
+
+import com.google.common.collect.Lists;
+import dev.isochrone.backup.archive.BackupException;
+import dev.isochrone.backup.archive.Manifest;
+import dev.isochrone.model.Region;
+import dev.isochrone.model.key.Key;
+import dev.isochrone.model.refusal.Outcome;
+import dev.isochrone.model.table.DomainName;
+import dev.isochrone.model.table.TableLocality;
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.model.table.Ttl;
+import dev.isochrone.placement.Directory;
+import dev.isochrone.placement.Placement;
+import dev.isochrone.placement.ResidencyDomain;
+import dev.isochrone.placement.RowPlace;
+import java.io.IOException;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/**
+ * A table and its domains, as a restore will create them.
+ *
+ * @param directory has just these, and the regions of the cluster
+ */
+record Destination(Directory directory, TableSpec table) {
+  /** A domain that the cluster has already keeps its regions. The table gets its ttl at the end. */
+  static Destination of(Selection.Part part, RegionMap regions, Directory cluster)
+      throws IOException {
+    TableSpec old = part.table().spec();
+    SortedMap<DomainName, ResidencyDomain> domains = new TreeMap<>();
+    for (DomainName name : old.placement().domains()) {
+      domains.put(
+          name,
+          cluster.domains().containsKey(name)
+              ? cluster.domains().get(name)
+              : regions.of(findDomain(part, name)));
+    }
+    Set<Region> allowed =
+        domains.isEmpty()
+            ? cluster.regions().keySet()
+            : domains.values().stream()
+                .flatMap(domain -> domain.regions().stream())
+                .collect(Collectors.toSet());
+    TableSpec table =
+        new TableSpec(
+            1,
+            part.name(),
+            old.key(),
+            old.partitionKeyColumns(),
+            old.columns(),
+            placement(old.placement(), regions, allowed),
+            TableSpec.Versions.FIRST,
+            old.attributes().with(Ttl.NONE));
+    try {
+      return new Destination(
+          new Directory(
+              1,
+              cluster.cluster(),
+              cluster.regions(),
+              new TreeMap<>(Map.of(table.name(), table)),
+              domains),
+          table);
+    } catch (IllegalArgumentException e) {
+      throw new BackupException(
+          e.getMessage() + ". Name the successors of regions with --map OLD=NEW");
+    }
+  }
+
+  /** The locality global can't be created any more, and means the same as regional by table. */
+  private static TableSpec.Placement placement(
+      TableSpec.Placement old, RegionMap regions, Set<Region> allowed) {
+    TableLocality locality =
+        old.locality() == TableLocality.GLOBAL ? TableLocality.REGIONAL_BY_TABLE : old.locality();
+    return new TableSpec.Placement(
+        locality,
+        regions.of(old.rule(), allowed),
+        old.partitioning(),
+        old.policy(),
+        old.residency(),
+        old.copies(),
+        old.reads(),
+        old.followUsers(),
+        old.homeDomains());
+  }
+
+  /** The domain of a dropped table may have been dropped too. */
+  private static ResidencyDomain findDomain(Selection.Part part, DomainName name)
+      throws IOException {
+    Manifest manifest = part.backup().manifest();
+    for (Manifest.SavedCatalog saved : Lists.reverse(manifest.catalogs())) {
+      ResidencyDomain domain =
+          part.backup()
+              .archive()
+              .readCatalog(manifest, saved.since())
+              .directory()
+              .domains()
+              .get(name);
+      if (domain != null) {
+        return domain;
+      }
+    }
+    throw new BackupException(
+        "the backup lacks the domain " + name + "; create it with 'isochrone residency create'");
+  }
+
+  /**
+   * Refuses a row that would have no home, or one outside its domain.
+   *
+   * @param domain in which the row must stay, if any
+   */
+  void checkHome(Key key, Optional<DomainName> domain) throws BackupException {
+    if (!table.placement().locality().isHomed()) {
+      return;
+    }
+    Outcome<RowPlace> place = Placement.place(directory, table, key);
+    if (place instanceof Outcome.Refused<RowPlace> refused) {
+      throw new BackupException(
+          "a row of %s would have no home: %s. Name the successors of regions with --map OLD=NEW"
+              .formatted(table.name(), refused.refusal().message()));
+    }
+    Region home = place.toOptional().orElseThrow().home().region();
+    if (domain.isPresent()
+        && !directory.domain(table, home).map(ResidencyDomain::name).equals(domain)) {
+      throw new BackupException(
+          "rows of %s in the domain %s would get their home in %s, outside it, because moved homes are not restored; correct --map, or accept that with --waive domain"
+              .formatted(table.name(), domain.get(), home));
+    }
+  }
+}

@@ -1,0 +1,82 @@
+package dev.isochrone.backup.restore;
+
+import dev.isochrone.backup.archive.BackupException;
+import dev.isochrone.client.IsochroneClient;
+import dev.isochrone.client.RowScan;
+import dev.isochrone.client.ScanOptions;
+import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.backup.BackupTables;
+import dev.isochrone.model.backup.RestoreMark;
+import dev.isochrone.model.document.Document;
+import dev.isochrone.model.key.Key;
+import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.model.request.KeyForm;
+import dev.isochrone.model.scan.ScanRange;
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.placement.Directory;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** The marks of restores in a cluster. Not thread-safe. */
+final class Marks {
+  private final IsochroneClient client;
+  private final Map<Key, RestoreMark> all = new HashMap<>();
+
+  /** Reads those whose tables exist. */
+  Marks(IsochroneClient client, Directory directory) throws RefusedException {
+    this.client = client;
+    for (RestoreMark mark :
+        client.backups().readState(RestoreMark.ALL, row -> row.as(RestoreMark.class))) {
+      if (mark.isCurrentIn(directory.tables())) {
+        all.put(mark.key(), mark);
+      }
+    }
+  }
+
+  List<RestoreMark> all() {
+    return List.copyOf(all.values());
+  }
+
+  /** The stored form of a mark; empty if its restore has not begun. */
+  Optional<RestoreMark> find(RestoreMark wanted) {
+    return Optional.ofNullable(all.get(wanted.key())).filter(wanted::hasSameRowsAs);
+  }
+
+  void save(RestoreMark mark) throws RefusedException, InterruptedException {
+    var unused =
+        client
+            .backups()
+            .open(BackupTables.defineState())
+            .put(new KeyForm.Typed(mark.key()), Document.from(mark));
+    all.put(mark.key(), mark);
+  }
+
+  /** Refuses a table that exists, unless this restore or that of another domain has created it. */
+  void requireOwn(TableSpec present, RestoreMark wanted) throws BackupException, RefusedException {
+    Optional<RestoreMark> found =
+        all.values().stream()
+            .filter(mark -> mark.isOf(present) && mark.source().equals(wanted.source()))
+            .max(Comparator.comparing(RestoreMark::tableId));
+    if (found.isEmpty() || (found.get().tableId() == 0 && hasRows(present))) {
+      throw new BackupException(
+          "the table %s exists; drop it, or restore it beside itself with --table and --as"
+              .formatted(present.name()));
+    } else if (found.get().moment() != wanted.moment()) {
+      throw new BackupException(
+          "the table %s exists from a restore to another moment; continue that with --at %s, or drop the table"
+              .formatted(present.name(), new HlcTimestamp(found.get().moment())));
+    }
+  }
+
+  private boolean hasRows(TableSpec table) throws RefusedException {
+    try (RowScan scan =
+        client
+            .table(table.name().toString())
+            .scan(ScanRange.ALL, ScanOptions.DEFAULT.withLimit(1))) {
+      return scan.next().isPresent();
+    }
+  }
+}

@@ -1,0 +1,86 @@
+package dev.isochrone.backup.restore;
+
+import dev.isochrone.backup.archive.BackupException;
+import dev.isochrone.backup.archive.SavedRows;
+import dev.isochrone.backup.archive.SubjectCipher;
+import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.model.bytes.FormatException;
+import dev.isochrone.model.document.Document;
+import dev.isochrone.model.document.DocumentCodec;
+import dev.isochrone.model.key.Key;
+import dev.isochrone.model.key.KeyTuple;
+import dev.isochrone.model.subject.Subject;
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.server.encryption.WrappingKeyException;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** Reads the files of chains as of a moment, without what is erased. Not thread-safe. */
+final class PartReader {
+  /**
+   * The last versions that one file has of its rows.
+   *
+   * @param rows without documents for a deletion
+   * @param erased the number of versions that were left out
+   * @param isLast whether later files have nothing up to the moment
+   */
+  record Batch(Map<Key, List<Document>> rows, int erased, boolean isLast) {}
+
+  private final HlcTimestamp moment;
+  private final ErasedRows erasedRows;
+  private final SavedSubjects subjects;
+  private final SubjectCipher cipher;
+
+  PartReader(
+      HlcTimestamp moment, ErasedRows erasedRows, SavedSubjects subjects, SubjectCipher cipher) {
+    this.moment = moment;
+    this.erasedRows = erasedRows;
+    this.subjects = subjects;
+    this.cipher = cipher;
+  }
+
+  Batch read(Selection.Part part, String file) throws IOException, FormatException {
+    SavedRows saved = part.backup().archive().readRows(file);
+    TableSpec table = part.table().spec();
+    HlcTimestamp last = part.table().hasFeed() ? moment : HlcTimestamp.MAX;
+    Map<Key, List<Document>> rows = new LinkedHashMap<>();
+    int erased = 0;
+    for (SavedRows.Row row : saved.rows()) {
+      if (row.time().isAfter(last)) {
+        continue;
+      }
+      Key key = KeyTuple.decode(row.key());
+      Optional<Subject> subject = subjects.find(table, key, row);
+      if (subject.filter(subjects::isErased).isPresent()
+          || erasedRows.contains(table.name(), key, row.time())) {
+        erased += row.payloads().isEmpty() ? 0 : 1;
+      } else {
+        rows.put(key, documents(table, row, subject));
+      }
+    }
+    return new Batch(rows, erased, !last.isAfter(saved.upTo()));
+  }
+
+  private List<Document> documents(TableSpec table, SavedRows.Row row, Optional<Subject> subject)
+      throws FormatException, BackupException {
+    List<Document> documents = new ArrayList<>(row.payloads().size());
+    try {
+      for (Bytes payload : row.payloads()) {
+        documents.add(
+            DocumentCodec.fromVerifiedRecord(
+                subject.isEmpty() ? payload : cipher.open(subject.get(), table, row, payload)));
+      }
+    } catch (WrappingKeyException e) {
+      String name = subject.orElseThrow().name();
+      throw new BackupException(
+          "the rows of subject %s can't be read, because %s. If it was erased, add --erased-subject %s"
+              .formatted(name, e.getMessage(), name));
+    }
+    return documents;
+  }
+}

@@ -1,0 +1,86 @@
+package dev.isochrone.backup.restore;
+
+import com.google.common.collect.Maps;
+import com.google.common.collect.Sets;
+import dev.isochrone.model.Region;
+import dev.isochrone.model.access.Conditions;
+import dev.isochrone.model.access.Grant;
+import dev.isochrone.model.table.HomeRule;
+import dev.isochrone.placement.ResidencyDomain;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.BinaryOperator;
+
+/** The regions that take the place of a backup's regions. Others keep their names. Pure. */
+public record RegionMap(Map<Region, Region> successors) {
+  Region of(Region region) {
+    return successors.getOrDefault(region, region);
+  }
+
+  ResidencyDomain of(ResidencyDomain domain) {
+    return new ResidencyDomain(
+        domain.name(), new TreeSet<>(domain.regions().stream().map(this::of).toList()));
+  }
+
+  Grant of(Grant grant) {
+    Conditions old = grant.conditions();
+    return new Grant(
+        grant.role(),
+        new Conditions(
+            old.tables(), old.actions(), names(old.homes()), old.domains(), names(old.callers())),
+        grant.holder());
+  }
+
+  private SortedSet<String> names(Set<String> regions) {
+    return new TreeSet<>(regions.stream().map(name -> of(new Region(name)).name()).toList());
+  }
+
+  /**
+   * The rule in the new regions. Keys never change, so a rule by region column becomes one by value
+   * if its keys can name regions that were replaced.
+   *
+   * @param allowed the regions that may be homes of the table
+   */
+  HomeRule of(HomeRule rule, Set<Region> allowed) {
+    if (rule instanceof HomeRule.Pinned pinned) {
+      return new HomeRule.Pinned(of(pinned.region()));
+    } else if (rule instanceof HomeRule.ByValue byValue) {
+      return new HomeRule.ByValue(
+          byValue.column(), Maps.transformValues(byValue.regions(), this::of));
+    } else if (rule instanceof HomeRule.ByRange byRange) {
+      return new HomeRule.ByRange(
+          byRange.column(),
+          byRange.spans().stream()
+              .map(span -> new HomeRule.ByRange.Span(span.from(), span.to(), of(span.region())))
+              .toList());
+    } else if (rule instanceof HomeRule.ByHash byHash) {
+      return new HomeRule.ByHash(
+          rekey(
+              byHash.weights(), (one, other) -> Math.min(HomeRule.ByHash.WEIGHT_MAX, one + other)));
+    } else if (rule instanceof HomeRule.ByLocation byLocation) {
+      return new HomeRule.ByLocation(
+          byLocation.latitude(),
+          byLocation.longitude(),
+          rekey(byLocation.regions(), (one, other) -> one));
+    } else if (rule instanceof HomeRule.ByRegionColumn byColumn) {
+      SortedMap<String, Region> homes = new TreeMap<>();
+      Sets.union(allowed, successors.keySet()).stream()
+          .filter(named -> allowed.contains(of(named)))
+          .forEach(named -> homes.put(named.name(), of(named)));
+      boolean isUnchanged =
+          homes.entrySet().stream().allMatch(home -> home.getKey().equals(home.getValue().name()));
+      return isUnchanged ? rule : new HomeRule.ByValue(byColumn.column(), homes);
+    }
+    return rule;
+  }
+
+  private <V> SortedMap<Region, V> rekey(Map<Region, V> byRegion, BinaryOperator<V> merge) {
+    SortedMap<Region, V> mapped = new TreeMap<>();
+    byRegion.forEach((region, value) -> mapped.merge(of(region), value, merge));
+    return mapped;
+  }
+}

@@ -1,0 +1,332 @@
+package dev.isochrone.backup.restore;
+
+import dev.isochrone.backup.archive.Backup;
+import dev.isochrone.backup.archive.BackupException;
+import dev.isochrone.backup.archive.Manifest;
+import dev.isochrone.backup.archive.SubjectCipher;
+import dev.isochrone.backup.restore.RestoreOrder.Waiver;
+import dev.isochrone.client.IsochroneClient;
+import dev.isochrone.client.Transit;
+import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.backup.BackupTables;
+import dev.isochrone.model.backup.RestoreMark;
+import dev.isochrone.model.bytes.FormatException;
+import dev.isochrone.model.document.Document;
+import dev.isochrone.model.key.Key;
+import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.model.subject.Subjects;
+import dev.isochrone.model.table.DomainName;
+import dev.isochrone.model.table.TableAttributes;
+import dev.isochrone.model.table.TableName;
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.model.table.Ttl;
+import dev.isochrone.placement.HomeOverrides;
+import dev.isochrone.placement.ResidencyDomain;
+import dev.isochrone.wire.backup.Catalog;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Restores tables to one moment. It reads and checks every file before it writes anything. A mark
+ * in the cluster follows each written file, so the same order continues an interrupted restore.
+ * Used once, by one thread.
+ */
+public final class Restore {
+  /** Hears of progress. */
+  public interface Listener {
+    /** Called after each file of a phase, with the files and rows so far. */
+    void onFile(String phase, int done, int files, long rows);
+  }
+
+  /**
+   * A table that was restored, or its part in one domain.
+   *
+   * @param asOf the restore's moment, or the end of the scan of a multi-master table
+   * @param writes the rows and changes that this run has written
+   * @param erased the versions that it has left out
+   */
+  public record Restored(
+      TableName table, Optional<DomainName> domain, HlcTimestamp asOf, long writes, long erased) {}
+
+  /**
+   * The outcome of a restore.
+   *
+   * @param notes what differs from the cluster of the backup
+   */
+  public record Result(HlcTimestamp moment, List<Restored> tables, List<String> notes) {}
+
+  /** A checked part, with the files that it needs. */
+  private record Job(
+      Selection.Part part, Destination destination, List<String> files, long erased) {}
+
+  private final IsochroneClient client;
+  private final List<Backup> backups;
+  private final RestoreOrder order;
+  private final Listener listener;
+  private final Catalog cluster;
+  private final Marks marks;
+  private final Selection selection;
+  private final SavedSubjects subjects;
+  private final ErasedRows erasedRows;
+  private final PartReader reader;
+  private final List<String> notes = new ArrayList<>();
+  private final Map<Key, Long> writes = new HashMap<>();
+  private int checkedFiles;
+  private long rows;
+
+  /** Chooses the moment and the tables. */
+  public Restore(
+      IsochroneClient client,
+      List<Backup> backups,
+      RestoreOrder order,
+      SubjectCipher cipher,
+      Listener listener)
+      throws RefusedException, BackupException {
+    this.client = client;
+    this.backups = backups;
+    this.order = order;
+    this.listener = listener;
+    this.cluster = client.backups().catalog();
+    this.marks = new Marks(client, cluster.directory());
+    this.selection = Selection.of(backups, order, marks.all());
+    Catalog newest =
+        backups.stream()
+            .map(Backup::newest)
+            .max(Comparator.comparing(Catalog::version))
+            .orElseThrow();
+    this.subjects =
+        new SavedSubjects(newest.subjects(), cluster.subjects(), order.erasedSubjects());
+    this.erasedRows =
+        new ErasedRows(selection.parts().stream().map(part -> part.table().spec().name()).toList());
+    this.reader = new PartReader(selection.moment(), erasedRows, subjects, cipher);
+  }
+
+  public HlcTimestamp moment() {
+    return selection.moment();
+  }
+
+  public Result run() throws IOException, RefusedException, InterruptedException {
+    try {
+      Catalog then = backups.get(0).archive().readCatalog(backups.get(0).manifest(), moment());
+      List<Job> jobs = check(then);
+      for (Job job : jobs) {
+        for (ResidencyDomain domain : job.destination.directory().domains().values()) {
+          client.schema().createDomain(domain);
+        }
+      }
+      restoreAccess(jobs, then);
+      createTables(jobs);
+      rows = 0;
+      do {
+        write(jobs);
+      } while (rewindFailedOver(jobs));
+      notes.addAll(selection.missing(then, order.isWhole()));
+      return new Result(moment(), finish(jobs, then), notes);
+    } catch (FormatException e) {
+      throw new BackupException(
+          "the backup has a row that this release can't read: " + e.getMessage());
+    }
+  }
+
+  private List<Job> check(Catalog then) throws IOException, RefusedException, FormatException {
+    if (then.access().isEnabled()
+        && !cluster.access().isEnabled()
+        && !isSameCluster()
+        && !order.waives(Waiver.ACCESS_CONTROL)) {
+      throw new BackupException(
+          "access control has protected these rows, and this cluster has none; run 'isochrone auth enable' first, or add --waive access-control");
+    }
+    List<Destination> destinations = new ArrayList<>();
+    for (Selection.Part part : selection.parts()) {
+      destinations.add(checkDestination(part));
+    }
+    if (!order.waives(Waiver.ERASURES)) {
+      erasedRows.addAll(client);
+      for (Backup backup : backups) {
+        erasedRows.addAll(backup);
+      }
+    }
+    List<Job> jobs = new ArrayList<>();
+    for (Selection.Part part : selection.parts()) {
+      jobs.add(checkFiles(part, destinations.get(jobs.size())));
+    }
+    return jobs;
+  }
+
+  private Destination checkDestination(Selection.Part part) throws IOException, RefusedException {
+    Optional<TableSpec> present = cluster.directory().table(part.name());
+    if (present.isPresent()) {
+      marks.requireOwn(present.get(), part.mark(moment()));
+    }
+    Destination destination =
+        Destination.of(selection.definitionOf(part), order.regions(), cluster.directory());
+    Optional<String> outside =
+        part.domain().flatMap(domain -> Transit.check(client, destination.directory(), domain));
+    if (outside.isPresent() && !order.waives(Waiver.TRANSIT)) {
+      throw new BackupException(outside.get() + ", or add --waive transit");
+    }
+    return destination;
+  }
+
+  private Job checkFiles(Selection.Part part, Destination destination)
+      throws IOException, FormatException {
+    Optional<DomainName> domain = part.domain().filter(any -> !order.waives(Waiver.DOMAIN));
+    int allFiles = selection.parts().stream().mapToInt(each -> each.chain().files().count()).sum();
+    List<String> files = new ArrayList<>();
+    long erased = 0;
+    for (String file : part.chain().fileNames()) {
+      PartReader.Batch batch = reader.read(part, file);
+      for (Key key : batch.rows().keySet()) {
+        destination.checkHome(key, domain);
+      }
+      files.add(file);
+      erased += batch.erased();
+      rows += batch.rows().size();
+      listener.onFile("checking", ++checkedFiles, allFiles, rows);
+      if (batch.isLast()) {
+        break;
+      }
+    }
+    return new Job(part, destination, files, erased);
+  }
+
+  /** Users and grants come before the first table, so a restore that continues has them. */
+  private void restoreAccess(List<Job> jobs, Catalog then) throws RefusedException, IOException {
+    if (!order.isWhole()
+        || jobs.stream().anyMatch(job -> marks.find(job.part.mark(moment())).isPresent())) {
+      return;
+    } else if (isSameCluster()
+        || cluster.directory().tables().values().stream()
+            .anyMatch(table -> table.dropped().isEmpty() && BackupTables.isOfUsers(table))) {
+      notes.add(
+          "the cluster keeps its own users and grants, because it is not a new and empty one");
+      return;
+    }
+    new AccessRestore(client, order.regions(), notes::add).run(then.access());
+    Backup backup = backups.get(0);
+    Optional<Manifest.SavedCatalog> next = backup.manifest().catalogMaybeAt(moment());
+    if (next.isPresent()
+        && !backup
+            .archive()
+            .readCatalog(backup.manifest(), next.get().since())
+            .access()
+            .equals(then.access())) {
+      notes.add(
+          "users and grants are those of %s; they were changed afterwards, maybe before the moment"
+              .formatted(Instant.ofEpochMilli(next.get().unchangedUpTo().millis())));
+    }
+  }
+
+  /** Tables that have shared their subjects do so again. */
+  private void createTables(List<Job> jobs)
+      throws RefusedException, InterruptedException, BackupException {
+    Map<TableName, TableSpec> tables = new HashMap<>(cluster.directory().tables());
+    Map<Integer, Integer> newIds = new HashMap<>();
+    for (Job job : jobs) {
+      TableSpec old = job.part.table().spec();
+      RestoreMark fresh = job.part.mark(moment());
+      TableSpec table = tables.get(job.part.name());
+      if (table == null) {
+        int subjectsOf = isSameCluster() ? old.firstId() : newIds.getOrDefault(old.firstId(), 0);
+        marks.save(fresh); // First, so that no table is left without a mark.
+        table =
+            client
+                .backups()
+                .createCopy(
+                    job.destination.table(),
+                    subjects.concern(old, isSameCluster() ? cluster.subjects() : Subjects.NONE)
+                        ? subjectsOf
+                        : 0);
+        tables.put(table.name(), table);
+      }
+      if (marks.find(fresh).filter(mark -> mark.tableId() != 0).isEmpty()) {
+        marks.save(fresh.begun(table.id(), client.directory().overrides().versions().current()));
+      }
+      newIds.putIfAbsent(old.firstId(), table.firstId());
+    }
+    if (!isSameCluster()) {
+      subjects.createIn(client, newIds, notes::add);
+    }
+  }
+
+  private void write(List<Job> jobs)
+      throws IOException, RefusedException, InterruptedException, FormatException {
+    int allFiles = jobs.stream().mapToInt(job -> job.files.size()).sum();
+    int earlierFiles = 0;
+    for (Job job : jobs) {
+      var table =
+          new TableWriter(client.table(job.part.name().toString()), job.destination.table());
+      for (RestoreMark mark = markOf(job);
+          !mark.isDone() && mark.files() < job.files.size();
+          mark = markOf(job)) {
+        Map<Key, List<Document>> batch =
+            reader.read(job.part, job.files.get((int) mark.files())).rows();
+        table.write(batch);
+        writes.merge(mark.key(), (long) batch.size(), Long::sum);
+        rows += batch.size();
+        listener.onFile("writing", earlierFiles + (int) mark.files() + 1, allFiles, rows);
+        marks.save(mark.afterFile());
+      }
+      earlierFiles += job.files.size();
+    }
+  }
+
+  /**
+   * A failover may have lost rows that were acknowledged. Returns whether any table must begin
+   * again.
+   */
+  private boolean rewindFailedOver(List<Job> jobs) throws RefusedException, InterruptedException {
+    HomeOverrides homes = client.backups().catalog().directory().overrides();
+    boolean hasRewound = false;
+    for (Job job : jobs) {
+      RestoreMark mark = markOf(job);
+      int id = (int) mark.tableId();
+      if (!mark.isDone()
+          && homes.byTable().getOrDefault(id, Collections.emptySortedMap()).values().stream()
+              .anyMatch(moved -> moved.epoch() > mark.homeVersion())) {
+        marks.save(mark.begun(id, homes.versions().current()));
+        hasRewound = true;
+      }
+    }
+    return hasRewound;
+  }
+
+  /** A copy under another name is for looking at the past, so its rows don't expire. */
+  private List<Restored> finish(List<Job> jobs, Catalog then)
+      throws RefusedException, InterruptedException {
+    List<Restored> restored = new ArrayList<>();
+    for (Job job : jobs) {
+      TableSpec old = job.part.table().spec();
+      Ttl ttl = then.directory().table(old.id()).orElse(old).attributes().ttl();
+      if (!ttl.isNone() && old.name().equals(job.part.name()) && !markOf(job).isDone()) {
+        var unused =
+            client.schema().setAttributes(old.name(), TableAttributes.Change.NONE.with(ttl));
+      }
+      marks.save(markOf(job).done());
+      HlcTimestamp asOf = job.part.table().hasFeed() ? moment() : job.part.chain().from();
+      restored.add(
+          new Restored(
+              job.part.name(),
+              job.part.domain(),
+              asOf,
+              writes.getOrDefault(markOf(job).key(), 0L),
+              job.erased));
+    }
+    return restored;
+  }
+
+  private RestoreMark markOf(Job job) {
+    return marks.find(job.part.mark(moment())).orElseThrow();
+  }
+
+  private boolean isSameCluster() {
+    return backups.get(0).manifest().source().cluster().equals(cluster.directory().cluster().id());
+  }
+}

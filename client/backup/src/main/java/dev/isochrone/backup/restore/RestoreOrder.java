@@ -1,0 +1,41 @@
+package dev.isochrone.backup.restore;
+
+import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.table.TableName;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * What to restore.
+ *
+ * @param moment empty for the newest one, or for that of an unfinished restore
+ * @param tables their new names by their old ones; empty for all tables
+ * @param erasedSubjects subjects whose keys were destroyed after the backup had ended
+ */
+public record RestoreOrder(
+    Optional<HlcTimestamp> moment,
+    Map<TableName, TableName> tables,
+    RegionMap regions,
+    Set<String> erasedSubjects,
+    Set<Waiver> waivers) {
+  /** Protections that an operator can give up. */
+  public enum Waiver {
+    /** Restores rows that access control has protected into a cluster without it. */
+    ACCESS_CONTROL,
+    /** Restores rows that 'isochrone erase' has erased. */
+    ERASURES,
+    /** Restores rows to homes outside the domain of their backup. */
+    DOMAIN,
+    /** Lets rows pass through a process outside their domain. */
+    TRANSIT
+  }
+
+  boolean waives(Waiver waiver) {
+    return waivers.contains(waiver);
+  }
+
+  boolean isWhole() {
+    return tables.isEmpty();
+  }
+}

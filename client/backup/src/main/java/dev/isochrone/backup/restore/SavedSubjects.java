@@ -1,0 +1,144 @@
+package dev.isochrone.backup.restore;
+
+import dev.isochrone.backup.archive.BackupException;
+import dev.isochrone.backup.archive.SavedRows;
+import dev.isochrone.backup.archive.SubjectCipher;
+import dev.isochrone.client.IsochroneClient;
+import dev.isochrone.client.SubjectAdmin;
+import dev.isochrone.model.NodeId;
+import dev.isochrone.model.bytes.FormatException;
+import dev.isochrone.model.key.Key;
+import dev.isochrone.model.refusal.Outcome;
+import dev.isochrone.model.refusal.Refusal;
+import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.model.subject.Subject;
+import dev.isochrone.model.subject.SubjectScope;
+import dev.isochrone.model.subject.Subjects;
+import dev.isochrone.model.table.TableSpec;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/**
+ * The subjects of a backup, and their creation in another cluster. A subject names its rows by
+ * digests that depend on the table's id, so the values behind them are collected from the rows. Not
+ * thread-safe.
+ */
+final class SavedSubjects {
+  private final Subjects saved;
+  private final Subjects present;
+  private final Set<String> erased;
+
+  /** The first components of the keys that each subject has rows with. */
+  private final Map<String, Set<Key>> values = new HashMap<>();
+
+  /**
+   * Creates the subjects of a restore.
+   *
+   * @param present those of the cluster, which may have erased some since
+   * @param erased the names of those that an operator declares erased
+   */
+  SavedSubjects(Subjects saved, Subjects present, Set<String> erased) {
+    this.saved = saved;
+    this.present = present;
+    this.erased = erased;
+  }
+
+  /** Returns the subject of a row, and remembers the row's value. */
+  Optional<Subject> find(TableSpec table, Key key, SavedRows.Row row) throws FormatException {
+    Optional<Subject> subject = SubjectCipher.subjectOf(saved, table, row);
+    if (subject.isPresent()
+        && !subject.get().scopes().contains(SubjectScope.all(table.firstId()))) {
+      values.computeIfAbsent(subject.get().name(), any -> new HashSet<>()).add(key.prefix(1));
+    }
+    return subject;
+  }
+
+  boolean isErased(Subject subject) {
+    return subject.isErased()
+        || erased.contains(subject.name())
+        || present
+            .named(subject.name())
+            .filter(same -> same.isErased() && same.wrappingKey().equals(subject.wrappingKey()))
+            .isPresent();
+  }
+
+  /** Whether any of these subjects, or of a cluster's, has rows in the table. */
+  boolean concern(TableSpec table, Subjects others) {
+    return Stream.concat(saved.all().stream(), others.all().stream())
+        .flatMap(subject -> subject.scopes().stream())
+        .anyMatch(scope -> scope.table() == table.firstId());
+  }
+
+  /**
+   * Creates the subjects of restored tables, once all their rows were {@linkplain #find found}.
+   *
+   * @param newIds the first ids of these tables, by their first ids in the backup
+   */
+  void createIn(IsochroneClient client, Map<Integer, Integer> newIds, Consumer<String> notes)
+      throws RefusedException, InterruptedException, BackupException {
+
+    for (Subject subject : saved.all()) {
+      List<SubjectScope> wanted =
+          subject.scopes().stream()
+              .filter(scope -> newIds.containsKey(scope.table()) && !isErased(subject))
+              .toList();
+      List<SubjectScope> scopes =
+          wanted.stream()
+              .flatMap(
+                  scope ->
+                      translate(subject, scope, newIds.getOrDefault(scope.table(), 0)).stream())
+              .toList();
+      if (scopes.size() < wanted.size()) {
+        notes.accept(
+            "subject "
+                + subject.name()
+                + " does not cover those of its keys for which the backup has no rows");
+      }
+      if (!scopes.isEmpty()) {
+        create(new SubjectAdmin(client), subject, scopes, present.named(subject.name()));
+      }
+    }
+  }
+
+  private Optional<SubjectScope> translate(Subject subject, SubjectScope scope, int newId) {
+    return scope.selector().isEmpty()
+        ? Optional.of(SubjectScope.all(newId))
+        : values.getOrDefault(subject.name(), Set.of()).stream()
+            .filter(value -> SubjectScope.of(scope.table(), value).equals(scope))
+            .map(value -> SubjectScope.of(newId, value))
+            .findAny();
+  }
+
+  private static void create(
+      SubjectAdmin admin, Subject subject, List<SubjectScope> scopes, Optional<Subject> existing)
+      throws RefusedException, InterruptedException, BackupException {
+    if (existing.isEmpty()) {
+      admin.create(subject.name(), scopes, subject.wrappingKey());
+    } else if (!existing.get().scopes().containsAll(scopes)) {
+      throw new BackupException(
+          "subject %s exists with other rows, and can't be extended; restore all its tables and domains in one command, into a cluster without it"
+              .formatted(subject.name()));
+    }
+    // A node that does not know the subject would store its rows without its key.
+    SortedMap<NodeId, Outcome<List<SubjectAdmin.Status>>> answers =
+        admin.await(subject.name(), any -> true);
+    for (Map.Entry<NodeId, Outcome<List<SubjectAdmin.Status>>> answer : answers.entrySet()) {
+      if (answer.getValue().orThrow().isEmpty()) {
+        throw Refusal.later(
+                RefusalCode.NOT_READY,
+                answer.getKey() + " does not know subject " + subject.name() + " yet",
+                Duration.ZERO)
+            .asException();
+      }
+    }
+  }
+}

@@ -1,0 +1,145 @@
+package dev.isochrone.backup.restore;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import dev.isochrone.client.Table;
+import dev.isochrone.importer.PutWindow;
+import dev.isochrone.model.bytes.FormatException;
+import dev.isochrone.model.document.Document;
+import dev.isochrone.model.document.DocumentCodec;
+import dev.isochrone.model.document.Value;
+import dev.isochrone.model.key.Key;
+import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.model.request.Condition;
+import dev.isochrone.model.request.Consistency;
+import dev.isochrone.model.request.KeyForm;
+import dev.isochrone.model.request.Patch;
+import dev.isochrone.model.request.ReadAnswer;
+import dev.isochrone.model.request.RowWrite;
+import dev.isochrone.model.table.Column;
+import dev.isochrone.model.table.ConflictPolicy;
+import dev.isochrone.model.table.MergeType;
+import dev.isochrone.model.table.TableSpec;
+import java.math.BigDecimal;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** Writes restored rows. Writing them again gives the same table. */
+record TableWriter(Table table, TableSpec spec) {
+  private static final int IN_FLIGHT_MAX = 1_024;
+  private static final BigDecimal STEP_MAX = BigDecimal.valueOf(Long.MAX_VALUE);
+  private static final int BATCH_ROWS_MAX = 64;
+  private static final int BATCH_BYTES_MAX = 256 << 10;
+
+  /** Returns when all rows are acknowledged. */
+  void write(Map<Key, List<Document>> rows)
+      throws RefusedException, InterruptedException, FormatException {
+    if (spec.placement().policy().filter(ConflictPolicy::keepsSiblings).isPresent()) {
+      List<Map.Entry<Key, List<Document>>> all = List.copyOf(rows.entrySet());
+      PutWindow.putAll(
+          all.size(), IN_FLIGHT_MAX, i -> replace(all.get(i).getKey(), all.get(i).getValue()));
+    } else {
+      List<List<RowWrite>> batches = toBatches(rows);
+      PutWindow.putAll(batches.size(), IN_FLIGHT_MAX, i -> table.writeAsync(batches.get(i)));
+    }
+  }
+
+  /** Rows of one partition key share a write. In a base they are neighbours. */
+  private List<List<RowWrite>> toBatches(Map<Key, List<Document>> rows) throws FormatException {
+    List<List<RowWrite>> batches = new ArrayList<>();
+    List<RowWrite> batch = new ArrayList<>();
+    Key partitionKey = null;
+    long bytes = 0;
+    for (Map.Entry<Key, List<Document>> row : rows.entrySet()) {
+      Optional<Document> document = row.getValue().stream().findFirst();
+      Key own = row.getKey().prefix(spec.partitionKeyColumns());
+      int size = document.isEmpty() ? 0 : DocumentCodec.encode(document.get()).length();
+      if (!own.equals(partitionKey)
+          || batch.size() == BATCH_ROWS_MAX
+          || bytes + size > BATCH_BYTES_MAX) {
+        batch = new ArrayList<>();
+        batches.add(batch);
+        partitionKey = own;
+        bytes = 0;
+      }
+      batch.add(new RowWrite(new KeyForm.Typed(row.getKey()), document, Condition.None.NONE));
+      bytes += size;
+    }
+    return batches;
+  }
+
+  private CompletableFuture<?> replace(Key key, List<Document> documents) {
+    KeyForm typed = new KeyForm.Typed(key);
+    if (documents.isEmpty()) {
+      return completedFuture(null); // The row of an erased subject.
+    }
+    return table
+        .getAsync(typed, Consistency.REGION_STRONG)
+        .thenCompose(
+            read ->
+                spec.placement().isMerging()
+                    ? merge(typed, documents.get(0), read)
+                    : putSiblings(typed, documents, read));
+  }
+
+  /** Puts with the same context replace what was read, but not each other. */
+  private CompletableFuture<Void> putSiblings(
+      KeyForm key, List<Document> documents, ReadAnswer read) {
+    CompletableFuture<?> done = completedFuture(null);
+    for (Document document : documents) {
+      RowWrite put = new RowWrite(key, Optional.of(document), Condition.None.NONE, read.context());
+      done = done.thenCompose(any -> table.writeAsync(List.of(put)));
+    }
+    return done.thenRun(() -> {});
+  }
+
+  /** A counter can't be set, so it gets the difference to what it has. */
+  private CompletableFuture<Void> merge(KeyForm key, Document document, ReadAnswer read) {
+    SortedMap<String, Value> others = new TreeMap<>(document.fields());
+    Patch counts = Patch.EMPTY;
+    boolean isWhole = true;
+    for (Column column : spec.columns()) {
+      if (column.merge().equals(Optional.of(MergeType.COUNTER))
+          && others.remove(column.name()) != null) {
+        BigDecimal present =
+            numberOf(read.document().orElse(Document.EMPTY).fields().get(column.name()));
+        BigDecimal missing = numberOf(document.fields().get(column.name())).subtract(present);
+        BigDecimal step = missing.min(STEP_MAX).max(STEP_MAX.negate());
+        isWhole &= step.compareTo(missing) == 0;
+        counts = counts.add(column.name(), step.longValueExact());
+      }
+    }
+    Patch patch = counts;
+    boolean isDone = isWhole;
+    return table
+        .writeAsync(List.of(RowWrite.put(key, new Document(others))))
+        .thenCompose(
+            put ->
+                patch.equals(Patch.EMPTY)
+                    ? completedFuture(put)
+                    : table.writeAsync(List.of(RowWrite.patch(key, patch))))
+        .thenCompose(
+            any ->
+                isDone
+                    ? completedFuture(null)
+                    : table
+                        .getAsync(key, Consistency.REGION_STRONG)
+                        .thenCompose(again -> merge(key, document, again)));
+  }
+
+  /** A sum beyond the range of int64 is a decimal. */
+  private static BigDecimal numberOf(@Nullable Value counter) {
+    if (counter instanceof Value.Decimal large) {
+      return large.value();
+    }
+    return counter instanceof Value.Int64 small
+        ? BigDecimal.valueOf(small.value())
+        : BigDecimal.ZERO;
+  }
+}

@@ -1,0 +1,301 @@
+package dev.isochrone.backup.run;
+
+import com.google.common.collect.Streams;
+import dev.isochrone.backup.archive.Archive;
+import dev.isochrone.backup.archive.Backup;
+import dev.isochrone.backup.archive.BackupException;
+import dev.isochrone.backup.archive.Chain;
+import dev.isochrone.backup.archive.Manifest;
+import dev.isochrone.backup.archive.SavedRows;
+import dev.isochrone.backup.archive.SavedTable;
+import dev.isochrone.backup.archive.SubjectCipher;
+import dev.isochrone.client.IsochroneClient;
+import dev.isochrone.client.Transit;
+import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.hlc.Ticker;
+import dev.isochrone.model.backup.BackupTables;
+import dev.isochrone.model.backup.Coverage;
+import dev.isochrone.model.bytes.FormatException;
+import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.model.request.KeyForm;
+import dev.isochrone.model.subject.Subject;
+import dev.isochrone.model.table.DomainName;
+import dev.isochrone.model.table.TableName;
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.server.encryption.WrappingKey;
+import dev.isochrone.server.encryption.WrappingKeyException;
+import dev.isochrone.server.encryption.WrappingKeyUri;
+import dev.isochrone.wire.backup.Catalog;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CountDownLatch;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+
+/**
+ * Continues a backup round by round. A round reads rows, then the catalog, and writes files and a
+ * manifest. After any exception, call {@link #reopen}, which continues from the last manifest. Not
+ * thread-safe.
+ */
+public final class BackupWriter {
+  /** A feed that is this far behind and does not move is reported. */
+  private static final Duration STALL = Duration.ofSeconds(20);
+
+  /**
+   * What stays the same for all writers of a process.
+   *
+   * @param name of the backup in {@code status} and metrics
+   * @param ids draws the id of each writer
+   */
+  public record Context(
+      IsochroneClient client,
+      String name,
+      Optional<DomainName> domain,
+      Schedule schedule,
+      Function<WrappingKeyUri, WrappingKey> wrappingKeys,
+      Ticker ticker,
+      LongSupplier ids) {}
+
+  /**
+   * The state after a round.
+   *
+   * @param restorable the newest moment to which all tables can be restored
+   * @param upTo earlier than that if scans or erasures are overdue
+   * @param copying the tables whose base is being scanned
+   * @param rows saved in this round
+   */
+  public record Progress(
+      Optional<HlcTimestamp> restorable,
+      HlcTimestamp upTo,
+      List<TableName> copying,
+      long rows,
+      List<String> problems) {}
+
+  /** Another process has taken the backup over. */
+  public static final class ReplacedException extends Exception {
+    private static final long serialVersionUID = 1;
+
+    ReplacedException(Archive archive) {
+      super("another process has taken over the backup in " + archive);
+    }
+  }
+
+  private final Context context;
+  private final Archive archive;
+  private final SubjectCipher cipher;
+  private Manifest manifest;
+  private Catalog catalog;
+  private Optional<Catalog> savedCatalog;
+
+  private BackupWriter(Context context, Archive archive, Optional<Manifest> last)
+      throws IOException, RefusedException {
+    this.context = context;
+    this.archive = archive;
+    this.cipher = new SubjectCipher(context.wrappingKeys);
+    this.catalog = context.client.backups().catalog();
+    var source = new Manifest.Source(catalog.directory().cluster().id(), context.domain);
+    Manifest previous = last.orElse(Manifest.empty(source, catalog.at()));
+    if (!previous.source().equals(source)) {
+      throw new BackupException(
+          "%s has the backup of %s, not of %s; choose an empty place"
+              .formatted(archive, previous.source(), source));
+    }
+    this.manifest = previous.after(previous, context.ids.getAsLong());
+    this.savedCatalog =
+        last.isEmpty()
+            ? Optional.empty()
+            : Optional.of(archive.readCatalog(previous, HlcTimestamp.MAX));
+  }
+
+  /** Begins a backup, or takes it over from any other writer. */
+  public static BackupWriter open(Context context, Archive archive)
+      throws IOException, RefusedException {
+    while (true) {
+      var writer = new BackupWriter(context, archive, archive.findManifest());
+      writer.readCatalog();
+      writer.plan(Set.of());
+      if (archive.commit(writer.manifest)) {
+        return writer;
+      }
+    }
+  }
+
+  /**
+   * Returns a new writer of the same backup. It never begins one, as on a disk that is not mounted.
+   */
+  public BackupWriter reopen() throws IOException, RefusedException {
+    if (archive.findManifest().isEmpty()) {
+      throw new IOException(archive + " has lost its manifests; is it still mounted?");
+    }
+    return open(context, archive);
+  }
+
+  /** Never goes back to an older catalog. */
+  private void readCatalog() throws RefusedException, BackupException {
+    catalog =
+        context
+            .client
+            .backups()
+            .catalog(Math.max(catalog.version(), savedCatalog.map(Catalog::version).orElse(0L)));
+    Optional<String> problem =
+        context.domain.flatMap(
+            domain -> Transit.check(context.client, catalog.directory(), domain));
+    if (problem.isPresent()) {
+      throw new BackupException(problem.get());
+    }
+  }
+
+  public Archive archive() {
+    return archive;
+  }
+
+  /**
+   * Reads for about this long, and saves that.
+   *
+   * @param stop ends the reading early
+   */
+  public Progress runRound(Duration length, CountDownLatch stop)
+      throws IOException, RefusedException, InterruptedException, ReplacedException {
+    List<ChainReader> readers = openReaders();
+    Round round = new Round(readers, context.ticker);
+    long rows = 0;
+    try {
+      round.run(length, catalog.at(), stop);
+      // Read after the rows, so that it has all their subjects and columns.
+      readCatalog();
+      for (ChainReader reader : readers) {
+        rows += save(reader, round);
+      }
+    } catch (FormatException e) {
+      throw new IllegalStateException("the client has checked these keys and documents", e);
+    }
+    plan(round.brokenChains());
+    commit();
+    return report(rows, new ArrayList<>(round.problems()));
+  }
+
+  /** The chains that lag most come first, because a round may end before all had their turn. */
+  private List<ChainReader> openReaders() {
+    List<ChainReader> readers = new ArrayList<>();
+    for (SavedTable table : manifest.tables().values()) {
+      Optional<TableSpec> present = catalog.directory().table(table.spec().id());
+      for (Chain chain : table.chains()) {
+        if (present.isPresent() && chain.stage() != Chain.Stage.ENDED) {
+          readers.add(new ChainReader(context.client, present.get(), context.domain, chain));
+        }
+      }
+    }
+    readers.sort(Comparator.comparing(reader -> reader.chain().upTo().max(reader.chain().from())));
+    return readers;
+  }
+
+  /** Returns the number of saved rows. */
+  private int save(ChainReader reader, Round round) throws IOException, FormatException {
+    Chain chain = reader.chain();
+    List<SavedRows.Row> rows = new ArrayList<>(reader.rows().size());
+    try {
+      for (SavedRows.Row row : reader.rows()) {
+        Optional<Subject> subject =
+            SubjectCipher.subjectOf(catalog.subjects(), reader.table(), row);
+        rows.add(subject.isEmpty() ? row : cipher.seal(subject.get(), reader.table(), row));
+      }
+    } catch (WrappingKeyException e) {
+      round.onProblem(reader, "the rows of a subject can't be sealed, because " + e.getMessage());
+      return 0;
+    }
+    if (!reader.hasFeed() && chain.hasBase() && !chain.upTo().equals(HlcTimestamp.MAX)) {
+      chain = chain.scanned(catalog.at());
+    }
+    if (chain.hasBase()
+        && chain.upTo().equals(reader.savedUpTo())
+        && catalog.at().millis() - chain.upTo().millis() > STALL.toMillis()) {
+      round.onProblem(
+          reader,
+          "its feed stands still, because a home is away, a link lags or a transaction is in doubt; see 'isochrone status'");
+    }
+    if (!rows.isEmpty()) {
+      chain = archive.add(chain, manifest.writer(), new SavedRows(chain.upTo(), rows));
+    }
+    manifest = manifest.with(reader.table().id(), chain);
+    return rows.size();
+  }
+
+  private void plan(Set<Integer> brokenChains) throws IOException {
+    int knownId = savedCatalog.orElse(catalog).directory().lastTableId();
+    if (savedCatalog.filter(catalog::hasSameDefinitions).isEmpty()) {
+      manifest = archive.add(manifest, catalog);
+      savedCatalog = Optional.of(catalog);
+    }
+    manifest = new ChainPlan(manifest, catalog, context.schedule, brokenChains).next(knownId);
+  }
+
+  private void commit() throws IOException, ReplacedException {
+    manifest = manifest.after(manifest, manifest.writer());
+    while (!archive.commit(manifest)) {
+      Manifest other = archive.manifest();
+      if (other.writer() != manifest.writer()) {
+        throw new ReplacedException(archive);
+      }
+      manifest = manifest.prunedTo(other.floor()).after(other, manifest.writer());
+    }
+  }
+
+  /** Tells the cluster how far the backup has come. */
+  private Progress report(long rows, List<String> problems) throws InterruptedException {
+    List<SavedTable> tables = manifest.tablesOfUsers();
+    // A whole millisecond, so that a restore takes it as it is printed.
+    Optional<HlcTimestamp> restorable =
+        Streams.findLast(Backup.spans(manifest.moments(tables, catalog)).stream())
+            .map(span -> HlcTimestamp.endOf(span.upperEndpoint().toEpochMilli()));
+    var coverage =
+        new Coverage(
+            context.name,
+            context.domain,
+            tables.stream()
+                .filter(table -> !table.isGone())
+                .map(table -> (long) table.spec().id())
+                .toList(),
+            manifest.tables().values().stream()
+                .map(this::overdueSince)
+                .reduce(restorable.orElse(manifest.floor()), HlcTimestamp::min),
+            problems.stream().findFirst().orElse(""));
+    try {
+      var unused =
+          context
+              .client
+              .backups()
+              .open(BackupTables.defineState())
+              .put(new KeyForm.Typed(coverage.key()), coverage.toDocument());
+    } catch (RefusedException e) {
+      problems.add(
+          "the backup can't report to " + BackupTables.STATE + ": " + e.refusal().message());
+    }
+    List<TableName> copying =
+        tables.stream().filter(SavedTable::isCopying).map(table -> table.spec().name()).toList();
+    return new Progress(restorable, coverage.upTo(), copying, rows, problems);
+  }
+
+  /**
+   * An old scan and old erasures leave all moments restorable, so their age must show otherwise.
+   */
+  private HlcTimestamp overdueSince(SavedTable table) {
+    Optional<Chain> chain = table.lastWithBase();
+    if (table.isGone()
+        && chain
+            .filter(last -> table.hasFeed() && last.stage() == Chain.Stage.FOLLOWING)
+            .isEmpty()) {
+      return HlcTimestamp.MAX;
+    } else if (chain.isEmpty()) {
+      return table.since().max(manifest.floor());
+    }
+    return table.hasFeed()
+        ? chain.get().upTo()
+        : HlcTimestamp.endOf(
+            chain.get().from().millis() + 2 * context.schedule.scanEvery().toMillis());
+  }
+}

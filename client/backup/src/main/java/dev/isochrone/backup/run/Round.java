@@ -1,0 +1,91 @@
+package dev.isochrone.backup.run;
+
+import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.hlc.Ticker;
+import dev.isochrone.model.bytes.FormatException;
+import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.model.table.TableName;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.PriorityQueue;
+import java.util.Queue;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+
+/** Lets the readers of all open chains take turns for a while. Not thread-safe. */
+final class Round {
+  /** Bounds the memory of a backup, and the size of its files. */
+  private static final int BYTES_MAX = 32 << 20;
+
+  /** An idle table is asked this often in a round. */
+  private static final int IDLE_POLLS = 4;
+
+  /** When a reader has its next turn. */
+  private record Turn(long dueNanos, ChainReader reader) {}
+
+  private final Ticker ticker;
+  private final Queue<Turn> turns = new PriorityQueue<>(Comparator.comparingLong(Turn::dueNanos));
+  private final Set<Integer> brokenChains = new HashSet<>();
+  private final SortedMap<TableName, String> problems = new TreeMap<>();
+
+  /** The readers begin in this order. */
+  Round(List<ChainReader> readers, Ticker ticker) {
+    this.ticker = ticker;
+    long first = ticker.nanos() - readers.size();
+    for (ChainReader reader : readers) {
+      turns.add(new Turn(first + turns.size(), reader));
+    }
+  }
+
+  /** Reads until the time has passed, the memory is full, or the latch opens. */
+  void run(Duration length, HlcTimestamp known, CountDownLatch stop)
+      throws InterruptedException, FormatException {
+    long end = ticker.nanos() + length.toNanos();
+    long bytes = 0;
+    while (bytes < BYTES_MAX) {
+      long due = turns.isEmpty() ? end : Math.min(end, turns.element().dueNanos);
+      if (stop.await(due - ticker.nanos(), TimeUnit.NANOSECONDS) || due == end) {
+        return;
+      }
+      ChainReader reader = turns.remove().reader;
+      long before = reader.bytes();
+      long start = ticker.nanos();
+      try {
+        Duration pause = reader.step(known).orElse(length.dividedBy(IDLE_POLLS));
+        turns.add(new Turn(ticker.nanos() + pause.toNanos(), reader));
+      } catch (RefusedException e) { // The reader waits for the next round.
+        end += ticker.nanos() - start; // Its timeout must not use up the time of the others.
+        if (e.refusal().code() != RefusalCode.HISTORY_GONE) {
+          onProblem(reader, e.refusal().message());
+        } else {
+          brokenChains.add(reader.chain().id());
+          onProblem(
+              reader,
+              "it needs a new base, because " + e.refusal().message().replaceFirst(";.*", ""));
+        }
+      }
+      bytes += reader.bytes() - before;
+    }
+  }
+
+  void onProblem(ChainReader reader, String problem) {
+    problems.putIfAbsent(reader.table().undropped().name(), problem);
+  }
+
+  Set<Integer> brokenChains() {
+    return brokenChains;
+  }
+
+  /** Why tables have not advanced. */
+  List<String> problems() {
+    return problems.entrySet().stream()
+        .map(problem -> problem.getKey() + ": " + problem.getValue())
+        .toList();
+  }
+}

@@ -1,0 +1,133 @@
+package dev.isochrone.client;
+
+import dev.isochrone.api.v1.BackupsGrpc;
+import dev.isochrone.api.v1.ReadCatalogRequest;
+import dev.isochrone.api.v1.RestoreUserRequest;
+import dev.isochrone.model.access.AccessChange;
+import dev.isochrone.model.access.AccessCodec;
+import dev.isochrone.model.access.PasswordKey;
+import dev.isochrone.model.backup.BackupTables;
+import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.model.document.Document;
+import dev.isochrone.model.feed.FeedScope;
+import dev.isochrone.model.feed.FeedStart;
+import dev.isochrone.model.key.Key;
+import dev.isochrone.model.refusal.Outcome;
+import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.model.scan.ScanRange;
+import dev.isochrone.model.scan.ScannedRow;
+import dev.isochrone.model.table.TableAttributes;
+import dev.isochrone.model.table.TableName;
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.wire.ProtoBytes;
+import dev.isochrone.wire.backup.Catalog;
+import dev.isochrone.wire.backup.CatalogWire;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+
+/**
+ * What backups and restores need beside scans and puts. The caller must be an administrator.
+ * Thread-safe.
+ */
+public final class Backups {
+  private final IsochroneClient client;
+  private final ClientDirectoryCache directories;
+
+  Backups(IsochroneClient client, ClientDirectoryCache directories) {
+    this.client = client;
+    this.directories = directories;
+  }
+
+  /** Reads the definitions of the cluster, and refreshes the client's directory. */
+  public Catalog catalog() throws RefusedException {
+    return catalog(0);
+  }
+
+  /** The same from a node that has at least this {@link Catalog#version}. */
+  public Catalog catalog(long versionMin) throws RefusedException {
+    Catalog catalog =
+        client.askAnyNode(
+            BackupsGrpc.getReadCatalogMethod(),
+            ReadCatalogRequest.newBuilder().setVersionMin(versionMin).build(),
+            CatalogWire::fromProto);
+    if (catalog.directory().version() != client.directory().version()) {
+      var unused =
+          IsochroneClient.outcome(
+              directories.fetch(directories.servers().get(0), client.newDeadline()));
+    }
+    return catalog;
+  }
+
+  /** Returns a feed, also that of a dropped table under the name by which it is kept. */
+  public Feed feed(TableName table, FeedScope scope, FeedStart start) {
+    return client.feed(table, scope, start);
+  }
+
+  /** Creates a table whose rows belong to the subjects of another one, given by its first id. */
+  public TableSpec createCopy(TableSpec table, int subjectsOf)
+      throws RefusedException, InterruptedException {
+    TableSpec created =
+        client
+            .schema()
+            .createTable(table, TableAttributes.Change.to(table.attributes()), subjectsOf);
+    client.awaitDirectory(directory -> directory.lastTableId() >= created.id());
+    return created;
+  }
+
+  /** Creates a user with a password of a catalog. Idempotent. */
+  public void restoreUser(String name, PasswordKey key) throws RefusedException {
+    Bytes change = AccessCodec.encode(new AccessChange.CreateUser(name, key));
+    var unused =
+        client.askAnyNode(
+            BackupsGrpc.getRestoreUserMethod(),
+            RestoreUserRequest.newBuilder().setChange(ProtoBytes.toProto(change)).build(),
+            Outcome::done);
+  }
+
+  /** Returns one of the {@link BackupTables}, and creates it if it is missing. */
+  public Table open(TableSpec definition) throws RefusedException, InterruptedException {
+    Optional<Table> found = find(definition.name());
+    if (found.isPresent()) {
+      return found.get();
+    }
+
+    var unused = client.schema().createTable(definition);
+    client.awaitDirectory(directory -> directory.table(definition.name()).isPresent());
+    return client.table(definition.name().toString());
+  }
+
+  /** Returns one of the {@link BackupTables}; empty if nothing has needed it yet. */
+  public Optional<Table> find(TableName name) throws RefusedException {
+    try {
+      return Optional.of(client.table(name.toString()));
+    } catch (RefusedException e) {
+      if (e.refusal().code() != RefusalCode.NO_SUCH_TABLE) {
+        throw e;
+      }
+      return Optional.empty();
+    }
+  }
+
+  /**
+   * The rows of {@link BackupTables#STATE} with this prefix, without those that can't be parsed.
+   */
+  public <T> List<T> readState(Key prefix, Function<Document, T> parse) throws RefusedException {
+    List<T> rows = new ArrayList<>();
+    Optional<Table> state = find(BackupTables.STATE);
+    if (state.isPresent()) {
+      try (RowScan scan = state.get().scan(ScanRange.of(prefix))) {
+        for (Optional<ScannedRow> row = scan.next(); row.isPresent(); row = scan.next()) {
+          try {
+            rows.add(parse.apply(row.get().documents().get(0)));
+          } catch (IllegalArgumentException e) {
+            // Any writer of the table can put such a row, and it must not stop a restore.
+          }
+        }
+      }
+    }
+    return rows;
+  }
+}

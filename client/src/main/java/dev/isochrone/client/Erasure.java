@@ -1,0 +1,139 @@
+package dev.isochrone.client;
+
+import dev.isochrone.api.v1.EraseAnswer;
+import dev.isochrone.api.v1.EraseRequest;
+import dev.isochrone.api.v1.ErasureGrpc;
+import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.hlc.TimeLimit;
+import dev.isochrone.model.Region;
+import dev.isochrone.model.backup.BackupTables;
+import dev.isochrone.model.backup.ErasureRecord;
+import dev.isochrone.model.document.Document;
+import dev.isochrone.model.key.Key;
+import dev.isochrone.model.refusal.Outcome;
+import dev.isochrone.model.refusal.Refusal;
+import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.model.refusal.RefusalKind;
+import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.model.request.KeyForm;
+import dev.isochrone.model.request.WriteConcern;
+import dev.isochrone.model.scan.ScanRange;
+import dev.isochrone.model.table.DomainName;
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.placement.Directory;
+import dev.isochrone.placement.RangeLocation;
+import dev.isochrone.placement.RangePlacement;
+import dev.isochrone.wire.ScanWire;
+import dev.isochrone.wire.home.ScopePaths;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Erases the rows of a prefix in one home region after the other: docs/adr/0087. Not thread-safe.
+ */
+final class Erasure {
+  private static final long RETRY_MILLIS = 100;
+
+  /** Each pass that meets a move of homes is repeated. */
+  private static final int PASSES_MAX = 5;
+
+  private final IsochroneClient client;
+  private final TableSpec table;
+  private final Key prefix;
+  private final Set<Integer> homeVersions = new HashSet<>();
+  private long rows;
+  private HlcTimestamp last = HlcTimestamp.MIN;
+
+  Erasure(IsochroneClient client, TableSpec table, Key prefix) {
+    this.client = client;
+    this.table = table;
+    this.prefix = prefix;
+  }
+
+  Table.Erased run() throws RefusedException, InterruptedException {
+    var unusedCheck =
+        RangePlacement.place(client.directory(), table, ScanRange.of(prefix), client.region())
+            .orThrow();
+    Table records = client.backups().open(BackupTables.defineErasures(client.region()));
+    KeyForm key = new KeyForm.Typed(ErasureRecord.keyOf(table.name(), prefix));
+    var unusedRightsCheck = records.get(key);
+    eraseEverywhere();
+    var record = new ErasureRecord(table.name().toString(), prefix.parts().size(), last.packed());
+    var unused = records.with(WriteConcern.ALL).put(key, Document.from(record));
+    return new Table.Erased(rows, last);
+  }
+
+  private void eraseEverywhere() throws RefusedException, InterruptedException {
+    for (int pass = 0; pass < PASSES_MAX; pass++) {
+      client.awaitDirectory(any -> true); // A region may have joined, which moves no homes.
+      Directory directory = client.directory();
+      homeVersions.clear();
+      homeVersions.add(directory.overrides().versions().current());
+      for (Region home : homes(directory)) {
+        eraseIn(home);
+      }
+      if (homeVersions.size() == 1) {
+        return;
+      }
+    }
+    throw Refusal.later(
+            RefusalCode.REGION_BUSY,
+            "homes keep moving, so rows may have been missed; erase again",
+            Duration.ZERO)
+        .asException();
+  }
+
+  /** The prefix is a part of keys, so it goes only to domains that may have them. */
+  private Collection<Region> homes(Directory directory) throws RefusedException {
+    TableSpec present = directory.table(table.id()).orElse(table);
+    Optional<RangeLocation.PartitionKey> only =
+        RangePlacement.place(directory, present, ScanRange.of(prefix), client.region())
+            .orThrow()
+            .partitionKey();
+    if (only.isPresent() && present.placement().locality().isHomed()) {
+      return List.of(only.get().home().region());
+    }
+    Set<DomainName> domains = new ScopePaths(directory, present).findDomains(prefix);
+    return directory.homes(present).stream()
+        .filter(
+            home ->
+                !present.placement().isResidentByHome()
+                    || domains.contains(directory.domain(present, home).orElseThrow().name()))
+        .toList();
+  }
+
+  private void eraseIn(Region region) throws RefusedException, InterruptedException {
+    EraseRequest.Builder request =
+        EraseRequest.newBuilder()
+            .setTable(table.name().toString())
+            .setTableId(table.id())
+            .setPrefix(ScanWire.components(prefix));
+    do {
+      EraseAnswer answer = askLeader(region, request.build());
+      rows += answer.getRows();
+      last = last.max(new HlcTimestamp(answer.getHlc()));
+      homeVersions.add(answer.getHomeVersion());
+      request.setResumeToken(answer.getNext());
+    } while (!request.getResumeToken().isEmpty());
+  }
+
+  private EraseAnswer askLeader(Region region, EraseRequest request)
+      throws RefusedException, InterruptedException {
+    TimeLimit deadline = client.newDeadline();
+    while (true) {
+      try {
+        return client.askRegion(
+            client.findRegion(region), ErasureGrpc.getEraseMethod(), request, Outcome::done);
+      } catch (RefusedException e) {
+        if (e.refusal().kind() == RefusalKind.NEVER || deadline.isExpired()) {
+          throw e;
+        }
+      }
+      IsochroneClient.pause(RETRY_MILLIS);
+    }
+  }
+}

@@ -1,0 +1,68 @@
+package dev.isochrone.model.backup;
+
+import dev.isochrone.model.Region;
+import dev.isochrone.model.feed.GroupRows;
+import dev.isochrone.model.table.ConflictPolicy;
+import dev.isochrone.model.table.DomainName;
+import dev.isochrone.model.table.HomeRule;
+import dev.isochrone.model.table.KeyColumn;
+import dev.isochrone.model.table.KeyType;
+import dev.isochrone.model.table.Partitioning;
+import dev.isochrone.model.table.TableAttributes;
+import dev.isochrone.model.table.TableLocality;
+import dev.isochrone.model.table.TableName;
+import dev.isochrone.model.table.TableSpec;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/** The tables of the namespace {@code backups}: docs/formats.md, section 27. */
+public final class BackupTables {
+  /** How far backups and restores have come. It is multi-master, so it outlives any region. */
+  public static final TableName STATE = new TableName("backups", "state");
+
+  /** What restores must leave out. It has a home, so that backups can follow its feed. */
+  public static final TableName ERASURES = new TableName("backups", "erasures");
+
+  private BackupTables() {}
+
+  public static TableSpec defineState() {
+    return new TableSpec(
+        1,
+        STATE,
+        List.of(new KeyColumn("kind", KeyType.STRING), new KeyColumn("name", KeyType.STRING)),
+        /* partitionKeyColumns= */ 1,
+        List.of(),
+        TableSpec.Placement.multiMaster(ConflictPolicy.LWW),
+        TableSpec.Versions.FIRST);
+  }
+
+  public static TableSpec defineErasures(Region home) {
+    return new TableSpec(
+        1,
+        ERASURES,
+        List.of(new KeyColumn("digest", KeyType.BYTES)),
+        /* partitionKeyColumns= */ 1,
+        List.of(),
+        new TableSpec.Placement(
+            TableLocality.REGIONAL_BY_TABLE, new HomeRule.Pinned(home), Partitioning.HASH),
+        TableSpec.Versions.FIRST,
+        TableAttributes.DEFAULT);
+  }
+
+  /** Whether the table has rows of users. The tokens of consumer groups fit no restored table. */
+  public static boolean isOfUsers(TableSpec table) {
+    return !table.isHidden()
+        && !GroupRows.isGroup(table)
+        && !table.name().equals(STATE)
+        && !table.name().equals(ERASURES);
+  }
+
+  /** The domains whose backups have rows of the table. Empty stands for the rows without one. */
+  public static List<Optional<DomainName>> domainsOf(TableSpec table) {
+    Set<DomainName> domains = table.placement().domains();
+    return domains.isEmpty()
+        ? List.of(Optional.empty())
+        : domains.stream().map(Optional::of).toList();
+  }
+}

@@ -1,0 +1,59 @@
+package dev.isochrone.model.backup;
+
+import dev.isochrone.model.key.Key;
+import dev.isochrone.model.table.TableName;
+import dev.isochrone.model.table.TableSpec;
+import java.util.Map;
+
+/**
+ * How far the rows of one table and domain are restored, as a row of {@link BackupTables#STATE}.
+ *
+ * @param source names the cluster and the table of the backup
+ * @param tableId of the new table; 0 until it exists
+ * @param homeVersion a later failover may have lost restored rows
+ * @param files how many files of the backup are written
+ */
+public record RestoreMark(
+    String table,
+    String domain,
+    String source,
+    long moment,
+    long tableId,
+    long homeVersion,
+    long files,
+    boolean isDone) {
+  /** The prefix of these rows. */
+  public static final Key ALL = Key.of("restore");
+
+  public Key key() {
+    return Key.of("restore", table + " " + domain);
+  }
+
+  /** The mark of a table that is to be written from its first file on. */
+  public RestoreMark begun(int id, int atHomeVersion) {
+    return new RestoreMark(table, domain, source, moment, id, atHomeVersion, 0, false);
+  }
+
+  public RestoreMark afterFile() {
+    return new RestoreMark(table, domain, source, moment, tableId, homeVersion, files + 1, false);
+  }
+
+  public RestoreMark done() {
+    return new RestoreMark(table, domain, source, moment, tableId, homeVersion, files, true);
+  }
+
+  /** Whether both restore the same table to the same moment, though maybe in other domains. */
+  public boolean hasSameRowsAs(RestoreMark other) {
+    return table.equals(other.table) && source.equals(other.source) && moment == other.moment;
+  }
+
+  /** Whether its table is among these. A mark outlives the drop of its table. */
+  public boolean isCurrentIn(Map<TableName, TableSpec> tables) {
+    return tables.values().stream().anyMatch(this::isOf);
+  }
+
+  /** Whether the restore has created this table, or was about to. */
+  public boolean isOf(TableSpec present) {
+    return present.name().toString().equals(table) && (tableId == 0 || tableId == present.id());
+  }
+}

@@ -1,0 +1,28 @@
+package dev.isochrone.model.table;
+
+import dev.isochrone.hlc.HlcTimestamp;
+import java.time.Duration;
+import java.time.Instant;
+
+/**
+ * The drop of a table that is kept for its window of history: docs/adr/0086.
+ *
+ * @param name the name that the table had
+ */
+public record Dropped(TableName name, HlcTimestamp at) {
+  /** Tables are kept in this namespace, which the directories of clients lack. */
+  public static final String NAMESPACE = "isochrone_dropped";
+
+  /** A further drop purges the oldest table, so that scratch tables can't fill the directory. */
+  public static final int TABLES_MAX = 100;
+
+  /** The name under which the table with this id is kept. */
+  public static TableName keptName(int tableId) {
+    return new TableName(NAMESPACE, "t" + tableId);
+  }
+
+  /** When a table with this window is purged. */
+  public Instant keptUntil(Duration window) {
+    return Instant.ofEpochMilli(at.millis()).plus(window);
+  }
+}

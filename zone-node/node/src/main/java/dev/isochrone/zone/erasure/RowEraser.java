@@ -1,0 +1,220 @@
+package dev.isochrone.zone.erasure;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import com.google.common.collect.Iterators;
+import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.hlc.HybridClock;
+import dev.isochrone.hlc.TimeLimit;
+import dev.isochrone.model.Region;
+import dev.isochrone.model.bytes.FormatException;
+import dev.isochrone.model.key.Key;
+import dev.isochrone.model.key.KeyTuple;
+import dev.isochrone.model.key.StoredKey;
+import dev.isochrone.model.key.StoredKeyRange;
+import dev.isochrone.model.refusal.Outcome;
+import dev.isochrone.model.refusal.Refusal;
+import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.model.request.Condition;
+import dev.isochrone.model.request.WriteConcern;
+import dev.isochrone.model.row.RecordCodec;
+import dev.isochrone.model.row.RowVersion;
+import dev.isochrone.model.row.SiblingCodec;
+import dev.isochrone.model.scan.ResumeToken;
+import dev.isochrone.model.scan.ScanRange;
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.placement.Directory;
+import dev.isochrone.placement.Layout;
+import dev.isochrone.placement.PartitionEntry;
+import dev.isochrone.placement.Placement;
+import dev.isochrone.placement.RangeLocation;
+import dev.isochrone.placement.RangePlacement;
+import dev.isochrone.placement.RowPlace;
+import dev.isochrone.placement.TableHomes;
+import dev.isochrone.zone.gateway.Gateway;
+import dev.isochrone.zone.partition.homes.Ownership;
+import dev.isochrone.zone.partition.replica.PartitionReplica;
+import dev.isochrone.zone.partition.rows.Mutation;
+import dev.isochrone.zone.partition.rows.RowCommand;
+import dev.isochrone.zone.read.HistoryThreads;
+import dev.isochrone.zone.routing.DepartingHomes;
+import dev.isochrone.zone.routing.LocalReplicas;
+import dev.isochrone.zone.routing.LocatedRow;
+import dev.isochrone.zone.scan.ScanSegment;
+import dev.isochrone.zone.store.memory.ConflictLog;
+import dev.isochrone.zone.store.memory.StoreSnapshot;
+import dev.isochrone.zone.store.record.PartitionMetadata;
+import dev.isochrone.zone.store.record.StoredRow;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Erases the rows of a prefix that this region writes, one slice of a partition at a time. That
+ * includes deleted rows, whose content may still be in history or in conflict records. Thread-safe;
+ * never blocks.
+ */
+public record RowEraser(
+    Gateway gateway, LocalReplicas replicas, HybridClock clock, HistoryThreads threads) {
+  /** Bounds how long a slice holds its thread. */
+  private static final int READ_MAX = 10_000;
+
+  /** Bounds how long its log entry delays other writes. */
+  private static final int ERASURES_MAX = 500;
+
+  /**
+   * The result of a slice.
+   *
+   * @param rows how many of the erased rows were not deleted before
+   * @param at no erased version is later
+   * @param next empty after the region's last slice
+   */
+  public record Erased(int rows, HlcTimestamp at, int homeVersion, Optional<ResumeToken> next) {}
+
+  /** A row to erase. */
+  private record Trace(LocatedRow row, Mutation erasure, boolean isLive) {}
+
+  private record Slice(PartitionReplica leader, List<Trace> traces, Optional<ResumeToken> next) {}
+
+  /** Erases a slice, and waits until all regions that hold its rows have done the same. */
+  public CompletableFuture<Outcome<Erased>> erase(
+      Directory directory,
+      TableSpec table,
+      Key prefix,
+      Optional<ResumeToken> resume,
+      TimeLimit deadline) {
+    int homeVersion = directory.overrides().versions().current();
+    return threads
+        .run(() -> read(directory, table, ScanRange.of(prefix), resume))
+        .thenCompose(
+            read ->
+                read.fold(
+                    slice -> write(slice, homeVersion, deadline),
+                    refusal -> completedFuture(Outcome.refused(refusal))));
+  }
+
+  private CompletableFuture<Outcome<Erased>> write(
+      Slice slice, int homeVersion, TimeLimit deadline) {
+    if (slice.traces.isEmpty()) {
+      return completedFuture(Outcome.done(new Erased(0, clock.now(), homeVersion, slice.next)));
+    }
+    int rows = (int) slice.traces.stream().filter(Trace::isLive).count();
+    var write =
+        new RowCommand.Write(Optional.empty(), slice.traces.stream().map(Trace::erasure).toList());
+    return gateway
+        .writes()
+        .replicated()
+        .write(slice.leader, slice.traces.get(0).row, WriteConcern.ALL, write, deadline)
+        .thenApply(
+            written ->
+                written.map(
+                    version -> new Erased(rows, version.stamp().at(), homeVersion, slice.next)));
+  }
+
+  private Slice read(
+      Directory directory, TableSpec table, ScanRange range, Optional<ResumeToken> resume)
+      throws RefusedException, FormatException {
+    Region region = gateway.localRegion();
+    Layout layout = directory.region(region).orElseThrow(HistoryThreads.BUSY::asException).layout();
+    RangeLocation place = RangePlacement.place(directory, table, range, region).orThrow();
+    ScanSegment segment = ScanSegment.first(layout, place, resume);
+    PartitionEntry partition = layout.partition(segment.partition());
+    PartitionReplica leader =
+        replicas
+            .findLeader(partition.id())
+            .orElseThrow(() -> gateway.notLeader(partition.id()).asException());
+    try (StoreSnapshot snapshot = leader.store().snapshot()) {
+      requireAllRows(directory, table, partition, leader, snapshot.metadata());
+      NavigableMap<StoredKey, Optional<StoredRow>> stored =
+          readKeys(snapshot, leader.store().conflicts(), segment.keys());
+      List<Trace> traces = new ArrayList<>();
+      int examined = 0;
+      for (StoredKey key : stored.keySet()) {
+        if (place.contains(key)) {
+          RowPlace row =
+              Placement.place(directory, table, KeyTuple.decode(key.tuple()), region).orThrow();
+          if (row.home().region().equals(region)) {
+            traces.add(
+                trace(
+                    new LocatedRow(directory, table, row, partition),
+                    stored.getOrDefault(key, Optional.empty()),
+                    leader));
+          }
+        }
+        if (++examined == READ_MAX || traces.size() == ERASURES_MAX) {
+          return new Slice(leader, traces, Optional.of(new ResumeToken(table.id(), range, key)));
+        }
+      }
+      return new Slice(
+          leader, traces, segment.next().map(slot -> new ResumeToken(table.id(), range, slot)));
+    }
+  }
+
+  /** A row that is still on its way here would be missed. */
+  private void requireAllRows(
+      Directory directory,
+      TableSpec table,
+      PartitionEntry partition,
+      PartitionReplica leader,
+      PartitionMetadata state)
+      throws RefusedException {
+    Ownership ownership = new Ownership(gateway.localRegion(), directory, state);
+    boolean hasAll =
+        leader.isReadyForWrites()
+            && !leader.isAdopting()
+            && !leader.mayLackOwnWrites()
+            && state.identity().filter(own -> own.slots().equals(partition.slots())).isPresent()
+            && !DepartingHomes.mayLackRows(table, directory, leader)
+            && (!table.placement().locality().isHomed()
+                || TableHomes.of(directory, table).stream()
+                    .filter(home -> home.region().equals(gateway.localRegion()))
+                    .allMatch(home -> ownership.check(table, home).isEmpty()));
+    if (!hasAll) {
+      throw Refusal.later(
+              RefusalCode.NOT_READY,
+              "the partition is starting, or rows are moving to it; retry in a moment",
+              Duration.ofMillis(100))
+          .asException();
+    }
+  }
+
+  /**
+   * The first keys that have a row or a conflict record. None is missing among the first READ_MAX.
+   */
+  private static NavigableMap<StoredKey, Optional<StoredRow>> readKeys(
+      StoreSnapshot snapshot, ConflictLog conflicts, StoredKeyRange range) {
+    NavigableMap<StoredKey, Optional<StoredRow>> found = new TreeMap<>();
+    conflicts.keys(range, READ_MAX).forEach(key -> found.put(key, Optional.empty()));
+    Iterators.limit(snapshot.rows(range), READ_MAX)
+        .forEachRemaining(row -> found.put(row.key(), Optional.of(row.row())));
+    return found;
+  }
+
+  private Trace trace(LocatedRow row, Optional<StoredRow> stored, PartitionReplica leader)
+      throws RefusedException, FormatException {
+    Optional<Refusal> refusal = gateway.writes().admission().checkAtHome(row, leader);
+    if (refusal.isPresent()) {
+      throw refusal.get().asException();
+    }
+    StoredKey key = row.place().key();
+    TableSpec.Versions versions = row.table().versions();
+    var erasure =
+        new Mutation(
+            key,
+            Optional.empty(),
+            Condition.None.NONE,
+            new Mutation.RoutedBy(row.home().ruleVersion(), row.home().epoch(), row.homeVersion()),
+            new RowVersion.WrittenBy(versions.schema(), versions.policy()),
+            row.isHomed() || stored.isEmpty()
+                ? Optional.empty()
+                : Optional.of(SiblingCodec.decode(key, stored.get().record()).context()),
+            Mutation.Effect.ERASURE);
+    return new Trace(
+        row, erasure, stored.filter(it -> !RecordCodec.isTombstone(it.record())).isPresent());
+  }
+}

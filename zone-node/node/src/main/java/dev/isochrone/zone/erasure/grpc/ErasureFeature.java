@@ -1,0 +1,117 @@
+package dev.isochrone.zone.erasure.grpc;
+
+import dev.isochrone.api.v1.EraseAnswer;
+import dev.isochrone.api.v1.EraseRequest;
+import dev.isochrone.api.v1.ErasureGrpc;
+import dev.isochrone.model.FormatFeature;
+import dev.isochrone.model.access.Action;
+import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.model.key.Key;
+import dev.isochrone.model.refusal.Outcome;
+import dev.isochrone.model.refusal.Refusal;
+import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.model.request.RequestHeader;
+import dev.isochrone.model.scan.ResumeToken;
+import dev.isochrone.model.scan.ScanRange;
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.placement.Departure;
+import dev.isochrone.placement.Directory;
+import dev.isochrone.server.Services;
+import dev.isochrone.server.access.Demand;
+import dev.isochrone.wire.FieldPath;
+import dev.isochrone.wire.ProtoBytes;
+import dev.isochrone.wire.RequestWire;
+import dev.isochrone.wire.ScanWire;
+import dev.isochrone.zone.erasure.RowEraser;
+import dev.isochrone.zone.feature.NodeFeature;
+import dev.isochrone.zone.feature.NodeParts;
+import dev.isochrone.zone.grpc.CallDeadlines;
+import dev.isochrone.zone.grpc.Permissions;
+import dev.isochrone.zone.routing.TableLookup;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+
+/** {@code isochrone.v1.Erasure}. */
+public record ErasureFeature(NodeParts node, RowEraser eraser) implements NodeFeature {
+  @Override
+  public void declare(Permissions permissions) {
+    permissions.declareAll(
+        ErasureGrpc.getEraseMethod(),
+        (rows, q) ->
+            Stream.of(Action.SCHEMA, Action.DELETE)
+                .map(
+                    action ->
+                        Demand.toChange(action)
+                            .on(rows.tableIfCurrent(q.getTable(), q.getTableId())))
+                .toList());
+  }
+
+  @Override
+  public void serve(Services clients, Services servers) {
+    clients.add(ErasureGrpc.getEraseMethod(), this::erase, ErasureFeature::toProto);
+  }
+
+  private CompletableFuture<Outcome<RowEraser.Erased>> erase(EraseRequest request)
+      throws RefusedException {
+    Directory directory = eraser.gateway().directory();
+    var routedBy = new RequestHeader.RoutedBy(request.getTableId(), 0, 0);
+    TableSpec table =
+        TableLookup.find(
+                directory,
+                eraser.gateway().localRegion(),
+                RequestWire.table(request.getTable()),
+                Optional.of(routedBy))
+            .orThrow();
+    Optional<Refusal> refusal = table.checkChangeable().or(() -> checkSettled(directory, table));
+    if (refusal.isPresent()) {
+      throw refusal.get().asException();
+    }
+    FieldPath path = FieldPath.of("prefix");
+    Key prefix =
+        ScanWire.bound(request.getPrefix(), path)
+            .orElseThrow(() -> path.refused(RefusalCode.INVALID_REQUEST, "is required"));
+    Optional<ResumeToken> resume = Optional.empty();
+    if (!request.getResumeToken().isEmpty()) {
+      ResumeToken token =
+          FieldPath.of("resume_token").decode(request.getResumeToken(), ResumeToken::decode);
+      FieldPath.of("resume_token")
+          .require(
+              token.matches(table.id(), ScanRange.of(prefix)) && token.slot().isPresent(),
+              "belongs to other rows");
+      resume = Optional.of(token);
+    }
+    return eraser.erase(directory, table, prefix, resume, CallDeadlines.of(node.ticker()));
+  }
+
+  /** Refuses while a region may have versions that will come back as conflict records or copies. */
+  private Optional<Refusal> checkSettled(Directory directory, TableSpec table) {
+    if (!FormatFeature.ERASURES.isOn(node.formatLevel())) {
+      return Optional.of(
+          Refusal.of(
+              RefusalCode.NOT_SUPPORTED,
+              "servers may still go back to 0.2.0, which can't erase rows. Upgrade all servers, then run 'isochrone upgrade finalize'"));
+    }
+    boolean isChanging =
+        directory.relocation(table).isPresent()
+            || directory.departures().stream().anyMatch(Departure::isPending)
+            || directory.overrides().versions().failovers().keySet().stream()
+                .anyMatch(failed -> directory.mayHold(table, failed));
+    return isChanging
+        ? Optional.of(
+            Refusal.of(
+                RefusalCode.REGION_BUSY,
+                "a failover, a relocation or the removal of a region is under way, so copies of the rows may return; erase them when 'isochrone status' shows the end"))
+        : Optional.empty();
+  }
+
+  private static EraseAnswer toProto(RowEraser.Erased erased) {
+    return EraseAnswer.newBuilder()
+        .setRows(erased.rows())
+        .setHlc(erased.at().packed())
+        .setHomeVersion(erased.homeVersion())
+        .setNext(ProtoBytes.toProto(erased.next().map(ResumeToken::encode).orElse(Bytes.EMPTY)))
+        .build();
+  }
+}

@@ -1,0 +1,47 @@
+package dev.isochrone.zone.store.history;
+
+import com.google.common.collect.Comparators;
+import dev.isochrone.model.Version;
+import dev.isochrone.model.key.StoredKey;
+import dev.isochrone.zone.store.record.StoredRow;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * Tells which versions in a view of history are erased: docs/adr/0087. It reads only blocks that
+ * have both an erasure and the row, each once. Not thread-safe.
+ */
+final class Erasures {
+  private final Segments segments;
+  private final List<Segment> withErasures;
+  private final Set<Map.Entry<Long, Integer>> readBlocks = new HashSet<>();
+  private final Map<StoredKey, Version> latest = new HashMap<>();
+
+  /** The view must have the buffered entries of all rows that are asked for. */
+  Erasures(Segments segments, HistoryLog.View view) {
+    this.segments = segments;
+    this.withErasures = view.series().segments().stream().filter(Segment::hasErasure).toList();
+    view.buffered().forEach(this::note);
+  }
+
+  boolean hides(StoredKey key, StoredRow row) {
+    for (Segment segment : withErasures) {
+      if (!row.stampedAt().isAfter(segment.span().latest())) {
+        for (SegmentIndex.Block block : segments.index(segment).blocksOf(key)) {
+          if (block.hasErasure() && readBlocks.add(Map.entry(segment.number(), block.offset()))) {
+            segments.read(segment, block).forEach(this::note);
+          }
+        }
+      }
+    }
+    Version erasure = latest.get(key);
+    return erasure != null && erasure.compareTo(row.version()) > 0;
+  }
+
+  private void note(OldVersion entry) {
+    entry.erasure().ifPresent(version -> latest.merge(entry.key(), version, Comparators::max));
+  }
+}
