@@ -64,12 +64,14 @@ module "region" {
 
   joined_later  = each.value.joined_later
   wrapping_keys = [for arn in var.wrapping_keys : arn if split(":", arn)[3] == each.key]
+  backups       = { for name, it in var.backups : name => it if it.region == each.key }
 }
 
 module "peering" {
   source   = "./peering"
   for_each = local.pairs
 
-  ends  = { for region in each.value : region => module.region[region].network }
-  ports = module.topology.ports
+  ends        = { for region in each.value : region => module.region[region].network }
+  ports       = module.topology.ports
+  has_clients = anytrue([for it in var.backups : contains(each.value, it.region)])
 }

@@ -32,3 +32,8 @@ output "residency_domains" {
   description = "The regions of each residency domain, for `isochrone residency create`."
   value       = module.topology.residency_domains
 }
+
+output "backup_parameters" {
+  description = "For each region with backups, where to store their backup.crt and backup.key in the parameter store."
+  value       = { for name, region in module.region : name => region.backup_parameters if region.backup_parameters != null }
+}

@@ -151,6 +151,32 @@ variable "wrapping_keys" {
   }
 }
 
+variable "backups" {
+  description = <<-EOT
+    Backups by name (README, 'Backups'). Each runs on the first node of its region, and writes to the prefix NAME of an existing bucket there.
+    key: one of wrapping_keys in that region. options: more options of `isochrone backup run`, such as "--domain eu --keep 14d".
+  EOT
+  type        = map(object({ region = string, bucket = string, key = string, options = optional(string, "") }))
+  default     = {}
+  nullable    = false
+
+  validation {
+    condition = alltrue([
+      for name, it in var.backups :
+      can(regex("^[a-z][a-z0-9-]*$", name)) && can(regex("^[a-z0-9.-]+$", it.bucket)) && can(regex("^[a-z0-9 -]*$", it.options))
+    ])
+    error_message = "The name, the bucket and the options of a backup have lower-case letters, digits and dashes."
+  }
+
+  validation {
+    condition = alltrue([
+      for it in var.backups :
+      contains(var.wrapping_keys, it.key) && try(split(":", it.key)[3] == it.region && var.regions[it.region].witness != true, false)
+    ])
+    error_message = "A backup needs a region with nodes, and a key of that region that is listed in wrapping_keys."
+  }
+}
+
 variable "node_settings" {
   description = "Additional settings for the file of every storage server, see docs/configuration.md: { store = { memtable = \"128MiB\" } }."
   type        = any

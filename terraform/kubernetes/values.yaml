@@ -46,6 +46,13 @@ node_service_account:
   name: null # without annotations: an existing account
   annotations: {} # the chart creates an account with them: {eks.amazonaws.com/role-arn: "arn:aws:iam::111122223333:role/isochrone"}
 
+# The backups that run in this region, by name (docs/operating/backup.md). Each has:
+#   options: those of `isochrone backup run`: [--to, "s3://acme/all?region=eu-west-1", --key, "file:/etc/isochrone-secrets/wrapping.key"]
+#   secret: an existing Secret whose keys become files in /etc/isochrone-secrets: ca.crt, backup.crt and backup.key of
+#     `isochrone cert client --name backup`, and if needed a wrapping key and AWS's file `credentials`
+#   service_account, claim (optional): an existing account with a role for the bucket; an existing claim, which is mounted at /backup
+backups: {}
+
 # Annotations of all pods: {sidecar.istio.io/inject: "false"}.
 pod_annotations: {}
 
@@ -54,7 +61,7 @@ access:
   clients: [] # port 7400; all pods of this namespace: [{podSelector: {}}]
   servers: [] # ports 7401 and 7402, in both directions; the pod addresses of other regions: [{ipBlock: {cidr: 10.2.0.0/16}}]
   metrics: [] # port 7403; a namespace: [{namespaceSelector: {matchLabels: {kubernetes.io/metadata.name: monitoring}}}]
-  services: [] # what servers may call, on any port: Vault, AWS KMS and STS, an OpenID provider: [{ipBlock: {cidr: 10.9.0.7/32}}]
+  services: [] # what servers and backups may call, on any port: S3, Vault, AWS KMS and STS, an OpenID provider: [{ipBlock: {cidr: 10.9.0.7/32}}]
 
 # See docs/operating/sizing.md. A server's heap is 1 GB unless ISOCHRONE_JAVA_OPTS sets another size.
 node:

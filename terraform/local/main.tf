@@ -125,3 +125,27 @@ resource "terraform_data" "residency_domain" {
 
   depends_on = [terraform_data.cluster]
 }
+
+resource "terraform_data" "backup" {
+  for_each = var.backups
+
+  triggers_replace = each.value
+  input            = { script = local.script, directory = terraform_data.directory.output }
+
+  provisioner "local-exec" {
+    interpreter = [self.input.script, "start_backup", self.input.directory]
+    command     = each.key
+    environment = merge(local.environment, {
+      ISOCHRONE_ENDPOINTS = join(",", values(module.topology.endpoints))
+      OPTIONS             = join("\n", each.value)
+    })
+  }
+
+  provisioner "local-exec" {
+    when        = destroy
+    interpreter = [self.input.script, "stop_backup", self.input.directory]
+    command     = each.key
+  }
+
+  depends_on = [terraform_data.cluster, terraform_data.residency_domain]
+}

@@ -9,6 +9,8 @@
 #   servers.sh found DIRECTORY          creates the cluster, once, and waits until every server is ready
 #   servers.sh end DIRECTORY            marks the cluster as removed, so that no rows move when its regions are removed
 #   servers.sh remove DIRECTORY REGION  gives a region's rows to the others, if the cluster stays; stops its servers and deletes their data
+#   servers.sh start_backup DIRECTORY NAME, stop_backup DIRECTORY NAME
+#                                       runs a backup with the lines of $OPTIONS, and with backups/NAME/{log,pid}; stops it
 set -euo pipefail
 
 directory=$2
@@ -24,7 +26,7 @@ die() {
 # Prints the process ID of a server, if it runs. The command line is checked, because another process may have the ID by now.
 pid_of() {
   local pid
-  pid=$(cat "$1/pid" 2>/dev/null) && grep -qsF "$1/server.yaml" "/proc/$pid/cmdline" && echo "$pid"
+  pid=$(cat "$1/pid" 2>/dev/null) && grep -qsF -e "$1/server.yaml" -e "BACKUP_HOME=$1/." "/proc/$pid"/{cmdline,environ} && echo "$pid"
 }
 
 start() {
@@ -162,6 +164,26 @@ remove() {
     rm -f "$directory/world.yaml"
     rmdir "$directory" 2>/dev/null || true # the directory may contain other files
   fi
+}
+
+start_backup() {
+  local backup=$directory/backups/$region options
+  mapfile -t options <<<"$OPTIONS"
+  mkdir -p "$backup"
+  stop "$backup"
+  BACKUP_HOME=$backup/. setsid "$ISOCHRONE" backup run --name "$region" "${options[@]}" >"$backup/log" 2>&1 </dev/null &
+  echo $! >"$backup/pid"
+  until grep -qs '^saved ' "$backup/log"; do
+    require_running "$backup"
+    [ $SECONDS -lt $ready_within ] || die "the backup $region has saved nothing after $ready_within s; see its log, $backup/log"
+    sleep 0.2
+  done
+}
+
+stop_backup() {
+  stop "$directory/backups/$region"
+  rm -rf "$directory/backups/$region"
+  rmdir "$directory/backups" 2>/dev/null || true
 }
 
 "$1"

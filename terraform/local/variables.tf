@@ -65,3 +65,15 @@ variable "allow_even_votes" {
   default     = false
   nullable    = false
 }
+
+variable "backups" {
+  description = "Backups by name, each with the options of `isochrone backup run`. Use absolute paths. Destroy stops them, and keeps their files."
+  type        = map(list(string))
+  default     = {}
+  nullable    = false
+
+  validation {
+    condition     = alltrue([for name in keys(var.backups) : can(regex("^[a-z][a-z0-9-]*$", name))])
+    error_message = "The name of a backup has lower-case letters, digits and dashes."
+  }
+}

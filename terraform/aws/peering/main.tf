@@ -38,7 +38,7 @@ resource "aws_vpc_security_group_ingress_rule" "far" {
   description       = "servers of the other region"
   cidr_ipv4         = each.value.cidr
   ip_protocol       = "tcp"
-  from_port         = var.ports.internal
+  from_port         = var.has_clients ? var.ports.client : var.ports.internal
   to_port           = var.ports.raft
 }
 
@@ -49,6 +49,6 @@ resource "aws_vpc_security_group_egress_rule" "far" {
   description       = "servers of the other region"
   cidr_ipv4         = each.value.cidr
   ip_protocol       = "tcp"
-  from_port         = var.ports.internal
+  from_port         = var.has_clients ? var.ports.client : var.ports.internal
   to_port           = var.ports.raft
 }

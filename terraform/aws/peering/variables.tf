@@ -15,5 +15,10 @@ variable "ends" {
 
 variable "ports" {
   description = "Ports by purpose: output 'ports' of module 'topology'."
-  type        = object({ internal = number, raft = number })
+  type        = object({ client = number, internal = number, raft = number })
+}
+
+variable "has_clients" {
+  description = "Whether a backup runs in one of the regions. It also calls the other region's port for clients."
+  type        = bool
 }

@@ -33,6 +33,12 @@ fi
 
 /usr/local/sbin/isochrone-certificates
 systemctl enable --now --no-block "/opt/isochrone/systemd/isochrone-$KIND.service"
+for file in /etc/isochrone/backup-*.env; do
+  [ -e "$file" ] || continue
+  name=$(basename "$file" .env)
+  cp /opt/isochrone/systemd/isochrone-backup@.service /etc/systemd/system
+  systemctl enable --now --no-block "isochrone-backup@${name#backup-}.service"
+done
 
 # The first controller creates the cluster, or adds its region to it. For the others, the command changes nothing. Later boots skip it,
 # because this instance's file may by then name a removed region, which 'region add' refuses.

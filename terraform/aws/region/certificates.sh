@@ -7,8 +7,16 @@ umask 077
 
 mkdir -p "$directory"
 chown isochrone: "$directory"
+fetch() {
+  aws ssm get-parameter --name "$PARAMETERS/$1" --with-decryption --query Parameter.Value --output text >"$directory/.$1" &&
+    chown isochrone: "$directory/.$1" &&
+    mv "$directory/.$1" "$directory/$1"
+}
 for file in ca.crt client-ca.crt node.crt node.key; do
-  aws ssm get-parameter --name "$PARAMETERS/$file" --with-decryption --query Parameter.Value --output text >"$directory/.$file"
-  chown isochrone: "$directory/.$file"
-  mv "$directory/.$file" "$directory/$file"
+  fetch "$file"
 done
+
+# The server does not wait for the certificate of its backups.
+if compgen -G '/etc/isochrone/backup-*.env' >/dev/null; then
+  { fetch backup.key && fetch backup.crt; } || echo "backups wait for $PARAMETERS/backup.crt and backup.key" >&2
+fi

@@ -29,11 +29,11 @@ locals {
   }
 
   # Connections within the region: source, target, first port, last port.
-  inner = {
+  inner = merge({
     "servers to each other"   = ["servers", "servers", var.ports.internal, var.ports.raft]
     "balancer to nodes"       = ["balancer", "servers", var.ports.client, var.ports.client]
     "servers to AWS services" = ["servers", "endpoints", 443, 443]
-  }
+  }, length(var.backups) == 0 ? {} : { "backups to nodes" = ["servers", "servers", var.ports.client, var.ports.client] })
 
   # Connections from the networks in 'callers': target, source, port. Clients call the load balancer first, and then nodes directly.
   outer = merge(

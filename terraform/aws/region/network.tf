@@ -58,12 +58,10 @@ resource "aws_vpc_endpoint" "s3" {
 
   policy = jsonencode({
     Version = "2012-10-17"
-    Statement = [{
-      Effect    = "Allow"
-      Principal = "*"
-      Action    = "s3:GetObject"
-      Resource  = local.releases_arn
-    }]
+    Statement = concat(
+      [{ Effect = "Allow", Principal = "*", Action = "s3:GetObject", Resource = local.releases_arn }],
+      [for statement in local.backup_statements : merge(statement, { Principal = "*" })],
+    )
   })
 }
 

@@ -39,3 +39,8 @@ output "key_id" {
   description = "The ID of the key that encrypts the region's volumes and certificates."
   value       = aws_kms_alias.region.target_key_id
 }
+
+output "backup_parameters" {
+  description = "The path in the parameter store of the server that runs backups; null without backups."
+  value       = lookup(local.parameters, local.backup_server, null)
+}

@@ -150,6 +150,7 @@ resource "aws_launch_template" "server" {
     heap         = var.machines.heap
     world        = each.value.kind == "controller" ? var.world : ""
     joined_later = var.joined_later
+    backups      = each.key == local.backup_server ? local.backup_files : {}
     boot         = file("${path.module}/boot.sh")
     certificates = file("${path.module}/certificates.sh")
   }))

@@ -38,6 +38,11 @@ variable "wrapping_keys" {
   type        = list(string)
 }
 
+variable "backups" {
+  description = "The backups that run on the region's first node, by name."
+  type        = map(object({ bucket = string, key = string, options = string }))
+}
+
 variable "world" {
   description = "The founding file, for controllers."
   type        = string

@@ -1,5 +1,5 @@
 {{/* Settings of all pods: they don't run as root, write only to mounted volumes, and have no access to the Kubernetes API. */}}
-{{- define "isochrone.pod" -}}
+{{- define "isochrone.podSecurity" -}}
 automountServiceAccountToken: false
 enableServiceLinks: false
 {{- with .Values.image_pull_secrets }}
@@ -12,6 +12,11 @@ securityContext:
   fsGroup: 65532
   fsGroupChangePolicy: OnRootMismatch
   seccompProfile: { type: RuntimeDefault }
+{{- end }}
+
+{{/* The same with the files of servers. */}}
+{{- define "isochrone.pod" -}}
+{{ include "isochrone.podSecurity" . }}
 volumes:
   - name: configuration
     projected:

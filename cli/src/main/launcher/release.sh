@@ -11,10 +11,10 @@ release=$target/release/$name
 system=$target/release/system
 
 # The first line has the modules that jdeps reports, except java.desktop, which is optional for the libraries that refer to it.
-# Others are only loaded by name: elliptic curves for TLS, and random generators, which later JDKs have in java.base. jcmd and
-# the flight recorder are for operators.
+# Others are only loaded by name: SASL for Kafka, elliptic curves for TLS, and random generators, which later JDKs have in
+# java.base. jcmd and the flight recorder are for operators.
 modules=java.base,java.logging,java.management,java.naming,java.net.http,java.sql,java.xml,jdk.management,jdk.unsupported
-modules+=,jdk.crypto.ec,jdk.jcmd,jdk.jfr
+modules+=,java.security.sasl,jdk.crypto.ec,jdk.jcmd,jdk.jfr
 case $("$java_home/bin/java" --list-modules) in
   *jdk.random@*) modules+=,jdk.random ;;
 esac
@@ -28,6 +28,11 @@ cp "$module/src/main/dist/systemd/sysusers.conf" "$release/systemd"
 for server in node controller; do
   sed "s/@server@/$server/" "$module/src/main/dist/systemd/isochrone.service" >"$release/systemd/isochrone-$server.service"
 done
+# shellcheck disable=SC2016 # systemd expands $OPTIONS.
+sed -e 's/^Description=.*/Description=Isochrone backup %i/' -e 's/^StateDirectory=.*/StateDirectory=isochrone-backup/' \
+  -e 's/^# Environment variables.*/# OPTIONS of the command, and variables such as ISOCHRONE_ENDPOINTS./' \
+  -e 's#^EnvironmentFile=.*#EnvironmentFile=/etc/isochrone/backup-%i.env#' -e 's/@server@ .*/backup run --name %i $OPTIONS/' \
+  "$module/src/main/dist/systemd/isochrone.service" >"$release/systemd/isochrone-backup@.service"
 cp "$target/isochrone-cli-$version.jar" "$release/lib"
 (cd "$target" && tr : '\n' <launcher.classpath | xargs cp -t "$release/lib")
 # shellcheck disable=SC2016 # The launcher expands $root.

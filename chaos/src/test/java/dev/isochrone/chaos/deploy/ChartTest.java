@@ -54,6 +54,8 @@ class ChartTest {
       """;
 
   private static final String ROLE = "--set=node_service_account.annotations.role=kms";
+  private static final String BACKUP =
+      "--set-json=backups={\"eu\":{\"secret\":\"backup\",\"claim\":\"disk\",\"options\":[\"--to\",\"/backup\",\"--key\",\"file:k\"]}}";
   private static final String POD_ANNOTATION = "--set-string=pod_annotations.inject=false";
 
   @TempDir private Path scratch;
@@ -71,6 +73,7 @@ class ChartTest {
               region,
               ROLE,
               POD_ANNOTATION,
+              BACKUP,
               "--set-json",
               "access={\"clients\":[{\"podSelector\":{}}],\"servers\":[{\"ipBlock\":{\"cidr\":\"10.0.0.0/8\"}}]}");
       arguments.add(Files.writeString(scratch.resolve(region + ".yaml"), rendered).toString());
@@ -107,6 +110,33 @@ class ChartTest {
     }
     assertThat(files).isEqualTo(expected);
     assertThat(pods).isEqualTo(expected.keySet());
+  }
+
+  @Test
+  void render_backup_runsTheCommandWithoutAServersCertificate() throws Exception {
+    JsonNode pod =
+        Chart.objects(chart(ONE_REGION).render("eu-west", BACKUP), "Deployment")
+            .get(0)
+            .at("/spec/template/spec");
+
+    assertThat(pod.at("/containers/0/args"))
+        .map(JsonNode::asText)
+        .containsExactly(
+            "backup",
+            "run",
+            "--name",
+            "eu",
+            "--region",
+            "eu-west",
+            "--to",
+            "/backup",
+            "--key",
+            "file:k");
+    assertThat(pod.at("/containers/0/env/0/value").asText())
+        .startsWith("eu-west-a-0.isochrone-eu-west.")
+        .endsWith(":7400");
+    assertThat(pod.at("/securityContext/runAsNonRoot").asBoolean()).isTrue();
+    assertThat(pod.path("volumes").toString()).doesNotContain("isochrone-tls");
   }
 
   @Test

@@ -3,6 +3,7 @@ package dev.isochrone.chaos.deploy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.isochrone.server.encryption.WrappingKeys;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -55,6 +56,7 @@ class LocalTest {
           local, TIMEOUT, "table", "create", "notes", "--key", "id:int64", "--pinned", "eu-west");
       tool.run(local, TIMEOUT, "put", "notes", "1", "{\"text\":\"here\"}");
       assertThat(tool.run(local, TIMEOUT, "get", "notes", "1")).contains("{\"text\":\"here\"}");
+      backUp(local, tool);
       assertThat(plan(local)).contains("No changes.");
       assertThat(terraform.tryRun(local, TIMEOUT, "plan", "-var", "directory=elsewhere").text())
           .contains("'directory' can't change");
@@ -92,6 +94,35 @@ class LocalTest {
     assertThat(
             ProcessHandle.allProcesses().flatMap(process -> process.info().commandLine().stream()))
         .noneMatch(command -> command.contains(local.toString()));
+  }
+
+  /** Starts a backup and stops it again. */
+  private void backUp(Path local, Tool tool) throws Exception {
+    String key = WrappingKeys.createFile(scratch.resolve("backup.key")).toString();
+    Path settings = local.resolve("backups.auto.tfvars");
+    Files.writeString(
+        settings,
+        "backups = { all = [\"--to\", \"%s\", \"--key\", \"%s\"] }"
+            .formatted(scratch.resolve("backup"), key));
+    terraform.run(local, TIMEOUT, "apply", "-auto-approve");
+    ProcessHandle backup =
+        ProcessHandle.of(
+                Long.parseLong(Files.readString(local.resolve("cluster/backups/all/pid")).strip()))
+            .orElseThrow();
+    assertThat(
+            tool.run(
+                local,
+                TIMEOUT,
+                "backup",
+                "list",
+                "--from",
+                scratch.resolve("backup").toString(),
+                "--key",
+                key))
+        .contains("default.notes");
+    Files.delete(settings);
+    terraform.run(local, TIMEOUT, "apply", "-auto-approve");
+    assertThat(backup.onExit()).succeedsWithin(TIMEOUT);
   }
 
   /** Removes a region with a vote and rows of its own. */
