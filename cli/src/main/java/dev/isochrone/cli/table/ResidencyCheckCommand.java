@@ -27,6 +27,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import me.tongfei.progressbar.ProgressBar;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
@@ -59,7 +60,7 @@ final class ResidencyCheckCommand extends ClientCommand {
 
   @Parameters(
       paramLabel = "TABLE",
-      description = "The tables (default: all that have a residency domain).")
+      description = "The tables (default: all that have a residency domain, also dropped ones).")
   private List<String> names = List.of();
 
   private record Found(TableName table, Region region, NodeId node, ResidencyCount count) {}
@@ -126,7 +127,8 @@ final class ResidencyCheckCommand extends ClientCommand {
       tables.add(table);
     }
     return names.isEmpty()
-        ? directory.tables().values().stream()
+        ? Stream.concat(
+                directory.tables().values().stream(), client.schema().droppedTables().stream())
             .filter(table -> !table.placement().domains().isEmpty())
             .toList()
         : tables;

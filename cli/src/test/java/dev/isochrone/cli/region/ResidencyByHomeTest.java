@@ -249,6 +249,8 @@ class ResidencyByHomeTest {
 
     assertThat(run("residency check free").err()).contains("has no residency domain");
     done(run("table drop planted --yes"));
+    assertThat(run("residency check").out()).containsPattern("isochrone_dropped.+OUTSIDE");
+    done(run("table drop planted --yes --purge --id " + table.id()));
     cluster.stopNode(US_WEST);
     check = run("residency check --timeout 2");
     cluster.startNodes(US_WEST);
