@@ -71,7 +71,7 @@ class TableCommandsTest {
     int newestTable = rowCounts().lastKey();
     assertThat(rowCounts()).containsEntry(newestTable, 20L);
 
-    assertThat(isochrone("table", "drop", "visits", "--yes").code()).isZero();
+    assertThat(isochrone("table", "drop", "visits", "--yes", "--purge").code()).isZero();
 
     Awaitility.await()
         .atMost(Duration.ofMinutes(2))

@@ -443,7 +443,7 @@ public final class Diagnosis {
                           + " is almost full; partitions reject writes (DISK_FULL) while it leads them, or while most of their replicas are full",
                       Optional.of(StatusResponses.timeBefore(node, lasted)),
                       transferFrom(region, node).map(command -> command + "; then ").orElse("")
-                          + "free space on the disk of its data directory: enlarge it, delete rows or drop tables"));
+                          + "free space on the disk of its data directory: enlarge it, delete rows or drop tables with --purge"));
     }
   }
 

@@ -95,7 +95,7 @@ public enum RefusalCode {
       208,
       LATER,
       "The disk of the leader is almost full, or those of most replicas. Reads, deletions and drops continue.",
-      "Enlarge the disks, delete rows or drop tables; writes are then accepted again."),
+      "Enlarge the disks, delete rows or drop tables with `--purge`; writes are then accepted again."),
   CLOCK_BEHIND(
       209,
       LATER,

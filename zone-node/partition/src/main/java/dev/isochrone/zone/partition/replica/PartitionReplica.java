@@ -85,12 +85,12 @@ public final class PartitionReplica implements Replica, AutoCloseable {
   private static final Refusal DISK_FULL =
       Refusal.later(
           RefusalCode.DISK_FULL,
-          "the disk of the leader is full, or those of most replicas; delete rows, drop tables or enlarge the disks",
+          "the disk of the leader is full, or those of most replicas; delete rows, drop tables with --purge or enlarge the disks",
           DISK_RETRY_AFTER);
   private static final Refusal DISK_EXHAUSTED =
       Refusal.later(
           RefusalCode.DISK_FULL,
-          "the leader's disk has no room even for deletions; drop tables or enlarge the disk",
+          "the leader's disk has no room even for deletions; drop tables with --purge or enlarge the disk",
           DISK_RETRY_AFTER);
 
   /** Receives events on the log's threads; must not block. */
