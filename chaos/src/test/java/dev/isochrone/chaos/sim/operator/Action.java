@@ -46,7 +46,11 @@ enum Action {
 
   // Only seeds with relocations have the following ones.
   RELOCATE(10, run -> run.relocator().begin()),
-  CANCEL_RELOCATION(1, run -> run.relocator().cancel());
+  CANCEL_RELOCATION(1, run -> run.relocator().cancel()),
+
+  // Only seeds with drops have the following ones.
+  DROP(4, run -> run.operator().drop()),
+  UNDROP(6, run -> run.operator().undrop());
 
   static final Set<Action> AROUND_ONE_FAILOVER =
       Sets.immutableEnumSet(
@@ -64,6 +68,8 @@ enum Action {
           EMPTY_DISK,
           DOUBT,
           WRONG_CLOCK);
+
+  private static final Set<Action> ALWAYS = Sets.immutableEnumSet(MOVE, RELOCATE, DROP, UNDROP);
 
   private final int weight;
 
@@ -88,9 +94,13 @@ enum Action {
    */
   private boolean isIn(Play play, boolean isOdd) {
     boolean isBasic = compareTo(MOVE_TRANSACTIONAL) < 0;
-    boolean relocates = compareTo(RELOCATE) >= 0;
+    boolean relocates = this == RELOCATE || this == CANCEL_RELOCATION;
+    if (this == DROP || this == UNDROP) {
+      return play == Play.DROPS;
+    }
     return switch (play) {
       case PLAIN -> isBasic;
+      case DROPS -> isBasic && this != FINALIZE;
       case TRANSACTIONS, FEEDS -> this != FINALIZE && !relocates && (isOdd || !canLoseWrites());
       case DOMAINS ->
           (isBasic || relocates)
@@ -104,7 +114,7 @@ enum Action {
   /** Some of these actions. Leaving some out lets the others meet more often. */
   static List<Action> some(List<Action> actions, SimulationScheduler scheduler) {
     return actions.stream()
-        .filter(action -> action == MOVE || action == RELOCATE || scheduler.chance(60))
+        .filter(action -> ALWAYS.contains(action) || scheduler.chance(60))
         .toList();
   }
 

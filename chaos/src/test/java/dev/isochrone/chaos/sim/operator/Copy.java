@@ -25,7 +25,7 @@ record Copy(Node node, Optional<RowVersion> version, List<ConflictRecord> confli
 
   /** Whether the directory gives the row to this region. */
   boolean isHeld(Row row, Directory directory) {
-    TableSpec table = directory.table(row.table()).orElseThrow();
+    TableSpec table = Row.find(directory, row.table());
     return (table.placement().domains().isEmpty() && table.placement().copies().isAll())
         || directory.holds(table, row.place(directory).home().region(), node.site().region());
   }

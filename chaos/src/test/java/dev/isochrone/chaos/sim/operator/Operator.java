@@ -22,6 +22,7 @@ import dev.isochrone.region.access.SetKeys;
 import dev.isochrone.region.directory.GlobalDirectoryCommand;
 import dev.isochrone.region.homes.FailoverHeirs;
 import dev.isochrone.region.nodes.LayoutCommand;
+import dev.isochrone.region.tables.TableCommand;
 import dev.isochrone.server.encryption.RegionKeys;
 import dev.isochrone.server.encryption.WrappingKeyUri;
 import dev.isochrone.wire.cluster.LinkOrder;
@@ -78,7 +79,7 @@ final class Operator extends Server {
     Row row = scheduler.oneOf(rows);
     HomeScope scope =
         scheduler.chance(80) ? HomeScope.value(row.key().parts().get(0)) : HomeScope.key(row.key());
-    TableSpec table = directory.table(row.table()).orElseThrow();
+    TableSpec table = Row.find(directory, row.table());
     ScopePath path = ((Outcome.Done<ScopePath>) ScopePaths.of(directory, table, scope)).value();
     ScopeMove move =
         new ScopeMove(
@@ -328,6 +329,23 @@ final class Operator extends Server {
                   .change(
                       World.CLUSTER,
                       new GlobalDirectoryCommand.RaiseFormatLevel(FormatLevel.NEWEST)));
+    }
+  }
+
+  // Tables
+
+  void drop() {
+    int id = Row.find(world.global().directory(), Row.TABLE).id();
+    var command =
+        new TableCommand.KeepDropped(Row.TABLE, id, HlcTimestamp.of(scheduler.millis(), 0));
+    order("drop", Row.TABLE, parts -> parts.plane().change(World.CLUSTER, command));
+  }
+
+  void undrop() {
+    TableSpec table = Row.find(world.global().directory(), Row.TABLE);
+    if (table.dropped().isPresent()) {
+      var command = new TableCommand.UndropTable(Row.TABLE, table.id());
+      order("undrop", Row.TABLE, parts -> parts.plane().change(World.CLUSTER, command));
     }
   }
 

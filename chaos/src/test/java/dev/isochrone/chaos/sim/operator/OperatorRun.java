@@ -87,7 +87,7 @@ final class OperatorRun {
     if (world.hasTransactions()) {
       transactions.start();
     }
-    if (world.play() == Play.FEEDS) {
+    if (world.play().hasMirrors()) {
       startMirrors();
     }
     long end = scheduler.millis() + ACTION_MILLIS;
@@ -119,9 +119,15 @@ final class OperatorRun {
   private void startMirrors() {
     for (FeedOrder order : FeedOrder.values()) {
       mirrors.add(new Mirror(world, Row.TABLE, world.history()::rows, order, (reader, rows) -> {}));
-      mirrors.add(
-          new Mirror(
-              world, Bank.TABLE, transactions.bank()::accounts, order, transactions.bank()::note));
+      if (world.hasTransactions()) {
+        mirrors.add(
+            new Mirror(
+                world,
+                Bank.TABLE,
+                transactions.bank()::accounts,
+                order,
+                transactions.bank()::note));
+      }
     }
     mirrors.forEach(Server::start);
   }
@@ -139,7 +145,7 @@ final class OperatorRun {
         Row.define(
             Row.TABLE,
             /* partitionKeyColumns= */ 2,
-            world.play() == Play.FEEDS ? TableAttributes.DEFAULT : TableAttributes.NONE,
+            world.play().hasMirrors() ? TableAttributes.DEFAULT : TableAttributes.NONE,
             world.sites());
     if (world.play() == Play.DOMAINS) {
       await(() -> world.global().unplacedRegions().isEmpty());

@@ -12,7 +12,9 @@ enum Play {
   /** Transactions on tables whose copies and homes are relocated. */
   RELOCATED_TRANSACTIONS,
   /** Transactions, and consumers that mirror the tables. */
-  FEEDS;
+  FEEDS,
+  /** A table with mirrors that is dropped and undropped. */
+  DROPS;
 
   private static final long SEEDS = 1_000_000;
 
@@ -26,6 +28,10 @@ enum Play {
 
   boolean hasTransactions() {
     return this == TRANSACTIONS || this == RELOCATED_TRANSACTIONS || this == FEEDS;
+  }
+
+  boolean hasMirrors() {
+    return this == FEEDS || this == DROPS;
   }
 
   boolean hasRelocations() {

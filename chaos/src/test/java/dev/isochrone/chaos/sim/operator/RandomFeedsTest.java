@@ -3,6 +3,7 @@ package dev.isochrone.chaos.sim.operator;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertAll;
 
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.LongStream;
@@ -19,27 +20,21 @@ import org.slf4j.LoggerFactory;
  */
 class RandomFeedsTest {
   private static final Logger LOG = LoggerFactory.getLogger(RandomFeedsTest.class);
+  private static final long SEEDS = Long.getLong("feeds.seeds", 2);
 
   @Test
   void run_feedsAmidOperationsAndFaults_mirrorTheirTables() {
-    long from = Long.getLong("feeds.from", Play.FEEDS.firstSeed());
-    long seeds = Long.getLong("feeds.seeds", 2);
-    SortedMap<String, Integer> counts = new TreeMap<>();
+    Map<String, Integer> counts = run(Long.getLong("feeds.from", Play.FEEDS.firstSeed()));
 
-    assertAll(
-        LongStream.range(from, from + seeds)
-            .mapToObj(
-                seed ->
-                    () ->
-                        OperatorRun.run(seed)
-                            .counts()
-                            .forEach((event, times) -> counts.merge(event, times, Integer::sum))));
-
-    LOG.info("{} seeds: {}", seeds, counts);
     assertThat(counts).containsKeys("changes in feeds", "mirrors compared at resolved times");
-    if (seeds >= 50) {
+    if (SEEDS >= 50) {
       assertThat(counts).containsKeys("feeds ahead of an heir", "feeds without history");
     }
+  }
+
+  @Test
+  void run_dropsAmidOperationsAndFaults_loseNothing() {
+    assertThat(run(Play.DROPS.firstSeed())).containsKeys("undrop", "changes in feeds");
   }
 
   @Tag("full")
@@ -52,5 +47,20 @@ class RandomFeedsTest {
       })
   void run_seedThatOnceFailed_passes(long seed) {
     assertThat(OperatorRun.run(seed).counts()).containsKey("changes in feeds");
+  }
+
+  /** Returns how often each event has happened. */
+  private static Map<String, Integer> run(long from) {
+    SortedMap<String, Integer> counts = new TreeMap<>();
+    assertAll(
+        LongStream.range(from, from + SEEDS)
+            .mapToObj(
+                seed ->
+                    () ->
+                        OperatorRun.run(seed)
+                            .counts()
+                            .forEach((event, times) -> counts.merge(event, times, Integer::sum))));
+    LOG.info("{} seeds: {}", SEEDS, counts);
+    return counts;
   }
 }

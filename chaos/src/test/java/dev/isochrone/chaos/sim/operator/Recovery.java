@@ -114,7 +114,7 @@ final class Recovery {
 
   /** An operator needs no status to complete the commands that it has begun. */
   private void finishOwnWork() {
-
+    operator.undrop();
     for (Site site : world.members()) {
       if (world.global().directory().region(site.region()).isEmpty()) {
         bringBack(site);

@@ -75,9 +75,21 @@ record Row(
         attributes);
   }
 
+  /** The table with this name, also while it is dropped. */
+  static TableSpec find(Directory directory, TableName name) {
+    return directory
+        .table(name)
+        .orElseGet(
+            () ->
+                directory.tables().values().stream()
+                    .filter(
+                        kept -> kept.dropped().isPresent() && kept.undropped().name().equals(name))
+                    .findAny()
+                    .orElseThrow());
+  }
+
   RowPlace place(Directory directory) {
-    return ((Outcome.Done<RowPlace>)
-            Placement.place(directory, directory.table(table).orElseThrow(), key))
+    return ((Outcome.Done<RowPlace>) Placement.place(directory, find(directory, table), key))
         .value();
   }
 
