@@ -41,7 +41,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs {@code isochrone node} with the documentation's example files, on other ports. */
-@Tag("ci")
+@Tag("full")
 class NodeProcessTest {
   private static final Path EXAMPLES = Path.of("../docs/examples");
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
@@ -73,7 +73,6 @@ class NodeProcessTest {
   }
 
   /** By their own limits, the partitions would take 4 GiB. */
-  @Tag("full")
   @Test
   void node_busyPartitionsInSmallHeap_takesMoreRowsThanItsHeapHolds() throws Exception {
     int base = copyExamples();

@@ -51,7 +51,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Nodes that are down for a long time or permanently: how they catch up, and how clients find the
  * others.
  */
-@Tag("ci")
+@Tag("full")
 class LongOutageTest {
   private static final Document BOSTON = Document.of(Map.of("name", new Value.Text("Boston")));
 
@@ -125,7 +125,6 @@ class LongOutageTest {
     assertFetchesState(/* partitions= */ 3);
   }
 
-  @Tag("full")
   @Test
   void node_downForLongWithOnePartition_fetchesStateIncludingDeletions() throws Exception {
     assertFetchesState(/* partitions= */ 1);
@@ -156,7 +155,6 @@ class LongOutageTest {
   }
 
   /** Store and checkpoint share the damaged files, and the log that made them is purged. */
-  @Tag("full")
   @Test
   void rebuild_storeAndCheckpointDamaged_catchesUpFromPeers() throws Exception {
     ThreeRegionCluster cluster = startWithShortLog(3);

@@ -41,7 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Erases a subject in two regions, and searches all files of all servers. Rows of {@code gone} and
  * {@code kept} belong to a subject each, those of {@code open} to none.
  */
-@Tag("ci")
+@Tag("full")
 @Timeout(600)
 class SubjectErasureTest {
   private static final String EU = "eu-west";
