@@ -168,7 +168,7 @@ remove() {
 
 start_backup() {
   local backup=$directory/backups/$region options
-  mapfile -t options <<<"$OPTIONS"
+  mapfile -t options <<<"${OPTIONS?}"
   mkdir -p "$backup"
   stop "$backup"
   BACKUP_HOME=$backup/. setsid "$ISOCHRONE" backup run --name "$region" "${options[@]}" >"$backup/log" 2>&1 </dev/null &

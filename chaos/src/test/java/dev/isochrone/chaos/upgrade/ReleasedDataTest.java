@@ -4,6 +4,7 @@ import static dev.isochrone.chaos.upgrade.ReleasedApiClient.HOMED;
 import static dev.isochrone.chaos.upgrade.ReleasedApiClient.MULTI_MASTER;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.isochrone.server.encryption.WrappingKeys;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -58,6 +59,35 @@ class ReleasedDataTest {
       }
       unused = cluster.releasedCommand("put", HOMED, "eu-west/7", "{\"note\":\"again\"}");
       assertThat(cluster.command("get", HOMED, "eu-west/7")).contains("again");
+    }
+  }
+
+  @Tag("full")
+  @ParameterizedTest
+  @MethodSource("dev.isochrone.chaos.upgrade.Release#versions")
+  void backUp_tableOfReleaseAfterOneCommand_restoresAllRows(String version) throws Exception {
+    try (ReleasedCluster cluster =
+        ReleasedCluster.create(
+            Release.build(version), dir.resolve("cluster"), Map.of("eu-west", List.of("a")))) {
+      cluster.createTables();
+      Path rows = writeRows();
+      String unused = cluster.releasedCommand("import", HOMED, rows.toString());
+      cluster.deployment().stop(cluster.servers());
+      cluster.start();
+      cluster.finalizeUpgrade();
+      String place = dir.resolve("backup").toString();
+      String key = WrappingKeys.createFile(dir.resolve("backup.key")).toString();
+
+      unused = cluster.command("table", "alter", HOMED, "--history", "1d");
+      unused = cluster.command("backup", "run", "--to", place, "--key", key, "--once");
+      unused =
+          cluster.command(
+              "restore", "--from", place, "--key", key, "--table", HOMED, "--as", "copy");
+
+      Path copy = dir.resolve("copy.jsonl");
+      unused = cluster.command("export", "copy", copy.toString());
+      assertThat(Files.readAllLines(copy))
+          .containsExactlyInAnyOrderElementsOf(Files.readAllLines(rows));
     }
   }
 

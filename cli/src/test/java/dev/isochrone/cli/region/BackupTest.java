@@ -58,28 +58,7 @@ class BackupTest {
   @Test
   @Order(1)
   void restore_intoOtherRegions_hasAllKindsOfRowsWithUsersDomainsAndSubjects() throws Exception {
-    var unused = WrappingKeys.createFile(dir.resolve("c42.key"));
-    Files.writeString(dir.resolve("password"), "a long password");
-    cluster.runAll(
-        """
-        residency create eu --regions eu-west
-        residency create us --regions us-east
-        table create patients --key region,id:int64 --residency by-home:eu,us
-        table create invoices --key customer:int64,id:int64 --pinned us-east --ttl 30d
-        table create carts --key id --policy vector
-        table create pages --key id --policy merge --columns views:counter,tags:set
-        table create plain --key id --pinned eu-west --history none
-        subject create c42 --rows invoices/42 --key file:DIR/c42.key
-        user create ann --password-file DIR/password
-        grant reader on patients where home in us-east to ann
-        put patients eu-west/1 {"name":"Ann"}
-        put patients us-east/1 {"name":"Bob"}
-        put invoices 42/1 {"sum":42}
-        put invoices 7/1 {"sum":7}
-        patch pages tea --add views=3 --add tags=green""");
-    ContextToken none = cluster.client.table("carts").get("7").context().orElseThrow();
-    cluster.client.table("carts").put("7", Document.of(Map.of("item", "tea")), none);
-    cluster.client.table("carts").put("7", Document.of(Map.of("item", "milk")), none);
+    createAllKindsOfRows();
     assertThat(done(cluster.run("status")))
         .contains(
             "no backup covers default.carts, default.invoices, default.pages",
@@ -143,6 +122,31 @@ class BackupTest {
     eventually(() -> assertThat(cluster.rows("invoices_before")).containsOnlyKeys("7/1"));
     assertThat(done(cluster.run(RESTORE + " --table invoices --as invoices_after")))
         .containsPattern(" 1 +1\\n");
+  }
+
+  private void createAllKindsOfRows() throws Exception {
+    var unused = WrappingKeys.createFile(dir.resolve("c42.key"));
+    Files.writeString(dir.resolve("password"), "a long password");
+    cluster.runAll(
+        """
+        residency create eu --regions eu-west
+        residency create us --regions us-east
+        table create patients --key region,id:int64 --residency by-home:eu,us
+        table create invoices --key customer:int64,id:int64 --pinned us-east --ttl 30d
+        table create carts --key id --policy vector
+        table create pages --key id --policy merge --columns views:counter,tags:set
+        table create plain --key id --pinned eu-west --history none
+        subject create c42 --rows invoices/42 --key file:DIR/c42.key
+        user create ann --password-file DIR/password
+        grant reader on patients where home in us-east to ann
+        put patients eu-west/1 {"name":"Ann"}
+        put patients us-east/1 {"name":"Bob"}
+        put invoices 42/1 {"sum":42}
+        put invoices 7/1 {"sum":7}
+        patch pages tea --add views=3 --add tags=green""");
+    ContextToken none = cluster.client.table("carts").get("7").context().orElseThrow();
+    cluster.client.table("carts").put("7", Document.of(Map.of("item", "tea")), none);
+    cluster.client.table("carts").put("7", Document.of(Map.of("item", "milk")), none);
   }
 
   @Test

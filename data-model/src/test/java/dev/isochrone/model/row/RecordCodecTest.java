@@ -93,7 +93,7 @@ class RecordCodecTest {
     "18, 128, MALFORMED", // a home epoch above 2^31
     "33, 1, NEWER_FORMAT", // a key id
     "34, 0, NEWER_FORMAT", // cause 0
-    "34, 7, NEWER_FORMAT",
+    "34, 8, NEWER_FORMAT",
     "35, 1, MALFORMED", // a plain write with a cause id
     "36, 2, TRUNCATED" // two context entries, which do not fit into the record
   })
@@ -173,11 +173,11 @@ class RecordCodecTest {
   /** Repeats the stored numbers, because changing them would make existing data unreadable. */
   @Test
   void causes_keepTheirNumbers() {
-    assertThat(Cause.values()).extracting(Cause::number).containsExactly(1, 2, 3, 4, 5, 6);
+    assertThat(Cause.values()).extracting(Cause::number).containsExactly(1, 2, 3, 4, 5, 6, 7);
     assertThat(Cause.values())
         .allSatisfy(cause -> assertThat(Cause.numbered(cause.number())).contains(cause));
     assertThat(Cause.numbered(0)).isEmpty();
-    assertThat(Cause.numbered(7)).isEmpty();
+    assertThat(Cause.numbered(8)).isEmpty();
   }
 
   private static StoredKey lyon() throws FormatException {

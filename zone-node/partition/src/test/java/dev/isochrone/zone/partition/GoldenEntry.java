@@ -98,6 +98,22 @@ enum GoldenEntry {
       return new LogEntry(at(42), at(42), List.of(write));
     }
   },
+  ERASE("erase", "2018caba17dcedcda84b086a2389185f984f00a312cd3a42b23347794fe80476") {
+    @Override
+    LogEntry entry() {
+      Mutation erase =
+          new Mutation(
+              Entries.key(9),
+              Optional.empty(),
+              Condition.None.NONE,
+              new Mutation.RoutedBy(2, 3, 0),
+              new RowVersion.WrittenBy(4, 5),
+              Optional.empty(),
+              Mutation.Effect.ERASURE);
+      return new LogEntry(
+          at(42), at(42), List.of(new RowCommand.Write(Optional.empty(), List.of(erase))));
+    }
+  },
   REMOTE("remote", "56413c8df62af18320c263b8153e6b1d9dcfa0448bd0d15d24ce047da02cb753") {
     @Override
     LogEntry entry() {
