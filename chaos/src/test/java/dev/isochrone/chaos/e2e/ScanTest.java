@@ -5,6 +5,8 @@ import static dev.isochrone.cli.demo.DemoTable.EU_WEST;
 import static dev.isochrone.cli.demo.DemoTable.US_EAST;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.isochrone.api.v1.ScanPage;
+import dev.isochrone.api.v1.ScanRequest;
 import dev.isochrone.cli.Main;
 import dev.isochrone.client.RowScan;
 import dev.isochrone.client.ScanOptions;
@@ -25,6 +27,7 @@ import dev.isochrone.model.request.WriteAnswer;
 import dev.isochrone.model.scan.ScanRange;
 import dev.isochrone.model.scan.ScannedRow;
 import dev.isochrone.placement.NodeEntry;
+import io.grpc.Status;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;
@@ -135,11 +138,18 @@ class ScanTest {
             data -> {
               var slow = data.scan(scan.build());
               int first = slow.next().getRowCount();
-              assertThat(RawGrpcClient.rows(abroad, scan)).hasSize(300);
+              assertThat(scanWhenAvailable(abroad, scan)).hasSize(300);
               return first + RawGrpcClient.rows(slow).size();
             });
 
     assertThat(rows).isEqualTo(300);
+  }
+
+  /** A relay that finds no leader asks its caller to repeat the scan. Other failures count. */
+  private static List<ScanPage.Row> scanWhenAvailable(String address, ScanRequest.Builder scan) {
+    return ThreeRegionCluster.await()
+        .ignoreExceptionsMatching(e -> Status.fromThrowable(e).getCode() == Status.Code.UNAVAILABLE)
+        .until(() -> RawGrpcClient.rows(address, scan), rows -> true);
   }
 
   @Test
