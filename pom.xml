@@ -25,6 +25,9 @@
     <module>api</module>
     <module>cross-region-replicator</module>
     <module>server</module>
+    <module>sql/language</module>
+    <module>sql/engine</module>
+    <module>sql/pgwire</module>
     <module>zone-node/storage</module>
     <module>zone-node/partition</module>
     <module>zone-node/node</module>
@@ -102,10 +105,12 @@
     <nimbus.version>10.10</nimbus.version>
     <nullaway.version>0.13.8</nullaway.version>
     <password4j.version>1.8.4</password4j.version>
+    <pgjdbc.version>42.7.15</pgjdbc.version>
     <picocli.version>4.7.7</picocli.version>
     <progressbar.version>0.10.1</progressbar.version>
     <protobuf.version>4.36.2</protobuf.version>
     <ratis.version>3.3.0</ratis.version>
+    <re2j.version>1.8</re2j.version>
     <slf4j.version>2.0.20</slf4j.version>
     <tink.version>1.24.0</tink.version>
     <toxiproxy-java.version>2.1.11</toxiproxy-java.version>
@@ -237,8 +242,54 @@
         <artifactId>isochrone-cli</artifactId>
         <version>${project.version}</version>
       </dependency>
+      <dependency>
+        <groupId>dev.isochrone</groupId>
+        <artifactId>isochrone-sql-language</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.isochrone</groupId>
+        <artifactId>isochrone-sql-language</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+        <scope>test</scope>
+      </dependency>
+      <dependency>
+        <groupId>dev.isochrone</groupId>
+        <artifactId>isochrone-sql-engine</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.isochrone</groupId>
+        <artifactId>isochrone-sql-engine</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+        <scope>test</scope>
+      </dependency>
+      <dependency>
+        <groupId>dev.isochrone</groupId>
+        <artifactId>isochrone-sql-pgwire</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.isochrone</groupId>
+        <artifactId>isochrone-sql-pgwire</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+        <scope>test</scope>
+      </dependency>
 
       <!-- Others' -->
+      <dependency>
+        <groupId>com.google.re2j</groupId>
+        <artifactId>re2j</artifactId>
+        <version>${re2j.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.postgresql</groupId>
+        <artifactId>postgresql</artifactId>
+        <version>${pgjdbc.version}</version>
+      </dependency>
       <dependency>
         <groupId>io.grpc</groupId>
         <artifactId>grpc-bom</artifactId>

@@ -1,0 +1,49 @@
+package dev.isochrone.sql.store;
+
+import dev.isochrone.model.Region;
+import dev.isochrone.model.key.Key;
+import dev.isochrone.model.table.TableSpec;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedSet;
+
+/**
+ * The cluster, for one connection and with its caller's rights. Not thread-safe. Calls block, and
+ * throw {@code SqlException}.
+ */
+public interface Store {
+  /** The tables as this node knows them. It is the same object until one changes. */
+  StoredTables tables();
+
+  /** Whether the caller has any right to a table. The catalog leaves out the others. */
+  boolean canSee(TableSpec table);
+
+  /** The region of this node. */
+  Region region();
+
+  /**
+   * Begins a transaction.
+   *
+   * @param checkCancelled is called during waits, and throws to end them
+   */
+  StoreTransaction begin(StoreTransaction.Options options, Runnable checkCancelled);
+
+  /**
+   * Changes tables at once. When it returns, {@link #tables} shows the change, and no transaction
+   * that used a former definition can commit writes. Fails with 40001 if the tables have changed
+   * since {@code change.basis()}.
+   */
+  void change(TableChange change, Runnable checkCancelled);
+
+  /**
+   * Closes tables to writes, and creates empty successors with these definitions. They are given by
+   * the ids of the old tables.
+   */
+  StoreLoad load(StoredTables basis, Map<Integer, TableSpec> successors, Runnable checkCancelled);
+
+  /**
+   * The regions that a strong read asks for rows of a table: all homes, or that of a known
+   * partition key.
+   */
+  SortedSet<Region> homes(TableSpec table, Optional<Key> partitionKey);
+}

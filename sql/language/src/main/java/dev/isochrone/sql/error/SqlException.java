@@ -1,0 +1,73 @@
+package dev.isochrone.sql.error;
+
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import java.util.Collections;
+import java.util.EnumMap;
+import java.util.Map;
+import java.util.OptionalInt;
+
+/**
+ * The failure of a statement, as its client sees it. It can quote values, so it is never logged.
+ */
+public final class SqlException extends RuntimeException {
+  /** The optional parts of an error. */
+  public enum Field {
+    DETAIL,
+    HINT,
+    WHERE,
+    SCHEMA,
+    TABLE,
+    COLUMN,
+    CONSTRAINT
+  }
+
+  private final SqlState state;
+  private final EnumMap<Field, String> fields = new EnumMap<>(Field.class);
+  private int position = -1;
+
+  SqlException(SqlState state, String message) {
+    super(message, null, /* enableSuppression= */ false, /* writableStackTrace= */ false);
+    this.state = state;
+  }
+
+  /** The error for something that PostgreSQL can do and we can't. */
+  public static SqlException notSupported(String what) {
+    return new SqlException(SqlState.FEATURE_NOT_SUPPORTED, "not supported: " + what);
+  }
+
+  public SqlState state() {
+    return state;
+  }
+
+  public Map<Field, String> fields() {
+    return Collections.unmodifiableMap(fields);
+  }
+
+  /** The index of the cause in the statement's text. */
+  public OptionalInt position() {
+    return position < 0 ? OptionalInt.empty() : OptionalInt.of(position);
+  }
+
+  /** Sets the position, unless there is one: the innermost cause counts. */
+  @CanIgnoreReturnValue
+  public SqlException at(int index) {
+    position = position < 0 ? index : position;
+    return this;
+  }
+
+  @CanIgnoreReturnValue
+  public SqlException with(Field field, String text) {
+    fields.put(field, text);
+    return this;
+  }
+
+  @CanIgnoreReturnValue
+  public SqlException withDetail(String detail) {
+    return with(Field.DETAIL, detail);
+  }
+
+  @CanIgnoreReturnValue
+  public SqlException withHint(String hint) {
+    return with(Field.HINT, hint);
+  }
+}

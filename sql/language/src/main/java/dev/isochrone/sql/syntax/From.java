@@ -1,0 +1,34 @@
+package dev.isochrone.sql.syntax;
+
+import java.util.List;
+import java.util.Optional;
+
+/** An item of a {@code FROM} clause. */
+public sealed interface From {
+  record Alias(int at, String name, List<String> columns) {}
+
+  record Named(QualifiedName name, Optional<Alias> alias) implements From {}
+
+  record Derived(Query query, boolean isLateral, Alias alias) implements From {}
+
+  record Function(Expr.Call call, boolean hasOrdinality, Optional<Alias> alias) implements From {}
+
+  /** A cross join is an inner join without any condition. */
+  record Join(
+      int at,
+      Kind kind,
+      From left,
+      From right,
+      Optional<Expr> on,
+      List<String> using,
+      boolean isNatural,
+      Optional<Alias> alias)
+      implements From {
+    public enum Kind {
+      INNER,
+      LEFT,
+      RIGHT,
+      FULL
+    }
+  }
+}

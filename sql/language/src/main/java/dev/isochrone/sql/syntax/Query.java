@@ -1,0 +1,56 @@
+package dev.isochrone.sql.syntax;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * A statement that returns rows.
+ *
+ * @param isForUpdate whether it has a locking clause of any strength
+ */
+public record Query(
+    With with,
+    Body body,
+    List<SortKey> orderBy,
+    Optional<Expr> limit,
+    Optional<Expr> offset,
+    boolean isForUpdate)
+    implements Statement {
+  public record With(boolean isRecursive, List<CommonTable> tables) {
+    public static final With NONE = new With(false, List.of());
+  }
+
+  public record CommonTable(int at, String name, List<String> columns, Query query) {}
+
+  /** A key of {@code ORDER BY}. The parser fills in where nulls go by default. */
+  public record SortKey(Expr expr, boolean isDescending, boolean areNullsFirst) {}
+
+  public record Item(Expr expr, Optional<String> alias) {}
+
+  /** A query without its {@code WITH}, order and limits. */
+  public sealed interface Body {}
+
+  /** {@code isDistinct} is false with {@code DISTINCT ON}. */
+  public record Select(
+      boolean isDistinct,
+      List<Expr> distinctOn,
+      List<Item> items,
+      List<From> from,
+      Optional<Expr> where,
+      List<Expr> groupBy,
+      Optional<Expr> having,
+      Map<String, Window> windows)
+      implements Body {}
+
+  public record Values(List<List<Expr>> rows) implements Body {}
+
+  public record SetOperation(int at, Kind kind, boolean isAll, Query left, Query right)
+      implements Body {
+    public enum Kind {
+      UNION,
+      INTERSECT,
+      EXCEPT
+    }
+  }
+}

@@ -1,0 +1,6 @@
+package dev.isochrone.sql.syntax;
+
+/** A parsed statement. */
+public sealed interface Statement permits Query, Write, Statement.Explain {
+  record Explain(Statement statement, boolean isAnalyze) implements Statement {}
+}

@@ -1,0 +1,36 @@
+package dev.isochrone.sql.syntax;
+
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * What follows {@code OVER}.
+ *
+ * @param base a window of the {@code WINDOW} clause
+ * @param isReference whether it is only the name of the base, without parentheses
+ */
+public record Window(
+    int at,
+    Optional<String> base,
+    boolean isReference,
+    List<Expr> partitionBy,
+    List<Query.SortKey> orderBy,
+    Optional<Frame> frame) {
+  public record Frame(Unit unit, Bound start, Bound end) {}
+
+  public enum Unit {
+    ROWS,
+    RANGE,
+    GROUPS
+  }
+
+  public record Bound(Kind kind, Optional<Expr> offset) {
+    public enum Kind {
+      UNBOUNDED_PRECEDING,
+      PRECEDING,
+      CURRENT_ROW,
+      FOLLOWING,
+      UNBOUNDED_FOLLOWING
+    }
+  }
+}

@@ -1,0 +1,29 @@
+package dev.isochrone.sql.type;
+
+import java.time.Instant;
+import java.time.ZoneId;
+
+/** What a value or function may depend on besides its arguments. */
+public interface Environment {
+  ZoneId timeZone();
+
+  Instant transactionStart();
+
+  Instant statementStart();
+
+  Instant now();
+
+  /** 64 bits from a secure source. */
+  long random();
+
+  /**
+   * Throws if the statement was cancelled or has run out of time. Long loops call it; it is cheap.
+   */
+  void checkCancelled();
+
+  /** Reads a name as {@code regclass} and its like do. */
+  long oidOf(int regTypeOid, String name);
+
+  /** Prints an OID as {@code regclass} and its like do. */
+  String nameOf(int regTypeOid, long oid);
+}
