@@ -1,6 +1,6 @@
 package dev.isochrone.sql.syntax;
 
 /** A parsed statement. */
-public sealed interface Statement permits Query, Write, Statement.Explain {
+public sealed interface Statement permits Query, Write, Definition, Control, Statement.Explain {
   record Explain(Statement statement, boolean isAnalyze) implements Statement {}
 }

@@ -1,0 +1,34 @@
+package dev.isochrone.sql.syntax;
+
+import java.util.List;
+import java.util.Optional;
+
+/** An action of {@code ALTER TABLE}. An action that renames is the only one of its statement. */
+public sealed interface Alteration {
+  record AddColumn(Definition.Column column, List<Constraint> constraints, boolean ifNotExists)
+      implements Alteration {}
+
+  record DropColumn(String column, boolean ifExists, boolean isCascade) implements Alteration {}
+
+  /** Without a value it is {@code DROP DEFAULT}. */
+  record SetDefault(String column, Optional<Definition.Source> value) implements Alteration {}
+
+  record SetNotNull(String column, boolean isNotNull) implements Alteration {}
+
+  record SetType(String column, TypeName type, Optional<Expr> using) implements Alteration {}
+
+  record AddConstraint(Constraint constraint) implements Alteration {}
+
+  record DropConstraint(String name, boolean ifExists, boolean isCascade) implements Alteration {}
+
+  /** {@code SET (home = 'eu-west')}. */
+  record SetOptions(List<Option> options) implements Alteration {}
+
+  record SetOwner(String role) implements Alteration {}
+
+  record Rename(String newName) implements Alteration {}
+
+  record RenameColumn(String column, String newName) implements Alteration {}
+
+  record RenameConstraint(String name, String newName) implements Alteration {}
+}

@@ -1,0 +1,38 @@
+package dev.isochrone.sql.syntax;
+
+import java.util.List;
+import java.util.Optional;
+
+/** A constraint of a table, also if it was written beside a column. None is deferrable. */
+public sealed interface Constraint {
+  int at();
+
+  Optional<String> name();
+
+  /** {@code PRIMARY KEY} or {@code UNIQUE}. */
+  record Key(int at, Optional<String> name, boolean isPrimary, List<String> columns)
+      implements Constraint {}
+
+  record Check(int at, Optional<String> name, Definition.Source condition) implements Constraint {}
+
+  /** Without {@code parentColumns}, a foreign key refers to the primary key. */
+  record ForeignKey(
+      int at,
+      Optional<String> name,
+      List<String> columns,
+      QualifiedName parent,
+      List<String> parentColumns,
+      boolean isMatchFull,
+      Action onDelete,
+      Action onUpdate)
+      implements Constraint {}
+
+  /** What happens to the rows that refer to a deleted or changed row. */
+  enum Action {
+    NO_ACTION,
+    RESTRICT,
+    CASCADE,
+    SET_NULL,
+    SET_DEFAULT
+  }
+}

@@ -1,0 +1,100 @@
+package dev.isochrone.sql.syntax;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** A statement that the session runs itself: transactions, settings, cursors and {@code COPY}. */
+public sealed interface Control extends Statement {
+  enum Isolation {
+    READ_UNCOMMITTED,
+    READ_COMMITTED,
+    REPEATABLE_READ,
+    SERIALIZABLE
+  }
+
+  /**
+   * The modes of a transaction; those that the statement omits are empty.
+   *
+   * @param asOf the string after {@code AS OF SYSTEM TIME}
+   */
+  record Modes(
+      Optional<Isolation> isolation,
+      Optional<Boolean> isReadOnly,
+      Optional<Boolean> isDeferrable,
+      Optional<String> asOf) {}
+
+  /** {@code tag} is {@code BEGIN} or {@code START TRANSACTION}. */
+  record Begin(String tag, Modes modes) implements Control {}
+
+  /** Also {@code END}. */
+  record Commit(boolean isChained) implements Control {}
+
+  /** Also {@code ABORT}. */
+  record Rollback(boolean isChained) implements Control {}
+
+  record Savepoint(String name) implements Control {}
+
+  record Release(String name) implements Control {}
+
+  record RollbackTo(String name) implements Control {}
+
+  /** {@code SET TRANSACTION}, or {@code SET SESSION CHARACTERISTICS AS TRANSACTION}. */
+  record SetModes(Modes modes, boolean isForSession) implements Control {}
+
+  /**
+   * {@code SET}. Special forms name their setting: {@code TIME ZONE} is {@code timezone}, {@code
+   * NAMES} is {@code client_encoding}, {@code SCHEMA} is {@code search_path}.
+   *
+   * @param name in lower case
+   * @param values strings, words and numbers without their quotes; none for {@code DEFAULT}
+   */
+  record Set(String name, List<String> values, boolean isLocal) implements Control {}
+
+  /** Without a name it is {@code RESET ALL}. */
+  record Reset(Optional<String> name) implements Control {}
+
+  /** Without a name it is {@code SHOW ALL}. */
+  record Show(Optional<String> name) implements Control {}
+
+  /** {@code text} is that of the whole {@code PREPARE} statement. */
+  record Prepare(String name, List<TypeName> parameterTypes, Statement statement, String text)
+      implements Control {}
+
+  record Execute(String name, List<Expr> arguments) implements Control {}
+
+  /** Without a name it is {@code DEALLOCATE ALL}. */
+  record Deallocate(Optional<String> name) implements Control {}
+
+  /** A cursor that moves only forward. */
+  record Declare(String name, boolean isBinary, boolean isWithHold, Query query)
+      implements Control {}
+
+  /** {@code FETCH} or {@code MOVE}; the count is positive, and the largest long for {@code ALL}. */
+  record Fetch(String cursor, long count, boolean isMove) implements Control {}
+
+  /** Without a name it is {@code CLOSE ALL}. */
+  record Close(Optional<String> cursor) implements Control {}
+
+  /** {@code COPY ... FROM STDIN}. */
+  record CopyIn(QualifiedName table, List<Write.Target> columns, CopyOptions options)
+      implements Control {}
+
+  /** {@code COPY ... TO STDOUT}. For a table, the query selects its columns. */
+  record CopyOut(Query query, CopyOptions options) implements Control {}
+
+  /**
+   * The options of {@code COPY}, with the names of the syntax in parentheses. The parser does not
+   * check names or values.
+   *
+   * @param values such as {@code format} with {@code csv}
+   * @param columns the options that take columns, such as {@code force_quote}; none for {@code *}
+   */
+  record CopyOptions(List<Option> values, Map<String, List<String>> columns) {}
+
+  /** {@code what} is {@code ALL}, {@code PLANS}, {@code SEQUENCES} or {@code TEMP}. */
+  record Discard(String what) implements Control {}
+
+  /** {@code tag} is {@code VACUUM} or {@code ANALYZE}. */
+  record Maintain(String tag, List<QualifiedName> tables) implements Control {}
+}

@@ -1,0 +1,151 @@
+package dev.isochrone.sql.syntax;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/** A statement that changes the schema. */
+public sealed interface Definition extends Statement {
+  /** An expression with its text as it was written. */
+  record Source(Expr expr, String text) {}
+
+  enum Kind {
+    TABLE,
+    INDEX,
+    VIEW,
+    SEQUENCE,
+    TYPE,
+    SCHEMA
+  }
+
+  /**
+   * A new column. Its keys, checks and references are listed as constraints of the table.
+   *
+   * @param type for {@code serial} and its like, the integer type
+   * @param isNotNull also true for serial and identity columns
+   * @param sequence the options of an identity column
+   */
+  record Column(
+      int at,
+      String name,
+      TypeName type,
+      boolean isNotNull,
+      Optional<Source> defaultValue,
+      Generation generation,
+      SequenceOptions sequence) {}
+
+  /** Whether a sequence fills a column: not, as {@code serial}, or as an identity. */
+  enum Generation {
+    NONE,
+    SERIAL,
+    BY_DEFAULT,
+    ALWAYS
+  }
+
+  /**
+   * The options of a sequence; those that the statement omits are empty. {@code CACHE} is ignored.
+   *
+   * @param min holds an empty value for {@code NO MINVALUE}
+   * @param max holds an empty value for {@code NO MAXVALUE}
+   * @param restart holds an empty value for {@code RESTART} without a number
+   * @param ownedBy a column with its qualifiers, or an empty list for {@code NONE}
+   */
+  record SequenceOptions(
+      Optional<TypeName> type,
+      Optional<Long> increment,
+      Optional<OptionalLong> min,
+      Optional<OptionalLong> max,
+      Optional<Long> start,
+      Optional<OptionalLong> restart,
+      Optional<Boolean> isCycle,
+      Optional<List<String>> ownedBy) {
+    public static final SequenceOptions NONE =
+        new SequenceOptions(
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty());
+  }
+
+  record CreateTable(
+      QualifiedName name,
+      boolean ifNotExists,
+      List<Column> columns,
+      List<Constraint> constraints,
+      List<Option> options)
+      implements Definition {}
+
+  /** {@code hasData} is false for {@code WITH NO DATA}. */
+  record CreateTableAs(
+      QualifiedName name,
+      boolean ifNotExists,
+      List<String> columns,
+      List<Option> options,
+      Query query,
+      boolean hasData)
+      implements Definition {}
+
+  /** {@code ALTER TABLE}. For the other kinds, an action only renames or changes the owner. */
+  record Alter(Kind kind, QualifiedName name, boolean ifExists, List<Alteration> actions)
+      implements Definition {}
+
+  record IndexColumn(int at, String name, boolean isDescending, boolean areNullsFirst) {}
+
+  /** A B-tree index on plain columns; the parser refuses all others. */
+  record CreateIndex(
+      Optional<String> name,
+      boolean ifNotExists,
+      boolean isUnique,
+      boolean isConcurrent,
+      QualifiedName table,
+      List<IndexColumn> columns,
+      List<Option> options)
+      implements Definition {}
+
+  /** {@code text} is the query as it was written. */
+  record CreateView(
+      QualifiedName name, boolean orReplace, List<String> columns, Query query, String text)
+      implements Definition {}
+
+  record CreateSequence(QualifiedName name, boolean ifNotExists, SequenceOptions options)
+      implements Definition {}
+
+  record AlterSequence(QualifiedName name, boolean ifExists, SequenceOptions options)
+      implements Definition {}
+
+  record CreateEnum(QualifiedName name, List<String> labels) implements Definition {}
+
+  /** {@code ALTER TYPE ... ADD VALUE}. Without a neighbor, the label comes last. */
+  record AddLabel(
+      QualifiedName type,
+      boolean ifNotExists,
+      String label,
+      Optional<String> neighbor,
+      boolean isBefore)
+      implements Definition {}
+
+  record CreateSchema(String name, boolean ifNotExists) implements Definition {}
+
+  record Drop(Kind kind, List<QualifiedName> names, boolean ifExists, boolean isCascade)
+      implements Definition {}
+
+  record Truncate(List<QualifiedName> tables, boolean restartsIdentity, boolean isCascade)
+      implements Definition {}
+
+  /**
+   * {@code COMMENT ON} an object, or on a column or constraint of a table or view.
+   *
+   * @param text empty for {@code NULL} and for the empty string
+   */
+  record Comment(
+      Kind kind,
+      QualifiedName name,
+      Optional<String> column,
+      Optional<String> constraint,
+      Optional<String> text)
+      implements Definition {}
+}
