@@ -66,7 +66,8 @@ public final class TableAttributesWire {
                     ? Duration.ofSeconds(proto.getHistorySeconds())
                     : before.history(),
                 proto.hasTransactional() ? proto.getTransactional() : before.isTransactional(),
-                proto.hasTtl() ? ttl(proto.getTtl()) : before.ttl()));
+                proto.hasTtl() ? ttl(proto.getTtl()) : before.ttl(),
+                before.definition()));
   }
 
   private static Ttl ttl(dev.isochrone.api.v1.Ttl ttl) {

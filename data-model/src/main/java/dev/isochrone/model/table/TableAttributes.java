@@ -1,5 +1,6 @@
 package dev.isochrone.model.table;
 
+import dev.isochrone.model.bytes.Bytes;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -10,15 +11,21 @@ import java.util.Optional;
  * @param history the window: how long replaced versions stay readable, in whole seconds; zero for
  *     no history
  * @param isTransactional whether transactions may use the table
+ * @param definition what SQL knows about the table, in a form that only its engine reads; empty for
+ *     a table that SQL did not create
  */
-public record TableAttributes(Duration history, boolean isTransactional, Ttl ttl) {
+public record TableAttributes(
+    Duration history, boolean isTransactional, Ttl ttl, Bytes definition) {
   /** A failover reverts half-replicated transactions from history, so it must reach this far. */
   public static final Duration TRANSACTIONAL_HISTORY_MIN = Duration.ofMinutes(10);
 
   public static final Duration HISTORY_MAX = Duration.ofDays(3_650);
 
+  public static final int DEFINITION_BYTES_MAX = 128 * 1024;
+
   /** The attributes of all tables that were created before format level 3. */
-  public static final TableAttributes NONE = new TableAttributes(Duration.ZERO, false, Ttl.NONE);
+  public static final TableAttributes NONE =
+      new TableAttributes(Duration.ZERO, false, Ttl.NONE, Bytes.EMPTY);
 
   /** The attributes of a new table that names none. */
   public static final TableAttributes DEFAULT = NONE.withHistory(Duration.ofDays(1));
@@ -30,6 +37,10 @@ public record TableAttributes(Duration history, boolean isTransactional, Ttl ttl
           "a transactional table needs a history of at least "
               + TRANSACTIONAL_HISTORY_MIN.toMinutes()
               + "m");
+    }
+    if (definition.length() > DEFINITION_BYTES_MAX) {
+      throw new IllegalArgumentException(
+          "the definition of a table has at most " + DEFINITION_BYTES_MAX + " bytes");
     }
   }
 
@@ -46,17 +57,26 @@ public record TableAttributes(Duration history, boolean isTransactional, Ttl ttl
 
   /** A copy with this window. */
   public TableAttributes withHistory(Duration window) {
-    return new TableAttributes(window, isTransactional, ttl);
+    return new TableAttributes(window, isTransactional, ttl, definition);
   }
 
   /** A copy that allows transactions. */
   public TableAttributes transactional() {
-    return new TableAttributes(history, true, ttl);
+    return new TableAttributes(history, true, ttl, definition);
   }
 
   /** A copy whose rows expire like this. */
   public TableAttributes with(Ttl other) {
-    return new TableAttributes(history, isTransactional, other);
+    return new TableAttributes(history, isTransactional, other, definition);
+  }
+
+  public boolean hasDefinition() {
+    return !definition.isEmpty();
+  }
+
+  /** A copy with this definition. */
+  public TableAttributes withDefinition(Bytes other) {
+    return new TableAttributes(history, isTransactional, ttl, other);
   }
 
   /** The attributes that a request names. The others keep their values, or get their defaults. */
@@ -69,7 +89,7 @@ public record TableAttributes(Duration history, boolean isTransactional, Ttl ttl
       history.ifPresent(TableAttributes::checkWindow);
     }
 
-    /** Names every attribute. */
+    /** Names every attribute but the definition, which only SQL changes. */
     public static Change to(TableAttributes all) {
       return new Change(
           Optional.of(all.history), Optional.of(all.isTransactional), Optional.of(all.ttl));
@@ -106,7 +126,8 @@ public record TableAttributes(Duration history, boolean isTransactional, Ttl ttl
       return new TableAttributes(
           history.orElse(before.history),
           isTransactional.orElse(before.isTransactional),
-          ttl.orElse(before.ttl));
+          ttl.orElse(before.ttl),
+          before.definition);
     }
   }
 }
