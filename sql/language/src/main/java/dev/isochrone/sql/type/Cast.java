@@ -1,0 +1,14 @@
+package dev.isochrone.sql.type;
+
+/** Converts values of one type to another. */
+public interface Cast {
+  /** The cast that leaves every value the same object, as from int4 to int8. */
+  Cast RELABEL = (value, environment) -> value;
+
+  /** Converts a value that is not NULL. */
+  Object apply(Object value, Environment environment);
+
+  default boolean isRelabel() {
+    return equals(RELABEL);
+  }
+}

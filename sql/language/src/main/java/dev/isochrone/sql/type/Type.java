@@ -1,0 +1,189 @@
+package dev.isochrone.sql.type;
+
+import dev.isochrone.model.bytes.ByteWriter;
+import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.sql.error.SqlException;
+import dev.isochrone.sql.error.SqlState;
+import java.nio.BufferUnderflowException;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A type with its modifier, such as {@code numeric(12,2)}. {@link Types} names the Java class of
+ * its values. No method takes SQL's NULL.
+ */
+public final class Type {
+  /** A field of a record, or a column. */
+  public record Field(String name, Type type) {}
+
+  /** The part of a row of {@code pg_type} that we use. */
+  record Entry(int oid, int arrayOid, String name, String sqlName, int length, char category) {}
+
+  private final Entry entry;
+  private final Codec<Object> codec;
+  private final int modifier;
+  private final @Nullable Type element;
+  private final List<Field> fields;
+
+  @SuppressWarnings("unchecked") // Callers pass only values of this type.
+  Type(Entry entry, Codec<?> codec, int modifier, @Nullable Type element, List<Field> fields) {
+    this.entry = entry;
+    this.codec = (Codec<Object>) codec;
+    this.modifier = modifier;
+    this.element = element;
+    this.fields = List.copyOf(fields);
+  }
+
+  public int oid() {
+    return entry.oid();
+  }
+
+  /** The OID of {@link #array}, or 0 if there is none. */
+  public int arrayOid() {
+    return entry.arrayOid();
+  }
+
+  /** As in {@code pg_type}: {@code int4}, {@code _text}. */
+  public String name() {
+    return entry.name();
+  }
+
+  /** As {@code format_type} prints it: {@code integer}, {@code character varying(10)[]}. */
+  public String displayName() {
+    return element != null && arrayOid() == 0
+        ? element.displayName() + "[]"
+        : Modifiers.display(this, entry.sqlName());
+  }
+
+  /** PostgreSQL's {@code typmod}, or -1. An array has that of its elements. */
+  public int modifier() {
+    return modifier;
+  }
+
+  /** PostgreSQL's {@code typlen}. */
+  public int length() {
+    return entry.length();
+  }
+
+  /** PostgreSQL's {@code typcategory}. */
+  public char category() {
+    return entry.category();
+  }
+
+  /** Whether conversions within the category favor this type. */
+  public boolean isPreferred() {
+    return Types.PREFERRED.contains(oid());
+  }
+
+  public Type withoutModifier() {
+    return withModifier(-1);
+  }
+
+  Type withModifier(int typmod) {
+    return typmod == modifier
+        ? this
+        : new Type(
+            entry, codec, typmod, element == null ? null : element.withModifier(typmod), fields);
+  }
+
+  /** Present for arrays, {@code int2vector} and {@code oidvector}. */
+  public Optional<Type> element() {
+    return Optional.ofNullable(element);
+  }
+
+  public Type array() {
+    if (arrayOid() == 0) {
+      throw element != null
+          ? SqlException.notSupported("arrays of several dimensions")
+          : SqlState.UNDEFINED_OBJECT.error("could not find array type for data type %s", this);
+    }
+    Entry array = new Entry(arrayOid(), 0, "_" + name(), "", -1, category() == 'P' ? 'P' : 'A');
+    return new Type(array, codec, modifier, this, List.of());
+  }
+
+  /** The fields of a record. */
+  public List<Field> fields() {
+    return fields;
+  }
+
+  /** The labels of an enum, in order. */
+  public List<String> labels() {
+    Codec<?> any = codec;
+    return any instanceof EnumCodec enumeration ? enumeration.labels() : List.of();
+  }
+
+  /** Whether the type has {@code =} and {@code <}. */
+  public boolean isOrdered() {
+    return element != null
+        ? element.isOrdered()
+        : !is(Types.JSON)
+            && !is(Types.VOID)
+            && fields.stream().allMatch(field -> field.type().isOrdered());
+  }
+
+  /** Whether the types are the same apart from modifiers and fields. */
+  public boolean is(Type other) {
+    return oid() == other.oid();
+  }
+
+  public int compare(Object left, Object right) {
+    return codec.compare(left, right);
+  }
+
+  /** A key for hash tables. Two keys are equal exactly if their values compare as equal. */
+  public Object hashKey(Object value) {
+    return codec.hashKey(value);
+  }
+
+  /** Reads the text form. A cast applies the modifier; this method does not. */
+  public Object parse(String text, Environment environment) {
+    return codec.parse(text, environment);
+  }
+
+  public String format(Object value, Environment environment) {
+    return codec.format(value, environment);
+  }
+
+  /** Reads the binary form, and ignores the modifier. */
+  public Object decode(Bytes bytes, Environment environment) {
+    ByteBuffer in = ByteBuffer.wrap(bytes.shared());
+    Object value;
+    try {
+      value = codec.decode(in, environment);
+    } catch (BufferUnderflowException e) {
+      throw SqlState.PROTOCOL_VIOLATION.error("insufficient data left in message");
+    }
+    if (in.hasRemaining()) {
+      throw SqlState.INVALID_BINARY_REPRESENTATION.error("incorrect binary data format");
+    }
+    return value;
+  }
+
+  public Bytes encode(Object value, Environment environment) {
+    ByteWriter out = new ByteWriter(16);
+    codec.encode(value, out, environment);
+    return out.toBytes();
+  }
+
+  @Override
+  public boolean equals(@Nullable Object other) {
+    return other instanceof Type type
+        && is(type)
+        && modifier == type.modifier
+        && fields.equals(type.fields)
+        && codec.equals(type.codec);
+  }
+
+  @Override
+  public int hashCode() {
+    return 31 * oid() + modifier;
+  }
+
+  /** The name in messages, without the modifier. */
+  @Override
+  public String toString() {
+    return withoutModifier().displayName();
+  }
+}

@@ -1,0 +1,206 @@
+package dev.isochrone.sql.type;
+
+import com.google.common.collect.ImmutableList;
+import com.google.common.collect.ImmutableMap;
+import com.google.common.collect.ImmutableSet;
+import com.google.common.collect.Maps;
+import dev.isochrone.sql.error.SqlException;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.stream.Stream;
+
+/**
+ * The built-in types. Their values have these classes:
+ *
+ * <pre>
+ * bool                           Boolean       bytea         Bytes
+ * int2, int4, int8, oid, reg*    Long          uuid          UUID
+ * float4                         Float         date          LocalDate
+ * float8                         Double        time          LocalTime
+ * numeric                        BigDecimal    timestamp     LocalDateTime
+ * strings, "char", json, enums   String        timestamptz   Instant
+ * jsonb                          Json          interval      Interval
+ * arrays, int2vector, oidvector  SqlArray      record        List
+ * </pre>
+ *
+ * <p>A numeric's scale is its display scale, and never negative. {@link Times} describes infinity
+ * and 24:00.
+ */
+public final class Types {
+  public static final Type BOOL =
+      base(16, 1000, "bool", "boolean", 1, 'B', new EnumCodec("", List.of()));
+  public static final Type INT2 =
+      base(21, 1005, "int2", "smallint", 2, 'N', new EnumCodec("", List.of()));
+  public static final Type INT4 =
+      base(23, 1007, "int4", "integer", 4, 'N', new EnumCodec("", List.of()));
+  public static final Type INT8 =
+      base(20, 1016, "int8", "bigint", 8, 'N', new EnumCodec("", List.of()));
+  public static final Type FLOAT4 =
+      base(700, 1021, "float4", "real", 4, 'N', new EnumCodec("", List.of()));
+  public static final Type FLOAT8 =
+      base(701, 1022, "float8", "double precision", 8, 'N', new EnumCodec("", List.of()));
+  public static final Type NUMERIC =
+      base(1700, 1231, "numeric", -1, 'N', new EnumCodec("", List.of()));
+  public static final Type TEXT = base(25, 1009, "text", -1, 'S', new EnumCodec("", List.of()));
+  public static final Type VARCHAR =
+      base(1043, 1015, "varchar", "character varying", -1, 'S', new EnumCodec("", List.of()));
+  public static final Type BPCHAR =
+      base(1042, 1014, "bpchar", "character", -1, 'S', new EnumCodec("", List.of()));
+  public static final Type NAME = base(19, 1003, "name", 64, 'S', new EnumCodec("", List.of()));
+  public static final Type CHAR =
+      base(18, 1002, "char", "\"char\"", 1, 'Z', new EnumCodec("", List.of()));
+  public static final Type BYTEA = base(17, 1001, "bytea", -1, 'U', new EnumCodec("", List.of()));
+  public static final Type UUID = base(2950, 2951, "uuid", 16, 'U', new EnumCodec("", List.of()));
+  public static final Type DATE = base(1082, 1182, "date", 4, 'D', new EnumCodec("", List.of()));
+  public static final Type TIME =
+      base(1083, 1183, "time", "time without time zone", 8, 'D', new EnumCodec("", List.of()));
+  public static final Type TIMESTAMP =
+      base(
+          1114,
+          1115,
+          "timestamp",
+          "timestamp without time zone",
+          8,
+          'D',
+          new EnumCodec("", List.of()));
+  public static final Type TIMESTAMPTZ =
+      base(
+          1184,
+          1185,
+          "timestamptz",
+          "timestamp with time zone",
+          8,
+          'D',
+          new EnumCodec("", List.of()));
+  public static final Type INTERVAL =
+      base(1186, 1187, "interval", 16, 'T', new EnumCodec("", List.of()));
+  public static final Type JSON = base(114, 199, "json", -1, 'U', new EnumCodec("", List.of()));
+  public static final Type JSONB = base(3802, 3807, "jsonb", -1, 'U', new EnumCodec("", List.of()));
+  public static final Type OID = base(26, 1028, "oid", 4, 'N', new EnumCodec("", List.of()));
+  public static final Type REGCLASS = reference(2205, 2210, "regclass");
+  public static final Type REGTYPE = reference(2206, 2211, "regtype");
+  public static final Type REGPROC = reference(24, 1008, "regproc");
+  public static final Type REGNAMESPACE = reference(4089, 4090, "regnamespace");
+  public static final Type INT2VECTOR = vector(22, 1006, INT2);
+  public static final Type OIDVECTOR = vector(30, 1013, OID);
+  public static final Type PG_NODE_TREE =
+      base(194, 0, "pg_node_tree", -1, 'Z', new EnumCodec("", List.of()));
+  public static final Type ACLITEM =
+      base(1033, 1034, "aclitem", 12, 'U', new EnumCodec("", List.of()));
+  public static final Type UNKNOWN = base(705, 0, "unknown", -2, 'X', new EnumCodec("", List.of()));
+  public static final Type VOID = base(2278, 0, "void", 4, 'P', new EnumCodec("", List.of()));
+  public static final Type RECORD = record(List.of());
+
+  static final ImmutableSet<Integer> PREFERRED =
+      ImmutableSet.of(
+          BOOL.oid(), FLOAT8.oid(), OID.oid(), TEXT.oid(), TIMESTAMPTZ.oid(), INTERVAL.oid());
+
+  private static final ImmutableList<Type> ALL =
+      Stream.of(
+              BOOL,
+              INT2,
+              INT4,
+              INT8,
+              FLOAT4,
+              FLOAT8,
+              NUMERIC,
+              TEXT,
+              VARCHAR,
+              BPCHAR,
+              NAME,
+              CHAR,
+              BYTEA,
+              UUID,
+              DATE,
+              TIME,
+              TIMESTAMP,
+              TIMESTAMPTZ,
+              INTERVAL,
+              JSON,
+              JSONB,
+              OID,
+              REGCLASS,
+              REGTYPE,
+              REGPROC,
+              REGNAMESPACE,
+              INT2VECTOR,
+              OIDVECTOR,
+              PG_NODE_TREE,
+              ACLITEM,
+              UNKNOWN,
+              VOID,
+              RECORD)
+          .flatMap(type -> type.arrayOid() == 0 ? Stream.of(type) : Stream.of(type, type.array()))
+          .collect(ImmutableList.toImmutableList());
+  private static final ImmutableMap<String, Type> BY_NAME = Maps.uniqueIndex(ALL, Type::name);
+  private static final ImmutableMap<Integer, Type> BY_OID = Maps.uniqueIndex(ALL, Type::oid);
+  private static final ImmutableSet<String> MISSING = ImmutableSet.of();
+
+  private Types() {}
+
+  /** All built-in types and their arrays. */
+  public static List<Type> all() {
+    return ALL;
+  }
+
+  /** Finds a type by its name in {@code pg_type}. Throws if only PostgreSQL has it. */
+  public static Optional<Type> named(String name) {
+    if (MISSING.contains(name)) {
+      throw SqlException.notSupported("the type " + name);
+    }
+    return Optional.ofNullable(BY_NAME.get(name));
+  }
+
+  public static Optional<Type> withOid(int oid) {
+    return Optional.ofNullable(BY_OID.get(oid));
+  }
+
+  /** Applies modifiers as they are written, such as 12 and 2 in {@code numeric(12,2)}. */
+  public static Type withModifiers(Type type, List<Integer> modifiers) {
+    return modifiers.isEmpty()
+        ? type
+        : type.withModifier(Modifiers.encode(type.element().orElse(type), modifiers));
+  }
+
+  /** Applies the result of {@link Type#modifier}. */
+  public static Type withModifier(Type type, int typmod) {
+    return type.withModifier(typmod);
+  }
+
+  public static Type record(List<Type.Field> fields) {
+    Type.Entry entry = new Type.Entry(2249, 2287, "record", "record", -1, 'P');
+    return new Type(entry, new EnumCodec("", List.of()), -1, null, fields);
+  }
+
+  public static Type enumeration(int oid, int arrayOid, String name, List<String> labels) {
+    return base(oid, arrayOid, name, 4, 'E', new EnumCodec(name, List.copyOf(labels)));
+  }
+
+  private static Type reference(int oid, int arrayOid, String name) {
+    return base(oid, arrayOid, name, 4, 'N', new EnumCodec("", List.of()));
+  }
+
+  private static Type vector(int oid, int arrayOid, Type element) {
+    String name = element.name() + "vector";
+    Type.Entry entry = new Type.Entry(oid, arrayOid, name, name, -1, 'A');
+    return new Type(entry, new EnumCodec("", List.of()), -1, element, List.of());
+  }
+
+  private static Type base(
+      int oid, int arrayOid, String name, int length, char category, Codec<?> codec) {
+    return base(oid, arrayOid, name, name, length, category, codec);
+  }
+
+  private static Type base(
+      int oid,
+      int arrayOid,
+      String name,
+      String sqlName,
+      int length,
+      char category,
+      Codec<?> codec) {
+    return new Type(
+        new Type.Entry(oid, arrayOid, name, sqlName, length, category), codec, -1, null, List.of());
+  }
+}
