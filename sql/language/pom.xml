@@ -27,6 +27,11 @@
       <artifactId>isochrone-hlc</artifactId>
       <type>test-jar</type>
     </dependency>
+    <dependency>
+      <groupId>org.postgresql</groupId>
+      <artifactId>postgresql</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>

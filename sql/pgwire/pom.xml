@@ -37,6 +37,11 @@
       <artifactId>postgresql</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>dev.isochrone</groupId>
+      <artifactId>isochrone-sql-language</artifactId>
+      <type>test-jar</type>
+    </dependency>
   </dependencies>
 
   <build>
