@@ -1,0 +1,66 @@
+package dev.isochrone.sql.schema;
+
+import dev.isochrone.model.document.Value;
+import dev.isochrone.sql.type.Type;
+import java.util.Optional;
+
+/**
+ * A column of a table or view.
+ *
+ * @param number PostgreSQL's {@code attnum}; never reused
+ * @param defaultText as {@code pg_get_expr} prints it with the search path {@code public}; a call
+ *     of {@code nextval} for serial and identity columns
+ * @param field the name of the stored key column or field. It is empty in views, and for the column
+ *     that shows a whole document
+ * @param missing the value of rows that were written before the column was added
+ */
+public record Column(
+    String name,
+    Type type,
+    int number,
+    boolean isNotNull,
+    Optional<String> defaultText,
+    Identity identity,
+    String field,
+    Value missing) {
+  /** Whether the column is {@code GENERATED ... AS IDENTITY}. */
+  public enum Identity {
+    NONE,
+    BY_DEFAULT,
+    ALWAYS
+  }
+
+  /** A column without a default that may be null. */
+  public static Column of(String name, Type type, int number, String field) {
+    return new Column(
+        name, type, number, false, Optional.empty(), Identity.NONE, field, Value.Null.NULL);
+  }
+
+  public boolean isGeneratedAlways() {
+    return identity == Identity.ALWAYS;
+  }
+
+  public Column withName(String other) {
+    return new Column(other, type, number, isNotNull, defaultText, identity, field, missing);
+  }
+
+  public Column withType(Type other) {
+    return new Column(name, other, number, isNotNull, defaultText, identity, field, missing);
+  }
+
+  public Column withNotNull(boolean other) {
+    return new Column(name, type, number, other, defaultText, identity, field, missing);
+  }
+
+  public Column withDefault(Optional<String> text) {
+    return new Column(name, type, number, isNotNull, text, identity, field, missing);
+  }
+
+  public Column withIdentity(Identity other) {
+    return new Column(name, type, number, isNotNull, defaultText, other, field, missing);
+  }
+
+  public Column withMissing(Value other) {
+    return new Column(name, type, number, isNotNull, defaultText, identity, field, other);
+  }
+}

@@ -1,0 +1,294 @@
+package dev.isochrone.sql.schema;
+
+import dev.isochrone.model.bytes.ByteReader;
+import dev.isochrone.model.bytes.ByteWriter;
+import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.model.bytes.FormatException;
+import dev.isochrone.model.document.DocumentCodec;
+import dev.isochrone.model.table.TableName;
+import dev.isochrone.sql.syntax.Constraint;
+import dev.isochrone.sql.type.Type;
+import dev.isochrone.sql.type.Types;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.LongFunction;
+import java.util.function.ToLongFunction;
+
+/** Encodes definitions: docs/formats.md, "SQL definitions". */
+final class DefinitionCodec {
+  /** See {@link #passOf}. */
+  static final int PASSES = 3;
+
+  private static final int FORMAT = 1;
+
+  private static final int TABLE = 1;
+  private static final int ENTRIES = 2;
+  private static final int SEQUENCE = 3;
+  private static final int VIEW = 4;
+  private static final int ENUM = 5;
+  private static final int SCHEMA = 6;
+
+  private static final int INDEX = 1;
+  private static final int CHECK = 2;
+  private static final int FOREIGN_KEY = 3;
+
+  // A constant's position in its list is its stored number.
+  private static final List<Column.Identity> IDENTITIES =
+      List.of(Column.Identity.NONE, Column.Identity.BY_DEFAULT, Column.Identity.ALWAYS);
+  private static final List<Index.Kind> KINDS =
+      List.of(
+          Index.Kind.PRIMARY, Index.Kind.UNIQUE_CONSTRAINT, Index.Kind.UNIQUE, Index.Kind.PLAIN);
+  private static final List<Constraint.Action> ACTIONS =
+      List.of(
+          Constraint.Action.NO_ACTION,
+          Constraint.Action.RESTRICT,
+          Constraint.Action.CASCADE,
+          Constraint.Action.SET_NULL,
+          Constraint.Action.SET_DEFAULT);
+  private static final List<Boolean> FLAGS = List.of(false, true);
+
+  private DefinitionCodec() {}
+
+  /** A definition depends only on those of earlier passes: schemas, then enums, then all others. */
+  static int passOf(Bytes bytes) {
+    int kind = bytes.length() < 2 ? TABLE : bytes.at(1);
+    return kind == SCHEMA ? 0 : kind == ENUM ? 1 : 2;
+  }
+
+  static Bytes encode(ObjectDefinition definition, ToLongFunction<Type> enumIds) {
+    Writer body = new Writer(new ByteWriter(), enumIds);
+    int kind = body.body(definition.body());
+    ByteWriter out = new ByteWriter().u8(FORMAT).u8(kind).u64(definition.id());
+    out.string(definition.storedName().toString()).string(definition.name());
+    out.varint(definition.comments().size());
+    definition.comments().forEach((subject, text) -> out.u32(subject).string(text));
+    return out.raw(body.out().toBytes()).toBytes();
+  }
+
+  static ObjectDefinition decode(Bytes bytes, LongFunction<Type> enums) throws FormatException {
+    ByteReader in = new ByteReader(bytes);
+    in.checkFormat(FORMAT, "SQL definition");
+    int kind = in.u8();
+    long id = in.u64();
+    TableName storedName = TableName.parse(in.string());
+    String name = in.string();
+    SortedMap<Integer, String> comments = new TreeMap<>();
+    for (int left = in.count(1); left > 0; left--) {
+      comments.put(in.u32(), in.string());
+    }
+    ObjectDefinition.Body body = new Reader(in, enums).body(kind);
+    in.checkEnd("SQL definition");
+    return new ObjectDefinition(id, storedName, name, comments, body);
+  }
+
+  private record Writer(ByteWriter out, ToLongFunction<Type> enumIds) {
+    /** Returns the kind. */
+    int body(ObjectDefinition.Body body) {
+      if (body instanceof TableDefinition table) {
+        list(table.columns(), this::column);
+        out.u32(table.lastNumber()).u32(table.knownFields());
+        list(table.parts(), this::part);
+        out.u32(table.revision());
+        return TABLE;
+      } else if (body instanceof ObjectDefinition.Entries entries) {
+        out.u64(entries.owner());
+        flag(entries.isFilled());
+        return ENTRIES;
+      } else if (body instanceof SequenceDefinition sequence) {
+        sequence(sequence);
+        return SEQUENCE;
+      } else if (body instanceof ObjectDefinition.Query view) {
+        out.string(view.text());
+        list(view.searchPath(), out::string);
+        list(view.columns(), this::column);
+        list(
+            view.widths().entrySet(),
+            used -> out.string(used.getKey().toString()).u16(used.getValue()));
+        return VIEW;
+      } else if (body instanceof ObjectDefinition.Labels labels) {
+        list(labels.labels(), out::string);
+        return ENUM;
+      }
+      return SCHEMA;
+    }
+
+    private void sequence(SequenceDefinition sequence) {
+      type(sequence.type());
+      out.u64(sequence.start()).u64(sequence.increment()).u64(sequence.min()).u64(sequence.max());
+      flag(sequence.isCycle());
+      out.u64(sequence.restart().generation()).u64(sequence.restart().value());
+      flag(sequence.restart().isCalled());
+      flag(sequence.owner().isPresent());
+      sequence.owner().ifPresent(owner -> out.u64(owner.table()).u16(owner.column()));
+    }
+
+    private void column(Column column) {
+      out.string(column.name());
+      type(column.type());
+      out.u16(column.number());
+      flag(column.isNotNull());
+      out.string(column.defaultText().orElse(""));
+      out.u8(IDENTITIES.indexOf(column.identity())).string(column.field());
+      try {
+        DocumentCodec.encode(out, column.missing());
+      } catch (FormatException e) {
+        throw new AssertionError("stored values of columns are not nested deeply", e);
+      }
+    }
+
+    private void type(Type type) {
+      Type base = type.element().orElse(type);
+      if (base.category() == 'E') {
+        out.u32(0).u64(enumIds.applyAsLong(base));
+        flag(type.element().isPresent());
+      } else {
+        out.u32(type.oid()).u32(type.modifier());
+      }
+    }
+
+    private void part(Part part) {
+      out.u8(part.number()).string(part.name());
+      list(part.columns(), out::u16);
+      flag(part.isValid());
+      if (part instanceof Part.Indexed index) {
+        out.u8(INDEX).u8(KINDS.indexOf(index.kind()));
+        list(index.orders(), out::u8);
+        out.u64(index.entries());
+      } else if (part instanceof Part.Check check) {
+        out.u8(CHECK).string(check.text());
+      } else if (part instanceof Part.ForeignKey key) {
+        out.u8(FOREIGN_KEY).u64(key.parent());
+        list(key.parentColumns(), out::u16);
+        flag(key.isMatchFull());
+        out.u8(ACTIONS.indexOf(key.onDelete())).u8(ACTIONS.indexOf(key.onUpdate()));
+      }
+    }
+
+    private <T> void list(Collection<T> elements, Consumer<T> write) {
+      out.varint(elements.size());
+      elements.forEach(write);
+    }
+
+    private void flag(boolean value) {
+      out.u8(FLAGS.indexOf(value));
+    }
+  }
+
+  private record Reader(ByteReader in, LongFunction<Type> enums) {
+    ObjectDefinition.Body body(int kind) throws FormatException {
+      return switch (kind) {
+        case TABLE -> table();
+        case ENTRIES -> new ObjectDefinition.Entries(in.u64(), oneOf(FLAGS));
+        case SEQUENCE -> sequence();
+        case VIEW -> view();
+        case ENUM -> new ObjectDefinition.Labels(in.list(1, ByteReader::string));
+        case SCHEMA -> new ObjectDefinition.Namespace();
+        default -> throw unknown(kind);
+      };
+    }
+
+    private TableDefinition table() throws FormatException {
+      TableDefinition table =
+          new TableDefinition(
+              in.list(1, same -> column()),
+              in.u32(),
+              in.u32(),
+              in.list(1, same -> part()),
+              in.u32());
+      List<Integer> numbers = table.columns().stream().map(Column::number).toList();
+      if (!table.parts().stream().allMatch(part -> numbers.containsAll(part.columns()))) {
+        throw FormatException.malformed("an index or constraint has an unknown column");
+      }
+      return table;
+    }
+
+    private SequenceDefinition sequence() throws FormatException {
+      return new SequenceDefinition(
+          type(),
+          in.u64(),
+          in.u64(),
+          in.u64(),
+          in.u64(),
+          oneOf(FLAGS),
+          new SequenceDefinition.Restart(in.u64(), in.u64(), oneOf(FLAGS)),
+          oneOf(FLAGS)
+              ? Optional.of(new SequenceDefinition.Owner(in.u64(), in.u16()))
+              : Optional.empty());
+    }
+
+    private ObjectDefinition.Query view() throws FormatException {
+      String text = in.string();
+      List<String> searchPath = in.list(1, ByteReader::string);
+      List<Column> columns = in.list(1, same -> column());
+      SortedMap<TableName, Integer> widths = new TreeMap<>();
+      for (int left = in.count(1); left > 0; left--) {
+        widths.put(TableName.parse(in.string()), in.u16());
+      }
+      return new ObjectDefinition.Query(text, searchPath, columns, widths);
+    }
+
+    private Column column() throws FormatException {
+      return new Column(
+          in.string(),
+          type(),
+          in.u16(),
+          oneOf(FLAGS),
+          Optional.of(in.string()).filter(text -> !text.isEmpty()),
+          oneOf(IDENTITIES),
+          in.string(),
+          DocumentCodec.decodeValue(in));
+    }
+
+    private Type type() throws FormatException {
+      int oid = in.u32();
+      if (oid == 0) {
+        Type base = enums.apply(in.u64());
+        return oneOf(FLAGS) ? base.array() : base;
+      }
+      return Types.withModifier(Types.withOid(oid).orElseThrow(() -> unknown(oid)), in.u32());
+    }
+
+    private Part part() throws FormatException {
+      int number = in.u8();
+      String name = in.string();
+      List<Integer> columns = in.list(2, ByteReader::u16);
+      boolean isValid = oneOf(FLAGS);
+      int kind = in.u8();
+      return switch (kind) {
+        case INDEX ->
+            new Part.Indexed(
+                number, name, columns, isValid, oneOf(KINDS), in.list(1, ByteReader::u8), in.u64());
+        case CHECK -> new Part.Check(number, name, columns, isValid, in.string());
+        case FOREIGN_KEY ->
+            new Part.ForeignKey(
+                number,
+                name,
+                columns,
+                isValid,
+                in.u64(),
+                in.list(2, ByteReader::u16),
+                oneOf(FLAGS),
+                oneOf(ACTIONS),
+                oneOf(ACTIONS));
+        default -> throw unknown(kind);
+      };
+    }
+
+    private <T> T oneOf(List<T> constants) throws FormatException {
+      int number = in.u8();
+      if (number >= constants.size()) {
+        throw unknown(number);
+      }
+      return constants.get(number);
+    }
+
+    private static FormatException unknown(int number) {
+      return new FormatException(
+          FormatException.Problem.NEWER_FORMAT, "an SQL definition has the unknown code " + number);
+    }
+  }
+}

@@ -1,0 +1,85 @@
+package dev.isochrone.sql.schema;
+
+import static java.util.Objects.requireNonNull;
+
+import com.google.common.base.CharMatcher;
+import dev.isochrone.model.bytes.ByteWriter;
+import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.model.key.Key;
+import dev.isochrone.model.key.KeyPart;
+import dev.isochrone.model.key.KeyTuple;
+import dev.isochrone.sql.type.Interval;
+import dev.isochrone.sql.type.Type;
+import dev.isochrone.sql.type.Types;
+import java.math.BigDecimal;
+import java.math.BigInteger;
+
+/**
+ * Converts SQL values to components of keys. Equal values get equal components, and the components
+ * sort like the values, except for enums.
+ */
+public final class KeyValues {
+  private static final int BPCHAR_MODIFIER_OFFSET = 4;
+  private static final BigInteger MICROS_PER_DAY = BigInteger.valueOf(86_400_000_000L);
+
+  private KeyValues() {}
+
+  public static boolean canIndex(Type type) {
+    return type.element().isEmpty() && !type.is(Types.JSON) && !type.is(Types.JSONB);
+  }
+
+  /** Enums are stored by their labels, so that adding a label changes no key. */
+  public static boolean keepsOrder(Type type) {
+    return type.category() != 'E';
+  }
+
+  public static KeyPart encode(Type type, Object value) {
+    if (value instanceof Long number) {
+      return new KeyPart.Int64(number);
+    } else if (value instanceof String text) {
+      return new KeyPart.Text(
+          type.is(Types.BPCHAR) ? CharMatcher.is(' ').trimTrailingFrom(text) : text);
+    } else if (value instanceof BigDecimal number) {
+      return new KeyPart.Binary(decimal(number));
+    } else if (value instanceof Number number) {
+      // Adding zero turns -0 into 0. NaN is the greatest value, as in PostgreSQL.
+      long bits = Double.doubleToLongBits(number.doubleValue() + 0.0);
+      return new KeyPart.Int64(bits < 0 ? bits ^ Long.MAX_VALUE : bits);
+    } else if (value instanceof Interval span) {
+      BigInteger days = BigInteger.valueOf(span.months() * 30L + span.days());
+      BigInteger micros = days.multiply(MICROS_PER_DAY).add(BigInteger.valueOf(span.micros()));
+      return new KeyPart.Binary(decimal(new BigDecimal(micros)));
+    }
+    return KeyPart.of(StoredValues.encode(value));
+  }
+
+  /** Only for types that have a {@link StoredValues#keyType}. */
+  public static Object decode(Type type, KeyPart part) {
+    Object value = requireNonNull(StoredValues.decode(type, part.toValue()));
+    if (type.is(Types.BPCHAR) && value instanceof String text) {
+      int length = type.modifier() - BPCHAR_MODIFIER_OFFSET;
+      return text + " ".repeat(Math.max(0, length - text.codePointCount(0, text.length())));
+    }
+    return value;
+  }
+
+  /** The sign, the exponent, the digits and an end mark. Negative numbers invert the last three. */
+  private static Bytes decimal(BigDecimal value) {
+    ByteWriter out = new ByteWriter().u8(value.signum() + 2);
+    if (value.signum() != 0) {
+      BigDecimal number = value.abs().stripTrailingZeros();
+      int inverse = value.signum() < 0 ? -1 : 0;
+      out.u32((number.precision() - number.scale()) ^ Integer.MIN_VALUE ^ inverse);
+      number.unscaledValue().toString().chars().forEach(digit -> out.u8(digit ^ inverse));
+      out.u8(1 ^ inverse);
+    }
+    return out.toBytes();
+  }
+
+  /** Whether a key is short enough to be stored. */
+  public static boolean fits(Key key) {
+    return key.parts().stream()
+            .noneMatch(part -> part instanceof KeyPart.Text || part instanceof KeyPart.Binary)
+        || KeyTuple.encode(key).length() <= KeyTuple.BYTES_MAX;
+  }
+}

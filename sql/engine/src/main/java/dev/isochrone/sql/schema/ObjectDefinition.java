@@ -1,0 +1,69 @@
+package dev.isochrone.sql.schema;
+
+import com.google.common.collect.ImmutableSortedMap;
+import dev.isochrone.model.table.TableName;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * What a stored table means to SQL. {@link DefinitionCodec} has its bytes.
+ *
+ * @param id a random number by which other definitions refer to this one. Unlike the table's id and
+ *     name, it survives loads, restores and renames. It is 0 if no definition is stored
+ * @param storedName the name of the table for which the definition was written
+ * @param name the SQL name, without its schema
+ * @param comments by subject: 0 for the object, a column's number, or the negated number of a part
+ */
+public record ObjectDefinition(
+    long id, TableName storedName, String name, SortedMap<Integer, String> comments, Body body) {
+  public ObjectDefinition {
+    comments = ImmutableSortedMap.copyOf(comments);
+  }
+
+  /** The kind of the object, with its properties. */
+  public sealed interface Body
+      permits TableDefinition, SequenceDefinition, Entries, Query, Labels, Namespace {}
+
+  /**
+   * The hidden table of an index.
+   *
+   * @param owner the id of the indexed table
+   * @param isFilled whether it has the entries of all rows
+   */
+  public record Entries(long owner, boolean isFilled) implements Body {}
+
+  /**
+   * A view.
+   *
+   * @param searchPath that with which its text was written
+   * @param widths the relations that it uses, with their number of columns at that time
+   */
+  public record Query(
+      String text,
+      List<String> searchPath,
+      List<Column> columns,
+      SortedMap<TableName, Integer> widths)
+      implements Body {}
+
+  /** An enum type. */
+  public record Labels(List<String> labels) implements Body {}
+
+  /** A schema. It gives its name to the namespace that holds it. */
+  public record Namespace() implements Body {}
+
+  public ObjectDefinition with(Body other) {
+    return new ObjectDefinition(id, storedName, name, comments, other);
+  }
+
+  public ObjectDefinition named(TableName otherStoredName, String otherName) {
+    return new ObjectDefinition(id, otherStoredName, otherName, comments, body);
+  }
+
+  public ObjectDefinition withComment(int subject, Optional<String> text) {
+    SortedMap<Integer, String> changed = new TreeMap<>(comments);
+    changed.compute(subject, (unused, before) -> text.orElse(null));
+    return new ObjectDefinition(id, storedName, name, changed, body);
+  }
+}

@@ -1,0 +1,81 @@
+package dev.isochrone.sql.schema;
+
+import dev.isochrone.sql.syntax.Constraint;
+import java.util.List;
+
+/**
+ * An index or constraint of a table. Writers obey it from the moment it is stored. It is valid once
+ * the rows that existed before have been checked and indexed.
+ */
+public sealed interface Part {
+  /** From 1. The table's OID plus this number is the OID of the part. */
+  int number();
+
+  String name();
+
+  /** The numbers of its columns. */
+  List<Integer> columns();
+
+  boolean isValid();
+
+  Part with(String name, boolean isValid);
+
+  /**
+   * An index, or the constraint that it enforces.
+   *
+   * @param orders for each column, as in {@code pg_index.indoption}: 1 for DESC, plus 2 for NULLS
+   *     FIRST. They are only shown
+   * @param entries the id of its hidden table; 0 if the index is the stored key of the table
+   */
+  record Indexed(
+      int number,
+      String name,
+      List<Integer> columns,
+      boolean isValid,
+      Index.Kind kind,
+      List<Integer> orders,
+      long entries)
+      implements Part {
+    public boolean isKey() {
+      return entries == 0;
+    }
+
+    @Override
+    public Indexed with(String name, boolean isValid) {
+      return new Indexed(number, name, columns, isValid, kind, orders, entries);
+    }
+  }
+
+  /** A check. Its text is as {@code pg_get_expr} prints it with the search path {@code public}. */
+  record Check(int number, String name, List<Integer> columns, boolean isValid, String text)
+      implements Part {
+    @Override
+    public Check with(String name, boolean isValid) {
+      return new Check(number, name, columns, isValid, text);
+    }
+  }
+
+  /**
+   * A foreign key; see also {@link Reference}.
+   *
+   * @param parent the id of the table to which it refers
+   * @param parentColumns the numbers of the columns there
+   */
+  record ForeignKey(
+      int number,
+      String name,
+      List<Integer> columns,
+      boolean isValid,
+      long parent,
+      List<Integer> parentColumns,
+      boolean isMatchFull,
+      Constraint.Action onDelete,
+      Constraint.Action onUpdate)
+      implements Part {
+    @Override
+    public ForeignKey with(String name, boolean isValid) {
+      return new ForeignKey(
+          number, name, columns, isValid, parent, parentColumns, isMatchFull, onDelete, onUpdate);
+    }
+  }
+}

@@ -1,0 +1,148 @@
+package dev.isochrone.sql.schema;
+
+import static java.util.Objects.requireNonNull;
+
+import com.google.common.collect.Iterables;
+import dev.isochrone.model.document.Document;
+import dev.isochrone.model.document.Value;
+import dev.isochrone.model.document.ValueType;
+import dev.isochrone.model.key.Key;
+import dev.isochrone.model.key.KeyPart;
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.sql.store.StoreTransaction;
+import dev.isochrone.sql.type.Json;
+import dev.isochrone.sql.type.Types;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Converts the rows of one table to keys and documents, and back. A row has the table's columns,
+ * followed by its {@link Key}.
+ */
+public final class RowCodec {
+  /** Where and how a column is stored. */
+  private enum Form {
+    KEY,
+    FIELD,
+    /** A list or map that was declared outside SQL, and is shown as {@code jsonb}. */
+    JSON_FIELD,
+    DOCUMENT
+  }
+
+  private final List<Column> columns;
+  private final List<Form> forms;
+
+  /** For each component of the key, the position of its column; -1 for the hidden one. */
+  private final List<Integer> keyColumns;
+
+  RowCodec(TableSpec spec, List<Column> columns) {
+    this.columns = columns;
+    List<String> fields = columns.stream().map(Column::field).toList();
+    this.keyColumns = spec.key().stream().map(key -> fields.indexOf(key.name())).toList();
+    this.forms = IntStream.range(0, columns.size()).mapToObj(i -> form(spec, i)).toList();
+  }
+
+  private Form form(TableSpec spec, int position) {
+    Column column = columns.get(position);
+    if (keyColumns.contains(position)) {
+      return Form.KEY;
+    } else if (column.field().isEmpty()) {
+      return Form.DOCUMENT;
+    }
+    return column.type().is(Types.JSONB)
+            && spec.columns().stream()
+                .anyMatch(
+                    each -> each.name().equals(column.field()) && each.type() != ValueType.STRING)
+        ? Form.JSON_FIELD
+        : Form.FIELD;
+  }
+
+  /** The last element of a row. */
+  public static Key keyOf(@Nullable Object[] row) {
+    return (Key) requireNonNull(row[row.length - 1]);
+  }
+
+  /** The values at these positions of a row. */
+  public static List<@Nullable Object> values(@Nullable Object[] row, List<Integer> positions) {
+    List<@Nullable Object> values = new ArrayList<>(positions.size());
+    positions.forEach(position -> values.add(row[position]));
+    return values;
+  }
+
+  /** The positions of the columns that are stored in the key. */
+  public List<Integer> keyColumns() {
+    return keyColumns.stream().filter(position -> position >= 0).toList();
+  }
+
+  /** Whether a column is stored as a field of its own, as {@link StoredValues} encodes it. */
+  public boolean isPlainField(int position) {
+    return forms.get(position) == Form.FIELD;
+  }
+
+  /** Whether the key ends with a random UUID that no column shows. */
+  public boolean hasHiddenKey() {
+    return Iterables.getLast(keyColumns) < 0;
+  }
+
+  /**
+   * Copies the columns of a row and appends its key.
+   *
+   * @param hidden gives the hidden component of the key
+   */
+  public @Nullable Object[] withKey(@Nullable Object[] row, Supplier<KeyPart> hidden) {
+    List<KeyPart> parts = new ArrayList<>(keyColumns.size());
+    for (int at : keyColumns) {
+      parts.add(
+          at < 0
+              ? hidden.get()
+              : KeyValues.encode(columns.get(at).type(), requireNonNull(row[at])));
+    }
+    @Nullable Object[] result = Arrays.copyOf(row, columns.size() + 1);
+    result[columns.size()] = new Key(parts);
+    return result;
+  }
+
+  public StoreTransaction.Row encode(@Nullable Object[] row) {
+    SortedMap<String, Value> fields = new TreeMap<>(Document.NAME_ORDER);
+    for (int i = 0; i < columns.size(); i++) {
+      Column column = columns.get(i);
+      Object value = row[i];
+      if (value == null) {
+        if (column.missing() != Value.Null.NULL) {
+          fields.put(column.field(), Value.Null.NULL);
+        }
+      } else if (forms.get(i) == Form.FIELD) {
+        fields.put(column.field(), StoredValues.encode(value));
+      } else if (forms.get(i) == Form.JSON_FIELD) {
+        fields.put(column.field(), JsonValues.toValue((Json) value));
+      } else if (forms.get(i) == Form.DOCUMENT) {
+        fields.putAll(JsonValues.toFields((Json) value));
+      }
+    }
+    return new StoreTransaction.Row(keyOf(row), new Document(fields));
+  }
+
+  public @Nullable Object[] decode(Key key, Document document) {
+    @Nullable Object[] row = new Object[columns.size() + 1];
+    SortedMap<String, Value> fields = document.fields();
+    for (int i = 0; i < columns.size(); i++) {
+      Column column = columns.get(i);
+      Value value = fields.getOrDefault(column.field(), column.missing());
+      row[i] =
+          switch (forms.get(i)) {
+            case KEY -> KeyValues.decode(column.type(), key.parts().get(keyColumns.indexOf(i)));
+            case FIELD -> StoredValues.decode(column.type(), value);
+            case JSON_FIELD -> value == Value.Null.NULL ? null : JsonValues.toJson(value);
+            case DOCUMENT -> JsonValues.toJson(new Value.Mapping(fields));
+          };
+    }
+    row[columns.size()] = key;
+    return row;
+  }
+}

@@ -1,0 +1,212 @@
+package dev.isochrone.sql.schema;
+
+import com.google.common.base.Enums;
+import com.google.common.primitives.Ints;
+import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.model.document.Value;
+import dev.isochrone.model.document.ValueType;
+import dev.isochrone.model.table.KeyType;
+import dev.isochrone.sql.error.SqlException;
+import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.type.Interval;
+import dev.isochrone.sql.type.Json;
+import dev.isochrone.sql.type.SqlArray;
+import dev.isochrone.sql.type.Type;
+import dev.isochrone.sql.type.Types;
+import java.math.BigDecimal;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.LocalDateTime;
+import java.time.LocalTime;
+import java.time.ZoneOffset;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Converts SQL values to values of documents and back. The greatest and least dates and timestamps
+ * stand for the infinities.
+ */
+public final class StoredValues {
+  private static final long MICROS_PER_SECOND = 1_000_000;
+  private static final long MICROS_PER_DAY = 86_400 * MICROS_PER_SECOND;
+
+  private static final Map<Integer, ValueType> SCALARS =
+      Map.ofEntries(
+          Map.entry(Types.BOOL.oid(), ValueType.BOOL),
+          Map.entry(Types.INT2.oid(), ValueType.INT64),
+          Map.entry(Types.INT4.oid(), ValueType.INT64),
+          Map.entry(Types.INT8.oid(), ValueType.INT64),
+          Map.entry(Types.OID.oid(), ValueType.INT64),
+          Map.entry(Types.TIME.oid(), ValueType.INT64),
+          Map.entry(Types.FLOAT4.oid(), ValueType.DOUBLE),
+          Map.entry(Types.FLOAT8.oid(), ValueType.DOUBLE),
+          Map.entry(Types.NUMERIC.oid(), ValueType.DECIMAL),
+          Map.entry(Types.CHAR.oid(), ValueType.STRING),
+          Map.entry(Types.JSON.oid(), ValueType.STRING),
+          Map.entry(Types.JSONB.oid(), ValueType.STRING),
+          Map.entry(Types.BYTEA.oid(), ValueType.BYTES),
+          Map.entry(Types.UUID.oid(), ValueType.UUID),
+          Map.entry(Types.DATE.oid(), ValueType.DATE),
+          Map.entry(Types.TIMESTAMP.oid(), ValueType.TIMESTAMP),
+          Map.entry(Types.TIMESTAMPTZ.oid(), ValueType.TIMESTAMP),
+          Map.entry(Types.INTERVAL.oid(), ValueType.LIST));
+
+  private StoredValues() {}
+
+  /** The declared type of a column; empty if tables can't have this type. */
+  public static Optional<ValueType> valueType(Type type) {
+    if (type.element().isPresent()) {
+      return valueType(type.element().get()).map(element -> ValueType.LIST);
+    }
+    return type.category() == 'S' || type.category() == 'E'
+        ? Optional.of(ValueType.STRING)
+        : Optional.ofNullable(SCALARS.get(type.oid()));
+  }
+
+  /** The type of a key column; empty if equal values of this type can have different forms. */
+  public static Optional<KeyType> keyType(Type type) {
+    if (type.is(Types.JSON)
+        || type.is(Types.JSONB)
+        || (type.is(Types.BPCHAR) && type.modifier() < 0)) {
+      return Optional.empty();
+    }
+    return valueType(type)
+        .flatMap(stored -> Enums.getIfPresent(KeyType.class, stored.name()).toJavaUtil());
+  }
+
+  public static Value encode(@Nullable Object value) {
+    if (value == null) {
+      return Value.Null.NULL;
+    } else if (value instanceof Long number) {
+      return new Value.Int64(number);
+    } else if (value instanceof String text) {
+      return new Value.Text(text);
+    } else if (value instanceof Boolean bool) {
+      return new Value.Bool(bool);
+    } else if (value instanceof BigDecimal number) {
+      return decimal(number);
+    } else if (value instanceof Number number) {
+      return new Value.Float64(number.doubleValue());
+    } else if (value instanceof Bytes bytes) {
+      return new Value.Binary(bytes);
+    } else if (value instanceof UUID uuid) {
+      return new Value.Uuid(uuid);
+    } else if (value instanceof Json json) {
+      return new Value.Text(json.format());
+    } else if (value instanceof SqlArray array) {
+      if (array.size() > 0 && array.lowerBound() != 1) {
+        throw SqlException.notSupported("storing arrays whose first subscript is not 1");
+      }
+      return new Value.Listing(array.elements().stream().map(StoredValues::encode).toList());
+    }
+    return encodeTime(value);
+  }
+
+  static Value decimal(BigDecimal number) {
+    try {
+      return new Value.Decimal(number);
+    } catch (IllegalArgumentException e) {
+      throw SqlState.NUMERIC_VALUE_OUT_OF_RANGE.error(
+          "a stored number can have at most 153 digits");
+    }
+  }
+
+  private static Value encodeTime(Object value) {
+    if (value instanceof LocalDate date) {
+      return new Value.Date(Ints.saturatedCast(date.toEpochDay()));
+    } else if (value instanceof LocalTime time) {
+      return new Value.Int64(
+          time.equals(LocalTime.MAX) ? MICROS_PER_DAY : time.toNanoOfDay() / 1_000);
+    } else if (value instanceof Interval span) {
+      return new Value.Listing(
+          List.of(
+              new Value.Int64(span.months()),
+              new Value.Int64(span.days()),
+              new Value.Int64(span.micros())));
+    } else if (value.equals(Instant.MAX) || value.equals(LocalDateTime.MAX)) {
+      return new Value.Timestamp(Long.MAX_VALUE);
+    } else if (value.equals(Instant.MIN) || value.equals(LocalDateTime.MIN)) {
+      return new Value.Timestamp(Long.MIN_VALUE);
+    }
+    Instant at =
+        value instanceof LocalDateTime local ? local.toInstant(ZoneOffset.UTC) : (Instant) value;
+    if (at.getEpochSecond() >= Long.MAX_VALUE / MICROS_PER_SECOND) {
+      throw SqlState.DATETIME_FIELD_OVERFLOW.error("timestamp out of range");
+    }
+    return new Value.Timestamp(at.getEpochSecond() * MICROS_PER_SECOND + at.getNano() / 1_000);
+  }
+
+  /** The value must be null or have the form that {@link #encode} gives to the type. */
+  public static @Nullable Object decode(Type type, Value value) {
+    if (value instanceof Value.Int64 number) {
+      return type.is(Types.TIME) ? time(number.value()) : (Object) number.value();
+    } else if (value instanceof Value.Text text) {
+      return type.is(Types.JSONB) ? Json.parse(text.value()) : text.value();
+    } else if (value instanceof Value.Bool bool) {
+      return bool.value();
+    } else if (value instanceof Value.Decimal number) {
+      return number.value().setScale(Math.max(0, number.value().scale()));
+    } else if (value instanceof Value.Float64 number) {
+      return type.is(Types.FLOAT4) ? (Object) (float) number.value() : (Object) number.value();
+    } else if (value instanceof Value.Binary binary) {
+      return binary.value();
+    } else if (value instanceof Value.Uuid uuid) {
+      return uuid.value();
+    } else if (value instanceof Value.Date date) {
+      return date(date.epochDay());
+    } else if (value instanceof Value.Timestamp at) {
+      return timestamp(at.micros(), type.is(Types.TIMESTAMPTZ));
+    } else if (value instanceof Value.Listing list) {
+      return list(type, list.values());
+    }
+    return null;
+  }
+
+  /** Whether {@link #decode} can read a value that was written outside SQL. */
+  public static boolean hasForm(Type type, Value value) {
+    if (value instanceof Value.Listing list && type.is(Types.INTERVAL)) {
+      return list.values().size() == 3
+          && list.values().stream().allMatch(Value.Int64.class::isInstance)
+          && encode(decode(type, value)).equals(value);
+    } else if (value instanceof Value.Listing list && type.element().isPresent()) {
+      return list.values().stream().allMatch(element -> hasForm(type.element().get(), element));
+    } else if (value instanceof Value.Int64 micros && type.is(Types.TIME)) {
+      return micros.value() >= 0 && micros.value() <= MICROS_PER_DAY;
+    }
+    return value == Value.Null.NULL || valueType(type).orElseThrow().tag() == value.tag();
+  }
+
+  private static Object list(Type type, List<Value> values) {
+    if (type.element().isPresent()) {
+      return SqlArray.of(values.stream().map(each -> decode(type.element().get(), each)).toList());
+    }
+    long[] parts = values.stream().mapToLong(part -> ((Value.Int64) part).value()).toArray();
+    return new Interval((int) parts[0], (int) parts[1], parts[2]);
+  }
+
+  private static LocalTime time(long micros) {
+    return micros == MICROS_PER_DAY ? LocalTime.MAX : LocalTime.ofNanoOfDay(micros * 1_000);
+  }
+
+  private static LocalDate date(int day) {
+    return switch (day) {
+      case Integer.MAX_VALUE -> LocalDate.MAX;
+      case Integer.MIN_VALUE -> LocalDate.MIN;
+      default -> LocalDate.ofEpochDay(day);
+    };
+  }
+
+  private static Object timestamp(long micros, boolean hasZone) {
+    if (micros == Long.MAX_VALUE) {
+      return hasZone ? Instant.MAX : LocalDateTime.MAX;
+    } else if (micros == Long.MIN_VALUE) {
+      return hasZone ? Instant.MIN : LocalDateTime.MIN;
+    }
+    Instant at = Instant.EPOCH.plus(micros, ChronoUnit.MICROS);
+    return hasZone ? at : LocalDateTime.ofInstant(at, ZoneOffset.UTC);
+  }
+}

@@ -1,0 +1,163 @@
+package dev.isochrone.sql.schema;
+
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.sql.type.Type;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.LongFunction;
+import java.util.function.Supplier;
+
+/** A table. Equal only to itself; each {@link Schema} has its own. */
+public final class Table implements Relation {
+  private final SqlObject object;
+  private final TableDefinition definition;
+  private final List<Index> allIndexes;
+  private final List<Index> indexes;
+  private final Index primary;
+  private final RowCodec codec;
+  private final Map<Class<?>, Object> derived = new ConcurrentHashMap<>();
+
+  /**
+   * Describes a table, which need not be stored yet.
+   *
+   * @param entries finds the hidden table of an index by its id
+   */
+  public Table(SqlObject object, LongFunction<Optional<TableSpec>> entries) {
+    this.object = object;
+    this.definition = (TableDefinition) object.definition().body();
+    this.codec = new RowCodec(object.spec(), definition.columns());
+    this.allIndexes =
+        parts(Part.Indexed.class).stream()
+            .sorted(Comparator.comparing(part -> !part.isKey()))
+            .map(part -> new Index(this, part, entries.apply(part.entries())))
+            .toList();
+    this.indexes = allIndexes.stream().filter(Index::isValid).toList();
+    Part.Indexed hidden =
+        new Part.Indexed(0, "", List.of(), true, Index.Kind.PRIMARY, List.of(), 0);
+    this.primary =
+        indexes.stream()
+            .filter(Index::isKey)
+            .findFirst()
+            .orElseGet(() -> new Index(this, hidden, Optional.empty()));
+  }
+
+  public SqlObject object() {
+    return object;
+  }
+
+  public TableDefinition definition() {
+    return definition;
+  }
+
+  /** See {@link ObjectDefinition#id}. */
+  public long id() {
+    return object.definition().id();
+  }
+
+  @Override
+  public int oid() {
+    return object.oid();
+  }
+
+  public int oid(Part part) {
+    return oid() + part.number();
+  }
+
+  @Override
+  public String schema() {
+    return object.schema();
+  }
+
+  @Override
+  public String name() {
+    return object.name();
+  }
+
+  @Override
+  public TableSpec spec() {
+    return object.spec();
+  }
+
+  public RowCodec codec() {
+    return codec;
+  }
+
+  public List<Column> columns() {
+    return definition.columns();
+  }
+
+  public Optional<Column> column(String name) {
+    return columns().stream().filter(column -> column.name().equals(name)).findFirst();
+  }
+
+  /** The names and types of the columns. */
+  public List<Type.Field> fields() {
+    return columns().stream().map(column -> new Type.Field(column.name(), column.type())).toList();
+  }
+
+  /** The position in {@link #columns} of the column with this number. */
+  public int position(int number) {
+    for (int i = 0; i < columns().size(); i++) {
+      if (columns().get(i).number() == number) {
+        return i;
+      }
+    }
+    throw new IllegalArgumentException("no column has the number " + number);
+  }
+
+  public List<Integer> positions(List<Integer> numbers) {
+    return numbers.stream().map(this::position).toList();
+  }
+
+  /**
+   * The stored key. It has no columns if it is hidden: the table then has no primary key, or an
+   * index enforces it.
+   */
+  public Index primary() {
+    return primary;
+  }
+
+  /** The valid indexes. The stored key is the first, unless it is hidden. */
+  public List<Index> indexes() {
+    return indexes;
+  }
+
+  /** The indexes that writers maintain, including those that are not valid yet. */
+  public List<Index> allIndexes() {
+    return allIndexes;
+  }
+
+  /** A valid unique index with the columns that have these numbers, in any order. */
+  public Optional<Index> uniqueIndex(List<Integer> numbers) {
+    return indexes.stream()
+        .filter(index -> index.isUnique() && index.columns().size() == numbers.size())
+        .filter(index -> numbers.containsAll(index.definition().columns()))
+        .findFirst();
+  }
+
+  /** The parts of one kind. */
+  public <T extends Part> List<T> parts(Class<T> kind) {
+    return definition.parts().stream().filter(kind::isInstance).map(kind::cast).toList();
+  }
+
+  @Override
+  public Optional<String> comment() {
+    return object.comment(0);
+  }
+
+  public Optional<String> comment(Column column) {
+    return object.comment(column.number());
+  }
+
+  public Optional<String> comment(Part part) {
+    return object.comment(-part.number());
+  }
+
+  /** Caches one value of each class that depends only on the schema, such as bound checks. */
+  public <T> T derived(Class<T> type, Supplier<T> compute) {
+    return type.cast(derived.computeIfAbsent(type, unused -> compute.get()));
+  }
+}

@@ -1,0 +1,76 @@
+package dev.isochrone.sql.schema;
+
+import dev.isochrone.sql.error.SqlState;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+
+/**
+ * The columns, indexes and constraints of a table.
+ *
+ * @param columns without the dropped ones
+ * @param lastNumber the greatest number that a column ever had
+ * @param knownFields how many of the stored table's declared columns this definition accounts for.
+ *     Further ones appear as columns, too
+ * @param revision is raised to stop writers that don't know of a new foreign key to this table
+ */
+public record TableDefinition(
+    List<Column> columns, int lastNumber, int knownFields, List<Part> parts, int revision)
+    implements ObjectDefinition.Body {
+  public static final TableDefinition EMPTY = new TableDefinition(List.of(), 0, 0, List.of(), 0);
+
+  public TableDefinition {
+    columns = List.copyOf(columns);
+    parts = List.copyOf(parts);
+  }
+
+  /** A copy with a new last column, or with this one in place of that with its number. */
+  public TableDefinition with(Column column) {
+    List<Column> changed = new ArrayList<>(columns);
+    changed.replaceAll(old -> old.number() == column.number() ? column : old);
+    if (column.number() > lastNumber) {
+      changed.add(column);
+    }
+    return new TableDefinition(
+        changed, Math.max(lastNumber, column.number()), knownFields, parts, revision);
+  }
+
+  public TableDefinition without(Column column) {
+    List<Column> rest = columns.stream().filter(old -> old.number() != column.number()).toList();
+    return new TableDefinition(rest, lastNumber, knownFields, parts, revision);
+  }
+
+  /** A copy with a new part, or with this one in place of that with its number. */
+  public TableDefinition with(Part part) {
+    List<Part> changed = new ArrayList<>(parts);
+    changed.replaceAll(old -> old.number() == part.number() ? part : old);
+    if (!changed.contains(part)) {
+      changed.add(part);
+    }
+    return new TableDefinition(columns, lastNumber, knownFields, changed, revision);
+  }
+
+  public TableDefinition without(Part part) {
+    List<Part> rest = parts.stream().filter(old -> old.number() != part.number()).toList();
+    return new TableDefinition(columns, lastNumber, knownFields, rest, revision);
+  }
+
+  public TableDefinition withKnownFields(int count) {
+    return new TableDefinition(columns, lastNumber, count, parts, revision);
+  }
+
+  public TableDefinition revised() {
+    return new TableDefinition(columns, lastNumber, knownFields, parts, revision + 1);
+  }
+
+  /** The lowest number that no part has. */
+  public int freePartNumber() {
+    return IntStream.range(1, SqlObject.OIDS)
+        .filter(number -> parts.stream().noneMatch(part -> part.number() == number))
+        .findFirst()
+        .orElseThrow(
+            () ->
+                SqlState.PROGRAM_LIMIT_EXCEEDED.error(
+                    "tables can have at most %s indexes and constraints", SqlObject.OIDS - 1));
+  }
+}

@@ -1,0 +1,58 @@
+package dev.isochrone.sql.schema;
+
+import dev.isochrone.model.table.TableSpec;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * A view.
+ *
+ * @param widths the OID of each table and view of users that it reads, with its number of columns
+ *     when the view was created. This freezes {@code *}
+ */
+public record View(
+    SqlObject object, ObjectDefinition.Query definition, Map<Integer, Integer> widths)
+    implements Relation {
+  public String text() {
+    return definition.text();
+  }
+
+  /** The search path for the names in its text. */
+  public List<String> searchPath() {
+    return definition.searchPath();
+  }
+
+  public List<Column> columns() {
+    return definition.columns();
+  }
+
+  @Override
+  public int oid() {
+    return object.oid();
+  }
+
+  @Override
+  public String schema() {
+    return object.schema();
+  }
+
+  @Override
+  public String name() {
+    return object.name();
+  }
+
+  @Override
+  public TableSpec spec() {
+    return object.spec();
+  }
+
+  @Override
+  public Optional<String> comment() {
+    return object.comment(0);
+  }
+
+  public Optional<String> comment(Column column) {
+    return object.comment(column.number());
+  }
+}
