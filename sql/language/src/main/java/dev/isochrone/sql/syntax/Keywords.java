@@ -70,7 +70,7 @@ public final class Keywords {
     return all.buildOrThrow();
   }
 
-  private static List<String> words(String text) {
+  static List<String> words(String text) {
     return Splitter.on(CharMatcher.whitespace()).omitEmptyStrings().splitToList(text);
   }
 }

@@ -1,25 +1,122 @@
 package dev.isochrone.sql.syntax;
 
+import com.google.common.base.Ascii;
 import dev.isochrone.sql.error.SqlException;
+import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.syntax.Token.Kind;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 
-/** Parses PostgreSQL 15's SQL. */
+/**
+ * Parses PostgreSQL 15's SQL by recursive descent. What is valid there but has no tree here fails
+ * with {@code 0A000}, not as a syntax error.
+ */
 public final class Parser {
+  public static final int CHARACTERS_MAX = 16 << 20;
+  public static final int PARAMETERS_MAX = 65_535;
+
+  /** Bounds the memory of a tree. */
+  static final int TOKENS_MAX = 1_000_000;
+
+  /** Bounds the stack of every pass over a tree. */
+  static final int DEPTH_MAX = 200;
+
   private Parser() {}
 
+  /** The statements of a text, without empty ones. */
   public static List<Statement> parse(String text) {
-    throw SqlException.notSupported("statements");
+    Tokens in = new Tokens(text);
+    List<Statement> statements = new ArrayList<>(1);
+    while (!in.is(Kind.END)) {
+      if (!in.accept(";")) {
+        statements.add(statement(in));
+        in.require(in.isAtEndOfStatement());
+      }
+    }
+    return statements;
   }
 
   public static Expr expression(String text) {
-    throw SqlException.notSupported("expressions");
+    return whole(text, ExprParser::expression);
   }
 
   public static TypeName typeName(String text) {
-    throw SqlException.notSupported("types");
+    return whole(text, TypeParser::type);
   }
 
+  /** Reads a name as {@code regclass} does: keywords need no quotes. */
   public static QualifiedName name(String text) {
-    throw SqlException.notSupported("names");
+    return whole(text, in -> QualifiedName.of(in.at(), in.dotted(in.label())));
+  }
+
+  private static <T> T whole(String text, Function<Tokens, T> part) {
+    Tokens in = new Tokens(text);
+    T result = part.apply(in);
+    in.require(in.is(Kind.END));
+    return result;
+  }
+
+  private static Statement statement(Tokens in) {
+    return switch (in.peek().key()) {
+      case "select", "insert", "update", "delete", "with", "values", "table", "merge", "(" ->
+          WriteParser.queryOrWrite(in);
+      case "explain" -> explain(in);
+      case "create", "alter", "drop", "truncate", "comment" -> DefinitionParser.definition(in);
+      case "grant", "revoke" ->
+          throw in.notSupported("GRANT and REVOKE").withHint(DefinitionParser.ROLES_HINT);
+      case "lock" -> throw in.notSupported("LOCK").withHint("Lock rows with SELECT FOR UPDATE.");
+      case "listen", "unlisten", "notify" ->
+          throw in.notSupported("LISTEN and NOTIFY").withHint("Use a change feed.");
+      case "reindex" -> throw in.notSupported("REINDEX").withHint("Drop and create the index.");
+      case "call",
+          "checkpoint",
+          "cluster",
+          "do",
+          "import",
+          "load",
+          "reassign",
+          "refresh",
+          "security" ->
+          throw in.notSupported(Ascii.toUpperCase(in.peek().text()));
+      default -> ControlParser.control(in);
+    };
+  }
+
+  private static Statement explain(Tokens in) {
+    in.expect("explain");
+    boolean isAnalyze = false;
+    if (in.is("(") && !QueryParser.isQuery(in, 1) && !in.peek(1).is("(")) {
+      for (Option option : in.listInParentheses(ControlParser::option)) {
+        switch (option.name()) {
+          case "analyze", "analyse" -> isAnalyze = isTrue(option);
+          case "verbose", "costs", "settings", "buffers", "wal", "timing", "summary" -> {}
+          case "format" -> {
+            if (!option.value().equals("text")) {
+              throw SqlException.notSupported("EXPLAIN in formats other than text").at(option.at());
+            }
+          }
+          default ->
+              throw SqlState.SYNTAX_ERROR
+                  .error("unrecognized EXPLAIN option \"%s\"", option.name())
+                  .at(option.at());
+        }
+      }
+    } else {
+      isAnalyze = in.acceptAny("analyze", "analyse");
+      in.accept("verbose");
+    }
+    if (in.is("execute") || in.is("declare") || in.is("create")) {
+      throw in.notSupported("EXPLAIN " + Ascii.toUpperCase(in.peek().text()));
+    }
+    return new Statement.Explain(WriteParser.queryOrWrite(in), isAnalyze);
+  }
+
+  private static boolean isTrue(Option option) {
+    return switch (Ascii.toLowerCase(option.value())) {
+      case "true", "on", "1" -> true;
+      case "false", "off", "0" -> false;
+      default -> throw SqlState.SYNTAX_ERROR.error("%s requires a Boolean value", option.name());
+    };
   }
 }

@@ -1,0 +1,134 @@
+package dev.isochrone.sql.syntax;
+
+import com.google.common.base.Ascii;
+import dev.isochrone.sql.error.SqlException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/** Parses {@code ALTER}. */
+final class AlterParser {
+  /** The first words of the actions that PostgreSQL has for a relation or column. */
+  private static final Set<String> ACTIONS =
+      Set.copyOf(
+          Keywords.words(
+              """
+              add alter attach cluster depends detach disable drop enable force inherit no not of
+              options rename replica reset restart set validate
+              """));
+
+  private AlterParser() {}
+
+  static Definition alter(Tokens in, Definition.Kind kind) {
+    boolean ifExists = in.accept("if", "exists");
+    QualifiedName name = DefinitionParser.name(in, kind);
+    if (in.accept("rename", "to")) {
+      return new Definition.Alter(kind, name, ifExists, List.of(new Alteration.Rename(in.name())));
+    }
+    if (kind == Definition.Kind.TABLE) {
+      return new Definition.Alter(
+          kind,
+          name,
+          ifExists,
+          in.accept("rename") ? List.of(rename(in)) : in.list(AlterParser::action));
+    }
+    if (in.is("owner")) {
+      return new Definition.Alter(kind, name, ifExists, List.of(action(in)));
+    }
+    if (kind == Definition.Kind.TYPE && in.accept("add", "value")) {
+      return addLabel(in, name);
+    }
+    if (kind == Definition.Kind.SEQUENCE && !in.is("set") && !in.isAtEndOfStatement()) {
+      return new Definition.AlterSequence(name, ifExists, SequenceParser.options(in));
+    }
+    throw otherAction(in, "ALTER " + kind);
+  }
+
+  private static Definition addLabel(Tokens in, QualifiedName type) {
+    boolean ifNotExists = in.accept("if", "not", "exists");
+    String label = in.string();
+    boolean isBefore = in.is("before");
+    return new Definition.AddLabel(
+        type,
+        ifNotExists,
+        label,
+        in.after(isBefore ? "before" : "after", Tokens::string),
+        isBefore);
+  }
+
+  private static Alteration rename(Tokens in) {
+    boolean isConstraint = !in.accept("column") && in.accept("constraint");
+    String name = in.name();
+    in.expect("to");
+    return isConstraint
+        ? new Alteration.RenameConstraint(name, in.name())
+        : new Alteration.RenameColumn(name, in.name());
+  }
+
+  private static Alteration action(Tokens in) {
+    if (in.accept("add")) {
+      return add(in);
+    }
+    if (in.accept("drop")) {
+      return drop(in);
+    }
+    if (!in.peek(1).is("constraint") && in.accept("alter")) {
+      in.accept("column");
+      return alterColumn(in, in.name());
+    }
+    if (in.accept("owner", "to")) {
+      return new Alteration.SetOwner(in.label());
+    }
+    if (in.peek(1).is("(") && in.accept("set")) {
+      return new Alteration.SetOptions(in.listInParentheses(TableParser::option));
+    }
+    throw otherAction(in, "ALTER TABLE");
+  }
+
+  private static Alteration add(Tokens in) {
+    if (!in.accept("column") && TableParser.isConstraint(in)) {
+      return new Alteration.AddConstraint(TableParser.constraint(in));
+    }
+    boolean ifNotExists = in.accept("if", "not", "exists");
+    List<Constraint> constraints = new ArrayList<>();
+    return new Alteration.AddColumn(TableParser.column(in, constraints), constraints, ifNotExists);
+  }
+
+  private static Alteration drop(Tokens in) {
+    boolean isConstraint = !in.accept("column") && in.accept("constraint");
+    boolean ifExists = in.accept("if", "exists");
+    String name = in.name();
+    boolean isCascade = DefinitionParser.isCascade(in);
+    return isConstraint
+        ? new Alteration.DropConstraint(name, ifExists, isCascade)
+        : new Alteration.DropColumn(name, ifExists, isCascade);
+  }
+
+  private static Alteration alterColumn(Tokens in, String column) {
+    if (in.accept("set", "default")) {
+      return new Alteration.SetDefault(
+          column, Optional.of(TableParser.source(in, ExprParser::expression)));
+    }
+    if (in.accept("drop", "default")) {
+      return new Alteration.SetDefault(column, Optional.empty());
+    }
+    boolean isSet = in.is("set");
+    if (in.accept(isSet ? "set" : "drop", "not", "null")) {
+      return new Alteration.SetNotNull(column, isSet);
+    }
+    if (!in.accept("type") && !in.accept("set", "data", "type")) {
+      throw otherAction(in, "ALTER COLUMN");
+    }
+    TypeName type = TypeParser.type(in);
+    TableParser.collation(in);
+    return new Alteration.SetType(column, type, in.after("using", ExprParser::expression));
+  }
+
+  private static SqlException otherAction(Tokens in, String statement) {
+    String words = (in.peek().key() + " " + (in.peek(1).isLabel() ? in.peek(1).key() : "")).strip();
+    return ACTIONS.contains(in.peek().key())
+        ? in.notSupported(statement + " ... " + Ascii.toUpperCase(words))
+        : in.unexpected();
+  }
+}

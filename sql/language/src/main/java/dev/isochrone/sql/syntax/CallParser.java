@@ -1,0 +1,188 @@
+package dev.isochrone.sql.syntax;
+
+import com.google.common.base.Ascii;
+import dev.isochrone.sql.syntax.Token.Kind;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+
+/**
+ * Parses calls of functions. Those with a syntax of their own become the calls that PostgreSQL
+ * makes of them, so that result columns have the same names.
+ */
+final class CallParser {
+  private CallParser() {}
+
+  static Expr.Call call(int at, String name, List<Expr> arguments) {
+    return new Expr.Call(
+        at,
+        QualifiedName.of(at, name),
+        arguments,
+        /* isStar= */ false,
+        /* isDistinct= */ false,
+        List.of(),
+        Optional.empty(),
+        Optional.empty());
+  }
+
+  /** An ordinary call, from its opening parenthesis on. */
+  static Expr.Call call(Tokens in, QualifiedName name) {
+    in.expect("(");
+    boolean isStar = in.accept("*");
+    boolean isEmpty = isStar || in.is(")");
+    boolean isDistinct = !isEmpty && !in.accept("all") && in.accept("distinct");
+    List<Expr> arguments = isEmpty ? List.of() : in.list(CallParser::argument);
+    List<Query.SortKey> orderBy = isEmpty ? List.of() : QueryParser.orderBy(in);
+    in.expect(")");
+    in.refuse("WITHIN GROUP", "within", "group");
+    Optional<Expr> filter = Optional.empty();
+    if (in.accept("filter")) {
+      in.expect("(", "where");
+      filter = Optional.of(ExprParser.expression(in));
+      in.expect(")");
+    }
+    Optional<Window> over = in.after("over", WindowParser::over);
+    return new Expr.Call(name.at(), name, arguments, isStar, isDistinct, orderBy, filter, over);
+  }
+
+  private static Expr argument(Tokens in) {
+    in.refuse("VARIADIC", "variadic");
+    if (in.peek(1).is("=>") || in.peek(1).is(":=")) {
+      throw in.notSupported("named arguments").withHint("Pass the arguments by position.");
+    }
+    return ExprParser.expression(in);
+  }
+
+  /** The call that comes next, if its name is a keyword. */
+  static Optional<Expr> special(Tokens in) {
+    int at = in.at();
+    String name = in.peek().key();
+    return switch (name) {
+      case "current_date",
+          "current_user",
+          "current_role",
+          "session_user",
+          "user",
+          "current_catalog" ->
+          Optional.of(call(at, in.label(), List.of()));
+      case "current_timestamp" -> Optional.of(clock(in, "timestamptz"));
+      case "current_time" -> Optional.of(clock(in, "timetz"));
+      case "localtimestamp" -> Optional.of(clock(in, "timestamp"));
+      case "localtime" -> Optional.of(clock(in, "time"));
+      case "current_schema" ->
+          in.peek(1).is("(") ? Optional.empty() : Optional.of(call(at, in.label(), List.of()));
+      default -> in.peek(1).is("(") ? withArguments(in, at, name) : Optional.empty();
+    };
+  }
+
+  private static Optional<Expr> withArguments(Tokens in, int at, String name) {
+    Function<Tokens, Expr> content =
+        switch (name) {
+          case "cast" -> rest -> cast(rest, at);
+          case "trim" -> rest -> trim(rest, at);
+          case "coalesce", "greatest", "least" ->
+              rest -> call(at, name, rest.list(ExprParser::expression));
+          case "nullif" -> rest -> call(at, name, pair(rest));
+          case "extract" -> rest -> call(at, name, extract(rest));
+          case "position" -> rest -> call(at, name, position(rest));
+          case "substring" -> rest -> call(at, name, substring(rest));
+          case "overlay" -> rest -> call(at, name, overlay(rest));
+          case "grouping",
+              "normalize",
+              "treat",
+              "xmlconcat",
+              "xmlelement",
+              "xmlexists",
+              "xmlforest",
+              "xmlparse",
+              "xmlpi",
+              "xmlroot",
+              "xmlserialize",
+              "xmltable" ->
+              throw in.notSupported(Ascii.toUpperCase(name));
+          default -> null;
+        };
+    return content == null ? Optional.empty() : in.after(name, rest -> rest.inParentheses(content));
+  }
+
+  /** {@code CURRENT_TIMESTAMP} and its like. A precision becomes a cast. */
+  private static Expr clock(Tokens in, String type) {
+    int at = in.at();
+    Expr call = call(at, in.label(), List.of());
+    return in.is("(")
+        ? new Expr.Cast(at, call, TypeParser.named(at, type, TypeParser.modifiers(in)))
+        : call;
+  }
+
+  private static Expr cast(Tokens in, int at) {
+    Expr operand = ExprParser.expression(in);
+    in.expect("as");
+    return new Expr.Cast(at, operand, TypeParser.type(in));
+  }
+
+  private static List<Expr> pair(Tokens in) {
+    return List.of(ExprParser.expression(in), after(in, ","));
+  }
+
+  private static List<Expr> extract(Tokens in) {
+    int at = in.at();
+    String field = in.is(Kind.STRING) ? in.string() : in.name();
+    return List.of(new Expr.Literal(at, Expr.Literal.Kind.STRING, field), after(in, "from"));
+  }
+
+  private static List<Expr> position(Tokens in) {
+    Expr part = ExprParser.restricted(in);
+    in.expect("in");
+    return List.of(ExprParser.restricted(in), part);
+  }
+
+  private static List<Expr> substring(Tokens in) {
+    List<Expr> arguments = in.list(ExprParser::expression);
+    if (arguments.size() > 1) {
+      return arguments;
+    }
+    int at = in.at();
+    if (in.is("similar")) {
+      arguments.addAll(List.of(after(in, "similar"), after(in, "escape")));
+    } else if (in.is("from")) {
+      arguments.add(after(in, "from"));
+      in.after("for", ExprParser::expression).ifPresent(arguments::add);
+    } else if (in.is("for")) {
+      Expr count = after(in, "for");
+      arguments.addAll(
+          in.is("from")
+              ? List.of(after(in, "from"), count)
+              : List.of(
+                  new Expr.Literal(at, Expr.Literal.Kind.INTEGER, "1"),
+                  new Expr.Cast(at, count, TypeParser.named(at, "int4", List.of()))));
+    }
+    return arguments;
+  }
+
+  private static List<Expr> overlay(Tokens in) {
+    List<Expr> arguments = in.list(ExprParser::expression);
+    if (arguments.size() == 1 && in.is("placing")) {
+      arguments.addAll(List.of(after(in, "placing"), after(in, "from")));
+      in.after("for", ExprParser::expression).ifPresent(arguments::add);
+    }
+    return arguments;
+  }
+
+  private static Expr trim(Tokens in, int at) {
+    String name = in.accept("leading") ? "ltrim" : in.accept("trailing") ? "rtrim" : "btrim";
+    if (name.equals("btrim")) {
+      in.accept("both");
+    }
+    boolean hasFrom = in.accept("from");
+    List<Expr> arguments = in.list(ExprParser::expression);
+    if (!hasFrom && arguments.size() == 1 && in.accept("from")) {
+      arguments.addAll(0, in.list(ExprParser::expression));
+    }
+    return call(at, name, arguments);
+  }
+
+  private static Expr after(Tokens in, String key) {
+    in.expect(key);
+    return ExprParser.expression(in);
+  }
+}

@@ -1,0 +1,241 @@
+package dev.isochrone.sql.syntax;
+
+import com.google.common.base.Ascii;
+import dev.isochrone.sql.error.SqlException;
+import dev.isochrone.sql.syntax.Token.Kind;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/** Parses the statements of {@link Control}. */
+final class ControlParser {
+  private static final Set<String> DISCARDS = Set.of("all", "plans", "sequences", "temp");
+  private static final Set<String> VACUUM_OPTIONS =
+      Set.of("full", "freeze", "verbose", "analyze", "analyse");
+  private static final Set<String> OTHER_DIRECTIONS =
+      Set.of("prior", "first", "last", "absolute", "relative", "backward");
+
+  private ControlParser() {}
+
+  static Control control(Tokens in) {
+    Token first = in.next();
+    return switch (first.key()) {
+      case "begin" -> {
+        in.acceptAny("work", "transaction");
+        yield new Control.Begin("BEGIN", modes(in));
+      }
+      case "start" -> {
+        in.expect("transaction");
+        yield new Control.Begin("START TRANSACTION", modes(in));
+      }
+      case "commit", "end", "rollback", "abort" -> end(in, first);
+      case "savepoint" -> new Control.Savepoint(in.name());
+      case "release" -> new Control.Release(nameAfter(in, "savepoint"));
+      case "set" -> set(in);
+      case "reset" -> new Control.Reset(settingOrAll(in));
+      case "show" -> new Control.Show(settingOrAll(in));
+      case "prepare" -> prepare(in, first.at());
+      case "execute" -> new Control.Execute(in.name(), in.optionalList(ExprParser::expression));
+      case "deallocate" ->
+          new Control.Deallocate(
+              in.accept("all") || in.accept("prepare", "all")
+                  ? Optional.empty()
+                  : Optional.of(nameAfter(in, "prepare")));
+      case "declare" -> declare(in);
+      case "fetch", "move" -> fetch(in, first.is("move"));
+      case "close" ->
+          new Control.Close(in.accept("all") ? Optional.empty() : Optional.of(in.name()));
+      case "copy" -> CopyParser.copy(in);
+      case "discard" -> discard(in);
+      case "vacuum" -> maintain(in, "VACUUM");
+      case "analyze", "analyse" -> maintain(in, "ANALYZE");
+      default -> throw in.unexpected(first);
+    };
+  }
+
+  /** An option in a list such as {@code (FORMAT csv, HEADER)}. */
+  static Option option(Tokens in) {
+    return new Option(in.at(), in.label(), in.is(",") || in.is(")") ? "true" : in.value());
+  }
+
+  /** A name, before which the keyword is optional. */
+  private static String nameAfter(Tokens in, String keyword) {
+    if (in.peek(1).isName()) {
+      in.accept(keyword);
+    }
+    return in.name();
+  }
+
+  private static Control.Modes modes(Tokens in) {
+    Optional<Control.Isolation> isolation = Optional.empty();
+    Optional<Boolean> isReadOnly = Optional.empty();
+    Optional<Boolean> isDeferrable = Optional.empty();
+    Optional<String> asOf = Optional.empty();
+    for (boolean isFirst = true; !in.isAtEndOfStatement(); isFirst = false) {
+      if (!isFirst) {
+        in.accept(",");
+      }
+      if (in.accept("isolation")) {
+        isolation = Optional.of(isolation(in));
+      } else if (in.accept("read")) {
+        isReadOnly = Optional.of(in.is("only"));
+        in.require(in.acceptAny("only", "write"));
+      } else if (in.accept("as", "of", "system", "time")) {
+        asOf = Optional.of(in.string());
+      } else {
+        isDeferrable = Optional.of(!in.accept("not"));
+        in.expect("deferrable");
+      }
+    }
+    return new Control.Modes(isolation, isReadOnly, isDeferrable, asOf);
+  }
+
+  private static Control.Isolation isolation(Tokens in) {
+    in.expect("level");
+    if (in.accept("serializable")) {
+      return Control.Isolation.SERIALIZABLE;
+    }
+    if (in.accept("repeatable", "read")) {
+      return Control.Isolation.REPEATABLE_READ;
+    }
+    if (in.accept("read", "uncommitted")) {
+      return Control.Isolation.READ_UNCOMMITTED;
+    }
+    in.expect("read", "committed");
+    return Control.Isolation.READ_COMMITTED;
+  }
+
+  private static Control end(Tokens in, Token verb) {
+    in.refuse("prepared transactions", "prepared");
+    in.acceptAny("work", "transaction");
+    if (verb.is("rollback") && in.accept("to")) {
+      return new Control.RollbackTo(nameAfter(in, "savepoint"));
+    }
+    boolean isChained = !in.accept("and", "no", "chain") && in.accept("and", "chain");
+    return verb.is("commit") || verb.is("end")
+        ? new Control.Commit(isChained)
+        : new Control.Rollback(isChained);
+  }
+
+  private static Control set(Tokens in) {
+    boolean isLocal = in.accept("local");
+    if (!isLocal && !in.peek(1).is("authorization") && !in.peek(1).is("characteristics")) {
+      in.accept("session");
+    }
+    in.refuse("SET ROLE", "role");
+    in.refuse("SET SESSION AUTHORIZATION", "session", "authorization");
+    in.refuse("deferred constraints", "constraints");
+    in.refuse("SET TRANSACTION SNAPSHOT", "transaction", "snapshot");
+    in.refuse("an interval as a time zone", "time", "zone", "interval");
+    boolean isForSession = in.accept("session", "characteristics", "as");
+    if (isForSession || in.is("transaction")) {
+      in.expect("transaction");
+      in.require(!in.isAtEndOfStatement());
+      return new Control.SetModes(modes(in), isForSession);
+    }
+    String name;
+    if (in.accept("time", "zone")) {
+      name = "timezone";
+      if (in.accept("local")) {
+        return new Control.Set(name, List.of(), isLocal);
+      }
+    } else if (in.accept("names")) {
+      name = "client_encoding";
+    } else if (in.peek(1).kind() == Kind.STRING && in.accept("schema")) {
+      name = "search_path";
+    } else {
+      name = setting(in);
+      in.require(in.acceptAny("to", "="));
+    }
+    return new Control.Set(
+        name, in.accept("default") ? List.of() : in.list(Tokens::value), isLocal);
+  }
+
+  private static String setting(Tokens in) {
+    return Ascii.toLowerCase(String.join(".", in.dotted(in.name())));
+  }
+
+  private static Optional<String> settingOrAll(Tokens in) {
+    if (in.accept("time", "zone")) {
+      return Optional.of("timezone");
+    }
+    if (in.accept("transaction", "isolation", "level")) {
+      return Optional.of("transaction_isolation");
+    }
+    if (in.accept("session", "authorization")) {
+      return Optional.of("session_authorization");
+    }
+    return in.accept("all") ? Optional.empty() : Optional.of(setting(in));
+  }
+
+  private static Control prepare(Tokens in, int at) {
+    if (in.is("transaction") && in.peek(1).kind() == Kind.STRING) {
+      throw in.notSupported("prepared transactions");
+    }
+    String name = in.name();
+    List<TypeName> types = in.optionalList(TypeParser::type);
+    in.expect("as");
+    return new Control.Prepare(name, types, WriteParser.queryOrWrite(in), in.textFrom(at));
+  }
+
+  private static Control declare(Tokens in) {
+    String name = in.name();
+    boolean isBinary = false;
+    while (!in.accept("cursor")) {
+      in.refuse("cursors that move backward", "scroll");
+      isBinary |= in.is("binary");
+      in.require(
+          in.accept("binary")
+              || in.accept("no", "scroll")
+              || in.acceptAny("insensitive", "asensitive"));
+    }
+    boolean isWithHold = !in.accept("without", "hold") && in.accept("with", "hold");
+    in.expect("for");
+    return new Control.Declare(name, isBinary, isWithHold, QueryParser.query(in));
+  }
+
+  private static Control fetch(Tokens in, boolean isMove) {
+    int at = in.at();
+    long count = 1;
+    boolean isOnlyName = in.peek(1).is(";") || in.peek(1).kind() == Kind.END;
+    if (!isOnlyName && !in.accept("next")) {
+      in.accept("forward");
+      if (in.accept("all")) {
+        count = Long.MAX_VALUE;
+      } else if (!in.peek().isLabel()) {
+        count = in.integer();
+      } else if (OTHER_DIRECTIONS.contains(in.peek().key())) {
+        count = 0;
+      }
+    }
+    if (count < 1) {
+      throw SqlException.notSupported("FETCH and MOVE other than forward").at(at);
+    }
+    in.acceptAny("from", "in");
+    return new Control.Fetch(in.name(), count, isMove);
+  }
+
+  private static Control discard(Tokens in) {
+    if (in.accept("temporary")) {
+      return new Control.Discard("TEMP");
+    }
+    in.require(DISCARDS.contains(in.peek().key()));
+    return new Control.Discard(Ascii.toUpperCase(in.label()));
+  }
+
+  /** The options and columns are dropped, because neither command has work to do. */
+  private static Control maintain(Tokens in, String tag) {
+    in.optionalList(ControlParser::option);
+    while (VACUUM_OPTIONS.contains(in.peek().key())) {
+      in.next();
+    }
+    return new Control.Maintain(
+        tag, in.isAtEndOfStatement() ? List.of() : in.list(ControlParser::tableWithColumns));
+  }
+
+  private static QualifiedName tableWithColumns(Tokens in) {
+    QualifiedName table = in.qualifiedName();
+    in.optionalList(Tokens::name);
+    return table;
+  }
+}

@@ -1,0 +1,204 @@
+package dev.isochrone.sql.syntax;
+
+import com.google.common.base.Ascii;
+import dev.isochrone.sql.error.SqlException;
+import dev.isochrone.sql.error.SqlState;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/** Parses the statements of {@link Definition}. */
+final class DefinitionParser {
+  static final String ROLES_HINT = "Use the commands `isochrone user` and `isochrone role`.";
+
+  private static final Set<String> KINDS =
+      Set.of("table", "index", "view", "sequence", "type", "schema");
+
+  /** PostgreSQL's other kinds of objects, by their first word. */
+  private static final Set<String> OTHER_KINDS =
+      Set.copyOf(
+          Keywords.words(
+              """
+              access aggregate cast collation constraint conversion database default domain event
+              extension foreign function group language large materialized operator owned policy
+              procedural procedure publication recursive role routine rule server statistics
+              subscription system tablespace text transform trigger trusted unlogged user
+              """));
+
+  /** The first words whose kind has a longer name. */
+  private static final Map<String, String> LONGER_NAMES =
+      Map.of(
+          "materialized", "materialized view",
+          "recursive", "recursive view",
+          "unlogged", "unlogged table",
+          "constraint", "constraint trigger",
+          "event", "event trigger",
+          "text", "text search");
+
+  private DefinitionParser() {}
+
+  static Definition definition(Tokens in) {
+    return switch (in.next().text()) {
+      case "create" -> create(in);
+      case "alter" -> AlterParser.alter(in, kind(in, "ALTER"));
+      case "drop" -> drop(in);
+      case "truncate" -> truncate(in);
+      default -> comment(in);
+    };
+  }
+
+  private static Definition.Kind kind(Tokens in, String verb) {
+    String word = in.peek().key();
+    if (OTHER_KINDS.contains(word)) {
+      SqlException refusal =
+          in.notSupported(verb + " " + Ascii.toUpperCase(LONGER_NAMES.getOrDefault(word, word)));
+      throw switch (word) {
+        case "user", "role", "group" -> refusal.withHint(ROLES_HINT);
+        case "database" -> refusal.withHint("A cluster is one database. Use schemas.");
+        default -> refusal;
+      };
+    }
+    in.require(KINDS.contains(word));
+    return Definition.Kind.valueOf(Ascii.toUpperCase(in.label()));
+  }
+
+  private static Definition create(Tokens in) {
+    boolean orReplace = in.accept("or", "replace");
+    if (in.is("temp") || in.is("temporary") || in.is("local") || in.is("global")) {
+      throw in.notSupported("temporary tables, views and sequences");
+    }
+    boolean isUnique = in.accept("unique");
+    Token word = in.peek();
+    Definition.Kind kind = kind(in, "CREATE");
+    if ((orReplace && kind != Definition.Kind.VIEW)
+        || (isUnique && kind != Definition.Kind.INDEX)) {
+      throw in.unexpected(word);
+    }
+    return switch (kind) {
+      case TABLE -> TableParser.create(in);
+      case INDEX -> index(in, isUnique);
+      case VIEW -> view(in, orReplace);
+      case TYPE -> enumeration(in);
+      case SCHEMA -> schema(in);
+      case SEQUENCE -> {
+        boolean ifNotExists = in.accept("if", "not", "exists");
+        yield new Definition.CreateSequence(
+            in.qualifiedName(), ifNotExists, SequenceParser.options(in));
+      }
+    };
+  }
+
+  private static Definition index(Tokens in, boolean isUnique) {
+    boolean isConcurrent = in.accept("concurrently");
+    boolean ifNotExists = in.accept("if", "not", "exists");
+    Optional<String> name = !ifNotExists && in.is("on") ? Optional.empty() : Optional.of(in.name());
+    in.expect("on");
+    QualifiedName table = FromParser.table(in);
+    in.accept("using", "btree");
+    in.refuse("index methods other than btree", "using");
+    List<Definition.IndexColumn> columns = in.listInParentheses(DefinitionParser::indexColumn);
+    in.refuse("INCLUDE", "include");
+    TableParser.nullsDistinct(in);
+    List<Option> options = TableParser.options(in);
+    in.refuse("partial indexes", "where");
+    return new Definition.CreateIndex(
+        name, ifNotExists, isUnique, isConcurrent, table, columns, options);
+  }
+
+  private static Definition.IndexColumn indexColumn(Tokens in) {
+    Write.Target column = WriteParser.indexColumn(in);
+    TableParser.collation(in);
+    if (in.peek().isName() && !in.is("nulls")) {
+      throw in.notSupported("operator classes");
+    }
+    Query.SortKey key =
+        QueryParser.direction(in, new Expr.Name(column.at(), List.of(column.name())));
+    return new Definition.IndexColumn(
+        column.at(), column.name(), key.isDescending(), key.areNullsFirst());
+  }
+
+  private static Definition view(Tokens in, boolean orReplace) {
+    QualifiedName name = in.qualifiedName();
+    List<String> columns = in.optionalList(Tokens::name);
+    in.refuse("options of views", "with");
+    in.expect("as");
+    int at = in.at();
+    Query query = QueryParser.query(in);
+    in.refuse("WITH CHECK OPTION", "with");
+    return new Definition.CreateView(name, orReplace, columns, query, in.textFrom(at));
+  }
+
+  private static Definition enumeration(Tokens in) {
+    QualifiedName name = in.qualifiedName();
+    if (!in.accept("as", "enum")) {
+      throw in.notSupported("CREATE TYPE other than AS ENUM");
+    }
+    return new Definition.CreateEnum(
+        name, in.accept("(", ")") ? List.of() : in.listInParentheses(Tokens::string));
+  }
+
+  private static Definition schema(Tokens in) {
+    boolean ifNotExists = in.accept("if", "not", "exists");
+    in.refuse("owners of schemas", "authorization");
+    String name = in.name();
+    in.refuse("owners of schemas", "authorization");
+    in.refuse("statements inside CREATE SCHEMA", "create");
+    return new Definition.CreateSchema(name, ifNotExists);
+  }
+
+  private static Definition drop(Tokens in) {
+    Definition.Kind kind = kind(in, "DROP");
+    if (kind == Definition.Kind.INDEX) {
+      in.accept("concurrently");
+    }
+    boolean ifExists = in.accept("if", "exists");
+    return new Definition.Drop(kind, in.list(list -> name(list, kind)), ifExists, isCascade(in));
+  }
+
+  static QualifiedName name(Tokens in, Definition.Kind kind) {
+    return switch (kind) {
+      case SCHEMA -> QualifiedName.of(in.at(), in.name());
+      case TABLE -> FromParser.table(in);
+      default -> in.qualifiedName();
+    };
+  }
+
+  static boolean isCascade(Tokens in) {
+    return !in.accept("restrict") && in.accept("cascade");
+  }
+
+  private static Definition truncate(Tokens in) {
+    in.accept("table");
+    List<QualifiedName> tables = in.list(FromParser::table);
+    boolean restarts = !in.accept("continue", "identity") && in.accept("restart", "identity");
+    return new Definition.Truncate(tables, restarts, isCascade(in));
+  }
+
+  private static Definition comment(Tokens in) {
+    in.expect("on");
+    Definition.Kind kind = Definition.Kind.TABLE;
+    Optional<String> column = Optional.empty();
+    Optional<String> constraint = in.after("constraint", Tokens::name);
+    QualifiedName name;
+    if (constraint.isPresent()) {
+      in.expect("on");
+      name = in.qualifiedName();
+    } else if (in.accept("column")) {
+      int at = in.at();
+      List<String> parts = in.dotted(in.name());
+      if (parts.size() == 1) {
+        throw SqlState.SYNTAX_ERROR.error("column name must be qualified").at(at);
+      }
+      name = QualifiedName.of(at, parts.subList(0, parts.size() - 1));
+      column = Optional.of(parts.get(parts.size() - 1));
+    } else {
+      kind = kind(in, "COMMENT ON");
+      name = name(in, kind);
+    }
+    in.expect("is");
+    String text = in.accept("null") ? "" : in.string();
+    return new Definition.Comment(
+        kind, name, column, constraint, text.isEmpty() ? Optional.empty() : Optional.of(text));
+  }
+}

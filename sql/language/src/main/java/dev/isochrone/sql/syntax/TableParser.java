@@ -1,0 +1,285 @@
+package dev.isochrone.sql.syntax;
+
+import com.google.common.base.Ascii;
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import dev.isochrone.sql.error.SqlException;
+import dev.isochrone.sql.error.SqlState;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+
+/** Parses {@code CREATE TABLE}, and the columns and constraints that {@code ALTER} shares. */
+final class TableParser {
+  private static final Map<String, String> SERIALS =
+      Map.of(
+          "smallserial", "int2",
+          "serial2", "int2",
+          "serial", "int4",
+          "serial4", "int4",
+          "bigserial", "int8",
+          "serial8", "int8");
+  private static final Set<String> COLLATIONS = Set.of("C", "POSIX", "default", "ucs_basic");
+  private static final Set<String> CONSTRAINTS =
+      Set.of("constraint", "primary", "unique", "check", "foreign");
+
+  private TableParser() {}
+
+  static Definition create(Tokens in) {
+    boolean ifNotExists = in.accept("if", "not", "exists");
+    QualifiedName name = in.qualifiedName();
+    in.refuse("typed tables", "of");
+    refusePartitions(in);
+    if (!in.is("(") || in.peek(2).is(",") || in.peek(2).is(")")) {
+      return createAs(in, name, ifNotExists);
+    }
+    List<Definition.Column> columns = new ArrayList<>();
+    List<Constraint> constraints = new ArrayList<>();
+    if (!in.accept("(", ")")) {
+      in.expect("(");
+      do {
+        in.refuse("CREATE TABLE with LIKE", "like");
+        if (isConstraint(in)) {
+          constraints.add(constraint(in));
+        } else {
+          columns.add(column(in, constraints));
+        }
+      } while (in.accept(","));
+      in.expect(")");
+    }
+    in.refuse("INHERITS", "inherits");
+    refusePartitions(in);
+    in.accept("using", "heap");
+    in.accept("without", "oids");
+    return new Definition.CreateTable(name, ifNotExists, columns, constraints, options(in));
+  }
+
+  private static void refusePartitions(Tokens in) {
+    if (in.is("partition")) {
+      throw in.notSupported("declared partitions")
+          .withHint("Every table is partitioned. Use WITH (partition_key = ...) to say how.");
+    }
+  }
+
+  private static Definition createAs(Tokens in, QualifiedName name, boolean ifNotExists) {
+    List<String> columns = in.optionalList(Tokens::name);
+    List<Option> options = options(in);
+    in.expect("as");
+    in.refuse("CREATE TABLE AS EXECUTE", "execute");
+    Query query = QueryParser.query(in);
+    boolean hasData = in.accept("with", "data") || !in.accept("with", "no", "data");
+    return new Definition.CreateTableAs(name, ifNotExists, columns, options, query, hasData);
+  }
+
+  /** The options after {@code WITH}, if any. */
+  static List<Option> options(Tokens in) {
+    List<Option> options =
+        in.accept("with") ? in.listInParentheses(TableParser::option) : List.of();
+    in.refuse("tablespaces", "tablespace");
+    return options;
+  }
+
+  static Option option(Tokens in) {
+    return new Option(
+        in.at(), String.join(".", in.dotted(in.label())), in.accept("=") ? in.value() : "true");
+  }
+
+  /** Reads a column, and adds its constraints to the list. */
+  static Definition.Column column(Tokens in, List<Constraint> constraints) {
+    int at = in.at();
+    String name = in.name();
+    TypeName type = TypeParser.type(in);
+    ColumnClauses clauses = new ColumnClauses(name);
+    String integer = type.name().schema().isEmpty() ? SERIALS.get(type.name().name()) : null;
+    if (integer != null) {
+      if (type.isArray()) {
+        throw SqlException.notSupported("arrays of serial").at(type.name().at());
+      }
+      type = TypeParser.named(type.name().at(), integer, type.modifiers());
+      clauses.generate(at, Definition.Generation.SERIAL);
+    }
+    while (in.peek().isLabel()) {
+      Optional<String> constraintName = in.after("constraint", Tokens::name);
+      if (!clauses.accept(in)) {
+        constraints.add(constraint(in, constraintName, Optional.of(name)));
+      }
+    }
+    return new Definition.Column(
+        at,
+        name,
+        type,
+        clauses.isNotNull.orElse(false),
+        clauses.defaultValue,
+        clauses.generation,
+        clauses.sequence);
+  }
+
+  /** What the clauses after a column's type have said so far, apart from constraints. */
+  private static final class ColumnClauses {
+    private final String column;
+    private Optional<Boolean> isNotNull = Optional.empty();
+    private Optional<Definition.Source> defaultValue = Optional.empty();
+    private Definition.Generation generation = Definition.Generation.NONE;
+    private Definition.SequenceOptions sequence = Definition.SequenceOptions.NONE;
+
+    ColumnClauses(String column) {
+      this.column = column;
+    }
+
+    /** Reads the next clause, unless it is a constraint. */
+    boolean accept(Tokens in) {
+      int at = in.at();
+      in.refuse("COMPRESSION", "compression");
+      if (in.is("not") || in.is("null")) {
+        setNotNull(at, in.accept("not"));
+        in.expect("null");
+      } else if (in.accept("default")) {
+        requireNoDefault(at);
+        defaultValue = Optional.of(source(in, ExprParser::restricted));
+      } else if (in.accept("generated")) {
+        identity(in, at);
+      } else {
+        return collation(in);
+      }
+      return true;
+    }
+
+    private void identity(Tokens in, int at) {
+      in.refuse("generated columns", "always", "as", "(");
+      boolean isAlways = in.accept("always");
+      if (!isAlways) {
+        in.expect("by", "default");
+      }
+      in.expect("as", "identity");
+      generate(at, isAlways ? Definition.Generation.ALWAYS : Definition.Generation.BY_DEFAULT);
+      if (in.is("(")) {
+        sequence = in.inParentheses(SequenceParser::options);
+      }
+    }
+
+    void generate(int at, Definition.Generation how) {
+      requireNoDefault(at);
+      setNotNull(at, true);
+      generation = how;
+    }
+
+    private void requireNoDefault(int at) {
+      if (defaultValue.isPresent() || generation != Definition.Generation.NONE) {
+        throw SqlState.SYNTAX_ERROR
+            .error("multiple default values specified for column \"%s\"", column)
+            .at(at);
+      }
+    }
+
+    private void setNotNull(int at, boolean value) {
+      if (isNotNull.orElse(value) != value) {
+        throw SqlState.SYNTAX_ERROR
+            .error("conflicting NULL/NOT NULL declarations for column \"%s\"", column)
+            .at(at);
+      }
+      isNotNull = Optional.of(value);
+    }
+  }
+
+  /** Skips a {@code COLLATE} that names the only order that we have. */
+  @CanIgnoreReturnValue
+  static boolean collation(Tokens in) {
+    Optional<QualifiedName> name = in.after("collate", Tokens::qualifiedName);
+    if (name.isPresent() && !COLLATIONS.contains(name.get().name())) {
+      throw SqlException.notSupported("collations other than \"C\"").at(name.get().at());
+    }
+    return name.isPresent();
+  }
+
+  static Definition.Source source(Tokens in, Function<Tokens, Expr> expression) {
+    int at = in.at();
+    return new Definition.Source(expression.apply(in), in.textFrom(at));
+  }
+
+  static boolean isConstraint(Tokens in) {
+    return CONSTRAINTS.contains(in.peek().key())
+        || in.is("exclude", "(")
+        || in.is("exclude", "using");
+  }
+
+  /** A constraint that lists its columns. */
+  static Constraint constraint(Tokens in) {
+    return constraint(in, in.after("constraint", Tokens::name), Optional.empty());
+  }
+
+  private static Constraint constraint(Tokens in, Optional<String> name, Optional<String> column) {
+    int at = in.at();
+    in.refuse("exclusion constraints", "exclude");
+    Constraint constraint;
+    if (in.accept("check")) {
+      constraint =
+          new Constraint.Check(
+              at, name, in.inParentheses(rest -> source(rest, ExprParser::expression)));
+      in.refuse("NO INHERIT", "no", "inherit");
+    } else if (in.is("primary") || in.is("unique")) {
+      boolean isPrimary = in.next().is("primary");
+      in.require(!isPrimary || in.accept("key"));
+      nullsDistinct(in);
+      in.refuse("USING INDEX", "using");
+      constraint = new Constraint.Key(at, name, isPrimary, columns(in, column));
+      in.refuse("INCLUDE", "include");
+      in.refuse("options of a constraint's index", "with");
+      in.refuse("USING INDEX", "using");
+    } else {
+      if (column.isEmpty()) {
+        in.expect("foreign", "key");
+      }
+      constraint = foreignKey(in, at, name, columns(in, column));
+    }
+    in.accept("not", "deferrable");
+    in.accept("initially", "immediate");
+    in.refuse("deferred constraints", "deferrable");
+    in.refuse("deferred constraints", "initially", "deferred");
+    in.refuse("NOT VALID", "not", "valid");
+    return constraint;
+  }
+
+  private static List<String> columns(Tokens in, Optional<String> column) {
+    return column.isPresent() ? List.of(column.get()) : in.listInParentheses(Tokens::name);
+  }
+
+  static void nullsDistinct(Tokens in) {
+    in.accept("nulls", "distinct");
+    in.refuse("NULLS NOT DISTINCT", "nulls", "not", "distinct");
+  }
+
+  private static Constraint foreignKey(
+      Tokens in, int at, Optional<String> name, List<String> columns) {
+    in.expect("references");
+    QualifiedName parent = in.qualifiedName();
+    List<String> parentColumns = in.optionalList(Tokens::name);
+    in.refuse("MATCH PARTIAL", "match", "partial");
+    boolean isMatchFull = !in.accept("match", "simple") && in.accept("match", "full");
+    Optional<Constraint.Action> onUpdate = action(in, "update");
+    Optional<Constraint.Action> onDelete = action(in, "delete");
+    return new Constraint.ForeignKey(
+        at,
+        name,
+        columns,
+        parent,
+        parentColumns,
+        isMatchFull,
+        onDelete.orElse(Constraint.Action.NO_ACTION),
+        onUpdate.or(() -> action(in, "update")).orElse(Constraint.Action.NO_ACTION));
+  }
+
+  private static Optional<Constraint.Action> action(Tokens in, String event) {
+    if (!in.accept("on", event)) {
+      return Optional.empty();
+    }
+    for (Constraint.Action action : Constraint.Action.values()) {
+      if (in.accept(Ascii.toLowerCase(action.name()).split("_", -1))) {
+        in.refuse("an action on some columns of a foreign key", "(");
+        return Optional.of(action);
+      }
+    }
+    throw in.unexpected();
+  }
+}

@@ -1,0 +1,283 @@
+package dev.isochrone.sql.syntax;
+
+import com.google.common.primitives.Longs;
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import dev.isochrone.sql.error.SqlException;
+import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.syntax.Token.Kind;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+
+/**
+ * The tokens of a text and the parser's place among them. The place only moves forward, so parsing
+ * takes linear time. This class also measures the tree that is being built, for later passes
+ * recurse over it.
+ */
+final class Tokens {
+  private static final int QUOTED_CHARACTERS_MAX = 200;
+  private static final int REPEATS_FREE = 10_000;
+
+  private final String text;
+  private final List<Token> tokens;
+  private int next;
+
+  /** The level of the node that is being parsed. */
+  private int depth;
+
+  /** The level of the lowest node below it. */
+  private int deepest;
+
+  /** How many tokens stand in the tree once more than in the text. */
+  private int repeats;
+
+  Tokens(String text) {
+    this.text = text;
+    this.tokens = Lexer.split(text);
+  }
+
+  Token peek() {
+    return tokens.get(next);
+  }
+
+  Token peek(int ahead) {
+    return tokens.get(Math.min(next + ahead, tokens.size() - 1));
+  }
+
+  /** The index of the next token in the text. */
+  int at() {
+    return peek().at();
+  }
+
+  @CanIgnoreReturnValue
+  Token next() {
+    if (is(Kind.END)) {
+      throw unexpected();
+    }
+    return tokens.get(next++);
+  }
+
+  boolean is(Kind kind) {
+    return peek().kind() == kind;
+  }
+
+  boolean is(String key) {
+    return peek().is(key);
+  }
+
+  /** Whether these keywords or signs come next, in this order. */
+  boolean is(String... keys) {
+    for (int i = 0; i < keys.length; i++) {
+      if (!peek(i).is(keys[i])) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  boolean isAtEndOfStatement() {
+    return is(Kind.END) || is(";");
+  }
+
+  @CanIgnoreReturnValue
+  boolean accept(String key) {
+    boolean isFound = is(key);
+    next += isFound ? 1 : 0;
+    return isFound;
+  }
+
+  /** Skips all of the keys, or none. */
+  @CanIgnoreReturnValue
+  boolean accept(String... keys) {
+    boolean isFound = is(keys);
+    next += isFound ? keys.length : 0;
+    return isFound;
+  }
+
+  /** Skips one of the keys, if it comes next. */
+  @CanIgnoreReturnValue
+  boolean acceptAny(String first, String second) {
+    return accept(first) || accept(second);
+  }
+
+  void expect(String... keys) {
+    for (String key : keys) {
+      require(accept(key));
+    }
+  }
+
+  String expect(Kind kind) {
+    require(is(kind));
+    return next().text();
+  }
+
+  /** Fails at the next token, unless the condition holds. */
+  void require(boolean condition) {
+    if (!condition) {
+      throw unexpected();
+    }
+  }
+
+  /** What follows the keyword, if the keyword comes next. */
+  <T> Optional<T> after(String key, Function<Tokens, T> part) {
+    return accept(key) ? Optional.of(part.apply(this)) : Optional.empty();
+  }
+
+  /** One or more items with commas between them. */
+  <T> List<T> list(Function<Tokens, T> item) {
+    List<T> items = new ArrayList<>();
+    do {
+      items.add(item.apply(this));
+    } while (accept(","));
+    return items;
+  }
+
+  <T> T inParentheses(Function<Tokens, T> part) {
+    expect("(");
+    T result = part.apply(this);
+    expect(")");
+    return result;
+  }
+
+  <T> List<T> listInParentheses(Function<Tokens, T> item) {
+    expect("(");
+    List<T> items = list(item);
+    expect(")");
+    return items;
+  }
+
+  /** A list in parentheses, or nothing. */
+  <T> List<T> optionalList(Function<Tokens, T> item) {
+    return is("(") ? listInParentheses(item) : List.of();
+  }
+
+  String name() {
+    require(peek().isName());
+    return next().text();
+  }
+
+  /** A name where keywords of all categories count as names. */
+  String label() {
+    require(peek().isLabel());
+    return next().text();
+  }
+
+  /** The given first part of a name, and all that follow after dots, up to a star. */
+  List<String> dotted(String first) {
+    if (!is(".")) {
+      return List.of(first);
+    }
+    List<String> parts = new ArrayList<>(List.of(first));
+    while (!peek(1).is("*") && accept(".")) {
+      parts.add(label());
+    }
+    return parts;
+  }
+
+  QualifiedName qualifiedName() {
+    return QualifiedName.of(at(), dotted(name()));
+  }
+
+  String string() {
+    return expect(Kind.STRING);
+  }
+
+  /** A whole number with an optional sign. */
+  long integer() {
+    int at = at();
+    String digits = sign() + expect(Kind.INTEGER);
+    Long value = Longs.tryParse(digits);
+    if (value == null) {
+      throw SqlState.NUMERIC_VALUE_OUT_OF_RANGE
+          .error("value is out of range for type bigint")
+          .at(at);
+    }
+    return value;
+  }
+
+  /** The value of an option or setting: a string, word or number. */
+  String value() {
+    if (is(Kind.STRING) || peek().isLabel()) {
+      return next().text();
+    }
+    return sign() + expect(is(Kind.DECIMAL) ? Kind.DECIMAL : Kind.INTEGER);
+  }
+
+  private String sign() {
+    return !accept("+") && accept("-") ? "-" : "";
+  }
+
+  /** The text from that index to the end of the last token that was read. */
+  String textFrom(int at) {
+    return text.substring(at, tokens.get(next - 1).end());
+  }
+
+  /** Begins a node of the tree. Pass the result to {@link #ascend} at its end. */
+  int descend() {
+    int outer = deepest;
+    deepest = depth++;
+    deepen();
+    return outer;
+  }
+
+  /** Notes that all of the current node has become the child of a new one, as in a + b + c. */
+  void deepen() {
+    if (++deepest > Parser.DEPTH_MAX) {
+      throw tooComplex();
+    }
+  }
+
+  void ascend(int outer) {
+    depth--;
+    deepest = Math.max(deepest, outer);
+  }
+
+  /** The size of the tree so far, in tokens. */
+  int size() {
+    return next + repeats;
+  }
+
+  /** Notes that a subtree appears twice. Nesting would otherwise double a tree again and again. */
+  void repeat(int size) {
+    repeats += size;
+    if (repeats > REPEATS_FREE + 2 * next) {
+      throw tooComplex();
+    }
+  }
+
+  private SqlException tooComplex() {
+    return SqlState.STATEMENT_TOO_COMPLEX
+        .error("statement is nested too deeply")
+        .withHint(
+            "At most %s levels are allowed. Each operator of a chain counts, except AND and OR."
+                .formatted(Parser.DEPTH_MAX))
+        .at(at());
+  }
+
+  /** Refuses a feature of PostgreSQL if these keys come next. */
+  void refuse(String feature, String... keys) {
+    if (is(keys)) {
+      throw notSupported(feature);
+    }
+  }
+
+  SqlException notSupported(String feature) {
+    return SqlException.notSupported(feature).at(at());
+  }
+
+  SqlException unexpected() {
+    return unexpected(peek());
+  }
+
+  SqlException unexpected(Token token) {
+    return token.kind() == Kind.END
+        ? SqlState.SYNTAX_ERROR.error("syntax error at end of input").at(token.at())
+        : errorNear("syntax error", text, token.at(), token.end());
+  }
+
+  static SqlException errorNear(String what, String text, int at, int end) {
+    String near = text.substring(at, Math.min(end, at + QUOTED_CHARACTERS_MAX));
+    return SqlState.SYNTAX_ERROR.error("%s at or near \"%s\"", what, near).at(at);
+  }
+}

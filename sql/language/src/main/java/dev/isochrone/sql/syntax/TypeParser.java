@@ -1,0 +1,138 @@
+package dev.isochrone.sql.syntax;
+
+import com.google.common.primitives.Ints;
+import com.google.common.primitives.Longs;
+import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.syntax.Token.Kind;
+import java.util.List;
+import java.util.Set;
+
+/** Parses the names of types, and constants that begin with one. */
+final class TypeParser {
+  private static final Set<String> INTERVAL_FIELDS =
+      Set.of("year", "month", "day", "hour", "minute", "second");
+
+  private TypeParser() {}
+
+  static TypeName type(Tokens in) {
+    in.refuse("SETOF", "setof");
+    boolean isInterval = in.is("interval");
+    TypeName type = element(in, /* isConstant= */ false);
+    if (isInterval && INTERVAL_FIELDS.contains(in.peek().key())) {
+      throw in.notSupported("interval types with fields");
+    }
+    boolean isArray = in.accept("array");
+    while (in.accept("[")) {
+      if (in.is(Kind.INTEGER)) {
+        in.next();
+      }
+      in.expect("]");
+      isArray = true;
+    }
+    return new TypeName(type.name(), type.modifiers(), isArray);
+  }
+
+  /** Whether a constant comes next whose type is a keyword, as in {@code time '12:00'}. */
+  static boolean isConstant(Tokens in) {
+    Token second = in.peek(1);
+    return switch (in.peek().key()) {
+      case "double" -> second.is("precision");
+      case "national" -> second.is("char") || second.is("character");
+      case "int",
+          "integer",
+          "smallint",
+          "bigint",
+          "real",
+          "float",
+          "decimal",
+          "dec",
+          "numeric",
+          "boolean",
+          "bit",
+          "char",
+          "character",
+          "nchar",
+          "varchar",
+          "time",
+          "timestamp",
+          "interval" ->
+          second.kind() == Kind.STRING
+              || second.is("(")
+              || second.is("varying")
+              || ((second.is("with") || second.is("without")) && in.peek(2).is("time"));
+      default -> false;
+    };
+  }
+
+  static Expr constant(Tokens in) {
+    int at = in.at();
+    boolean isInterval = in.is("interval");
+    TypeName type = element(in, /* isConstant= */ true);
+    int textAt = in.at();
+    String text = in.string();
+    if (isInterval && INTERVAL_FIELDS.contains(in.peek().key())) {
+      // With a whole number, the field only gives the unit. Otherwise it also cuts the value.
+      if (Longs.tryParse(text) == null || in.peek(1).is("to") || in.peek(1).is("(")) {
+        throw in.notSupported("this field after an interval")
+            .withHint("Write the units into the string: interval '1 day 2 hours'.");
+      }
+      text += " " + in.next().text();
+    }
+    return new Expr.Cast(at, new Expr.Literal(textAt, Expr.Literal.Kind.STRING, text), type);
+  }
+
+  static TypeName named(int at, String name, List<Integer> modifiers) {
+    return new TypeName(QualifiedName.of(at, name), modifiers, false);
+  }
+
+  private static TypeName element(Tokens in, boolean isConstant) {
+    int at = in.at();
+    if (in.accept("double", "precision")) {
+      return named(at, "float8", List.of());
+    }
+    if (in.peek().isTypeOrFunctionName()) {
+      return new TypeName(QualifiedName.of(at, in.dotted(in.label())), modifiers(in), false);
+    }
+    in.accept("national");
+    Token word = in.next();
+    return switch (word.key()) {
+      case "smallint" -> named(at, "int2", List.of());
+      case "int", "integer" -> named(at, "int4", List.of());
+      case "bigint" -> named(at, "int8", List.of());
+      case "real" -> named(at, "float4", List.of());
+      case "boolean" -> named(at, "bool", List.of());
+      case "float" -> named(at, in.is("(") ? floatWithBits(in) : "float8", List.of());
+      case "decimal", "dec", "numeric" -> named(at, "numeric", modifiers(in));
+      case "varchar", "interval" -> named(at, word.text(), modifiers(in));
+      case "bit" -> named(at, in.accept("varying") ? "varbit" : "bit", modifiers(in));
+      case "char", "character", "nchar" ->
+          in.accept("varying")
+              ? named(at, "varchar", modifiers(in))
+              : named(at, "bpchar", isConstant || in.is("(") ? modifiers(in) : List.of(1));
+      case "time", "timestamp" -> {
+        List<Integer> precision = modifiers(in);
+        boolean hasZone =
+            !in.accept("without", "time", "zone") && in.accept("with", "time", "zone");
+        yield named(at, word.text() + (hasZone ? "tz" : ""), precision);
+      }
+      default -> throw in.unexpected(word);
+    };
+  }
+
+  private static String floatWithBits(Tokens in) {
+    int at = in.peek(1).at();
+    long bits = in.inParentheses(Tokens::integer);
+    if (bits < 1 || bits > 53) {
+      throw SqlState.INVALID_PARAMETER_VALUE
+          .error(
+              "precision for type float must be %s",
+              bits < 1 ? "at least 1 bit" : "less than 54 bits")
+          .at(at);
+    }
+    return bits <= 24 ? "float4" : "float8";
+  }
+
+  static List<Integer> modifiers(Tokens in) {
+    return in.optionalList(list -> Ints.saturatedCast(list.integer()));
+  }
+}
