@@ -24,6 +24,10 @@
     </dependency>
     <dependency>
       <groupId>dev.isochrone</groupId>
+      <artifactId>isochrone-sql-engine</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.isochrone</groupId>
       <artifactId>isochrone-zone-storage</artifactId>
       <type>test-jar</type>
     </dependency>

@@ -64,7 +64,10 @@ public enum FormatFeature {
   /** A dropped table is kept for its window of history. */
   KEPT_DROPS(3),
   /** A deletion can erase the earlier versions and the conflict records of its row. */
-  ERASURES(3);
+  ERASURES(3),
+
+  /** Tables have the definitions and links of SQL, and several change at once. */
+  DEFINITIONS(3);
 
   private final int level;
 

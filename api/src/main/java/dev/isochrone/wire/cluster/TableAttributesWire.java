@@ -4,11 +4,15 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.model.table.Links;
 import dev.isochrone.model.table.TableAttributes;
+import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.Ttl;
 import dev.isochrone.wire.FieldPath;
+import dev.isochrone.wire.ProtoBytes;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.TreeSet;
 
 /** Converts the attributes of tables to and from protobuf. */
 public final class TableAttributesWire {
@@ -16,11 +20,25 @@ public final class TableAttributesWire {
 
   /** Omits attributes that are off, so that a new one does not change the bytes of older tables. */
   public static dev.isochrone.api.v1.TableAttributes toProto(TableAttributes attributes) {
-    return toProto(
-        new TableAttributes.Change(
-            Optional.of(attributes.history()).filter(window -> !window.isZero()),
-            Optional.of(attributes.isTransactional()).filter(isOn -> isOn),
-            Optional.of(attributes.ttl()).filter(ttl -> !ttl.isNone())));
+    var proto =
+        toProto(
+            new TableAttributes.Change(
+                Optional.of(attributes.history()).filter(window -> !window.isZero()),
+                Optional.of(attributes.isTransactional()).filter(isOn -> isOn),
+                Optional.of(attributes.ttl()).filter(ttl -> !ttl.isNone())))
+            .toBuilder();
+    if (!attributes.links().equals(Links.NONE)) {
+      proto.setLinks(toProto(attributes.links()));
+    }
+    return proto.setDefinition(ProtoBytes.toProto(attributes.definition())).build();
+  }
+
+  private static dev.isochrone.api.v1.TableLinks toProto(Links links) {
+    return dev.isochrone.api.v1.TableLinks.newBuilder()
+        .setKindValue(links.kind().number())
+        .setOwner(links.owner().map(TableName::toString).orElse(""))
+        .addAllParent(links.parents().stream().map(TableName::toString).toList())
+        .build();
   }
 
   public static dev.isochrone.api.v1.TableAttributes toProto(TableAttributes.Change change) {
@@ -59,6 +77,7 @@ public final class TableAttributesWire {
   public static TableAttributes read(
       dev.isochrone.api.v1.TableAttributes proto, TableAttributes before, FieldPath path)
       throws RefusedException {
+    Links links = proto.hasLinks() ? links(proto.getLinks(), path.field("links")) : before.links();
     return path.construct(
         () ->
             new TableAttributes(
@@ -67,7 +86,24 @@ public final class TableAttributesWire {
                     : before.history(),
                 proto.hasTransactional() ? proto.getTransactional() : before.isTransactional(),
                 proto.hasTtl() ? ttl(proto.getTtl()) : before.ttl(),
-                before.definition()));
+                proto.getDefinition().isEmpty()
+                    ? before.definition()
+                    : ProtoBytes.fromProto(proto.getDefinition()),
+                links));
+  }
+
+  private static Links links(dev.isochrone.api.v1.TableLinks links, FieldPath path)
+      throws RefusedException {
+    Links.Kind kind =
+        path.field("kind")
+            .enumConstant(Links.Kind.values(), Links.Kind::number, links.getKindValue());
+    Optional<TableName> owner = path.field("owner").optional(links.getOwner(), TableName::parse);
+    return path.construct(
+        () ->
+            new Links(
+                kind,
+                owner,
+                new TreeSet<>(links.getParentList().stream().map(TableName::parse).toList())));
   }
 
   private static Ttl ttl(dev.isochrone.api.v1.Ttl ttl) {

@@ -15,7 +15,7 @@ import java.util.Optional;
  *     a table that SQL did not create
  */
 public record TableAttributes(
-    Duration history, boolean isTransactional, Ttl ttl, Bytes definition) {
+    Duration history, boolean isTransactional, Ttl ttl, Bytes definition, Links links) {
   /** A failover reverts half-replicated transactions from history, so it must reach this far. */
   public static final Duration TRANSACTIONAL_HISTORY_MIN = Duration.ofMinutes(10);
 
@@ -25,7 +25,7 @@ public record TableAttributes(
 
   /** The attributes of all tables that were created before format level 3. */
   public static final TableAttributes NONE =
-      new TableAttributes(Duration.ZERO, false, Ttl.NONE, Bytes.EMPTY);
+      new TableAttributes(Duration.ZERO, false, Ttl.NONE, Bytes.EMPTY, Links.NONE);
 
   /** The attributes of a new table that names none. */
   public static final TableAttributes DEFAULT = NONE.withHistory(Duration.ofDays(1));
@@ -57,17 +57,17 @@ public record TableAttributes(
 
   /** A copy with this window. */
   public TableAttributes withHistory(Duration window) {
-    return new TableAttributes(window, isTransactional, ttl, definition);
+    return new TableAttributes(window, isTransactional, ttl, definition, links);
   }
 
   /** A copy that allows transactions. */
   public TableAttributes transactional() {
-    return new TableAttributes(history, true, ttl, definition);
+    return new TableAttributes(history, true, ttl, definition, links);
   }
 
   /** A copy whose rows expire like this. */
   public TableAttributes with(Ttl other) {
-    return new TableAttributes(history, isTransactional, other, definition);
+    return new TableAttributes(history, isTransactional, other, definition, links);
   }
 
   public boolean hasDefinition() {
@@ -76,7 +76,12 @@ public record TableAttributes(
 
   /** A copy with this definition. */
   public TableAttributes withDefinition(Bytes other) {
-    return new TableAttributes(history, isTransactional, ttl, other);
+    return new TableAttributes(history, isTransactional, ttl, other, links);
+  }
+
+  /** A copy with these links. */
+  public TableAttributes with(Links other) {
+    return new TableAttributes(history, isTransactional, ttl, definition, other);
   }
 
   /** The attributes that a request names. The others keep their values, or get their defaults. */
@@ -89,7 +94,7 @@ public record TableAttributes(
       history.ifPresent(TableAttributes::checkWindow);
     }
 
-    /** Names every attribute but the definition, which only SQL changes. */
+    /** Names every attribute but the definition and the links, which only SQL changes. */
     public static Change to(TableAttributes all) {
       return new Change(
           Optional.of(all.history), Optional.of(all.isTransactional), Optional.of(all.ttl));
@@ -127,7 +132,8 @@ public record TableAttributes(
           history.orElse(before.history),
           isTransactional.orElse(before.isTransactional),
           ttl.orElse(before.ttl),
-          before.definition);
+          before.definition,
+          before.links);
     }
   }
 }

@@ -18,6 +18,16 @@ public interface Store {
   /** Whether the caller has any right to a table. The catalog leaves out the others. */
   boolean canSee(TableSpec table);
 
+  /** Whether some rows of a table belong to subjects. Index keys would outlive their erasure. */
+  default boolean hasSubjects(TableSpec table) {
+    return false;
+  }
+
+  /** Whether this region encrypts its disks. Keys, and so indexed values, stay in clear. */
+  default boolean isEncrypted() {
+    return false;
+  }
+
   /** The region of this node. */
   Region region();
 

@@ -41,6 +41,11 @@ public interface StoreTransaction {
 
   record Row(Key key, Document document) {}
 
+  /** Whether reads see the present. Only then is an index known to agree with its table. */
+  default boolean isStrong() {
+    return true;
+  }
+
   /** Begins a statement. With READ COMMITTED, it gets a new snapshot. */
   void nextStatement();
 

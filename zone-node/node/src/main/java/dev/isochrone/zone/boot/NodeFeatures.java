@@ -61,6 +61,7 @@ import dev.isochrone.zone.scan.ScanLimits;
 import dev.isochrone.zone.scan.ScanManager;
 import dev.isochrone.zone.security.grpc.AccessInterceptor;
 import dev.isochrone.zone.security.grpc.SecurityFeature;
+import dev.isochrone.zone.sql.grpc.StoreFeature;
 import dev.isochrone.zone.transaction.TransactionMeters;
 import dev.isochrone.zone.transaction.grpc.TransactionsFeature;
 import dev.isochrone.zone.transaction.grpc.TransactionsService;
@@ -119,12 +120,14 @@ final class NodeFeatures {
     expiry.bind(metrics.registry());
     var feeds = new FeedsFeature(node, localNode, gateway, replicas, historyReads, requestIds);
     feeds.bind(metrics.registry());
+    var stores = new StoreFeature(node, gateway, transactions.transactions(), data, security);
     this.features =
         List.of(
             security,
             data,
             transactions,
             new TransactionsService(node, gateway, transactions.transactions()),
+            stores,
             new ClocksFeature(node),
             new ReplicasFeature(node, replicas),
             historyUpkeep,
