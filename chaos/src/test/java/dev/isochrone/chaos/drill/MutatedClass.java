@@ -1,5 +1,6 @@
 package dev.isochrone.chaos.drill;
 
+
 import dev.isochrone.testing.ProductSources;
 import java.io.IOException;
 import java.io.StringWriter;

@@ -11,4 +11,11 @@ public interface Cast {
   default boolean isRelabel() {
     return equals(RELABEL);
   }
+
+  default Cast andThen(Cast next) {
+    if (isRelabel() || next.isRelabel()) {
+      return isRelabel() ? next : this;
+    }
+    return (value, environment) -> next.apply(apply(value, environment), environment);
+  }
 }

@@ -1,20 +1,130 @@
 package dev.isochrone.sql.type;
 
+import dev.isochrone.sql.error.SqlState;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
+/** Finds conversions between types by the rules of chapter 10 of PostgreSQL's manual. */
 public final class Casts {
+  /** Where a cast happens. Each use allows the casts of the earlier ones, and more. */
   public enum Use {
     IMPLICIT,
     ASSIGNMENT,
     EXPLICIT
   }
 
+  private static final CastTable TABLE = new CastTable();
+
+  private Casts() {}
+
+  /** Finds the cast to a type and its modifier. */
   public static Optional<Cast> find(Type from, Type to, Use use) {
+    if (from.equals(to)) {
+      return Optional.of(Cast.RELABEL);
+    } else if (to.element().isPresent() && to.arrayOid() == 0) {
+      return toArray(from, to, use);
+    } else if (from.is(Types.RECORD) && to.is(Types.RECORD)) {
+      return betweenRecords(from.fields(), to.fields(), use);
+    }
+    return convert(from, to, use)
+        .map(cast -> cast.andThen(Modifiers.enforce(to, use == Use.EXPLICIT)));
+  }
+
+  public static boolean isImplicit(Type from, Type to) {
+    return find(from, to, Use.IMPLICIT).isPresent();
+  }
+
+  /**
+   * Chooses the type of the results of a construct such as {@code CASE} or {@code UNION}. It keeps
+   * a modifier that all inputs have. The caller still needs a cast for each input.
+   */
+  public static Type common(String construct, List<Type> types) {
+    if (types.stream().distinct().count() == 1 && !types.get(0).is(Types.UNKNOWN)) {
+      return types.get(0);
+    }
+    Type common = Types.UNKNOWN;
+    for (Type type : types) {
+      if (common.is(Types.UNKNOWN)) {
+        common = type;
+      } else if (!type.is(Types.UNKNOWN) && type.category() != common.category()) {
+        throw SqlState.DATATYPE_MISMATCH.error(
+            "%s types %s and %s cannot be matched", construct, common, type);
+      } else if (!common.isPreferred() && isImplicit(common, type) && !isImplicit(type, common)) {
+        common = type;
+      }
+    }
+    return common.is(Types.UNKNOWN) ? Types.TEXT : common.withoutModifier();
+  }
+
+  /** Finds a cast that leaves the modifier to the caller. */
+  private static Optional<Cast> convert(Type from, Type to, Use use) {
+    if (from.is(to)) {
+      return Optional.of(Cast.RELABEL);
+    } else if (from.is(Types.UNKNOWN)) {
+      return Optional.of(parse(to));
+    }
+    Optional<CastTable.Entry> listed = TABLE.find(from, to);
+    if (listed.isPresent()) {
+      return listed.filter(entry -> entry.use().compareTo(use) <= 0).map(CastTable.Entry::cast);
+    } else if ((to.category() == 'S' && use != Use.IMPLICIT)
+        || (from.category() == 'S' && use == Use.EXPLICIT)) {
+      return Optional.of(
+          (value, environment) -> to.parse(from.format(value, environment), environment));
+    }
     return Optional.empty();
   }
 
-  public static Type common(String construct, List<Type> types) {
-    return types.get(0);
+  private static Cast parse(Type to) {
+    if (to.is(Types.TEXT) || to.is(Types.VARCHAR) || to.is(Types.BPCHAR)) {
+      return Cast.RELABEL;
+    } else if (to.is(Types.INTERVAL)) {
+      // The modifier decides the unit of a bare number, as in INTERVAL '1' DAY.
+      IntervalFields fields = Modifiers.intervalFields(to);
+      return (value, environment) -> new IntervalParser((String) value, fields).parse();
+    }
+    return (value, environment) -> to.parse((String) value, environment);
+  }
+
+  private static Optional<Cast> toArray(Type from, Type to, Use use) {
+    Type element = to.element().orElseThrow();
+    if (from.element().isPresent()) {
+      return find(from.element().get(), element, use).map(Casts::forEachElement);
+    }
+    Cast enforce = forEachElement(Modifiers.enforce(element, use == Use.EXPLICIT));
+    return convert(from, to, use).map(cast -> cast.andThen(enforce));
+  }
+
+  private static Cast forEachElement(Cast cast) {
+    if (cast.isRelabel()) {
+      return cast;
+    }
+    return (value, environment) -> {
+      SqlArray array = (SqlArray) value;
+      return new SqlArray(
+          Elements.map(array.elements(), (index, part) -> cast.apply(part, environment)),
+          array.lowerBound());
+    };
+  }
+
+  @SuppressWarnings("unchecked") // The value of a record is a list.
+  private static Optional<Cast> betweenRecords(
+      List<Type.Field> from, List<Type.Field> to, Use use) {
+    if (to.isEmpty()) {
+      return Optional.of(Cast.RELABEL);
+    }
+    List<Cast> casts = new ArrayList<>();
+    for (int i = 0; i < Math.min(from.size(), to.size()); i++) {
+      find(from.get(i).type(), to.get(i).type(), use).ifPresent(casts::add);
+    }
+    if (casts.size() != from.size() || casts.size() != to.size()) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        (value, environment) ->
+            Elements.map(
+                (List<@Nullable Object>) value,
+                (index, field) -> casts.get(index).apply(field, environment)));
   }
 }

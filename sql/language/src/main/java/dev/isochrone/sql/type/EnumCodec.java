@@ -23,11 +23,13 @@ record EnumCodec(String name, List<String> labels) implements Codec<String> {
 
   @Override
   public String decode(ByteBuffer in, Environment environment) {
-    return "";
+    return parse(Input.text(in), environment);
   }
 
   @Override
-  public void encode(String value, ByteWriter out, Environment environment) {}
+  public void encode(String value, ByteWriter out, Environment environment) {
+    TextCodec.PLAIN.encode(value, out, environment);
+  }
 
   @Override
   public int compare(String left, String right) {

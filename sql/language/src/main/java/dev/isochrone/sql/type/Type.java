@@ -2,7 +2,6 @@ package dev.isochrone.sql.type;
 
 import dev.isochrone.model.bytes.ByteWriter;
 import dev.isochrone.model.bytes.Bytes;
-import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
@@ -52,9 +51,11 @@ public final class Type {
 
   /** As {@code format_type} prints it: {@code integer}, {@code character varying(10)[]}. */
   public String displayName() {
-    return element != null && arrayOid() == 0
-        ? element.displayName() + "[]"
-        : Modifiers.display(this, entry.sqlName());
+    if (element != null && arrayOid() == 0) {
+      return element.displayName() + "[]";
+    }
+    // A bare "character" would be read as character(1).
+    return is(Types.BPCHAR) && modifier < 0 ? name() : Modifiers.display(this, entry.sqlName());
   }
 
   /** PostgreSQL's {@code typmod}, or -1. An array has that of its elements. */
@@ -96,11 +97,12 @@ public final class Type {
   public Type array() {
     if (arrayOid() == 0) {
       throw element != null
-          ? SqlException.notSupported("arrays of several dimensions")
+          ? ArrayCodec.severalDimensions()
           : SqlState.UNDEFINED_OBJECT.error("could not find array type for data type %s", this);
     }
     Entry array = new Entry(arrayOid(), 0, "_" + name(), "", -1, category() == 'P' ? 'P' : 'A');
-    return new Type(array, codec, modifier, this, List.of());
+    return new Type(
+        array, new ArrayCodec(withoutModifier(), /* isVector= */ false), modifier, this, List.of());
   }
 
   /** The fields of a record. */
@@ -184,6 +186,6 @@ public final class Type {
   /** The name in messages, without the modifier. */
   @Override
   public String toString() {
-    return withoutModifier().displayName();
+    return element != null && arrayOid() == 0 ? element + "[]" : entry.sqlName();
   }
 }

@@ -1,10 +1,13 @@
 package dev.isochrone.sql.type;
 
+
+import com.google.common.base.Splitter;
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.Maps;
 import dev.isochrone.sql.error.SqlException;
+import dev.isochrone.sql.syntax.Names;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -28,33 +31,26 @@ import java.util.stream.Stream;
  * and 24:00.
  */
 public final class Types {
-  public static final Type BOOL =
-      base(16, 1000, "bool", "boolean", 1, 'B', new EnumCodec("", List.of()));
-  public static final Type INT2 =
-      base(21, 1005, "int2", "smallint", 2, 'N', new EnumCodec("", List.of()));
-  public static final Type INT4 =
-      base(23, 1007, "int4", "integer", 4, 'N', new EnumCodec("", List.of()));
-  public static final Type INT8 =
-      base(20, 1016, "int8", "bigint", 8, 'N', new EnumCodec("", List.of()));
-  public static final Type FLOAT4 =
-      base(700, 1021, "float4", "real", 4, 'N', new EnumCodec("", List.of()));
+  public static final Type BOOL = base(16, 1000, "bool", "boolean", 1, 'B', new BooleanCodec());
+  public static final Type INT2 = integer(21, 1005, "int2", "smallint", 2);
+  public static final Type INT4 = integer(23, 1007, "int4", "integer", 4);
+  public static final Type INT8 = integer(20, 1016, "int8", "bigint", 8);
+  public static final Type FLOAT4 = base(700, 1021, "float4", "real", 4, 'N', FloatCodec.SINGLE);
   public static final Type FLOAT8 =
-      base(701, 1022, "float8", "double precision", 8, 'N', new EnumCodec("", List.of()));
-  public static final Type NUMERIC =
-      base(1700, 1231, "numeric", -1, 'N', new EnumCodec("", List.of()));
-  public static final Type TEXT = base(25, 1009, "text", -1, 'S', new EnumCodec("", List.of()));
+      base(701, 1022, "float8", "double precision", 8, 'N', FloatCodec.DOUBLE);
+  public static final Type NUMERIC = base(1700, 1231, "numeric", -1, 'N', new NumericCodec());
+  public static final Type TEXT = base(25, 1009, "text", -1, 'S', TextCodec.PLAIN);
   public static final Type VARCHAR =
-      base(1043, 1015, "varchar", "character varying", -1, 'S', new EnumCodec("", List.of()));
+      base(1043, 1015, "varchar", "character varying", -1, 'S', TextCodec.PLAIN);
   public static final Type BPCHAR =
-      base(1042, 1014, "bpchar", "character", -1, 'S', new EnumCodec("", List.of()));
-  public static final Type NAME = base(19, 1003, "name", 64, 'S', new EnumCodec("", List.of()));
-  public static final Type CHAR =
-      base(18, 1002, "char", "\"char\"", 1, 'Z', new EnumCodec("", List.of()));
-  public static final Type BYTEA = base(17, 1001, "bytea", -1, 'U', new EnumCodec("", List.of()));
-  public static final Type UUID = base(2950, 2951, "uuid", 16, 'U', new EnumCodec("", List.of()));
-  public static final Type DATE = base(1082, 1182, "date", 4, 'D', new EnumCodec("", List.of()));
+      base(1042, 1014, "bpchar", "character", -1, 'S', TextCodec.PADDED);
+  public static final Type NAME = base(19, 1003, "name", 64, 'S', TextCodec.NAME);
+  public static final Type CHAR = base(18, 1002, "char", "\"char\"", 1, 'Z', new CharCodec());
+  public static final Type BYTEA = base(17, 1001, "bytea", -1, 'U', new ByteaCodec());
+  public static final Type UUID = base(2950, 2951, "uuid", 16, 'U', new UuidCodec());
+  public static final Type DATE = base(1082, 1182, "date", 4, 'D', new TimeCodecs.Date());
   public static final Type TIME =
-      base(1083, 1183, "time", "time without time zone", 8, 'D', new EnumCodec("", List.of()));
+      base(1083, 1183, "time", "time without time zone", 8, 'D', new TimeCodecs.Time());
   public static final Type TIMESTAMP =
       base(
           1114,
@@ -63,7 +59,7 @@ public final class Types {
           "timestamp without time zone",
           8,
           'D',
-          new EnumCodec("", List.of()));
+          new TimeCodecs.Timestamp());
   public static final Type TIMESTAMPTZ =
       base(
           1184,
@@ -72,24 +68,21 @@ public final class Types {
           "timestamp with time zone",
           8,
           'D',
-          new EnumCodec("", List.of()));
-  public static final Type INTERVAL =
-      base(1186, 1187, "interval", 16, 'T', new EnumCodec("", List.of()));
-  public static final Type JSON = base(114, 199, "json", -1, 'U', new EnumCodec("", List.of()));
-  public static final Type JSONB = base(3802, 3807, "jsonb", -1, 'U', new EnumCodec("", List.of()));
-  public static final Type OID = base(26, 1028, "oid", 4, 'N', new EnumCodec("", List.of()));
+          new TimeCodecs.Timestamptz());
+  public static final Type INTERVAL = base(1186, 1187, "interval", 16, 'T', new IntervalCodec());
+  public static final Type JSON = base(114, 199, "json", -1, 'U', TextCodec.JSON);
+  public static final Type JSONB = base(3802, 3807, "jsonb", -1, 'U', new JsonbCodec());
+  public static final Type OID = reference(26, 1028, "oid");
   public static final Type REGCLASS = reference(2205, 2210, "regclass");
   public static final Type REGTYPE = reference(2206, 2211, "regtype");
   public static final Type REGPROC = reference(24, 1008, "regproc");
   public static final Type REGNAMESPACE = reference(4089, 4090, "regnamespace");
   public static final Type INT2VECTOR = vector(22, 1006, INT2);
   public static final Type OIDVECTOR = vector(30, 1013, OID);
-  public static final Type PG_NODE_TREE =
-      base(194, 0, "pg_node_tree", -1, 'Z', new EnumCodec("", List.of()));
-  public static final Type ACLITEM =
-      base(1033, 1034, "aclitem", 12, 'U', new EnumCodec("", List.of()));
-  public static final Type UNKNOWN = base(705, 0, "unknown", -2, 'X', new EnumCodec("", List.of()));
-  public static final Type VOID = base(2278, 0, "void", 4, 'P', new EnumCodec("", List.of()));
+  public static final Type PG_NODE_TREE = base(194, 0, "pg_node_tree", -1, 'Z', TextCodec.PLAIN);
+  public static final Type ACLITEM = base(1033, 1034, "aclitem", 12, 'U', TextCodec.PLAIN);
+  public static final Type UNKNOWN = base(705, 0, "unknown", -2, 'X', TextCodec.PLAIN);
+  public static final Type VOID = base(2278, 0, "void", 4, 'P', TextCodec.VOID);
   public static final Type RECORD = record(List.of());
 
   static final ImmutableSet<Integer> PREFERRED =
@@ -135,7 +128,20 @@ public final class Types {
           .collect(ImmutableList.toImmutableList());
   private static final ImmutableMap<String, Type> BY_NAME = Maps.uniqueIndex(ALL, Type::name);
   private static final ImmutableMap<Integer, Type> BY_OID = Maps.uniqueIndex(ALL, Type::oid);
-  private static final ImmutableSet<String> MISSING = ImmutableSet.of();
+
+  /** The types of PostgreSQL's manual that we lack. */
+  private static final ImmutableSet<String> MISSING =
+      ImmutableSet.copyOf(
+          Splitter.on(Input.SPACE)
+              .omitEmptyStrings()
+              .split(
+                  """
+      bit box cid cidr circle datemultirange daterange inet int4multirange int4range
+      int8multirange int8range jsonpath line lseg macaddr macaddr8 money nummultirange
+      numrange path pg_lsn pg_snapshot point polygon refcursor regcollation regconfig
+      regdictionary regoper regoperator regprocedure regrole tid timetz tsmultirange
+      tsquery tsrange tstzmultirange tstzrange tsvector txid_snapshot varbit xid xid8 xml
+      """));
 
   private Types() {}
 
@@ -170,21 +176,26 @@ public final class Types {
 
   public static Type record(List<Type.Field> fields) {
     Type.Entry entry = new Type.Entry(2249, 2287, "record", "record", -1, 'P');
-    return new Type(entry, new EnumCodec("", List.of()), -1, null, fields);
+    return new Type(entry, new RecordCodec(List.copyOf(fields)), -1, null, fields);
   }
 
   public static Type enumeration(int oid, int arrayOid, String name, List<String> labels) {
-    return base(oid, arrayOid, name, 4, 'E', new EnumCodec(name, List.copyOf(labels)));
+    return base(
+        oid, arrayOid, name, Names.quote(name), 4, 'E', new EnumCodec(name, List.copyOf(labels)));
+  }
+
+  private static Type integer(int oid, int arrayOid, String name, String sqlName, int length) {
+    return base(oid, arrayOid, name, sqlName, length, 'N', new IntegerCodec(sqlName, length));
   }
 
   private static Type reference(int oid, int arrayOid, String name) {
-    return base(oid, arrayOid, name, 4, 'N', new EnumCodec("", List.of()));
+    return base(oid, arrayOid, name, 4, 'N', new OidCodec(oid));
   }
 
   private static Type vector(int oid, int arrayOid, Type element) {
     String name = element.name() + "vector";
     Type.Entry entry = new Type.Entry(oid, arrayOid, name, name, -1, 'A');
-    return new Type(entry, new EnumCodec("", List.of()), -1, element, List.of());
+    return new Type(entry, new ArrayCodec(element, /* isVector= */ true), -1, element, List.of());
   }
 
   private static Type base(

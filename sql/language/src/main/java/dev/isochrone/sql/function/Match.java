@@ -1,0 +1,105 @@
+package dev.isochrone.sql.function;
+
+import com.google.common.collect.Iterables;
+import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.type.Casts;
+import dev.isochrone.sql.type.Type;
+import dev.isochrone.sql.type.Types;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+
+/**
+ * An overload that can take some arguments, and what its polymorphic types stand for then.
+ *
+ * @param element the type of {@code anyelement}; unknown if no argument tells it
+ * @param compatible the type of {@code anycompatible}
+ */
+record Match(Overload overload, Type element, Type compatible) {
+  static Optional<Match> of(Overload overload, List<Type> arguments) {
+    Signature signature = overload.signature();
+    if (!signature.takes(arguments.size())) {
+      return Optional.empty();
+    }
+    List<Type> elements = new ArrayList<>();
+    List<Type> compatibles = new ArrayList<>();
+    for (int i = 0; i < arguments.size(); i++) {
+      if (!arguments.get(i).is(Types.UNKNOWN)
+          && !collect(signature.parameter(i), arguments.get(i), elements, compatibles)) {
+        return Optional.empty();
+      }
+    }
+    Type element = Iterables.getFirst(elements, Types.UNKNOWN);
+    if (!elements.stream().allMatch(element::is)
+        || (signature.parameters().contains(Parameter.Pseudo.ANYNONARRAY)
+            && element.element().isPresent())
+        || (signature.parameters().contains(Parameter.Pseudo.ANYENUM) && element.category() != 'E')
+        || compatibles.stream().map(Type::category).distinct().count() > 1) {
+      return Optional.empty();
+    }
+    Type compatible = Casts.common("argument", compatibles);
+    return compatibles.stream().allMatch(type -> Casts.isImplicit(type, compatible))
+        ? Optional.of(new Match(overload, element, compatible))
+        : Optional.empty();
+  }
+
+  /** Tells whether an argument can fit, and notes what it says about the polymorphic types. */
+  private static boolean collect(
+      Parameter parameter, Type argument, List<Type> elements, List<Type> compatibles) {
+    if (parameter instanceof Parameter.Concrete concrete) {
+      return Casts.isImplicit(argument, concrete.type());
+    }
+    return switch ((Parameter.Pseudo) parameter) {
+      case ANY -> true;
+      case ANYELEMENT, ANYNONARRAY, ANYENUM -> elements.add(argument);
+      case ANYARRAY -> argument.element().map(elements::add).orElse(false);
+      case ANYCOMPATIBLE -> compatibles.add(argument);
+      case ANYCOMPATIBLEARRAY -> argument.element().map(compatibles::add).orElse(false);
+    };
+  }
+
+  Parameter parameter(int index) {
+    return overload.signature().parameter(index);
+  }
+
+  Routine toRoutine(List<Type> arguments) {
+    Signature signature = overload.signature();
+    List<Type> types =
+        IntStream.range(0, arguments.size())
+            .mapToObj(i -> resolve(parameter(i), arguments.get(i)))
+            .toList();
+    if (Comparisons.isComparison(signature.name())) {
+      types = Comparisons.unify(types.get(0), types.get(1));
+    }
+    Type result = resolve(signature.result(), Types.UNKNOWN);
+    return new Routine(
+        signature.name(),
+        types,
+        result,
+        signature.isStrict(),
+        signature.isVolatile(),
+        overload.body().apply(types));
+  }
+
+  private Type resolve(Parameter parameter, Type argument) {
+    if (parameter instanceof Parameter.Concrete concrete) {
+      return parameter.is(argument) ? argument : concrete.type();
+    }
+    return switch ((Parameter.Pseudo) parameter) {
+      case ANY -> argument.is(Types.UNKNOWN) ? Types.TEXT : argument;
+      case ANYELEMENT, ANYNONARRAY, ANYENUM -> knownElement();
+      case ANYARRAY -> knownElement().array();
+      case ANYCOMPATIBLE -> compatible;
+      case ANYCOMPATIBLEARRAY -> compatible.array();
+    };
+  }
+
+  private Type knownElement() {
+    if (element.is(Types.UNKNOWN)) {
+      throw SqlState.DATATYPE_MISMATCH.error(
+          "could not determine polymorphic type because input has type unknown");
+    }
+    return element;
+  }
+}

@@ -1,0 +1,91 @@
+package dev.isochrone.sql.function;
+
+import com.google.common.collect.Iterables;
+import dev.isochrone.sql.type.Type;
+import dev.isochrone.sql.type.Types;
+import java.util.Collections;
+import java.util.List;
+import java.util.Set;
+import java.util.function.BiPredicate;
+import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/** Chooses among overloads, by the steps of sections 10.2 and 10.3 of PostgreSQL's manual. */
+final class Resolution {
+  private final List<Type> arguments;
+  private List<Match> matches;
+
+  private Resolution(List<Overload> overloads, List<Type> arguments) {
+    this.arguments = arguments;
+    this.matches =
+        overloads.stream().flatMap(overload -> Match.of(overload, arguments).stream()).toList();
+  }
+
+  /** The best overloads. The call is valid if there is exactly one. */
+  static List<Match> best(List<Overload> overloads, List<Type> arguments, boolean isOperator) {
+    Resolution resolution = new Resolution(overloads, arguments);
+    resolution.narrow(isOperator);
+    return resolution.matches;
+  }
+
+  private void narrow(boolean isOperator) {
+    List<Type> known =
+        arguments.stream().filter(type -> !type.is(Types.UNKNOWN)).distinct().toList();
+    if (isOperator && known.size() == 1) {
+      prefer(match -> positions().allMatch(i -> match.parameter(i).is(known.get(0))));
+    }
+    keepMost(Parameter::is);
+    keepMost(
+        (parameter, type) ->
+            parameter.is(type)
+                || (parameter.isPreferred() && parameter.category() == type.category()));
+    preferCategoriesForUnknowns();
+    if (known.size() == 1) {
+      List<Type> assumed = Collections.nCopies(arguments.size(), known.get(0));
+      prefer(match -> Match.of(match.overload(), assumed).isPresent());
+    }
+    prefer(match -> !match.overload().signature().isVariadic());
+  }
+
+  /** Keeps the overloads that pass a test for the most arguments. */
+  private void keepMost(BiPredicate<Parameter, Type> test) {
+    ToLongFunction<Match> score =
+        match -> positions().filter(i -> test.test(match.parameter(i), arguments.get(i))).count();
+    long best = matches.stream().mapToLong(score).max().orElse(0);
+    prefer(match -> score.applyAsLong(match) == best);
+  }
+
+  /** An unknown argument is a string if any overload takes one, or else what all of them take. */
+  private void preferCategoriesForUnknowns() {
+    Predicate<Match> fits = match -> true;
+    for (int i : positions().filter(at -> arguments.get(at).is(Types.UNKNOWN)).toArray()) {
+      List<Parameter> taken = matches.stream().map(match -> match.parameter(i)).toList();
+      Set<Character> categories =
+          taken.stream().map(Parameter::category).collect(Collectors.toSet());
+      if (!categories.contains('S') && categories.size() != 1) {
+        return;
+      }
+      char category = categories.contains('S') ? 'S' : Iterables.getOnlyElement(categories);
+      boolean hasPreferred =
+          taken.stream().anyMatch(type -> type.category() == category && type.isPreferred());
+      fits =
+          fits.and(
+              match ->
+                  match.parameter(i).category() == category
+                      && match.parameter(i).isPreferred() == hasPreferred);
+    }
+    prefer(fits);
+  }
+
+  /** Keeps the overloads that pass a test, unless none does. */
+  private void prefer(Predicate<Match> test) {
+    List<Match> kept = matches.stream().filter(test).toList();
+    matches = kept.isEmpty() ? matches : kept;
+  }
+
+  private IntStream positions() {
+    return IntStream.range(0, arguments.size());
+  }
+}

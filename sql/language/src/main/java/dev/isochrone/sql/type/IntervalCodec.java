@@ -1,0 +1,60 @@
+package dev.isochrone.sql.type;
+
+import com.google.common.collect.Iterables;
+import dev.isochrone.model.bytes.ByteWriter;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+
+/** The type {@code interval}. It prints in the style {@code postgres}. */
+final class IntervalCodec implements Codec<Interval> {
+  @Override
+  public Interval parse(String text, Environment environment) {
+    return new IntervalParser(text, IntervalFields.ALL).parse();
+  }
+
+  @Override
+  public String format(Interval value, Environment environment) {
+    List<String> parts = new ArrayList<>();
+    add(parts, value.months() / 12, "year");
+    add(parts, value.months() % 12, "mon");
+    add(parts, value.days(), "day");
+    if (value.micros() != 0 || parts.isEmpty()) {
+      parts.add((value.micros() < 0 ? "-" : plus(parts)) + TimeCodecs.clock(value.micros()));
+    }
+    return String.join(" ", parts);
+  }
+
+  private static void add(List<String> parts, int count, String unit) {
+    if (count != 0) {
+      parts.add((count < 0 ? "" : plus(parts)) + count + " " + unit + (count == 1 ? "" : "s"));
+    }
+  }
+
+  /** A positive part has a sign if it follows a negative one. */
+  private static String plus(List<String> parts) {
+    return Iterables.getLast(parts, "").startsWith("-") ? "+" : "";
+  }
+
+  @Override
+  public Interval decode(ByteBuffer in, Environment environment) {
+    long micros = in.getLong();
+    int days = in.getInt();
+    return new Interval(in.getInt(), days, micros);
+  }
+
+  @Override
+  public void encode(Interval value, ByteWriter out, Environment environment) {
+    out.u64(value.micros()).u32(value.days()).u32(value.months());
+  }
+
+  @Override
+  public int compare(Interval left, Interval right) {
+    return left.span().compareTo(right.span());
+  }
+
+  @Override
+  public Object hashKey(Interval value) {
+    return value.span();
+  }
+}

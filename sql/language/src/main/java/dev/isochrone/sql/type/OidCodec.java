@@ -1,0 +1,42 @@
+package dev.isochrone.sql.type;
+
+import dev.isochrone.model.bytes.ByteWriter;
+import java.nio.ByteBuffer;
+import java.util.regex.Pattern;
+
+/** Unsigned numbers of 32 bits. The types other than {@code oid} show the object's name. */
+record OidCodec(int typeOid) implements Codec<Long> {
+  static final long MAX = 0xFFFF_FFFFL;
+  private static final Pattern DIGITS = Pattern.compile("[0-9]+");
+
+  @Override
+  public Long parse(String text, Environment environment) {
+    if (typeOid == Types.OID.oid() || DIGITS.matcher(text).matches()) {
+      return IntegerCodec.parse(text, "oid", Integer.MIN_VALUE, MAX) & MAX;
+    }
+    return text.equals("-") ? 0 : environment.oidOf(typeOid, text);
+  }
+
+  @Override
+  public String format(Long value, Environment environment) {
+    if (typeOid == Types.OID.oid()) {
+      return value.toString();
+    }
+    return value == 0 ? "-" : environment.nameOf(typeOid, value);
+  }
+
+  @Override
+  public Long decode(ByteBuffer in, Environment environment) {
+    return in.getInt() & MAX;
+  }
+
+  @Override
+  public void encode(Long value, ByteWriter out, Environment environment) {
+    out.u32(value.intValue());
+  }
+
+  @Override
+  public int compare(Long left, Long right) {
+    return left.compareTo(right);
+  }
+}
