@@ -1,0 +1,114 @@
+package dev.isochrone.sql.bind;
+
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.function.Routines;
+import dev.isochrone.sql.optimize.Planner;
+import dev.isochrone.sql.plan.Context;
+import dev.isochrone.sql.plan.Library;
+import dev.isochrone.sql.plan.Slot;
+import dev.isochrone.sql.schema.Table;
+import dev.isochrone.sql.type.Type;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Function;
+
+/** What the binders of one statement share. */
+public final class Binding {
+  /** Views and {@code BETWEEN} can multiply the parts of a statement. */
+  private static final int PARTS_MAX = 2_000_000;
+
+  private final Resolver resolver;
+  private final Coercions coercions;
+  private final Planner planner;
+  private final List<Table> reads = new ArrayList<>();
+  private final Map<Integer, Integer> widths = new TreeMap<>();
+  private final Map<Integer, Set<Integer>> usedColumns = new TreeMap<>();
+  private int slotCount;
+  private int partCount;
+
+  Binding(Resolver resolver, List<Type> parameterTypes, Set<Integer> distantTables) {
+    this.resolver = resolver;
+    this.coercions = new Coercions(resolver, parameterTypes);
+    this.planner = new Planner(distantTables);
+  }
+
+  /**
+   * Binds a statement. It binds again if it turns out that a lookup could take values out of their
+   * residency domain.
+   */
+  public static <T> T bind(
+      Library library, Context context, List<Type> parameterTypes, Function<Binding, T> binder) {
+    Resolver resolver = new Resolver(library, context);
+    Binding first = new Binding(resolver, parameterTypes, Set.of());
+    T bound = binder.apply(first);
+    Set<Integer> distant = Residency.distant(first.reads);
+    return distant.isEmpty() ? bound : binder.apply(new Binding(resolver, parameterTypes, distant));
+  }
+
+  public Resolver resolver() {
+    return resolver;
+  }
+
+  public Coercions coercions() {
+    return coercions;
+  }
+
+  Routines routines() {
+    return resolver.library().routines();
+  }
+
+  public Planner planner() {
+    return planner;
+  }
+
+  /** One element for each mention of a table so far, also in views. */
+  public List<Table> reads() {
+    return reads;
+  }
+
+  /** The number of columns of each relation that the statement names, by its OID. */
+  Map<Integer, Integer> widths() {
+    return widths;
+  }
+
+  /** The numbers of the columns that the statement names, by the OIDs of their relations. */
+  Map<Integer, Set<Integer>> usedColumns() {
+    return usedColumns;
+  }
+
+  @CanIgnoreReturnValue
+  NamedValue use(NamedValue column, Scope scope) {
+    if (column.tableOid() != 0 && scope.view().isEmpty()) {
+      usedColumns
+          .computeIfAbsent(column.tableOid(), any -> new TreeSet<>())
+          .add(column.columnNumber());
+    }
+    return column;
+  }
+
+  public int slotCount() {
+    return slotCount;
+  }
+
+  public Slot slot(Type type, String relation, String name) {
+    countPart();
+    return new Slot(slotCount++, type, relation, name);
+  }
+
+  /** A slot for a computed value. */
+  Slot slot(Type type, String name) {
+    return slot(type, "", name);
+  }
+
+  void countPart() {
+    resolver.context().checkCancelled();
+    if (++partCount > PARTS_MAX) {
+      throw SqlState.STATEMENT_TOO_COMPLEX.error("the statement has more than %s parts", PARTS_MAX);
+    }
+  }
+}

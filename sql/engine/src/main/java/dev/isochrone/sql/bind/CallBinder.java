@@ -1,0 +1,207 @@
+package dev.isochrone.sql.bind;
+
+import dev.isochrone.sql.bind.Calls.Kind;
+import dev.isochrone.sql.error.SqlException;
+import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.operator.AggregateCall;
+import dev.isochrone.sql.operator.SortKey;
+import dev.isochrone.sql.operator.WindowCall;
+import dev.isochrone.sql.operator.WindowFunction;
+import dev.isochrone.sql.plan.Form;
+import dev.isochrone.sql.plan.Scalar;
+import dev.isochrone.sql.plan.Scalars;
+import dev.isochrone.sql.plan.Slot;
+import dev.isochrone.sql.syntax.Expr;
+import dev.isochrone.sql.syntax.Query;
+import dev.isochrone.sql.type.Type;
+import dev.isochrone.sql.type.Types;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Binds calls of functions and aggregates. */
+record CallBinder(ExprBinder exprs) {
+  private static final Set<String> SCHEMAS = Set.of("pg_catalog", "information_schema");
+  private static final Map<String, Form> CHOICES =
+      Map.of("coalesce", Form.COALESCE, "greatest", Form.GREATEST, "least", Form.LEAST);
+
+  /** The types whose names are also functions that cast to them. */
+  private static final Map<String, Type> CASTS =
+      Stream.of(
+              Types.BOOL,
+              Types.INT2,
+              Types.INT4,
+              Types.INT8,
+              Types.FLOAT4,
+              Types.FLOAT8,
+              Types.TEXT,
+              Types.NAME,
+              Types.OID,
+              Types.REGCLASS,
+              Types.DATE,
+              Types.TIMESTAMPTZ,
+              Types.UUID,
+              Types.JSON,
+              Types.JSONB)
+          .collect(Collectors.toUnmodifiableMap(Type::name, type -> type));
+
+  Scalar bind(Expr.Call call) {
+    String name = call.name().name();
+    if (!call.name().schema().stream().allMatch(SCHEMAS::contains)) {
+      throw SqlState.UNDEFINED_FUNCTION.error("function %s does not exist", call.name());
+    } else if (call.over().isPresent()) {
+      require(Kind.WINDOW);
+      WindowBinder windows = new WindowBinder(exprs.in("window function calls", Kind.AGGREGATE));
+      WindowCall bound = windows.bind(call);
+      return exprs
+          .calls()
+          .windowCalls()
+          .computeIfAbsent(
+              bound, any -> exprs.binding().slot(WindowBinder.resultType(bound), name));
+    } else if (WindowFunction.named(name).isPresent()) {
+      throw SqlState.WRONG_OBJECT_TYPE.error("window function %s requires an OVER clause", name);
+    } else if (exprs.binding().routines().isAggregate(name)) {
+      return aggregate(call);
+    }
+    requirePlain(call);
+    Scalar scalar = function(name, exprs.bind(call.arguments()));
+    if (exprs.binding().routines().isGenerator(name)) {
+      require(Kind.GENERATOR);
+      return exprs
+          .calls()
+          .generators()
+          .computeIfAbsent(scalar, any -> exprs.binding().slot(scalar.type(), name));
+    }
+    return scalar;
+  }
+
+  /** Binds a call in {@code FROM}, where a generator needs no slot of its own. */
+  Scalar inFrom(Expr.Call call) {
+    if (!exprs.binding().routines().isGenerator(call.name().name())) {
+      return exprs.bind(call);
+    }
+    requirePlain(call);
+    return function(call.name().name(), exprs.bind(call.arguments()));
+  }
+
+  private static void requirePlain(Expr.Call call) {
+    if (call.isStar()
+        || call.isDistinct()
+        || !call.orderBy().isEmpty()
+        || call.filter().isPresent()) {
+      throw SqlState.WRONG_OBJECT_TYPE.error("%s is not an aggregate function", call.name());
+    }
+  }
+
+  private void require(Kind kind) {
+    if (!exprs.allowed().contains(kind)) {
+      throw kind.misplacedIn(exprs.clause());
+    }
+  }
+
+  private Scalar function(String name, List<Scalar> arguments) {
+    Form choice = CHOICES.get(name);
+    Type cast = CASTS.get(name);
+    if (choice != null && !arguments.isEmpty()) {
+      Type type = Coercions.common(choice.name(), arguments);
+      List<Scalar> operands = exprs.coercions().implicit(arguments, type);
+      return choice.of(
+          type,
+          choice == Form.COALESCE
+              ? operands
+              : operands.stream().map(exprs.coercions()::ordered).toList());
+    } else if (name.equals("nullif") && arguments.size() == 2) {
+      return exprs.share(arguments.get(0), first -> nullIf(first, arguments.get(1)));
+    } else if (name.equals("pg_typeof") && arguments.size() == 1) {
+      return new Scalar.Constant(Types.REGTYPE, (long) arguments.get(0).type().oid());
+    } else if (cast != null && arguments.size() == 1) {
+      return exprs.coercions().explicit(arguments.get(0), cast);
+    }
+    return resolve(name, arguments);
+  }
+
+  Scalar.Call resolve(String name, List<Scalar> arguments) {
+    return exprs
+        .coercions()
+        .call(exprs.binding().routines().function(name, Coercions.types(arguments)), arguments);
+  }
+
+  /**
+   * The result has the type in which PostgreSQL compares the first value. It compares mixed
+   * integers, floats and times as they are.
+   */
+  private Scalar nullIf(Scalar first, Scalar second) {
+    Scalar.Call equality = exprs.coercions().operator("=", List.of(first, second));
+    Scalar compared = equality.operands().get(0);
+    boolean isKept =
+        Stream.of(
+                Set.of(Types.INT2, Types.INT4, Types.INT8),
+                Set.of(Types.FLOAT4, Types.FLOAT8),
+                Set.of(Types.DATE, Types.TIMESTAMP, Types.TIMESTAMPTZ),
+                Set.of(Types.NAME, Types.TEXT))
+            .anyMatch(
+                family ->
+                    family.contains(first.type().withoutModifier())
+                        && family.contains(compared.type().withoutModifier()));
+    Scalar result = isKept ? first : compared;
+    return Form.CASE.of(
+        result.type(), List.of(equality, new Scalar.Constant(result.type(), null), result));
+  }
+
+  private Scalar aggregate(Expr.Call call) {
+    require(Kind.AGGREGATE);
+    ExprBinder inner = exprs.in("aggregate function calls");
+    Scalar.Call resolved = resolveAggregate(call, inner);
+    List<SortKey> order = new ArrayList<>(sortKeys(call.orderBy(), inner));
+    if (call.isDistinct()) {
+      List<Scalar> written = inner.bind(call.arguments());
+      if (!order.stream().allMatch(key -> written.contains(key.value()))) {
+        throw SqlState.INVALID_COLUMN_REFERENCE.error(
+            "in an aggregate with DISTINCT, ORDER BY expressions must appear in argument list");
+      }
+      resolved
+          .operands()
+          .forEach(
+              argument ->
+                  order.add(new SortKey(exprs.coercions().ordered(argument), false, false)));
+    }
+    AggregateCall bound =
+        new AggregateCall(resolved, call.isDistinct(), order, filter(call, inner));
+    Set<Slot> slots = Scalars.slots(bound.scalars());
+    if (!slots.isEmpty() && Collections.disjoint(slots, exprs.calls().inputs())) {
+      throw SqlException.notSupported("an aggregate of only the columns of an outer query");
+    }
+    return exprs
+        .calls()
+        .aggregates()
+        .computeIfAbsent(bound, any -> exprs.binding().slot(resolved.type(), call.name().name()));
+  }
+
+  Scalar.Call resolveAggregate(Expr.Call call, ExprBinder arguments) {
+    Scalar.Call resolved = resolve(call.name().name(), arguments.bind(call.arguments()));
+    if (call.arguments().isEmpty() && !call.isStar()) {
+      throw SqlState.WRONG_OBJECT_TYPE.error(
+          "%s(*) must be used to call a parameterless aggregate function", call.name());
+    }
+    return resolved;
+  }
+
+  static Scalar filter(Expr.Call call, ExprBinder exprs) {
+    return call.filter().map(filter -> exprs.bool(filter, "FILTER")).orElse(Scalar.Constant.TRUE);
+  }
+
+  static List<SortKey> sortKeys(List<Query.SortKey> keys, ExprBinder exprs) {
+    return keys.stream()
+        .map(
+            key ->
+                new SortKey(
+                    exprs.bind(key.expr(), exprs.coercions()::ordered),
+                    key.isDescending(),
+                    key.areNullsFirst()))
+        .toList();
+  }
+}

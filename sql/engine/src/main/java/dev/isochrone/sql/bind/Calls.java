@@ -1,0 +1,57 @@
+package dev.isochrone.sql.bind;
+
+import dev.isochrone.sql.error.SqlException;
+import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.operator.AggregateCall;
+import dev.isochrone.sql.operator.WindowCall;
+import dev.isochrone.sql.plan.Node;
+import dev.isochrone.sql.plan.Scalar;
+import dev.isochrone.sql.plan.Slot;
+import dev.isochrone.sql.syntax.Window;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * The calls of one {@code SELECT} that nodes of their own compute. Its expressions read their
+ * results from slots.
+ *
+ * @param inputs the slots of its {@code FROM} clause
+ * @param windows its {@code WINDOW} clause
+ */
+public record Calls(
+    Set<Slot> inputs,
+    Map<String, Window> windows,
+    Map<AggregateCall, Slot> aggregates,
+    Map<WindowCall, Slot> windowCalls,
+    Map<Scalar, Slot> generators) {
+  static final Calls NONE = new Calls(Set.of(), Map.of(), Map.of(), Map.of(), Map.of());
+
+  /** The kinds of such calls. A generator is a function that returns rows. */
+  public enum Kind {
+    AGGREGATE("aggregate functions", SqlState.GROUPING_ERROR),
+    WINDOW("window functions", SqlState.WINDOWING_ERROR),
+    GENERATOR("set-returning functions", SqlState.FEATURE_NOT_SUPPORTED);
+
+    private final String plural;
+    private final SqlState state;
+
+    Kind(String plural, SqlState state) {
+      this.plural = plural;
+      this.state = state;
+    }
+
+    SqlException misplacedIn(String clause) {
+      return state.error("%s are not allowed in %s", plural, clause);
+    }
+  }
+
+  Calls(Node from, Map<String, Window> windows) {
+    this(
+        Set.copyOf(from.outputs()),
+        windows,
+        new LinkedHashMap<>(),
+        new LinkedHashMap<>(),
+        new LinkedHashMap<>());
+  }
+}

@@ -1,0 +1,152 @@
+package dev.isochrone.sql.bind;
+
+import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.function.Routine;
+import dev.isochrone.sql.plan.Scalar;
+import dev.isochrone.sql.type.Casts;
+import dev.isochrone.sql.type.Type;
+import dev.isochrone.sql.type.Types;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Converts scalars to the types of their uses. A literal or parameter without a type takes that of
+ * its first use.
+ */
+public final class Coercions {
+  private final Resolver resolver;
+  private final List<Type> parameterTypes;
+
+  Coercions(Resolver resolver, List<Type> parameterTypes) {
+    this.resolver = resolver;
+    this.parameterTypes = new ArrayList<>(parameterTypes);
+  }
+
+  Scalar parameter(int number) {
+    if (number < 1) {
+      throw SqlState.UNDEFINED_PARAMETER.error("there is no parameter $%s", number);
+    }
+    while (parameterTypes.size() < number) {
+      parameterTypes.add(Types.UNKNOWN);
+    }
+    return new Scalar.Parameter(parameterTypes.get(number - 1), number - 1);
+  }
+
+  /** The types of all parameters, once the whole statement is bound. */
+  public List<Type> parameterTypes() {
+    int unknown = parameterTypes.indexOf(Types.UNKNOWN);
+    if (unknown >= 0) {
+      throw SqlState.INDETERMINATE_DATATYPE.error(
+          "could not determine data type of parameter $%s", unknown + 1);
+    }
+    return List.copyOf(parameterTypes);
+  }
+
+  /** Empty if there is no cast for this use. */
+  private Optional<Scalar> find(Scalar value, Type type, Casts.Use use) {
+    Scalar typed =
+        value.type().equals(Types.UNKNOWN) ? adopt(value, type.withoutModifier()) : value;
+    boolean isExplicit = use == Casts.Use.EXPLICIT;
+    if (typed.type().equals(type)
+        || (!isExplicit && typed.type().is(type) && type.modifier() < 0)) {
+      return Optional.of(typed);
+    }
+    return Casts.find(typed.type(), type, use)
+        .map(cast -> new Scalar.Conversion(type, cast, typed, isExplicit));
+  }
+
+  private Scalar adopt(Scalar value, Type type) {
+    if (value instanceof Scalar.Constant constant) {
+      return new Scalar.Constant(
+          type,
+          constant.value() instanceof String text ? type.parse(text, resolver.context()) : null);
+    } else if (value instanceof Scalar.Parameter parameter) {
+      Type before = parameterTypes.set(parameter.index(), type);
+      if (!before.equals(Types.UNKNOWN) && !before.equals(type)) {
+        throw SqlState.AMBIGUOUS_PARAMETER
+            .error("inconsistent types deduced for parameter $%s", parameter.index() + 1)
+            .withDetail(before + " versus " + type);
+      }
+      return new Scalar.Parameter(type, parameter.index());
+    }
+    return value;
+  }
+
+  Scalar explicit(Scalar value, Type type) {
+    return find(value, type, Casts.Use.EXPLICIT)
+        .orElseThrow(
+            () -> SqlState.CANNOT_COERCE.error("cannot cast type %s to %s", value.type(), type));
+  }
+
+  Scalar implicit(Scalar value, Type type) {
+    return find(value, type, Casts.Use.IMPLICIT)
+        .orElseThrow(
+            () ->
+                SqlState.CANNOT_COERCE.error(
+                    "could not convert type %s to %s", value.type(), type));
+  }
+
+  /** Converts the value of a column. */
+  public Scalar assigned(Scalar value, Type type, String column) {
+    return find(value, type, Casts.Use.ASSIGNMENT)
+        .orElseThrow(
+            () ->
+                SqlState.DATATYPE_MISMATCH
+                    .error(
+                        "column \"%s\" is of type %s but expression is of type %s",
+                        column, type, value.type())
+                    .withHint("You will need to rewrite or cast the expression."));
+  }
+
+  /** Converts the argument of a clause, such as {@code WHERE}. */
+  Scalar argument(Scalar value, Type type, String clause) {
+    return find(value, type, Casts.Use.ASSIGNMENT)
+        .orElseThrow(
+            () ->
+                SqlState.DATATYPE_MISMATCH.error(
+                    "argument of %s must be type %s, not type %s", clause, type, value.type()));
+  }
+
+  /** Makes a value without a type text. */
+  Scalar typed(Scalar value) {
+    return value.type().equals(Types.UNKNOWN) ? implicit(value, Types.TEXT) : value;
+  }
+
+  /** A value for sorting or grouping. */
+  Scalar ordered(Scalar value) {
+    requireOrdered(value.type());
+    return typed(value);
+  }
+
+  static void requireOrdered(Type type) {
+    if (!type.isOrdered()) {
+      throw SqlState.UNDEFINED_FUNCTION.error(
+          "could not identify an equality or ordering operator for type %s", type);
+    }
+  }
+
+  List<Scalar> implicit(List<Scalar> values, Type type) {
+    return values.stream().map(value -> implicit(value, type)).toList();
+  }
+
+  static Type common(String construct, List<Scalar> values) {
+    return Casts.common(construct, types(values));
+  }
+
+  static List<Type> types(List<Scalar> values) {
+    return values.stream().map(Scalar::type).toList();
+  }
+
+  Scalar.Call call(Routine routine, List<Scalar> arguments) {
+    List<Scalar> converted = new ArrayList<>();
+    for (Scalar argument : arguments) {
+      converted.add(implicit(argument, routine.parameters().get(converted.size())));
+    }
+    return new Scalar.Call(routine, converted);
+  }
+
+  Scalar.Call operator(String symbol, List<Scalar> operands) {
+    return call(resolver.library().routines().operator(symbol, types(operands)), operands);
+  }
+}

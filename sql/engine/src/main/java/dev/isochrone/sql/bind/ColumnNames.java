@@ -1,0 +1,66 @@
+package dev.isochrone.sql.bind;
+
+import com.google.common.collect.Iterables;
+import dev.isochrone.sql.syntax.Expr;
+import dev.isochrone.sql.syntax.Query;
+import java.util.Locale;
+import java.util.Optional;
+
+/** The names that PostgreSQL gives to columns without an alias. */
+final class ColumnNames {
+  private ColumnNames() {}
+
+  static String of(Expr expr) {
+    return strong(expr).or(() -> weak(expr)).orElse("?column?");
+  }
+
+  /** A name that survives a cast. */
+  private static Optional<String> strong(Expr expr) {
+    if (expr instanceof Expr.Name name) {
+      return Optional.of(Iterables.getLast(name.parts()));
+    } else if (expr instanceof Expr.Field field) {
+      return Optional.of(field.name());
+    } else if (expr instanceof Expr.Call call) {
+      return Optional.of(call.name().name());
+    } else if (expr instanceof Expr.Subquery subquery) {
+      return Optional.of(
+          subquery.kind() == Expr.Subquery.Kind.SCALAR
+              ? first(subquery.query())
+              : subquery.kind().name().toLowerCase(Locale.ROOT));
+    } else if (expr instanceof Expr.ArrayOf || expr instanceof Expr.Row) {
+      return Optional.of(expr instanceof Expr.Row ? "row" : "array");
+    } else if (expr instanceof Expr.Case cases) {
+      return cases.otherwise().flatMap(ColumnNames::strong);
+    }
+    return expr instanceof Expr.Cast cast
+        ? strong(cast.operand())
+        : wrapped(expr).flatMap(ColumnNames::strong);
+  }
+
+  private static Optional<String> weak(Expr expr) {
+    if (expr instanceof Expr.Cast cast) {
+      return Optional.of(cast.type().name().name());
+    }
+    return expr instanceof Expr.Case
+        ? Optional.of("case")
+        : wrapped(expr).flatMap(ColumnNames::weak);
+  }
+
+  private static Optional<Expr> wrapped(Expr expr) {
+    if (expr instanceof Expr.Subscript subscript) {
+      return Optional.of(subscript.operand());
+    } else if (expr instanceof Expr.Slice slice) {
+      return Optional.of(slice.operand());
+    }
+    return expr instanceof Expr.Collate collate ? Optional.of(collate.operand()) : Optional.empty();
+  }
+
+  private static String first(Query query) {
+    if (query.body() instanceof Query.Select select) {
+      return select.items().get(0).alias().orElseGet(() -> of(select.items().get(0).expr()));
+    }
+    return query.body() instanceof Query.SetOperation operation
+        ? first(operation.left())
+        : "column1";
+  }
+}

@@ -1,0 +1,113 @@
+package dev.isochrone.sql.bind;
+
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Streams;
+import dev.isochrone.sql.error.SqlException;
+import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.plan.Form;
+import dev.isochrone.sql.plan.Scalar;
+import dev.isochrone.sql.syntax.Expr;
+import dev.isochrone.sql.syntax.Query;
+import dev.isochrone.sql.type.Type;
+import dev.isochrone.sql.type.Types;
+import java.util.List;
+import java.util.Optional;
+
+/** Binds arrays, rows and their parts. */
+record Composites(ExprBinder exprs) {
+  Scalar bind(Expr expr) {
+    if (expr instanceof Expr.ArrayOf array) {
+      return array(exprs.bind(array.elements()));
+    } else if (expr instanceof Expr.Row row) {
+      return row(row);
+    } else if (expr instanceof Expr.Star star) {
+      return exprs.scope().range(star.qualifier()).wholeRow();
+    } else if (expr instanceof Expr.Field field) {
+      return field(exprs.bind(field.operand()), field.name());
+    } else if (expr instanceof Expr.Subscript subscript) {
+      return subscript(exprs.bind(subscript.operand()), subscript.index());
+    }
+    Expr.Slice slice = (Expr.Slice) expr;
+    Scalar array = exprs.bind(slice.operand());
+    return Form.SLICE.of(
+        elementType(array).array(),
+        List.of(
+            array, bound(slice.from(), Integer.MIN_VALUE), bound(slice.to(), Integer.MAX_VALUE)));
+  }
+
+  private Scalar array(List<Scalar> elements) {
+    if (elements.isEmpty()) {
+      throw SqlState.INDETERMINATE_DATATYPE
+          .error("cannot determine type of empty array")
+          .withHint("Explicitly cast to the desired type, for example ARRAY[]::integer[].");
+    }
+    Type type = Coercions.common("ARRAY", elements);
+    return Form.ARRAY.of(type.array(), exprs.coercions().implicit(elements, type));
+  }
+
+  /** Refuses an array as an element of an array. */
+  static Scalar element(Scalar value) {
+    if (value.type().element().isPresent()) {
+      throw SqlException.notSupported("arrays of several dimensions");
+    }
+    return value;
+  }
+
+  private Scalar row(Expr.Row row) {
+    List<Scalar> values = fields(row).stream().map(exprs.coercions()::typed).toList();
+    return Form.ROW.of(
+        Types.record(
+            Streams.mapWithIndex(
+                    values.stream(),
+                    (value, index) -> new Type.Field("f" + (index + 1), value.type()))
+                .toList()),
+        values);
+  }
+
+  /** The values of a row as it is written, with {@code t.*} spread. */
+  List<Scalar> fields(Expr.Row row) {
+    return NamedValue.values(
+        exprs.items(
+            row.fields().stream().map(field -> new Query.Item(field, Optional.empty())).toList()));
+  }
+
+  static Scalar field(Scalar row, String name) {
+    int position = Iterables.indexOf(row.type().fields(), field -> field.name().equals(name));
+    if (position < 0) {
+      throw row.type().is(Types.RECORD)
+          ? SqlState.UNDEFINED_COLUMN.error(
+              "could not identify column \"%s\" in record data type", name)
+          : SqlState.WRONG_OBJECT_TYPE.error(
+              "column notation .%s applied to type %s, which is not a composite type",
+              name, row.type());
+    }
+    return Form.FIELD.of(
+        row.type().fields().get(position).type(),
+        List.of(row, new Scalar.Constant(Types.INT4, (long) position)));
+  }
+
+  private Scalar subscript(Scalar container, Expr index) {
+    return container.type().is(Types.JSONB)
+        ? exprs.coercions().operator("->", List.of(container, exprs.bind(index)))
+        : Form.SUBSCRIPT.of(elementType(container), List.of(container, index(index)));
+  }
+
+  private static Type elementType(Scalar array) {
+    return array
+        .type()
+        .element()
+        .orElseThrow(
+            () ->
+                SqlState.DATATYPE_MISMATCH.error(
+                    "cannot subscript type %s because it does not support subscripting",
+                    array.type()));
+  }
+
+  private Scalar bound(Optional<Expr> written, long otherwise) {
+    return written.map(this::index).orElse(new Scalar.Constant(Types.INT4, otherwise));
+  }
+
+  private Scalar index(Expr index) {
+    return exprs.bind(index, value -> exprs.coercions().argument(value, Types.INT4, "a subscript"));
+  }
+}

@@ -1,0 +1,258 @@
+package dev.isochrone.sql.bind;
+
+import com.google.common.collect.Lists;
+import com.google.common.collect.Sets;
+import com.google.common.primitives.Longs;
+import dev.isochrone.sql.error.SqlException;
+import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.plan.Form;
+import dev.isochrone.sql.plan.Scalar;
+import dev.isochrone.sql.plan.Scalar.Constant;
+import dev.isochrone.sql.plan.Scalars;
+import dev.isochrone.sql.plan.Slot;
+import dev.isochrone.sql.syntax.Expr;
+import dev.isochrone.sql.syntax.Query;
+import dev.isochrone.sql.type.Type;
+import dev.isochrone.sql.type.Types;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+
+/**
+ * Binds the expressions of one clause.
+ *
+ * @param clause its name in messages
+ * @param calls takes the calls that need nodes of their own
+ * @param allowed the kinds of these calls that the clause may have
+ */
+public record ExprBinder(
+    Binding binding, Scope scope, String clause, Calls calls, Set<Calls.Kind> allowed) {
+  private static final Set<String> COLLATIONS = Set.of("C", "POSIX", "default", "ucs_basic");
+
+  /** For a clause without aggregates, window functions and functions that return rows. */
+  public ExprBinder(Binding binding, Scope scope, String clause) {
+    this(binding, scope, clause, Calls.NONE, Set.of());
+  }
+
+  ExprBinder in(String other, Calls.Kind... kinds) {
+    return new ExprBinder(binding, scope, other, calls, Sets.intersection(allowed, Set.of(kinds)));
+  }
+
+  public Scalar bind(Expr expr) {
+    binding.countPart();
+    return at(expr, () -> bindValue(expr));
+  }
+
+  List<Scalar> bind(List<Expr> exprs) {
+    return exprs.stream().map(this::bind).toList();
+  }
+
+  /** Binds an expression and converts it. An error of the conversion points at the expression. */
+  public Scalar bind(Expr expr, UnaryOperator<Scalar> conversion) {
+    return at(expr, () -> conversion.apply(bind(expr)));
+  }
+
+  private static <T> T at(Expr expr, Supplier<T> step) {
+    try {
+      return step.get();
+    } catch (SqlException e) {
+      throw e.at(expr.at());
+    }
+  }
+
+  /**
+   * Binds a condition that selects rows, so null and false are the same to it. Returns its
+   * conjuncts.
+   */
+  public List<Scalar> conditions(Expr expr) {
+    if (expr instanceof Expr.Junction junction && junction.isAnd()) {
+      return junction.operands().stream().flatMap(operand -> conditions(operand).stream()).toList();
+    } else if (expr instanceof Expr.EachRow each
+        && !each.isAll()
+        && each.left() instanceof Expr.Row) {
+      return List.of(at(expr, () -> new SubqueryBinder(this).existsMatch(each)));
+    }
+    return Scalars.conjuncts(bool(expr, clause));
+  }
+
+  /** Binds a select list or {@code RETURNING}. */
+  public List<NamedValue> items(List<Query.Item> items) {
+    List<NamedValue> columns = new ArrayList<>();
+    for (Query.Item item : items) {
+      Expr expr = item.expr();
+      if (expr instanceof Expr.Star star) {
+        at(expr, () -> expand(star)).forEach(column -> columns.add(binding.use(column, scope)));
+      } else {
+        NamedValue column =
+            expr instanceof Expr.Name name
+                ? at(expr, () -> binding.use(scope.resolve(name.parts()), scope))
+                : new NamedValue(ColumnNames.of(expr), bind(expr));
+        columns.add(item.alias().map(column::named).orElse(column));
+      }
+    }
+    return columns;
+  }
+
+  private List<NamedValue> expand(Expr.Star star) {
+    if (star.qualifier().isEmpty() && scope.ranges().isEmpty()) {
+      throw SqlState.SYNTAX_ERROR.error("SELECT * with no tables specified is not valid");
+    }
+    return star.qualifier().isEmpty()
+        ? scope.ownColumns()
+        : scope.range(star.qualifier()).columns();
+  }
+
+  Coercions coercions() {
+    return binding.coercions();
+  }
+
+  Scalar bool(Expr expr, String construct) {
+    return bind(expr, value -> coercions().argument(value, Types.BOOL, construct));
+  }
+
+  private Scalar bindValue(Expr expr) {
+    if (expr instanceof Expr.Name name) {
+      return binding.use(scope.resolve(name.parts()), scope).value();
+    } else if (expr instanceof Expr.Literal literal) {
+      return literal(literal);
+    } else if (expr instanceof Expr.Parameter parameter) {
+      return coercions().parameter(parameter.number());
+    } else if (expr instanceof Expr.Operator operator) {
+      return new Comparisons(this).operator(operator);
+    } else if (expr instanceof Expr.Call call) {
+      return new CallBinder(this).bind(call);
+    } else if (expr instanceof Expr.Cast cast) {
+      return cast(cast);
+    } else if (expr instanceof Expr.Case cases) {
+      return cases(cases);
+    } else if (expr instanceof Expr.Subquery subquery) {
+      return new SubqueryBinder(this).bind(subquery);
+    } else if (expr instanceof Expr.Collate collate) {
+      return collate(collate);
+    } else if (expr instanceof Expr.Default) {
+      throw SqlState.SYNTAX_ERROR.error("DEFAULT is not allowed in this context");
+    }
+    return bindCondition(expr).orElseGet(() -> new Composites(this).bind(expr));
+  }
+
+  private Optional<Scalar> bindCondition(Expr expr) {
+    Scalar condition = null;
+    if (expr instanceof Expr.Junction junction) {
+      Form form = junction.isAnd() ? Form.AND : Form.OR;
+      condition =
+          form.of(
+              Types.BOOL,
+              junction.operands().stream().map(operand -> bool(operand, form.name())).toList());
+    } else if (expr instanceof Expr.Not not) {
+      condition = new Comparisons(this).negate(bool(not.operand(), "NOT"));
+    } else if (expr instanceof Expr.Is is) {
+      condition = is(is);
+    } else if (expr instanceof Expr.Distinct distinct) {
+      condition = new Comparisons(this).distinct(distinct);
+    } else if (expr instanceof Expr.In in) {
+      condition = new Comparisons(this).in(in);
+    } else if (expr instanceof Expr.EachElement each) {
+      condition =
+          new Comparisons(this)
+              .each(bind(each.left()), each.symbol(), each.isAll(), bind(each.array()));
+    } else if (expr instanceof Expr.EachRow each) {
+      condition = new SubqueryBinder(this).each(each);
+    }
+    return Optional.ofNullable(condition);
+  }
+
+  private Scalar literal(Expr.Literal literal) {
+    String text = literal.text();
+    Long integer = literal.kind() == Expr.Literal.Kind.INTEGER ? Longs.tryParse(text) : null;
+    if (integer != null) {
+      return new Constant(
+          integer.longValue() == integer.intValue() ? Types.INT4 : Types.INT8, integer);
+    }
+    return switch (literal.kind()) {
+      case INTEGER, DECIMAL ->
+          new Constant(Types.NUMERIC, Types.NUMERIC.parse(text, binding.resolver().context()));
+      case STRING -> new Constant(Types.UNKNOWN, text);
+      case BOOLEAN -> new Constant(Types.BOOL, Boolean.valueOf(text));
+      case NULL -> new Constant(Types.UNKNOWN, null);
+    };
+  }
+
+  private Scalar cast(Expr.Cast cast) {
+    Type type = binding.resolver().within(scope).type(cast.type());
+    if (cast.operand() instanceof Expr.ArrayOf array && type.element().isPresent()) {
+      Type element = type.element().get();
+      return Form.ARRAY.of(
+          type,
+          array.elements().stream()
+              .map(each -> coercions().explicit(Composites.element(bind(each)), element))
+              .toList());
+    }
+    return coercions().explicit(bind(cast.operand()), type);
+  }
+
+  private Scalar is(Expr.Is is) {
+    if (is.test() == Expr.Is.Test.NULL || is.test() == Expr.Is.Test.UNKNOWN) {
+      Scalar operand =
+          is.test() == Expr.Is.Test.NULL ? bind(is.operand()) : bool(is.operand(), "IS UNKNOWN");
+      return (is.isNegated() ? Form.IS_NOT_NULL : Form.IS_NULL).test(operand);
+    }
+    Scalar differs =
+        Form.IS_DISTINCT.test(
+            bool(is.operand(), "IS " + is.test()),
+            new Constant(Types.BOOL, is.test() == Expr.Is.Test.TRUE));
+    return is.isNegated() ? differs : Form.NOT.test(differs);
+  }
+
+  private Scalar cases(Expr.Case cases) {
+    if (cases.operand().isEmpty()) {
+      return cases(cases, when -> bool(when, "CASE/WHEN"));
+    }
+    return share(
+        coercions().typed(bind(cases.operand().get())),
+        operand ->
+            cases(
+                cases,
+                when -> bind(when, value -> coercions().operator("=", List.of(operand, value)))));
+  }
+
+  private Scalar cases(Expr.Case cases, Function<Expr, Scalar> toCondition) {
+    List<Scalar> conditions =
+        cases.whens().stream().map(when -> toCondition.apply(when.condition())).toList();
+    // As in PostgreSQL, ELSE has the first say in the type.
+    List<Scalar> results =
+        Lists.newArrayList(
+            cases.otherwise().map(this::bind).orElse(new Constant(Types.UNKNOWN, null)));
+    cases.whens().forEach(when -> results.add(bind(when.result())));
+    Type type = Coercions.common("CASE", results);
+    List<Scalar> operands = new ArrayList<>();
+    for (int i = 0; i < conditions.size(); i++) {
+      operands.add(conditions.get(i));
+      operands.add(coercions().implicit(results.get(i + 1), type));
+    }
+    operands.add(coercions().implicit(results.get(0), type));
+    return Form.CASE.of(type, operands);
+  }
+
+  private Scalar collate(Expr.Collate collate) {
+    if (!COLLATIONS.contains(collate.collation())) {
+      throw SqlException.notSupported("collations other than \"C\"");
+    }
+    return bind(collate.operand());
+  }
+
+  /**
+   * Builds an expression that mentions a value several times. Only a small value without effects is
+   * repeated.
+   */
+  Scalar share(Scalar value, UnaryOperator<Scalar> body) {
+    if (!value.isVolatile() && Scalars.parts(value).limit(64).count() < 64) {
+      return body.apply(value);
+    }
+    Slot slot = binding.slot(value.type(), "");
+    return new Scalar.Let(slot, value, body.apply(slot));
+  }
+}

@@ -1,0 +1,54 @@
+package dev.isochrone.sql.bind;
+
+import dev.isochrone.sql.error.SqlException;
+import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.plan.Context;
+import dev.isochrone.sql.plan.Library;
+import dev.isochrone.sql.plan.Scalar;
+import dev.isochrone.sql.plan.Scalars;
+import dev.isochrone.sql.plan.Slot;
+import dev.isochrone.sql.plan.Subquery;
+import dev.isochrone.sql.syntax.Expr;
+import dev.isochrone.sql.type.Type;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/** Binds the expressions in definitions: checks, defaults and {@code USING}. */
+public final class Expressions {
+  private Expressions() {}
+
+  /** Binds an expression over the columns of one row, and converts it as for an assignment. */
+  public static RowExpression over(
+      Library library,
+      Context context,
+      String tableName,
+      List<Type.Field> columns,
+      Expr expr,
+      Type wanted,
+      String clause) {
+    Binding binding = new Binding(new Resolver(library, context), List.of(), Set.of());
+    List<Slot> slots =
+        columns.stream()
+            .map(column -> binding.slot(column.type(), tableName, column.name()))
+            .toList();
+    Range row =
+        new Range(
+            tableName,
+            slots.stream().map(slot -> new NamedValue(slot.name(), slot)).toList(),
+            Scalar.Constant.TRUE,
+            Optional.empty(),
+            /* isOpen= */ true);
+    Scalar scalar =
+        new ExprBinder(binding, Scope.EMPTY.with(List.of(row)), clause)
+            .bind(expr, value -> binding.coercions().argument(value, wanted, clause));
+    if (Scalars.parts(scalar).anyMatch(Subquery.class::isInstance)) {
+      throw SqlException.notSupported("a subquery in " + clause).at(expr.at());
+    } else if (Scalars.parts(scalar).anyMatch(Scalar.Parameter.class::isInstance)) {
+      throw SqlState.UNDEFINED_PARAMETER
+          .error("there are no parameters in %s", clause)
+          .at(expr.at());
+    }
+    return new RowExpression(scalar, slots, binding.slotCount(), context);
+  }
+}

@@ -1,0 +1,221 @@
+package dev.isochrone.sql.bind;
+
+import com.google.common.collect.Streams;
+import dev.isochrone.sql.error.SqlException;
+import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.operator.CatalogScan;
+import dev.isochrone.sql.operator.Expand;
+import dev.isochrone.sql.operator.Join;
+import dev.isochrone.sql.operator.Scan;
+import dev.isochrone.sql.operator.Values;
+import dev.isochrone.sql.plan.Node;
+import dev.isochrone.sql.plan.Scalar;
+import dev.isochrone.sql.plan.Slot;
+import dev.isochrone.sql.plan.SystemTable;
+import dev.isochrone.sql.schema.Column;
+import dev.isochrone.sql.schema.Relation;
+import dev.isochrone.sql.schema.Table;
+import dev.isochrone.sql.schema.View;
+import dev.isochrone.sql.syntax.Expr;
+import dev.isochrone.sql.syntax.From;
+import dev.isochrone.sql.syntax.Parser;
+import dev.isochrone.sql.syntax.QualifiedName;
+import dev.isochrone.sql.syntax.Query;
+import dev.isochrone.sql.type.Types;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/** Binds {@code FROM} clauses. */
+public record FromBinder(Binding binding, Scope outer) {
+  /** The planner's work grows with the cube of this. */
+  private static final int RANGES_MAX = 200;
+
+  /** Items of {@code FROM}, joined, with their names. */
+  public record Source(Node node, List<Range> ranges) {}
+
+  /** Joins items to a first source. */
+  public Source bind(Source first, List<From> items) {
+    Source all = first;
+    for (From item : items) {
+      Source next = bind(item, all.ranges());
+      all =
+          new Source(
+              new Join(all.node(), next.node(), /* isOuter= */ false),
+              combine(all.ranges(), next.ranges()));
+    }
+    return all;
+  }
+
+  Source bind(List<From> items) {
+    return items.isEmpty()
+        ? new Source(Values.oneRow(), List.of())
+        : bind(bind(items.get(0), List.of()), items.subList(1, items.size()));
+  }
+
+  /** Binds an item, whose functions and lateral queries see the ranges before it. */
+  Source bind(From item, List<Range> before) {
+    if (item instanceof From.Named named) {
+      return named(named);
+    } else if (item instanceof From.Derived derived) {
+      return derived(
+          new QueryBinder(binding, derived.isLateral() ? outer.with(before) : outer)
+              .bind(derived.query()),
+          derived.alias());
+    } else if (item instanceof From.Function function) {
+      return function(function, outer.with(before));
+    }
+    return new JoinBinder(this).bind((From.Join) item, before);
+  }
+
+  static List<Range> combine(List<Range> left, List<Range> right) {
+    List<Range> all = new ArrayList<>(left);
+    for (Range range : right) {
+      if (!range.name().isEmpty()
+          && left.stream().anyMatch(other -> other.name().equals(range.name()))) {
+        throw SqlState.DUPLICATE_ALIAS.error(
+            "table name \"%s\" specified more than once", range.name());
+      }
+      all.add(range);
+    }
+    if (all.size() > RANGES_MAX) {
+      throw SqlState.STATEMENT_TOO_COMPLEX.error(
+          "a FROM clause can have at most %s tables and joins", RANGES_MAX);
+    }
+    return all;
+  }
+
+  private Source named(From.Named named) {
+    QualifiedName name = named.name();
+    Resolver resolver = binding.resolver().within(outer);
+    From.Alias alias = named.alias().orElse(new From.Alias(name.at(), name.name(), List.of()));
+    Optional<Supplier<Rows>> common =
+        name.schema().isPresent() ? Optional.empty() : outer.commonTable(name.name());
+    Optional<Rows> computed =
+        common.map(Supplier::get).or(() -> resolver.systemTable(name).map(this::catalog));
+    if (computed.isPresent()) {
+      return derived(computed.get(), alias);
+    }
+    Relation relation = resolver.relation(name);
+    if (relation instanceof Table table) {
+      binding.reads().add(table);
+      return table(table, width(table, table.columns().size()), alias);
+    } else if (relation instanceof View view) {
+      Rows rows =
+          new QueryBinder(binding, Scope.of(view)).bind((Query) Parser.parse(view.text()).get(0));
+      List<NamedValue> columns = new ArrayList<>();
+      for (Column column : view.columns().subList(0, width(view, view.columns().size()))) {
+        columns.add(
+            new NamedValue(
+                column.name(), rows.values().get(columns.size()), view.oid(), column.number()));
+      }
+      return derived(new Rows(rows.node(), columns), alias);
+    }
+    throw SqlException.notSupported("reading an index or a sequence like a table").at(name.at());
+  }
+
+  /** A view does not see the columns that were added after it. */
+  private int width(Relation relation, int columnCount) {
+    if (outer.view().isPresent()) {
+      return Math.min(
+          columnCount, outer.view().get().widths().getOrDefault(relation.oid(), columnCount));
+    }
+    binding.widths().put(relation.oid(), columnCount);
+    return columnCount;
+  }
+
+  /** A table with its first columns. */
+  public Source table(Table table, int width, From.Alias alias) {
+    if (!binding.resolver().context().store().canSee(table.spec())) {
+      throw SqlState.INSUFFICIENT_PRIVILEGE
+          .error("permission denied for table %s", table.name())
+          .withHint("Ask an administrator for a grant on it.");
+    }
+    List<Slot> slots = new ArrayList<>();
+    List<NamedValue> columns = new ArrayList<>();
+    for (Column column : table.columns()) {
+      Slot slot = binding.slot(column.type(), alias.name(), column.name());
+      slots.add(slot);
+      columns.add(new NamedValue(column.name(), slot, table.oid(), column.number()));
+    }
+    Slot key = binding.slot(Types.BOOL, alias.name(), "");
+    slots.add(key);
+    Scan scan = new Scan(table, slots);
+    List<NamedValue> visible =
+        new Rows(scan, columns.subList(0, width)).rename(alias.name(), alias.columns()).columns();
+    return new Source(
+        scan,
+        List.of(new Range(alias.name(), visible, key, Optional.of(scan), /* isOpen= */ true)));
+  }
+
+  private Rows catalog(SystemTable table) {
+    List<Slot> slots =
+        table.columns().stream()
+            .map(column -> binding.slot(column.type(), table.name(), column.name()))
+            .toList();
+    return new Rows(
+        new CatalogScan(table, slots),
+        Streams.mapWithIndex(
+                slots.stream(),
+                (slot, index) -> new NamedValue(slot.name(), slot, table.oid(), (int) index + 1))
+            .toList());
+  }
+
+  /** Gives rows slots of their own, which an outer join can clear. */
+  private Source derived(Rows rows, From.Alias alias) {
+    List<NamedValue> columns =
+        new ArrayList<>(rows.rename(alias.name(), alias.columns()).columns());
+    columns.add(new NamedValue("", Scalar.Constant.TRUE));
+    Rows own = new Rows(rows.node(), columns).project(binding, alias.name());
+    int width = rows.columns().size();
+    return new Source(
+        own.node(),
+        List.of(
+            new Range(
+                alias.name(),
+                own.columns().subList(0, width),
+                own.values().get(width),
+                Optional.empty(),
+                /* isOpen= */ true)));
+  }
+
+  /** {@code unnest} with several arrays is one call for each. */
+  private Source function(From.Function function, Scope scope) {
+    Expr.Call call = function.call();
+    String name = call.name().name();
+    From.Alias alias = function.alias().orElse(new From.Alias(call.at(), name, List.of()));
+    CallBinder binder = new CallBinder(new ExprBinder(binding, scope, "functions in FROM"));
+    List<Scalar> calls =
+        name.equals("unnest") && call.arguments().size() > 1
+            ? binder.exprs().bind(call.arguments()).stream()
+                .<Scalar>map(array -> binder.resolve(name, List.of(array)))
+                .toList()
+            : List.of(binder.inFrom(call));
+    List<Slot> results = calls.stream().map(each -> binding.slot(each.type(), name)).toList();
+    List<NamedValue> columns = new ArrayList<>();
+    for (Slot result : results) {
+      if (result.type().fields().isEmpty()) {
+        columns.add(
+            new NamedValue(
+                name.contains("_array_elements")
+                    ? "value"
+                    : results.size() == 1 ? alias.name() : name,
+                result));
+      }
+      result
+          .type()
+          .fields()
+          .forEach(
+              field ->
+                  columns.add(
+                      new NamedValue(field.name(), Composites.field(result, field.name()))));
+    }
+    Slot ordinality = binding.slot(Types.INT8, "ordinality");
+    if (function.hasOrdinality()) {
+      columns.add(new NamedValue("ordinality", ordinality));
+    }
+    return derived(
+        new Rows(new Expand(Values.oneRow(), calls, results, ordinality), columns), alias);
+  }
+}

@@ -1,0 +1,83 @@
+package dev.isochrone.sql.bind;
+
+import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.operator.Aggregate;
+import dev.isochrone.sql.operator.AggregateCall;
+import dev.isochrone.sql.operator.Scan;
+import dev.isochrone.sql.plan.Node;
+import dev.isochrone.sql.plan.Scalar;
+import dev.isochrone.sql.plan.Scalars;
+import dev.isochrone.sql.plan.Slot;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * Rewrites the expressions of a query with groups, so that they read only the keys, what these
+ * determine, and aggregates.
+ */
+final class Grouping {
+  private final Node input;
+  private final Set<Slot> inputs;
+
+  /** A key that is a column stays in its slot, where subqueries look for it. */
+  private final Map<Scalar, Slot> keys = new LinkedHashMap<>();
+
+  /** The columns of the tables whose primary keys are among the keys. */
+  private final Set<Slot> determined = new HashSet<>();
+
+  private final Set<Slot> dependents = new LinkedHashSet<>();
+
+  Grouping(Binding binding, Node input, List<Scalar> keyValues, List<Range> ranges) {
+    this.input = input;
+    this.inputs = Set.copyOf(input.outputs());
+    keyValues.forEach(
+        key ->
+            keys.put(
+                key,
+                key instanceof Slot slot && inputs.contains(slot)
+                    ? slot
+                    : binding.slot(key.type(), "key")));
+    for (Range range : ranges) {
+      range.scan().filter(this::hasKeyOf).ifPresent(scan -> determined.addAll(scan.outputs()));
+    }
+  }
+
+  private boolean hasKeyOf(Scan scan) {
+    List<Integer> primary = scan.table().primary().columns();
+    return !primary.isEmpty()
+        && primary.stream().map(scan.outputs()::get).allMatch(keys::containsKey);
+  }
+
+  Scalar over(Scalar scalar) {
+    Scalar grouped = Scalars.replace(scalar, keys);
+    for (Slot slot : Scalars.slots(grouped)) {
+      if (inputs.contains(slot) && !keys.containsKey(slot)) {
+        if (!determined.contains(slot)) {
+          throw SqlState.GROUPING_ERROR.error(
+              "column \"%s\" must appear in the GROUP BY clause or be used in an aggregate function",
+              slot);
+        }
+        dependents.add(slot);
+      }
+    }
+    return grouped;
+  }
+
+  /** The node, once all expressions are rewritten. */
+  Node node(Map<AggregateCall, Slot> aggregates) {
+    return new Aggregate(
+        input,
+        List.copyOf(keys.keySet()),
+        List.copyOf(dependents),
+        List.copyOf(aggregates.keySet()),
+        Stream.of(keys.values(), dependents, aggregates.values())
+            .flatMap(Collection::stream)
+            .toList());
+  }
+}

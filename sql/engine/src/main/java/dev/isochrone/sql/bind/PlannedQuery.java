@@ -1,0 +1,80 @@
+package dev.isochrone.sql.bind;
+
+import com.google.common.collect.AbstractIterator;
+import dev.isochrone.sql.operator.Filter;
+import dev.isochrone.sql.operator.Limit;
+import dev.isochrone.sql.operator.Lock;
+import dev.isochrone.sql.operator.Project;
+import dev.isochrone.sql.operator.Scan;
+import dev.isochrone.sql.plan.Command;
+import dev.isochrone.sql.plan.Context;
+import dev.isochrone.sql.plan.Execution;
+import dev.isochrone.sql.plan.Node;
+import dev.isochrone.sql.plan.Result;
+import dev.isochrone.sql.plan.ResultColumn;
+import dev.isochrone.sql.schema.Table;
+import dev.isochrone.sql.store.StoreTransaction.Guard;
+import dev.isochrone.sql.type.Type;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A query that is ready to run.
+ *
+ * @param reads one element for each mention of a table, also in views
+ * @param widths the number of columns of each relation that it names, by its OID
+ * @param usedColumns the numbers of the columns that it names, likewise
+ */
+public record PlannedQuery(
+    Node node,
+    List<ResultColumn> resultColumns,
+    List<Type> parameterTypes,
+    int slotCount,
+    List<Table> reads,
+    Map<Integer, Integer> widths,
+    Map<Integer, Set<Integer>> usedColumns)
+    implements Command {
+  @Override
+  public Optional<List<ResultColumn>> columns() {
+    return Optional.of(resultColumns);
+  }
+
+  @Override
+  public boolean isWrite() {
+    return node.allNodes()
+        .anyMatch(
+            each ->
+                each instanceof Lock || (each instanceof Scan scan && scan.guard() == Guard.LOCK));
+  }
+
+  @Override
+  public boolean isOneRead() {
+    Node last = node;
+    while (last instanceof Project || last instanceof Filter || last instanceof Limit) {
+      last = last.inputs().get(0);
+    }
+    return reads.size() == 1
+        && last instanceof Scan scan
+        && scan.isOneRow()
+        && scan.guard() == Guard.NONE;
+  }
+
+  @Override
+  public Result run(Context context, @Nullable Object[] parameters) {
+    Execution run = new Execution(context, parameters, slotCount);
+    Node.Cursor cursor = node.open(run);
+    Iterator<@Nullable Object[]> rows =
+        new AbstractIterator<>() {
+          @Override
+          protected @Nullable Object @Nullable [] computeNext() {
+            return cursor.next() ? run.evaluate(node.outputs()) : endOfData();
+          }
+        };
+    return new Result(rows, "SELECT", OptionalLong.empty());
+  }
+}

@@ -1,0 +1,227 @@
+package dev.isochrone.sql.bind;
+
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Lists;
+import com.google.common.collect.Streams;
+import dev.isochrone.sql.error.SqlException;
+import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.operator.CommonTable;
+import dev.isochrone.sql.operator.Distinct;
+import dev.isochrone.sql.operator.Intersect;
+import dev.isochrone.sql.operator.Project;
+import dev.isochrone.sql.operator.Recursion;
+import dev.isochrone.sql.operator.Union;
+import dev.isochrone.sql.operator.Values;
+import dev.isochrone.sql.plan.Node;
+import dev.isochrone.sql.plan.Scalar;
+import dev.isochrone.sql.plan.Slot;
+import dev.isochrone.sql.syntax.Query;
+import dev.isochrone.sql.type.Type;
+import dev.isochrone.sql.type.Types;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+
+/** Binds queries: their {@code WITH} clauses, {@code VALUES} and set operations. */
+public record QueryBinder(Binding binding, Scope outer) {
+  private static final int COLUMNS_MAX = 1_664;
+
+  public Rows bind(Query query) {
+    Rows rows = with(query.with(), scope -> new QueryBinder(binding, scope).body(query));
+    if (rows.columns().size() > COLUMNS_MAX) {
+      throw SqlState.TOO_MANY_COLUMNS.error(
+          "target lists can have at most %s entries", COLUMNS_MAX);
+    }
+    return rows;
+  }
+
+  /** Binds something in the scope of a {@code WITH} clause. */
+  public <T> T with(Query.With with, Function<Scope, T> body) {
+    Scope scope = outer;
+    Set<String> names = new HashSet<>();
+    for (Query.CommonTable table : with.tables()) {
+      if (!names.add(table.name())) {
+        throw SqlState.DUPLICATE_ALIAS
+            .error("WITH query name \"%s\" specified more than once", table.name())
+            .at(table.at());
+      }
+      if (with.isRecursive()) {
+        scope =
+            scope.with(
+                table.name(),
+                () -> {
+                  throw SqlException.notSupported(
+                      "using \"" + table.name() + "\" before its definition, or before its UNION");
+                });
+      }
+    }
+    List<CommonTable> tables = new ArrayList<>();
+    for (Query.CommonTable written : with.tables()) {
+      QueryBinder binder = new QueryBinder(binding, scope);
+      Rows rows =
+          (with.isRecursive() ? binder.recursive(written) : binder.bind(written.query()))
+              .rename(written.name(), written.columns())
+              .project(binding, written.name());
+      CommonTable table = new CommonTable(written.name(), rows.node());
+      tables.add(table);
+      scope = scope.with(written.name(), () -> alike(rows, table::use));
+    }
+    T bound = body.apply(scope);
+    tables.forEach(CommonTable::onScopeEnd);
+    return bound;
+  }
+
+  /** A node with new slots for the columns of other rows. */
+  private Rows alike(Rows model, Function<List<Slot>, Node> node) {
+    List<Slot> slots =
+        model.columns().stream()
+            .map(column -> binding.slot(column.value().type(), column.name()))
+            .toList();
+    return new Rows(node.apply(slots), model.columns()).withValues(List.copyOf(slots));
+  }
+
+  private Rows recursive(Query.CommonTable table) {
+    Query query = table.query();
+    if (!(query.body() instanceof Query.SetOperation union)
+        || union.kind() != Query.SetOperation.Kind.UNION
+        || !query.equals(
+            new Query(
+                Query.With.NONE, union, List.of(), Optional.empty(), Optional.empty(), false))) {
+      return bind(query);
+    }
+    Rows seed = bind(union.left()).rename(table.name(), table.columns()).project(binding, "");
+    Slot work = binding.slot(Types.VOID, table.name());
+    List<Rows> uses = new ArrayList<>();
+    Rows step =
+        new QueryBinder(
+                binding,
+                outer.with(
+                    table.name(),
+                    () -> {
+                      uses.add(alike(seed, slots -> new Recursion.WorkScan(work, slots)));
+                      return Iterables.getLast(uses);
+                    }))
+            .bind(union.right());
+    if (uses.isEmpty()) {
+      return combine(union, seed, step);
+    } else if (uses.size() > 1) {
+      throw SqlState.INVALID_RECURSION
+          .error("recursive reference to query \"%s\" must not appear more than once", table.name())
+          .at(table.at());
+    }
+    List<Type> types = commonTypes(union, seed, step);
+    if (!types.equals(Coercions.types(seed.values()))) {
+      throw SqlState.DATATYPE_MISMATCH
+          .error(
+              "recursive query \"%s\" has the types %s in its non-recursive term, but %s overall",
+              table.name(), Coercions.types(seed.values()), types)
+          .withHint("Cast the output of the non-recursive term to the correct type.")
+          .at(table.at());
+    }
+    return alike(
+        seed,
+        slots ->
+            new Recursion(seed.node(), convert(step, types).node(), work, union.isAll(), slots));
+  }
+
+  private Rows body(Query query) {
+    if (query.body() instanceof Query.Select select) {
+      return new SelectBinder(binding, outer, query, select).bind();
+    } else if (query.isForUpdate()) {
+      throw SqlException.notSupported("FOR UPDATE with VALUES, UNION, INTERSECT or EXCEPT");
+    }
+    Rows rows =
+        query.body() instanceof Query.SetOperation operation
+            ? combine(operation, bind(operation.left()), bind(operation.right()))
+            : values((Query.Values) query.body());
+    Scope scope =
+        outer.with(
+            List.of(
+                new Range(
+                    "",
+                    rows.columns(),
+                    Scalar.Constant.TRUE,
+                    Optional.empty(),
+                    /* isOpen= */ true)));
+    return Ordering.bind(
+            query, List.of(), rows.columns(), new ExprBinder(binding, scope, "ORDER BY"))
+        .apply(rows, Optional.empty());
+  }
+
+  private Rows values(Query.Values values) {
+    ExprBinder exprs = new ExprBinder(binding, outer, "VALUES");
+    List<List<Scalar>> rows = values.rows().stream().map(exprs::bind).toList();
+    int width = rows.get(0).size();
+    if (rows.stream().anyMatch(row -> row.size() != width)) {
+      throw SqlState.SYNTAX_ERROR.error("VALUES lists must all be the same length");
+    }
+    List<Slot> slots =
+        IntStream.range(0, width)
+            .mapToObj(
+                column ->
+                    binding.slot(
+                        Coercions.common("VALUES", Lists.transform(rows, row -> row.get(column))),
+                        "column" + (column + 1)))
+            .toList();
+    List<Type> types = Lists.transform(slots, Slot::type);
+    return new Rows(
+        new Values(slots, rows.stream().map(row -> convert(row, types)).toList()),
+        slots.stream().map(slot -> new NamedValue(slot.name(), slot)).toList());
+  }
+
+  private Rows combine(Query.SetOperation operation, Rows leftRows, Rows rightRows) {
+    List<Type> types = commonTypes(operation, leftRows, rightRows);
+    Rows left = convert(leftRows, types);
+    Node right = convert(rightRows, types).node();
+    List<Slot> slots =
+        Streams.zip(
+                left.columns().stream(),
+                types.stream(),
+                (column, type) -> binding.slot(type, column.name()))
+            .toList();
+    Node node;
+    if (operation.kind() == Query.SetOperation.Kind.UNION) {
+      Node both = new Union(List.of(left.node(), right), slots);
+      node = operation.isAll() ? both : new Distinct(both, slots);
+    } else {
+      Node first = operation.isAll() ? left.node() : new Distinct(left.node(), left.values());
+      node =
+          new Project(
+              new Intersect(first, right, operation.kind() == Query.SetOperation.Kind.EXCEPT),
+              slots,
+              left.values());
+    }
+    return new Rows(node, slots.stream().map(slot -> new NamedValue(slot.name(), slot)).toList());
+  }
+
+  private List<Type> commonTypes(Query.SetOperation operation, Rows left, Rows right) {
+    String name = operation.kind().name();
+    if (left.columns().size() != right.columns().size()) {
+      throw SqlState.SYNTAX_ERROR
+          .error("each %s query must have the same number of columns", name)
+          .at(operation.at());
+    }
+    List<Type> types =
+        Streams.zip(
+                left.values().stream(),
+                right.values().stream(),
+                (a, b) -> Coercions.common(name, List.of(a, b)))
+            .toList();
+    if (!operation.isAll() || operation.kind() != Query.SetOperation.Kind.UNION) {
+      types.forEach(Coercions::requireOrdered);
+    }
+    return types;
+  }
+
+  private Rows convert(Rows rows, List<Type> types) {
+    return rows.withValues(convert(rows.values(), types)).project(binding, "");
+  }
+
+  private List<Scalar> convert(List<Scalar> values, List<Type> types) {
+    return Streams.zip(values.stream(), types.stream(), binding.coercions()::implicit).toList();
+  }
+}

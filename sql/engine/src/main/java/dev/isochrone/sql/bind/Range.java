@@ -1,0 +1,51 @@
+package dev.isochrone.sql.bind;
+
+import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.operator.Scan;
+import dev.isochrone.sql.plan.Form;
+import dev.isochrone.sql.plan.Scalar;
+import dev.isochrone.sql.type.Type;
+import dev.isochrone.sql.type.Types;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The names that an item of {@code FROM} provides.
+ *
+ * @param name empty for a join without an alias
+ * @param presence is null if an outer join has found no row of the item
+ * @param isOpen whether its columns can be named without it. The parts of a join are not open,
+ *     because the join has their columns
+ */
+public record Range(
+    String name, List<NamedValue> columns, Scalar presence, Optional<Scan> scan, boolean isOpen) {
+  Range closed() {
+    return new Range(name, columns, presence, scan, /* isOpen= */ false);
+  }
+
+  Optional<NamedValue> column(String wanted) {
+    return only(wanted, columns.stream().filter(column -> column.name().equals(wanted)).toList());
+  }
+
+  static Optional<NamedValue> only(String name, List<NamedValue> found) {
+    if (found.size() > 1) {
+      throw SqlState.AMBIGUOUS_COLUMN.error("column reference \"%s\" is ambiguous", name);
+    }
+    return found.stream().findFirst();
+  }
+
+  /** All its columns as one value. */
+  Scalar wholeRow() {
+    Type type =
+        Types.record(
+            columns.stream()
+                .map(column -> new Type.Field(column.name(), column.value().type()))
+                .toList());
+    return Form.CASE.of(
+        type,
+        List.of(
+            Form.IS_NULL.test(presence),
+            new Scalar.Constant(type, null),
+            Form.ROW.of(type, NamedValue.values(columns))));
+  }
+}

@@ -1,0 +1,44 @@
+package dev.isochrone.sql.bind;
+
+import dev.isochrone.model.table.DomainName;
+import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.schema.Table;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** Keeps what a statement derives from rows in the residency domains of their tables. */
+public final class Residency {
+  private Residency() {}
+
+  /** Refuses to write to a table that is stored where a table that was read must not be. */
+  public static void requireKept(List<Table> reads, Table target) {
+    for (Table source : reads) {
+      if (!isWithin(target, source)) {
+        throw SqlState.INSUFFICIENT_PRIVILEGE
+            .error(
+                "rows of \"%s\" must not be written to \"%s\", which is stored outside their residency domain",
+                source.name(), target.name())
+            .withHint("Give both tables the same residency.");
+      }
+    }
+  }
+
+  /** The OIDs of the tables that must not be sent values from the others. */
+  static Set<Integer> distant(List<Table> reads) {
+    List<Table> resident = reads.stream().filter(table -> !domains(table).isEmpty()).toList();
+    return reads.stream()
+        .filter(table -> !resident.stream().allMatch(source -> isWithin(table, source)))
+        .map(Table::oid)
+        .collect(Collectors.toSet());
+  }
+
+  private static boolean isWithin(Table table, Table source) {
+    return domains(source).isEmpty()
+        || (!domains(table).isEmpty() && domains(source).containsAll(domains(table)));
+  }
+
+  private static Set<DomainName> domains(Table table) {
+    return table.spec().placement().domains();
+  }
+}

@@ -1,0 +1,86 @@
+package dev.isochrone.sql.bind;
+
+import dev.isochrone.sql.error.SqlException;
+import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.plan.Context;
+import dev.isochrone.sql.plan.Library;
+import dev.isochrone.sql.plan.SystemTable;
+import dev.isochrone.sql.schema.Relation;
+import dev.isochrone.sql.syntax.QualifiedName;
+import dev.isochrone.sql.syntax.TypeName;
+import dev.isochrone.sql.type.Type;
+import dev.isochrone.sql.type.Types;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+
+/** Finds relations and types by their names, along the search path. */
+public record Resolver(Library library, Context context, List<String> searchPath) {
+  private static final String CATALOG = "pg_catalog";
+
+  public Resolver(Library library, Context context) {
+    this(library, context, context.searchPath());
+  }
+
+  /** In a view, names mean what they meant when the view was made. */
+  Resolver within(Scope scope) {
+    return scope.view().map(view -> new Resolver(library, context, view.searchPath())).orElse(this);
+  }
+
+  public Optional<Relation> find(QualifiedName name) {
+    return search(name, schema -> context.schema().relation(schema, name.name()));
+  }
+
+  public Relation relation(QualifiedName name) {
+    boolean isOfCatalog =
+        name.schema()
+            .map(schema -> schema.equals(CATALOG) || schema.equals("information_schema"))
+            .orElse(name.name().startsWith("pg_"));
+    return find(name)
+        .orElseThrow(
+            () ->
+                (isOfCatalog
+                        ? SqlException.notSupported("this use of the catalog's " + name)
+                        : SqlState.UNDEFINED_TABLE.error("relation \"%s\" does not exist", name))
+                    .at(name.at()));
+  }
+
+  Optional<SystemTable> systemTable(QualifiedName name) {
+    return search(
+        name,
+        schema ->
+            library.tables().stream()
+                .filter(table -> table.name().equals(name.name()) && table.schema().equals(schema))
+                .findAny());
+  }
+
+  public Type type(TypeName written) {
+    QualifiedName name = written.name();
+    try {
+      Type type =
+          search(
+                  name,
+                  schema ->
+                      schema.equals(CATALOG)
+                          ? Types.named(name.name())
+                          : context.schema().type(schema, name.name()))
+              .orElseThrow(
+                  () -> SqlState.UNDEFINED_OBJECT.error("type \"%s\" does not exist", name));
+      Type modified = Types.withModifiers(type, written.modifiers());
+      return written.isArray() ? modified.array() : modified;
+    } catch (SqlException e) {
+      throw e.at(name.at());
+    }
+  }
+
+  private <T> Optional<T> search(QualifiedName name, Function<String, Optional<T>> inSchema) {
+    if (name.schema().isPresent()) {
+      return inSchema.apply(name.schema().get());
+    }
+    Optional<T> found = inSchema.apply(CATALOG);
+    for (String schema : searchPath) {
+      found = found.or(() -> inSchema.apply(schema));
+    }
+    return found;
+  }
+}

@@ -1,0 +1,51 @@
+package dev.isochrone.sql.bind;
+
+import com.google.common.collect.Streams;
+import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.operator.Project;
+import dev.isochrone.sql.plan.Node;
+import dev.isochrone.sql.plan.Scalar;
+import dev.isochrone.sql.plan.Slot;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * A bound query. Its columns are not yet computed into slots, so a literal among them can still
+ * take the type that its user wants.
+ */
+public record Rows(Node node, List<NamedValue> columns) {
+  public List<Scalar> values() {
+    return NamedValue.values(columns);
+  }
+
+  Rows withValues(List<Scalar> values) {
+    return new Rows(
+        node, Streams.zip(columns.stream(), values.stream(), NamedValue::with).toList());
+  }
+
+  /** Computes the columns into new slots, which are the only outputs. */
+  Rows project(Binding binding, String relation) {
+    List<Scalar> values = values().stream().map(binding.coercions()::typed).toList();
+    List<Slot> slots =
+        Streams.zip(
+                columns.stream(),
+                values.stream(),
+                (column, value) -> binding.slot(value.type(), relation, column.name()))
+            .toList();
+    return new Rows(new Project(node, slots, values), columns).withValues(List.copyOf(slots));
+  }
+
+  /** Renames the first columns. */
+  Rows rename(String owner, List<String> names) {
+    if (names.size() > columns.size()) {
+      throw SqlState.INVALID_COLUMN_REFERENCE.error(
+          "table \"%s\" has %s columns available but %s columns specified",
+          owner, columns.size(), names.size());
+    }
+    List<NamedValue> renamed = new ArrayList<>(columns);
+    for (int i = 0; i < names.size(); i++) {
+      renamed.set(i, columns.get(i).named(names.get(i)));
+    }
+    return new Rows(node, renamed);
+  }
+}

@@ -1,0 +1,107 @@
+package dev.isochrone.sql.bind;
+
+import com.google.common.collect.Iterables;
+import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.operator.Scan;
+import dev.isochrone.sql.schema.View;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The names that a part of a statement can use.
+ *
+ * @param commonTables each call is one use
+ * @param view the view whose text this is
+ */
+public record Scope(
+    @Nullable Scope outer,
+    List<Range> ranges,
+    Map<String, Supplier<Rows>> commonTables,
+    Optional<View> view) {
+  public static final Scope EMPTY = new Scope(null, List.of(), Map.of(), Optional.empty());
+
+  static Scope of(View view) {
+    return new Scope(null, List.of(), Map.of(), Optional.of(view));
+  }
+
+  public Scope with(List<Range> inner) {
+    return new Scope(this, inner, Map.of(), view);
+  }
+
+  Scope with(String name, Supplier<Rows> commonTable) {
+    return new Scope(this, List.of(), Map.of(name, commonTable), view);
+  }
+
+  Optional<Supplier<Rows>> commonTable(String name) {
+    return innermost(scope -> Optional.ofNullable(scope.commonTables.get(name)));
+  }
+
+  /** A column, or else the whole row of a range. */
+  NamedValue resolve(List<String> parts) {
+    String name = Iterables.getLast(parts);
+    if (parts.size() > 1) {
+      Range range = range(parts.subList(0, parts.size() - 1));
+      return range
+          .column(name)
+          .orElseThrow(
+              () ->
+                  SqlState.UNDEFINED_COLUMN.error(
+                      "column %s.%s does not exist", range.name(), name));
+    }
+    return innermost(scope -> scope.ownColumn(name))
+        .or(() -> findRange(name).map(range -> new NamedValue(name, range.wholeRow())))
+        .orElseThrow(() -> SqlState.UNDEFINED_COLUMN.error("column \"%s\" does not exist", name));
+  }
+
+  /** A column of this scope, not of an outer one. */
+  Optional<NamedValue> ownColumn(String name) {
+    List<NamedValue> found = new ArrayList<>(1);
+    for (Range range : ranges) {
+      if (range.isOpen()) {
+        range.column(name).ifPresent(found::add);
+      }
+    }
+    return Range.only(name, found);
+  }
+
+  /** The columns of {@code *}. */
+  List<NamedValue> ownColumns() {
+    return ranges.stream()
+        .filter(Range::isOpen)
+        .flatMap(range -> range.columns().stream())
+        .toList();
+  }
+
+  /** A range by its name, which may follow that of its table's schema. */
+  Range range(List<String> qualifier) {
+    String name = Iterables.getLast(qualifier);
+    Predicate<Scan> isInSchema =
+        scan ->
+            qualifier.size() == 1
+                || scan.table().schema().equals(qualifier.get(qualifier.size() - 2));
+    return findRange(name)
+        .filter(range -> range.scan().stream().allMatch(isInSchema))
+        .orElseThrow(
+            () ->
+                SqlState.UNDEFINED_TABLE.error("missing FROM-clause entry for table \"%s\"", name));
+  }
+
+  private Optional<Range> findRange(String name) {
+    return innermost(
+        scope -> scope.ranges.stream().filter(range -> range.name().equals(name)).findAny());
+  }
+
+  private <T> Optional<T> innermost(Function<Scope, Optional<T>> search) {
+    Optional<T> found = Optional.empty();
+    for (Scope scope = this; scope != null && found.isEmpty(); scope = scope.outer) {
+      found = search.apply(scope);
+    }
+    return found;
+  }
+}

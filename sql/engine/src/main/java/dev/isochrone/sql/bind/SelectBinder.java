@@ -1,0 +1,142 @@
+package dev.isochrone.sql.bind;
+
+import static java.util.Objects.requireNonNull;
+
+import com.google.common.collect.Lists;
+import com.google.common.collect.Maps;
+import dev.isochrone.sql.error.SqlException;
+import dev.isochrone.sql.operator.Expand;
+import dev.isochrone.sql.operator.Filter;
+import dev.isochrone.sql.operator.WindowCall;
+import dev.isochrone.sql.operator.Windowing;
+import dev.isochrone.sql.plan.Node;
+import dev.isochrone.sql.plan.Scalar;
+import dev.isochrone.sql.plan.Scalars;
+import dev.isochrone.sql.plan.Slot;
+import dev.isochrone.sql.syntax.Expr;
+import dev.isochrone.sql.syntax.Query;
+import dev.isochrone.sql.type.Types;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.UnaryOperator;
+
+/**
+ * Binds one {@code SELECT}. Its nodes are, from below: {@code FROM}, {@code WHERE}, grouping,
+ * {@code HAVING}, windows, generators, and the {@link Ordering}.
+ */
+final class SelectBinder {
+  private final Binding binding;
+  private final Query query;
+  private final Query.Select select;
+  private final Scope scope;
+  private final Calls calls;
+  private final ExprBinder exprs;
+
+  /** The plan so far. */
+  private Node node;
+
+  SelectBinder(Binding binding, Scope outer, Query query, Query.Select select) {
+    FromBinder.Source from = new FromBinder(binding, outer).bind(select.from());
+    this.binding = binding;
+    this.query = query;
+    this.select = select;
+    this.scope = outer.with(from.ranges());
+    this.calls = new Calls(from.node(), select.windows());
+    this.exprs = new ExprBinder(binding, scope, "SELECT", calls, Set.of(Calls.Kind.values()));
+    this.node = from.node();
+  }
+
+  Rows bind() {
+    List<NamedValue> columns = exprs.items(select.items());
+    node = Filter.of(node, select.where().map(exprs.in("WHERE")::conditions).orElse(List.of()));
+    Node from = node;
+    List<Scalar> having =
+        select.having().map(exprs.in("HAVING", Calls.Kind.AGGREGATE)::conditions).orElse(List.of());
+    Ordering ordering = Ordering.bind(query, select.distinctOn(), columns, exprs);
+    List<Scalar> keys =
+        select.groupBy().stream().map(key -> groupKey(key, columns)).distinct().toList();
+    List<Scalar> values = NamedValue.values(columns);
+    if (!keys.isEmpty() || select.having().isPresent() || !calls.aggregates().isEmpty()) {
+      expand(keys, scalar -> scalar);
+      Grouping grouping = new Grouping(binding, node, keys, scope.ranges());
+      values = values.stream().map(grouping::over).toList();
+      ordering = ordering.map(grouping::over);
+      List<Scalar> groupConditions = having.stream().map(grouping::over).toList();
+      List<WindowCall> windows =
+          calls.windowCalls().keySet().stream().map(call -> call.map(grouping::over)).toList();
+      Map<Scalar, Scalar> generators = Maps.toMap(calls.generators().keySet(), grouping::over);
+      node = Filter.of(grouping.node(calls.aggregates()), groupConditions);
+      addWindows(windows);
+      expand(
+          List.copyOf(calls.generators().values()),
+          scalar -> requireNonNull(generators.get(scalar)));
+    } else {
+      addWindows(List.copyOf(calls.windowCalls().keySet()));
+      expand(List.copyOf(calls.generators().values()), scalar -> scalar);
+    }
+    if (query.isForUpdate()
+        && (node != from || select.isDistinct() || !select.distinctOn().isEmpty())) {
+      throw SqlException.notSupported(
+          "FOR UPDATE with DISTINCT, grouping, window functions or set-returning functions");
+    }
+    Rows rows = new Rows(node, columns).withValues(values);
+    return select.isDistinct()
+        ? ordering.applyDistinct(rows)
+        : ordering.apply(
+            rows, query.isForUpdate() ? Optional.of(new Locks(from)) : Optional.empty());
+  }
+
+  /** A name means a column of the input, if there is one, and otherwise one of the result. */
+  private Scalar groupKey(Expr key, List<NamedValue> columns) {
+    boolean isInput =
+        key instanceof Expr.Name name && scope.ownColumn(name.parts().get(0)).isPresent();
+    Scalar value =
+        (isInput ? Optional.<Scalar>empty() : Ordering.findColumn(key, columns, "GROUP BY"))
+            .orElseGet(() -> exprs.in("GROUP BY", Calls.Kind.GENERATOR).bind(key));
+    if (Scalars.readsAny(value, calls.aggregates().values())) {
+      throw Calls.Kind.AGGREGATE.misplacedIn("GROUP BY").at(key.at());
+    } else if (Scalars.readsAny(value, calls.windowCalls().values())) {
+      throw Calls.Kind.WINDOW.misplacedIn("GROUP BY").at(key.at());
+    }
+    return binding.coercions().ordered(value);
+  }
+
+  private void addWindows(List<WindowCall> windows) {
+    node =
+        windows.isEmpty()
+            ? node
+            : new Windowing(node, windows, List.copyOf(calls.windowCalls().values()));
+  }
+
+  /**
+   * Adds the generators that these scalars read and that have no node yet. Those in the arguments
+   * of others come first.
+   */
+  private void expand(List<? extends Scalar> users, UnaryOperator<Scalar> rewrite) {
+    Map<Scalar, Slot> waiting = calls.generators();
+    while (true) {
+      Set<Slot> needed = Scalars.slots(users);
+      Lists.reverse(List.copyOf(waiting.keySet())).stream()
+          .filter(call -> needed.contains(waiting.get(call)))
+          .forEachOrdered(call -> needed.addAll(Scalars.slots(call)));
+      List<Scalar> ready =
+          waiting.keySet().stream()
+              .filter(
+                  call ->
+                      needed.contains(waiting.get(call))
+                          && !Scalars.readsAny(call, waiting.values()))
+              .toList();
+      if (ready.isEmpty()) {
+        return;
+      }
+      node =
+          new Expand(
+              node,
+              ready.stream().map(rewrite).toList(),
+              ready.stream().map(waiting::remove).toList(),
+              binding.slot(Types.INT8, ""));
+    }
+  }
+}

@@ -1,0 +1,79 @@
+package dev.isochrone.sql.bind;
+
+import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.operator.Filter;
+import dev.isochrone.sql.plan.Node;
+import dev.isochrone.sql.plan.Scalar;
+import dev.isochrone.sql.plan.Scalars;
+import dev.isochrone.sql.plan.Subquery;
+import dev.isochrone.sql.syntax.Expr;
+import dev.isochrone.sql.syntax.Query;
+import java.util.List;
+
+/** Binds the queries within expressions. */
+record SubqueryBinder(ExprBinder exprs) {
+  Scalar bind(Expr.Subquery subquery) {
+    Rows rows = rows(subquery.query());
+    if (subquery.kind() == Expr.Subquery.Kind.EXISTS) {
+      return plan(Subquery.Kind.EXISTS, rows.node(), Scalar.Constant.TRUE);
+    } else if (rows.columns().size() != 1) {
+      throw SqlState.SYNTAX_ERROR.error("subquery must return only one column");
+    }
+    return plan(
+        subquery.kind() == Expr.Subquery.Kind.SCALAR ? Subquery.Kind.SCALAR : Subquery.Kind.ARRAY,
+        rows.node(),
+        rows.values().get(0));
+  }
+
+  /**
+   * Compares with an array of the query's values. For rows, that is an array of the comparisons'
+   * results.
+   */
+  Scalar each(Expr.EachRow each) {
+    Comparisons comparisons = new Comparisons(exprs);
+    List<Scalar> left = comparisons.fields(each.left());
+    Rows rows = rows(each.query());
+    if (left.size() == 1
+        && rows.columns().size() == 1
+        && rows.values().get(0).type().arrayOid() != 0) {
+      return comparisons.each(
+          left.get(0),
+          each.symbol(),
+          each.isAll(),
+          plan(Subquery.Kind.ARRAY, rows.node(), rows.values().get(0)));
+    }
+    Rows right = rows.project(exprs.binding(), "");
+    return comparisons.each(
+        Scalar.Constant.TRUE,
+        "=",
+        each.isAll(),
+        plan(
+            Subquery.Kind.ARRAY,
+            right.node(),
+            comparisons.compare(left, each.symbol(), right.values())));
+  }
+
+  /** {@code ANY} where null counts as false. The planner can then search the query's rows. */
+  Scalar existsMatch(Expr.EachRow each) {
+    Comparisons comparisons = new Comparisons(exprs);
+    List<Scalar> left = comparisons.fields(each.left());
+    Rows right = rows(each.query()).project(exprs.binding(), "");
+    return plan(
+        Subquery.Kind.EXISTS,
+        new Filter(
+            right.node(),
+            Scalars.conjuncts(comparisons.compare(left, each.symbol(), right.values()))),
+        Scalar.Constant.TRUE);
+  }
+
+  private Rows rows(Query query) {
+    return new QueryBinder(exprs.binding(), exprs.scope()).bind(query);
+  }
+
+  private Scalar plan(Subquery.Kind kind, Node node, Scalar value) {
+    Rows projected =
+        new Rows(node, List.of(new NamedValue("", value))).project(exprs.binding(), "");
+    Node plan = exprs.binding().planner().plan(projected.node());
+    return new Subquery(kind, plan, projected.values().get(0), plan.outerSlots());
+  }
+}

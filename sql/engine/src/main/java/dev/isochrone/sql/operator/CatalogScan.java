@@ -1,0 +1,29 @@
+package dev.isochrone.sql.operator;
+
+import dev.isochrone.sql.plan.Execution;
+import dev.isochrone.sql.plan.Node;
+import dev.isochrone.sql.plan.Scalar;
+import dev.isochrone.sql.plan.ScalarText;
+import dev.isochrone.sql.plan.Slot;
+import dev.isochrone.sql.plan.SystemTable;
+import dev.isochrone.zone.store.record.Cursor;
+import java.util.List;
+
+/** The rows of a table of the catalog. */
+public record CatalogScan(SystemTable table, List<Slot> outputs) implements Node {
+  @Override
+  public Cursor open(Execution run) {
+    return Cursors.over(
+        run.once(table, () -> table.rows().apply(run.context())).iterator(), outputs, run);
+  }
+
+  @Override
+  public List<Scalar> scalars() {
+    return List.of();
+  }
+
+  @Override
+  public String describe(ScalarText text) {
+    return "Scan " + table.name();
+  }
+}

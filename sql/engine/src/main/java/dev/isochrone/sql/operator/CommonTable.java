@@ -1,0 +1,109 @@
+package dev.isochrone.sql.operator;
+
+import com.google.common.collect.AbstractIterator;
+import dev.isochrone.sql.plan.Execution;
+import dev.isochrone.sql.plan.Memory;
+import dev.isochrone.sql.plan.Node;
+import dev.isochrone.sql.plan.ScalarText;
+import dev.isochrone.sql.plan.Slot;
+import dev.isochrone.zone.store.record.Cursor;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A query of a {@code WITH} clause. Its uses share its rows, which it computes as far as they are
+ * read. It changes only during planning.
+ */
+public final class CommonTable {
+  private final String name;
+  private final List<Slot> outerSlots;
+  private Node plan;
+  private int uses;
+  private boolean hasAllUses;
+  private boolean isPlanned;
+
+  public CommonTable(String name, Node plan) {
+    this.name = name;
+    this.plan = plan;
+    this.outerSlots = List.copyOf(plan.outerSlots());
+  }
+
+  public Node plan() {
+    return plan;
+  }
+
+  public Node use(List<Slot> outputs) {
+    uses++;
+    return new Use(this, outputs);
+  }
+
+  /** Notes that the scope of its name has ended. */
+  public void onScopeEnd() {
+    hasAllUses = true;
+  }
+
+  /** Whether its plan can take the place of its use. */
+  public boolean canInline() {
+    return hasAllUses && uses == 1 && !isPlanned && !plan.isVolatile();
+  }
+
+  public void planOnce(UnaryOperator<Node> planner) {
+    plan = isPlanned ? plan : planner.apply(plan);
+    isPlanned = true;
+  }
+
+  /** One mention of the table's name. */
+  public record Use(CommonTable table, List<Slot> outputs) implements Node {
+    @Override
+    public Cursor open(Execution run) {
+      return run.once(table, () -> table.new Rows(run)).read(outputs);
+    }
+
+    @Override
+    public List<Slot> scalars() {
+      return table.outerSlots;
+    }
+
+    @Override
+    public String describe(ScalarText text) {
+      return "Read " + table.name;
+    }
+  }
+
+  /** The rows for the current values of the outer slots. */
+  private final class Rows {
+    private final Execution run;
+    private final List<Slot> slots = plan.outputs();
+    private final List<@Nullable Object[]> rows = new ArrayList<>();
+    private @Nullable List<@Nullable Object> outerValues;
+    private Node.Cursor rest = () -> false;
+
+    Rows(Execution run) {
+      this.run = run;
+    }
+
+    Node.Cursor read(List<Slot> outputs) {
+      List<@Nullable Object> current = Arrays.asList(run.evaluate(outerSlots));
+      if (!current.equals(outerValues)) {
+        outerValues = current;
+        rows.clear();
+        Memory.Account memory = run.memory().open(this);
+        rest = Cursors.where(plan.open(run), () -> rows.add(memory.hold(run.evaluate(slots))));
+      }
+      return Cursors.over(
+          new AbstractIterator<@Nullable Object[]>() {
+            private int position;
+
+            @Override
+            protected @Nullable Object @Nullable [] computeNext() {
+              return position < rows.size() || rest.next() ? rows.get(position++) : endOfData();
+            }
+          },
+          outputs,
+          run);
+    }
+  }
+}

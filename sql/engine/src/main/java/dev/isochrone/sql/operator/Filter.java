@@ -1,0 +1,31 @@
+package dev.isochrone.sql.operator;
+
+import dev.isochrone.sql.plan.Execution;
+import dev.isochrone.sql.plan.Node;
+import dev.isochrone.sql.plan.Scalar;
+import dev.isochrone.sql.plan.ScalarText;
+import dev.isochrone.sql.plan.Stage;
+import dev.isochrone.zone.store.record.Cursor;
+import java.util.List;
+
+/** The rows for which all conditions are true. */
+public record Filter(Node input, List<Scalar> scalars) implements Stage {
+  public static Node of(Node input, List<Scalar> conditions) {
+    return conditions.isEmpty() ? input : new Filter(input, conditions);
+  }
+
+  @Override
+  public Cursor open(Execution run) {
+    return Cursors.where(input.open(run), () -> run.holds(scalars));
+  }
+
+  @Override
+  public Node withInput(Node other) {
+    return new Filter(other, scalars);
+  }
+
+  @Override
+  public String describe(ScalarText text) {
+    return "Filter " + text.of(scalars, " AND ");
+  }
+}

@@ -1,0 +1,35 @@
+package dev.isochrone.sql.operator;
+
+import dev.isochrone.sql.plan.Execution;
+import dev.isochrone.sql.plan.Node;
+import dev.isochrone.sql.plan.Scalar;
+import dev.isochrone.sql.plan.ScalarText;
+import dev.isochrone.sql.plan.Slot;
+import dev.isochrone.sql.plan.Stage;
+import dev.isochrone.zone.store.record.Cursor;
+import java.util.List;
+
+/** Computes slots from each row. */
+public record Project(Node input, List<Slot> outputs, List<Scalar> scalars) implements Stage {
+  @Override
+  public Cursor open(Execution run) {
+    Cursor rows = input.open(run);
+    return () -> {
+      if (!rows.next()) {
+        return false;
+      }
+      run.load(outputs, run.evaluate(scalars));
+      return true;
+    };
+  }
+
+  @Override
+  public Node withInput(Node other) {
+    return new Project(other, outputs, scalars);
+  }
+
+  @Override
+  public String describe(ScalarText text) {
+    return "";
+  }
+}

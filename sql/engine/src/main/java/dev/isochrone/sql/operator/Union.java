@@ -1,0 +1,41 @@
+package dev.isochrone.sql.operator;
+
+import dev.isochrone.sql.plan.Execution;
+import dev.isochrone.sql.plan.Node;
+import dev.isochrone.sql.plan.Scalar;
+import dev.isochrone.sql.plan.ScalarText;
+import dev.isochrone.sql.plan.Slot;
+import dev.isochrone.zone.store.record.Cursor;
+import java.util.Iterator;
+import java.util.List;
+
+/**
+ * The rows of one input after those of the other. Each input has its own slots, of the same types
+ * as the outputs.
+ */
+public record Union(List<Node> inputs, List<Slot> outputs) implements Node {
+  @Override
+  public Cursor open(Execution run) {
+    Iterator<Node> parts = inputs.iterator();
+    return Cursors.flatten(() -> parts.hasNext() ? copy(parts.next(), run) : null);
+  }
+
+  private Cursor copy(Node part, Execution run) {
+    return new Project(part, outputs, List.copyOf(part.outputs())).open(run);
+  }
+
+  @Override
+  public List<Scalar> scalars() {
+    return List.of();
+  }
+
+  @Override
+  public Node withInputs(List<Node> others) {
+    return new Union(others, outputs);
+  }
+
+  @Override
+  public String describe(ScalarText text) {
+    return "Union";
+  }
+}

@@ -1,0 +1,77 @@
+package dev.isochrone.sql.operator;
+
+import dev.isochrone.sql.error.SqlState;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The functions that exist only over windows. */
+public enum WindowFunction {
+  ROW_NUMBER,
+  RANK,
+  DENSE_RANK,
+  PERCENT_RANK,
+  CUME_DIST,
+  NTILE,
+  LAG,
+  LEAD,
+  FIRST_VALUE,
+  LAST_VALUE,
+  NTH_VALUE;
+
+  public static Optional<WindowFunction> named(String name) {
+    return Stream.of(values())
+        .filter(function -> function.name().toLowerCase(Locale.ROOT).equals(name))
+        .findAny();
+  }
+
+  @Nullable Object evaluate(WindowPartition rows, int row) {
+    return switch (this) {
+      case ROW_NUMBER -> row + 1L;
+      case RANK -> rows.firstPeer(row) + 1L;
+      case DENSE_RANK -> rows.group(row) + 1L;
+      case PERCENT_RANK -> rows.firstPeer(row) / Math.max(1.0, rows.size() - 1);
+      case CUME_DIST -> rows.afterPeers(row) / (double) rows.size();
+      case NTILE ->
+          rows.argument(0, 0) instanceof Long tiles ? tile(row, rows.size(), tiles) : null;
+      case LAG, LEAD -> neighbour(rows, row);
+      case FIRST_VALUE -> nth(rows, row, 1);
+      case LAST_VALUE ->
+          rows.frameEnd(row) > rows.frameStart(row)
+              ? rows.argument(rows.frameEnd(row) - 1, 0)
+              : null;
+      case NTH_VALUE -> rows.argument(row, 1) instanceof Long n ? nth(rows, row, n) : null;
+    };
+  }
+
+  /** The first tiles get one row more than the others. */
+  private static Long tile(int row, int size, long tiles) {
+    if (tiles < 1) {
+      throw SqlState.INVALID_ARGUMENT_FOR_NTILE.error(
+          "argument of ntile must be greater than zero");
+    }
+    long small = size / tiles;
+    long large = size % tiles;
+    return 1 + (row < large * (small + 1) ? row / (small + 1) : (row - large) / small);
+  }
+
+  private @Nullable Object neighbour(WindowPartition rows, int row) {
+    if (!(rows.argument(row, 1) instanceof Long distance)) {
+      return null;
+    }
+    long other = this == LAG ? row - distance : row + distance;
+    return other >= 0 && other < rows.size()
+        ? rows.argument((int) other, 0)
+        : rows.argument(row, 2);
+  }
+
+  private static @Nullable Object nth(WindowPartition rows, int row, long n) {
+    if (n < 1) {
+      throw SqlState.INVALID_ARGUMENT_FOR_NTH_VALUE.error(
+          "argument of nth_value must be greater than zero");
+    }
+    long wanted = rows.frameStart(row) + n - 1;
+    return wanted < rows.frameEnd(row) ? rows.argument((int) wanted, 0) : null;
+  }
+}

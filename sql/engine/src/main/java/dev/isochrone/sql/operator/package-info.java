@@ -1,0 +1,5 @@
+/** The nodes of plans. Each pulls rows from its inputs, on the thread of the session. */
+@NullMarked
+package dev.isochrone.sql.operator;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,58 @@
+package dev.isochrone.sql.optimize;
+
+import dev.isochrone.sql.plan.Quantified;
+import dev.isochrone.sql.plan.Scalar;
+import dev.isochrone.sql.plan.Scalars;
+import dev.isochrone.sql.plan.Slot;
+import dev.isochrone.sql.type.Types;
+import java.util.Collection;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * A condition that compares a value of one node with a value that does not depend on that node.
+ *
+ * @param symbol with the own value on its left
+ * @param isAny whether the other value is an array, of which any element may be equal
+ */
+record Comparison(Scalar own, String symbol, Scalar other, boolean isAny) {
+  private static final Map<String, String> MIRRORS =
+      Map.of("=", "=", "<", ">", "<=", ">=", ">", "<", ">=", "<=");
+
+  static Optional<Comparison> of(Scalar condition, Collection<Slot> slots) {
+    boolean isAny =
+        condition instanceof Quantified each && !each.isAll() && each.operator().name().equals("=");
+    String symbol =
+        isAny ? "=" : condition instanceof Scalar.Call call ? call.routine().name() : "";
+    String mirror = MIRRORS.get(symbol);
+    if (mirror == null || condition.isVolatile()) {
+      return Optional.empty();
+    }
+    Scalar left = condition.operands().get(0);
+    Scalar right = condition.operands().get(1);
+    boolean isLeftOwn = Scalars.readsAny(left, slots);
+    if (isLeftOwn == Scalars.readsAny(right, slots) || (isAny && !isLeftOwn)) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        isLeftOwn
+            ? new Comparison(left, symbol, right, isAny)
+            : new Comparison(right, mirror, left, isAny));
+  }
+
+  boolean isEquality() {
+    return symbol.equals("=") && !isAny;
+  }
+
+  /**
+   * Whether the own value is this column, compared as its index compares it. Only {@code char}
+   * ignores trailing spaces.
+   */
+  boolean isOf(Slot column) {
+    Scalar value = own;
+    while (value instanceof Scalar.Conversion conversion && conversion.cast().isRelabel()) {
+      value = conversion.operand();
+    }
+    return value.equals(column) && own.type().is(Types.BPCHAR) == column.type().is(Types.BPCHAR);
+  }
+}

@@ -1,0 +1,93 @@
+package dev.isochrone.sql.optimize;
+
+import dev.isochrone.sql.operator.IndexPath;
+import dev.isochrone.sql.operator.Scan;
+import dev.isochrone.sql.plan.Scalar;
+import dev.isochrone.sql.plan.Scalars;
+import dev.isochrone.sql.plan.Slot;
+import dev.isochrone.sql.plan.Subquery;
+import dev.isochrone.sql.schema.Index;
+import dev.isochrone.sql.schema.Table;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BinaryOperator;
+
+/** Finds the index that narrows a scan most. */
+final class IndexChoice {
+  /** How few rows an access probably reads, from worst to best. */
+  enum Reach {
+    ALL,
+    FILTERED,
+    RANGE,
+    EQUAL,
+    INDEX_PREFIX,
+    UNIQUE,
+    KEY
+  }
+
+  private final Set<Integer> distantTables;
+
+  IndexChoice(Set<Integer> distantTables) {
+    this.distantTables = distantTables;
+  }
+
+  Optional<IndexPath> choose(Scan scan, List<Scalar> conditions) {
+    List<Comparison> usable = new ArrayList<>();
+    for (Scalar condition : conditions) {
+      Comparison.of(condition, scan.outputs())
+          .filter(found -> maySend(scan.table(), found.other()))
+          .ifPresent(usable::add);
+    }
+    Comparator<IndexPath> worth =
+        Comparator.<IndexPath, Reach>comparing(path -> reach(scan.table(), path))
+            .thenComparing(path -> path.equalities().size());
+    return scan.table().indexes().stream()
+        .flatMap(index -> path(scan, index, usable).stream())
+        .reduce(BinaryOperator.maxBy(worth));
+  }
+
+  static Reach reach(Table table, IndexPath path) {
+    if (path.isWhole() && path.index().isUnique()) {
+      return path.index().equals(table.primary()) ? Reach.KEY : Reach.UNIQUE;
+    }
+    return path.equalities().isEmpty() ? Reach.RANGE : Reach.INDEX_PREFIX;
+  }
+
+  private boolean maySend(Table table, Scalar value) {
+    return !distantTables.contains(table.oid())
+        || Scalars.parts(value).noneMatch(part -> part instanceof Slot || part instanceof Subquery);
+  }
+
+  private static Optional<IndexPath> path(Scan scan, Index index, List<Comparison> comparisons) {
+    List<IndexPath.Equality> equalities = new ArrayList<>();
+    List<Comparison> bounds = List.of();
+    for (int position : index.columns()) {
+      List<Comparison> ofColumn =
+          comparisons.stream().filter(each -> each.isOf(scan.outputs().get(position))).toList();
+      Optional<Comparison> equal =
+          ofColumn.stream()
+              .filter(each -> each.symbol().equals("="))
+              .min(Comparator.comparing(Comparison::isAny));
+      if (equal.isEmpty()) {
+        bounds = ofColumn;
+        break;
+      }
+      equalities.add(new IndexPath.Equality(equal.get().other(), equal.get().isAny()));
+    }
+    boolean isUseful =
+        equalities.size() >= index.prefixMin() && !(equalities.isEmpty() && bounds.isEmpty());
+    return isUseful
+        ? Optional.of(new IndexPath(index, equalities, bound(bounds, ">"), bound(bounds, "<")))
+        : Optional.empty();
+  }
+
+  private static Optional<Scalar> bound(List<Comparison> bounds, String direction) {
+    return bounds.stream()
+        .filter(each -> each.symbol().startsWith(direction))
+        .map(Comparison::other)
+        .findFirst();
+  }
+}

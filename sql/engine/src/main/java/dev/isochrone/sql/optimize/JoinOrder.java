@@ -1,0 +1,104 @@
+package dev.isochrone.sql.optimize;
+
+import com.google.common.collect.Comparators;
+import dev.isochrone.sql.operator.Join;
+import dev.isochrone.sql.operator.Scan;
+import dev.isochrone.sql.optimize.IndexChoice.Reach;
+import dev.isochrone.sql.plan.Node;
+import dev.isochrone.sql.plan.Scalar;
+import dev.isochrone.sql.plan.Scalars;
+import dev.isochrone.sql.plan.Slot;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.BinaryOperator;
+
+/**
+ * Orders the inputs of inner joins greedily: next comes the input that the rows so far narrow most.
+ * Among equals, it prefers the one that the others could narrow least, and then the written order.
+ */
+final class JoinOrder {
+  /** An input, and the conditions that can be tested once it is joined. */
+  record Step(Node input, List<Scalar> conditions) {}
+
+  private record Input(Node node, Set<Slot> outputs, Set<Slot> needs) {}
+
+  private record Condition(Scalar scalar, Set<Slot> needs) {}
+
+  private final IndexChoice indexes;
+  private final List<Input> inputs = new ArrayList<>();
+  private final List<Condition> conditions = new ArrayList<>();
+
+  /** The outputs of the inputs that are not joined yet. */
+  private final Set<Slot> missing = new HashSet<>();
+
+  JoinOrder(IndexChoice indexes, List<Node> nodes, List<Scalar> scalars) {
+    this.indexes = indexes;
+    nodes.forEach(
+        node -> inputs.add(new Input(node, Set.copyOf(node.outputs()), node.outerSlots())));
+    scalars.forEach(scalar -> conditions.add(new Condition(scalar, Scalars.slots(scalar))));
+    inputs.forEach(input -> missing.addAll(input.outputs()));
+  }
+
+  List<Step> steps() {
+    List<Step> steps = new ArrayList<>();
+    while (!inputs.isEmpty()) {
+      Input next =
+          inputs.stream()
+              .filter(input -> Collections.disjoint(missing, input.needs()))
+              .reduce(BinaryOperator.maxBy(worth()))
+              .orElseThrow();
+      List<Condition> ready = readyWith(next);
+      steps.add(new Step(next.node(), ready.stream().map(Condition::scalar).toList()));
+      inputs.remove(next);
+      conditions.removeAll(ready);
+      missing.removeAll(next.outputs());
+    }
+    return steps;
+  }
+
+  /** An input that depends on outer rows can't be hashed, so it comes as early as possible. */
+  private Comparator<Input> worth() {
+    return Comparator.<Input, Boolean>comparing(input -> !input.needs().isEmpty())
+        .thenComparing(input -> reach(input.node(), readyWith(input)))
+        .thenComparing(input -> reach(input.node(), conditions), Comparator.reverseOrder());
+  }
+
+  private List<Condition> readyWith(Input input) {
+    return conditions.stream()
+        .filter(
+            condition ->
+                condition.needs().stream()
+                    .allMatch(slot -> !missing.contains(slot) || input.outputs().contains(slot)))
+        .toList();
+  }
+
+  private Reach reach(Node node, List<Condition> usable) {
+    if (node instanceof Join outer) {
+      return reach(outer.left(), usable);
+    }
+    List<Slot> outputs = node.outputs();
+    List<Scalar> own =
+        usable.stream()
+            .filter(condition -> !Collections.disjoint(condition.needs(), outputs))
+            .map(Condition::scalar)
+            .toList();
+    boolean hasEquality =
+        own.stream()
+            .anyMatch(
+                scalar ->
+                    Comparison.of(scalar, outputs)
+                        .filter(found -> found.symbol().equals("="))
+                        .isPresent());
+    Reach plain = hasEquality ? Reach.EQUAL : own.isEmpty() ? Reach.ALL : Reach.FILTERED;
+    return node instanceof Scan scan
+        ? indexes
+            .choose(scan, own)
+            .map(path -> Comparators.max(plain, IndexChoice.reach(scan.table(), path)))
+            .orElse(plain)
+        : plain;
+  }
+}

@@ -1,0 +1,200 @@
+package dev.isochrone.sql.optimize;
+
+import static java.util.Objects.requireNonNull;
+
+import dev.isochrone.sql.operator.CommonTable;
+import dev.isochrone.sql.operator.Filter;
+import dev.isochrone.sql.operator.FullJoin;
+import dev.isochrone.sql.operator.Join;
+import dev.isochrone.sql.operator.Lock;
+import dev.isochrone.sql.operator.Probe;
+import dev.isochrone.sql.operator.Project;
+import dev.isochrone.sql.operator.Scan;
+import dev.isochrone.sql.plan.Node;
+import dev.isochrone.sql.plan.Scalar;
+import dev.isochrone.sql.plan.Scalars;
+import dev.isochrone.sql.plan.Slot;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+
+/**
+ * Moves each condition down to the first node that can test it. There it becomes a lookup in an
+ * index, the key of a hash table, or a filter. A condition of a join is one that reads outer slots,
+ * so joins and correlated subqueries are planned alike.
+ */
+public final class Planner {
+  /** A condition moves through a projection only while it stays this small. */
+  private static final int PARTS_MAX = 256;
+
+  private final IndexChoice indexes;
+
+  /** Values from rows are never sent as keys to the tables with these OIDs. */
+  public Planner(Set<Integer> distantTables) {
+    this.indexes = new IndexChoice(distantTables);
+  }
+
+  public Node plan(Node node) {
+    return plan(node, List.of(), /* isRepeated= */ !node.outerSlots().isEmpty());
+  }
+
+  /**
+   * Plans the rows of a node that meet conditions.
+   *
+   * @param isRepeated whether it runs for each row of another node
+   */
+  private Node plan(Node node, List<Scalar> conditions, boolean isRepeated) {
+    if (node instanceof Filter filter) {
+      List<Scalar> all = new ArrayList<>(filter.scalars());
+      all.addAll(conditions);
+      List<Scalar> last = take(all, Scalar::isVolatile);
+      return Filter.of(plan(filter.input(), all, isRepeated), last);
+    } else if (node instanceof Join join) {
+      return join.isOuter()
+          ? outerJoin(join, conditions, isRepeated)
+          : innerJoin(join, conditions, isRepeated);
+    } else if (node instanceof Project project
+        && project.scalars().stream().noneMatch(Scalar::isVolatile)) {
+      return project(project, conditions, isRepeated);
+    } else if (node instanceof CommonTable.Use use && use.table().canInline()) {
+      Node inner = use.table().plan();
+      return plan(
+          new Project(inner, use.outputs(), List.copyOf(inner.outputs())), conditions, isRepeated);
+    } else if (node instanceof Scan scan) {
+      return leaf(scan.through(indexes.choose(scan, conditions)), conditions, isRepeated);
+    }
+    return leaf(planInputs(node), conditions, isRepeated);
+  }
+
+  /** Plans below a node that no condition can pass. */
+  private Node planInputs(Node node) {
+    if (node instanceof CommonTable.Use use) {
+      use.table().planOnce(this::plan);
+      return node;
+    } else if (node instanceof FullJoin join) {
+      Probe right =
+          probe(
+              plan(join.right().input()), new ArrayList<>(join.scalars()), join.right().outputs());
+      return new FullJoin(plan(join.left()), right, join.scalars());
+    } else if (node instanceof Lock lock) {
+      return lock(lock, plan(lock.input()));
+    }
+    boolean isCorrelated = node.inputs().size() > 1 && !node.outerSlots().isEmpty();
+    return node.withInputs(
+        node.inputs().stream()
+            .map(
+                input ->
+                    isCorrelated ? plan(input, List.of(), /* isRepeated= */ true) : plan(input))
+            .toList());
+  }
+
+  /** A get by the whole key takes its lock in the same request. */
+  private static Node lock(Lock lock, Node input) {
+    return input instanceof Filter filter && filter.input() instanceof Scan scan && scan.isOneRow()
+        ? filter.withInput(scan.locking())
+        : lock.withInput(input);
+  }
+
+  /**
+   * Filters a node. If it would give the same rows again and again, it keeps them in a hash table.
+   */
+  private static Node leaf(Node node, List<Scalar> conditions, boolean isRepeated) {
+    if (!isRepeated || !node.outerSlots().isEmpty()) {
+      return Filter.of(node, conditions);
+    }
+    Set<Slot> own = Set.copyOf(node.outputs());
+    List<Scalar> rest = new ArrayList<>(conditions);
+    List<Scalar> local = take(rest, condition -> own.containsAll(Scalars.slots(condition)));
+    Probe probe = probe(Filter.of(node, local), rest, own);
+    return Filter.of(probe, rest);
+  }
+
+  /** Takes the equalities between own and outer values as keys. */
+  private static Probe probe(Node input, List<Scalar> conditions, Collection<Slot> own) {
+    List<Scalar> keys = new ArrayList<>();
+    List<Scalar> values = new ArrayList<>();
+    conditions.removeIf(
+        condition -> {
+          Optional<Comparison> equality =
+              Comparison.of(condition, own)
+                  .filter(
+                      found -> found.isEquality() && own.containsAll(Scalars.slots(found.own())));
+          equality.ifPresent(
+              found -> {
+                keys.add(found.own());
+                values.add(found.other());
+              });
+          return equality.isPresent();
+        });
+    return new Probe(input, keys, values);
+  }
+
+  private Node project(Project project, List<Scalar> conditions, boolean isRepeated) {
+    Map<Slot, Scalar> definitions = new HashMap<>();
+    for (int i = 0; i < project.outputs().size(); i++) {
+      definitions.put(project.outputs().get(i), project.scalars().get(i));
+    }
+    List<Scalar> below = new ArrayList<>();
+    List<Scalar> above = new ArrayList<>();
+    for (Scalar condition : conditions) {
+      Scalar moved = Scalars.replace(condition, definitions);
+      boolean isSmall =
+          Scalars.parts(moved).count() <= Math.max(PARTS_MAX, Scalars.parts(condition).count());
+      if (isSmall && !Scalars.readsAny(moved, definitions.keySet())) {
+        below.add(moved);
+      } else {
+        above.add(condition);
+      }
+    }
+    return Filter.of(project.withInput(plan(project.input(), below, isRepeated)), above);
+  }
+
+  private Node outerJoin(Join join, List<Scalar> conditions, boolean isRepeated) {
+    Set<Slot> nullable = Set.copyOf(join.right().outputs());
+    List<Scalar> above = new ArrayList<>(conditions);
+    List<Scalar> left = take(above, condition -> !Scalars.readsAny(condition, nullable));
+    return Filter.of(
+        new Join(
+            plan(join.left(), left, isRepeated),
+            plan(join.right(), List.of(), /* isRepeated= */ true),
+            /* isOuter= */ true),
+        above);
+  }
+
+  private Node innerJoin(Join join, List<Scalar> outerConditions, boolean isRepeated) {
+    List<Node> inputs = new ArrayList<>();
+    List<Scalar> conditions = new ArrayList<>();
+    flatten(join, inputs, conditions);
+    conditions.addAll(outerConditions);
+    List<Scalar> last = take(conditions, Scalar::isVolatile);
+    Node joined = null;
+    for (JoinOrder.Step step : new JoinOrder(indexes, inputs, conditions).steps()) {
+      Node next = plan(step.input(), step.conditions(), isRepeated || joined != null);
+      joined = joined == null ? next : new Join(joined, next, /* isOuter= */ false);
+    }
+    return Filter.of(requireNonNull(joined), last);
+  }
+
+  private static void flatten(Node node, List<Node> inputs, List<Scalar> conditions) {
+    if (node instanceof Filter filter) {
+      flatten(filter.input(), inputs, conditions);
+      conditions.addAll(filter.scalars());
+    } else if (node instanceof Join join && !join.isOuter()) {
+      join.inputs().forEach(input -> flatten(input, inputs, conditions));
+    } else {
+      inputs.add(node);
+    }
+  }
+
+  /** Removes the conditions that pass a test, and returns them. */
+  private static List<Scalar> take(List<Scalar> conditions, Predicate<Scalar> test) {
+    List<Scalar> taken = new ArrayList<>();
+    conditions.removeIf(condition -> test.test(condition) && taken.add(condition));
+    return taken;
+  }
+}

@@ -1,0 +1,26 @@
+package dev.isochrone.sql.plan;
+
+import dev.isochrone.sql.type.Type;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A planned query or write. It is immutable, and valid while the schema and the search path stay
+ * the same.
+ */
+public interface Command {
+  List<Type> parameterTypes();
+
+  /** Empty if it returns no rows. */
+  Optional<List<ResultColumn>> columns();
+
+  /** Whether it writes or locks rows. */
+  boolean isWrite();
+
+  /** Whether it only gets rows by their keys, once. */
+  boolean isOneRead();
+
+  /** Runs a write to its end. A query runs as its rows are taken. */
+  Result run(Context context, @Nullable Object[] parameters);
+}

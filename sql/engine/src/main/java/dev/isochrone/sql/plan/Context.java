@@ -1,0 +1,39 @@
+package dev.isochrone.sql.plan;
+
+import dev.isochrone.sql.error.SqlException;
+import dev.isochrone.sql.schema.Schema;
+import dev.isochrone.sql.store.Store;
+import dev.isochrone.sql.store.StoreTransaction;
+import dev.isochrone.sql.type.Environment;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** The session, as its statements see it. */
+public interface Context extends Environment {
+  Store store();
+
+  Schema schema();
+
+  /** The current transaction, which begins with its first use. */
+  StoreTransaction transaction();
+
+  List<String> searchPath();
+
+  String user();
+
+  Optional<String> setting(String name);
+
+  Map<String, String> settings();
+
+  /** Changes a setting; if it is local, until the transaction ends. */
+  void set(String name, String value, boolean isLocal);
+
+  void notice(SqlException notice);
+
+  /** The last value that the session got from each sequence, by its OID. */
+  Map<Integer, Long> currentValues();
+
+  /** The memory that one statement may hold rows in. */
+  long bytesMax();
+}

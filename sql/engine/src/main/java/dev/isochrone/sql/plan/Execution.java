@@ -1,0 +1,83 @@
+package dev.isochrone.sql.plan;
+
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** One run of a plan. Not thread-safe. */
+public final class Execution {
+  private final Context context;
+  private final @Nullable Object[] parameters;
+  private final @Nullable Object[] slots;
+  private final Map<Object, Object> kept = new IdentityHashMap<>(2);
+  private final Memory memory;
+
+  public Execution(Context context, @Nullable Object[] parameters, int slotCount) {
+    this.context = context;
+    this.parameters = parameters;
+    this.slots = new Object[slotCount];
+    this.memory = new Memory(context.bytesMax());
+  }
+
+  public Context context() {
+    return context;
+  }
+
+  public Memory memory() {
+    return memory;
+  }
+
+  @Nullable Object parameter(int index) {
+    return parameters[index];
+  }
+
+  @Nullable Object get(Slot slot) {
+    return slots[slot.id()];
+  }
+
+  public void set(Slot slot, @Nullable Object value) {
+    slots[slot.id()] = value;
+  }
+
+  /** Puts the first values of a row into slots. */
+  public void load(List<Slot> targets, @Nullable Object[] row) {
+    for (int i = 0; i < targets.size(); i++) {
+      set(targets.get(i), row[i]);
+    }
+  }
+
+  public void clear(List<Slot> targets) {
+    targets.forEach(slot -> set(slot, null));
+  }
+
+  public @Nullable Object[] evaluate(List<? extends Scalar> scalars) {
+    Object[] row = new Object[scalars.size()];
+    for (int i = 0; i < row.length; i++) {
+      row[i] = scalars.get(i).evaluate(this);
+    }
+    return row;
+  }
+
+  /** Whether all conditions are true. */
+  public boolean holds(List<Scalar> conditions) {
+    for (Scalar condition : conditions) {
+      if (!Boolean.TRUE.equals(condition.evaluate(this))) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  /** Computes something once in this run for a part of the plan. */
+  @SuppressWarnings("unchecked") // Each owner keeps one type.
+  public <T> T once(Object owner, Supplier<T> computation) {
+    Object value = kept.get(owner);
+    if (value == null) {
+      value = computation.get();
+      kept.put(owner, value);
+    }
+    return (T) value;
+  }
+}

@@ -1,0 +1,89 @@
+package dev.isochrone.sql.plan;
+
+import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.model.key.Key;
+import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.type.Json;
+import dev.isochrone.sql.type.SqlArray;
+import java.math.BigDecimal;
+import java.util.Arrays;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Estimates the memory that the parts of a running plan hold, and fails the statement above its
+ * limit.
+ */
+public final class Memory {
+  private static final int REFERENCE_BYTES = 8;
+  private static final int OBJECT_BYTES = 24;
+
+  private final long bytesMax;
+  private final Map<Object, Account> accounts = new IdentityHashMap<>(2);
+  private long total;
+
+  Memory(long bytesMax) {
+    this.bytesMax = bytesMax;
+  }
+
+  /** The share of one part of the plan. */
+  public final class Account {
+    private long bytes;
+
+    public void add(long more) {
+      bytes += more;
+      total += more;
+      if (total > bytesMax) {
+        throw SqlState.OUT_OF_MEMORY
+            .error(
+                "the statement needs more than %s MiB to sort, group or join its rows",
+                bytesMax >> 20)
+            .withHint("Read fewer rows or columns, add a LIMIT, or index the columns of the join.");
+      }
+    }
+
+    /** Counts a row, and returns it. */
+    public @Nullable Object[] hold(@Nullable Object[] row) {
+      add(OBJECT_BYTES + sizeOf(Arrays.asList(row)));
+      return row;
+    }
+
+    public void clear() {
+      add(-bytes);
+    }
+  }
+
+  /** The emptied account of a part. A part that starts again has dropped what it held. */
+  public Account open(Object owner) {
+    Account account = accounts.computeIfAbsent(owner, any -> new Account());
+    account.clear();
+    return account;
+  }
+
+  public static long sizeOf(@Nullable Object value) {
+    if (value == null || value instanceof Boolean) {
+      return 0;
+    } else if (value instanceof String text) {
+      return 2L * OBJECT_BYTES + text.length();
+    } else if (value instanceof Bytes bytes) {
+      return 2L * OBJECT_BYTES + bytes.length();
+    } else if (value instanceof BigDecimal number) {
+      return 2L * OBJECT_BYTES + number.precision() / 2;
+    } else if (value instanceof SqlArray array) {
+      return sizeOf(array.elements());
+    } else if (value instanceof Json json) {
+      return 4L * json.format().length();
+    } else if (value instanceof Key key) {
+      return 4L * OBJECT_BYTES * key.parts().size();
+    } else if (value instanceof List<?> values) {
+      long bytes = OBJECT_BYTES;
+      for (Object each : values) {
+        bytes += REFERENCE_BYTES + sizeOf(each);
+      }
+      return bytes;
+    }
+    return OBJECT_BYTES;
+  }
+}

@@ -1,0 +1,72 @@
+package dev.isochrone.sql.plan;
+
+import com.google.common.collect.Streams;
+import com.google.common.graph.Traverser;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/** An operator of a plan. Immutable; in one run it has at most one open cursor. */
+public interface Node {
+  /**
+   * Puts one row after another into the node's output slots. After the last, it stays at its end.
+   */
+  @FunctionalInterface
+  interface Cursor {
+    boolean next();
+  }
+
+  Cursor open(Execution run);
+
+  /** The slots that hold its row. */
+  List<Slot> outputs();
+
+  /** Its outputs, and the slots that it fills for its inputs. */
+  default List<Slot> filledSlots() {
+    return outputs();
+  }
+
+  /** All that it evaluates. */
+  List<? extends Scalar> scalars();
+
+  default List<Node> inputs() {
+    return List.of();
+  }
+
+  /** A copy with these inputs. */
+  default Node withInputs(List<Node> inputs) {
+    return this;
+  }
+
+  /** Its line in {@code EXPLAIN}; empty if it needs none. */
+  String describe(ScalarText text);
+
+  /**
+   * The slots that it reads and something else fills: those of an outer query, or of the other side
+   * of a join.
+   */
+  default Set<Slot> outerSlots() {
+    Set<Slot> read = new HashSet<>();
+    List<Slot> filled = new ArrayList<>();
+    allNodes()
+        .forEach(
+            node -> {
+              read.addAll(Scalars.slots(node.scalars()));
+              filled.addAll(node.filledSlots());
+            });
+    filled.forEach(read::remove);
+    return read;
+  }
+
+  default boolean isVolatile() {
+    return scalars().stream().anyMatch(Scalar::isVolatile)
+        || inputs().stream().anyMatch(Node::isVolatile);
+  }
+
+  /** This node and all below it, without those of subqueries. */
+  default Stream<Node> allNodes() {
+    return Streams.stream(Traverser.forTree(Node::inputs).depthFirstPreOrder(this));
+  }
+}

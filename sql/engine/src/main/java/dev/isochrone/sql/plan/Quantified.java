@@ -1,0 +1,97 @@
+package dev.isochrone.sql.plan;
+
+import dev.isochrone.sql.function.Call;
+import dev.isochrone.sql.function.Routine;
+import dev.isochrone.sql.type.SqlArray;
+import dev.isochrone.sql.type.Type;
+import dev.isochrone.sql.type.Types;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A comparison with {@code ANY} or {@code ALL} elements of an array. {@code IN} is one, too.
+ *
+ * @param isFixed whether the array is the same for all rows
+ */
+public record Quantified(
+    Routine operator, boolean isAll, Scalar left, Scalar array, boolean isFixed) implements Scalar {
+  public Quantified(Routine operator, boolean isAll, Scalar left, Scalar array) {
+    this(operator, isAll, left, array, Scalars.isFixed(array));
+  }
+
+  @Override
+  public Type type() {
+    return Types.BOOL;
+  }
+
+  @Override
+  public @Nullable Object evaluate(Execution run) {
+    Object value = left.evaluate(run);
+    if (isFixed && operator.name().equals(isAll ? "<>" : "=")) {
+      return run.once(this, () -> hash(run)).map(keys -> search(value, keys)).orElse(null);
+    }
+    if (!(array.evaluate(run) instanceof SqlArray elements)) {
+      return null;
+    }
+    boolean hasNull = false;
+    for (Object element : elements.elements()) {
+      run.context().checkCancelled();
+      Object[] arguments = {value, element};
+      if (Call.isSkipped(operator, arguments)
+          || !(((Routine.Scalar) operator.body()).apply(arguments, run.context())
+              instanceof Boolean result)) {
+        hasNull = true;
+      } else if (result != isAll) {
+        return result;
+      }
+    }
+    return hasNull ? null : isAll;
+  }
+
+  private Optional<Set<@Nullable Object>> hash(Execution run) {
+    if (!(array.evaluate(run) instanceof SqlArray elements)) {
+      return Optional.empty();
+    }
+    Set<@Nullable Object> keys = new HashSet<>();
+    elements
+        .elements()
+        .forEach(element -> keys.add(element == null ? null : left.type().hashKey(element)));
+    return Optional.of(keys);
+  }
+
+  private @Nullable Boolean search(@Nullable Object value, Set<@Nullable Object> keys) {
+    if (value != null && keys.contains(left.type().hashKey(value))) {
+      return !isAll;
+    }
+    return keys.isEmpty() || (value != null && !keys.contains(null))
+        ? Boolean.valueOf(isAll)
+        : null;
+  }
+
+  @Override
+  public List<Scalar> operands() {
+    return List.of(left, array);
+  }
+
+  @Override
+  public Scalar withOperands(List<Scalar> others) {
+    return new Quantified(operator, isAll, others.get(0), others.get(1));
+  }
+
+  @Override
+  public boolean equals(Object other) {
+    return other instanceof Quantified that
+        && operator.name().equals(that.operator.name())
+        && isAll == that.isAll
+        && operands().equals(that.operands());
+  }
+
+  @Override
+  public int hashCode() {
+    return Objects.hash(operator.name(), isAll, left, array);
+  }
+}

@@ -1,0 +1,6 @@
+package dev.isochrone.sql.plan;
+
+import dev.isochrone.sql.type.Type;
+
+/** A column of a result. The numbers are 0 unless it is a plain column of a table. */
+public record ResultColumn(String name, Type type, int tableOid, int columnNumber) {}

@@ -1,0 +1,189 @@
+package dev.isochrone.sql.plan;
+
+import static java.util.Objects.requireNonNull;
+import static java.util.stream.Collectors.joining;
+
+import dev.isochrone.sql.plan.Scalar.Conversion;
+import dev.isochrone.sql.syntax.Names;
+import dev.isochrone.sql.type.Environment;
+import dev.isochrone.sql.type.Type;
+import dev.isochrone.sql.type.Types;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Prints scalars as {@code pg_get_expr} does. Without subqueries, the text parses to an equal
+ * scalar.
+ *
+ * @param isPretty whether to leave out the parentheses that precedence implies
+ * @param isQualified whether columns have the names of their tables
+ */
+public record ScalarText(Environment environment, boolean isPretty, boolean isQualified) {
+  /** How tightly an expression binds. */
+  private enum Level {
+    OR,
+    AND,
+    NOT,
+    OPERATOR,
+    SUM,
+    PRODUCT,
+    ATOM
+  }
+
+  private static final Set<String> KEYWORDS =
+      Set.of(
+          "current_date",
+          "current_timestamp",
+          "localtime",
+          "localtimestamp",
+          "current_user",
+          "session_user",
+          "current_role",
+          "current_catalog");
+
+  /** Like PostgreSQL, it hides the conversions that make the value fit its use. */
+  public String of(Scalar scalar) {
+    return scalar instanceof Conversion conversion && !conversion.isExplicit()
+        ? of(conversion.operand())
+        : print(scalar, Level.OR);
+  }
+
+  public String of(List<? extends Scalar> scalars, String separator) {
+    return join(scalars, separator, Level.OR);
+  }
+
+  private String join(List<? extends Scalar> scalars, String separator, Level around) {
+    return scalars.stream().map(each -> print(each, around)).collect(joining(separator));
+  }
+
+  private String print(Scalar scalar, Level around) {
+    if (scalar instanceof Slot slot) {
+      return (isQualified && !slot.relation().isEmpty() ? Names.quote(slot.relation()) + "." : "")
+          + Names.quote(slot.name());
+    } else if (scalar instanceof Scalar.Constant constant) {
+      return constant(constant.type(), constant.value());
+    } else if (scalar instanceof Scalar.Parameter parameter) {
+      return "$" + (parameter.index() + 1);
+    } else if (scalar instanceof Conversion conversion) {
+      return conversion(conversion, around);
+    } else if (scalar instanceof Scalar.Call call) {
+      return call(call.routine().name(), call.operands(), around);
+    } else if (scalar instanceof Scalar.Special special) {
+      return special(special, around);
+    } else if (scalar instanceof Scalar.Let let) {
+      return print(Scalars.replace(let.body(), Map.of(let.slot(), let.value())), around);
+    } else if (scalar instanceof Quantified each) {
+      String text =
+          "%s %s %s (%s)"
+              .formatted(
+                  print(each.left(), Level.SUM),
+                  each.operator().name(),
+                  each.isAll() ? "ALL" : "ANY",
+                  print(each.array(), Level.OR));
+      return enclose(text, Level.OR, around);
+    }
+    return "(subquery)";
+  }
+
+  private String enclose(String text, Level own, Level around) {
+    return isPretty && own.compareTo(around) >= 0 ? text : "(" + text + ")";
+  }
+
+  private String constant(Type type, @Nullable Object value) {
+    if (value instanceof Boolean) {
+      return value.toString();
+    }
+    String text = value == null ? "" : type.format(value, environment);
+    boolean isBare = type.equals(Types.INT4) || (type.equals(Types.NUMERIC) && text.contains("."));
+    if (isBare && value != null && !text.startsWith("-")) {
+      return text;
+    }
+    return (value == null ? "NULL" : Names.literal(text))
+        + (type.equals(Types.UNKNOWN) ? "" : "::" + type.displayName());
+  }
+
+  /** PostgreSQL has operators for mixed integers, so it shows no casts between them. */
+  private String conversion(Conversion conversion, Level around) {
+    Scalar operand = conversion.operand();
+    if (!conversion.isExplicit()
+        && conversion.type().category() == 'N'
+        && conversion.cast().isRelabel()) {
+      return print(operand, around);
+    }
+    String text = print(operand, Level.ATOM);
+    return (isPretty ? text : "(" + text + ")") + "::" + conversion.type().displayName();
+  }
+
+  private String call(String name, List<Scalar> operands, Level around) {
+    if (operands.isEmpty() && KEYWORDS.contains(name)) {
+      return name.toUpperCase(Locale.ROOT);
+    } else if (Character.isLetter(name.charAt(0)) || name.charAt(0) == '_') {
+      return Names.quote(name) + "(" + of(operands, ", ") + ")";
+    } else if (operands.size() == 1) {
+      return enclose(name + " " + print(operands.get(0), Level.ATOM), Level.OPERATOR, around);
+    }
+    Level own =
+        switch (name) {
+          case "+", "-" -> Level.SUM;
+          case "*", "/", "%" -> Level.PRODUCT;
+          default -> Level.OPERATOR;
+        };
+    String left = print(operands.get(0), own == Level.OPERATOR ? Level.ATOM : own);
+    String right = print(operands.get(1), own == Level.SUM ? Level.PRODUCT : Level.ATOM);
+    return enclose(left + " " + name + " " + right, own, around);
+  }
+
+  private String special(Scalar.Special special, Level around) {
+    List<Scalar> operands = special.operands();
+    Form form = special.form();
+    return switch (form) {
+      case AND -> enclose(join(operands, " AND ", Level.AND), Level.AND, around);
+      case OR -> enclose(join(operands, " OR ", Level.OR), Level.OR, around);
+      case NOT -> enclose("NOT " + print(operands.get(0), Level.NOT), Level.NOT, around);
+      case IS_NULL, IS_NOT_NULL ->
+          enclose(
+              print(operands.get(0), Level.ATOM) + " " + form.name().replace('_', ' '),
+              Level.NOT,
+              around);
+      case IS_DISTINCT ->
+          enclose(join(operands, " IS DISTINCT FROM ", Level.ATOM), Level.NOT, around);
+      case CASE -> cases(operands);
+      case COALESCE, GREATEST, LEAST, ROW -> form + "(" + of(operands, ", ") + ")";
+      case ARRAY ->
+          "ARRAY["
+              + of(operands, ", ")
+              + "]"
+              + (operands.isEmpty() ? "::" + special.type().displayName() : "");
+      case FIELD ->
+          "("
+              + print(operands.get(0), Level.OR)
+              + ")."
+              + Names.quote(fieldName(operands.get(0).type(), (Scalar.Constant) operands.get(1)));
+      case SUBSCRIPT, SLICE -> {
+        String array = print(operands.get(0), Level.OR);
+        yield (operands.get(0) instanceof Slot ? array : "(" + array + ")")
+            + "["
+            + of(operands.subList(1, operands.size()), ":")
+            + "]";
+      }
+    };
+  }
+
+  private static String fieldName(Type row, Scalar.Constant position) {
+    return row.fields().get(((Long) requireNonNull(position.value())).intValue()).name();
+  }
+
+  private String cases(List<Scalar> operands) {
+    StringBuilder text = new StringBuilder("CASE");
+    for (int i = 0; i + 1 < operands.size(); i += 2) {
+      text.append(" WHEN ").append(of(operands.subList(i, i + 2), " THEN "));
+    }
+    return text.append(" ELSE ")
+        .append(print(operands.get(operands.size() - 1), Level.OR))
+        .append(" END")
+        .toString();
+  }
+}

@@ -1,0 +1,33 @@
+package dev.isochrone.sql.plan;
+
+import dev.isochrone.sql.type.Type;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A place for one value of the current row. Each column of each use of a table has its own, so a
+ * subquery reads the rows around it like its own, and joins can be reordered freely.
+ *
+ * @param id unique in its statement
+ * @param relation with the name, for messages; empty for a computed value
+ */
+public record Slot(int id, Type type, String relation, String name) implements Scalar {
+  @Override
+  public @Nullable Object evaluate(Execution run) {
+    return run.get(this);
+  }
+
+  @Override
+  public boolean equals(Object other) {
+    return other instanceof Slot slot && id == slot.id;
+  }
+
+  @Override
+  public int hashCode() {
+    return id;
+  }
+
+  @Override
+  public String toString() {
+    return relation.isEmpty() ? name : relation + "." + name;
+  }
+}
