@@ -3,7 +3,6 @@ package dev.isochrone.placement;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.model.table.TableSpec;
-import dev.isochrone.zone.grpc.Permission;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;

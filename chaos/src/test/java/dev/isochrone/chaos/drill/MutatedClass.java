@@ -1,6 +1,5 @@
 package dev.isochrone.chaos.drill;
 
-
 import dev.isochrone.testing.ProductSources;
 import java.io.IOException;
 import java.io.StringWriter;

@@ -4,5 +4,15 @@ package dev.isochrone.sql.function;
 final class BuiltIns {
   private BuiltIns() {}
 
-  static void define(Overloads overloads) {}
+  static void define(Overloads overloads) {
+    TextFunctions.define(overloads);
+    ByteaFunctions.define(overloads);
+    LikeFunctions.define(overloads);
+    RegexFunctions.define(overloads);
+    ArrayFunctions.define(overloads);
+    JsonBuilders.define(overloads);
+    JsonReaders.define(overloads);
+    JsonbFunctions.define(overloads);
+    GeneralAggregates.define(overloads);
+  }
 }

@@ -1,6 +1,5 @@
 package dev.isochrone.sql.type;
 
-
 import com.google.common.base.Ascii;
 import com.google.common.base.CharMatcher;
 import com.google.common.base.Splitter;

@@ -1,6 +1,5 @@
 package dev.isochrone.sql.type;
 
-
 import dev.isochrone.model.bytes.ByteWriter;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.sql.error.SqlState;

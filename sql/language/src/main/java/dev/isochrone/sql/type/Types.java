@@ -1,6 +1,5 @@
 package dev.isochrone.sql.type;
 
-
 import com.google.common.base.Splitter;
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableMap;

@@ -11,7 +11,6 @@ import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.Recipients;
 import dev.isochrone.placement.Residency;
 import dev.isochrone.placement.Succession;
-import dev.isochrone.zone.grpc.Permission;
 import dev.isochrone.zone.partition.ApplyResult;
 import dev.isochrone.zone.partition.Replica;
 import dev.isochrone.zone.partition.outbox.RowPass;

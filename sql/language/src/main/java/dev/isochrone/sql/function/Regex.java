@@ -1,0 +1,115 @@
+package dev.isochrone.sql.function;
+
+import com.google.re2j.Matcher;
+import com.google.re2j.Pattern;
+import com.google.re2j.PatternSyntaxException;
+import dev.isochrone.sql.error.SqlException;
+import dev.isochrone.sql.type.Environment;
+import org.jspecify.annotations.Nullable;
+
+/** A compiled regular expression. It refuses each question that RE2 might answer differently. */
+final class Regex {
+  private final Pattern pattern;
+  private final boolean isMatchExact;
+  private final boolean areGroupsExact;
+
+  Regex(String re2, boolean isLazy, boolean isMatchExact, boolean areGroupsExact) {
+    try {
+      this.pattern = Pattern.compile(re2, isLazy ? 0 : Pattern.LONGEST_MATCH);
+    } catch (PatternSyntaxException e) {
+      throw SqlException.notSupported("this regular expression: " + e.getDescription());
+    }
+    this.isMatchExact = isMatchExact;
+    this.areGroupsExact = areGroupsExact;
+  }
+
+  int size() {
+    return pattern.programSize();
+  }
+
+  int groupCount() {
+    return pattern.groupCount();
+  }
+
+  boolean isFoundIn(String text, Environment environment) {
+    return pattern.matcher(new Cancellable(text, environment)).find();
+  }
+
+  /** Searches from an index of the text. */
+  Search search(String text, int from, Environment environment) {
+    if (!isMatchExact) {
+      throw SqlException.notSupported(
+          "lazy quantifiers together with greedy ones, quantified groups or alternatives");
+    }
+    return new Search(text, from, environment);
+  }
+
+  /** Moves from match to match. */
+  final class Search {
+    private final String text;
+    private final Matcher matcher;
+    private int from;
+
+    private Search(String text, int from, Environment environment) {
+      this.text = text;
+      this.matcher = pattern.matcher(new Cancellable(text, environment));
+      this.from = from;
+    }
+
+    boolean next() {
+      if (from > text.length() || !matcher.find(from)) {
+        return false;
+      }
+      from = end();
+      if (start() == from) {
+        from += from < text.length() ? Character.charCount(text.codePointAt(from)) : 1;
+      }
+      return true;
+    }
+
+    int start() {
+      return matcher.start();
+    }
+
+    int end() {
+      return matcher.end();
+    }
+
+    /** Null if the group does not exist or has not matched. Group 0 is the whole match. */
+    @Nullable String group(int number) {
+      if (number > groupCount()) {
+        return null;
+      } else if (number > 0 && !areGroupsExact) {
+        throw SqlException.notSupported(
+            "capturing in a regular expression with repeated groups or ambiguous alternatives");
+      }
+      return matcher.group(number);
+    }
+  }
+
+  /** Lets a statement end in the middle of a search, which RE2 itself has no means for. */
+  private record Cancellable(String text, Environment environment) implements CharSequence {
+    @Override
+    public char charAt(int index) {
+      if (index % 256 == 0) {
+        environment.checkCancelled();
+      }
+      return text.charAt(index);
+    }
+
+    @Override
+    public int length() {
+      return text.length();
+    }
+
+    @Override
+    public CharSequence subSequence(int start, int end) {
+      return text.substring(start, end);
+    }
+
+    @Override
+    public String toString() {
+      return text;
+    }
+  }
+}

@@ -1,0 +1,206 @@
+package dev.isochrone.sql.function;
+
+import com.google.common.cache.Cache;
+import com.google.common.cache.CacheBuilder;
+import com.google.common.collect.Iterables;
+import dev.isochrone.sql.error.SqlException;
+import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.type.SqlArray;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The operators and functions of regular expressions, which share a cache of compiled patterns. */
+final class RegexFunctions {
+  private static final int CACHED_INSTRUCTIONS_MAX = 100_000;
+
+  private record Source(String pattern, String flags) {}
+
+  private final Cache<Source, Regex> cache =
+      CacheBuilder.newBuilder()
+          .maximumWeight(CACHED_INSTRUCTIONS_MAX)
+          .weigher(
+              (Source source, Regex regex) ->
+                  regex.size() + source.pattern().length() + source.flags().length())
+          .build();
+
+  private RegexFunctions() {}
+
+  static void define(Overloads o) {
+    RegexFunctions f = new RegexFunctions();
+    for (String type : List.of("text", "bpchar")) {
+      o.scalar("~(" + type + ", text) bool", call -> f.isFound(call, ""));
+      o.scalar("~*(" + type + ", text) bool", call -> f.isFound(call, "i"));
+      o.scalar("!~(" + type + ", text) bool", call -> !f.isFound(call, ""));
+      o.scalar("!~*(" + type + ", text) bool", call -> !f.isFound(call, "i"));
+    }
+    o.scalar("substring(text, text) text", f::substring);
+    o.scalar(
+        "substring(text, text, text) text",
+        call -> {
+          throw SqlException.notSupported("substring with a SIMILAR pattern");
+        });
+    for (String parameters : optional("text, text", "text")) {
+      o.scalar("regexp_like" + parameters + "bool", call -> f.isFound(call, flags(call, 2)));
+      o.scalar(
+          "regexp_match" + parameters + "text[]",
+          call -> Iterables.getFirst(f.matches(call, flags(call, 2), false), null));
+      o.generator(
+          "regexp_matches" + parameters + "text[]",
+          call ->
+              f.matches(call, flags(call, 2).replace("g", ""), flags(call, 2).contains("g"))
+                  .iterator());
+      o.scalar("regexp_split_to_array" + parameters + "text[]", call -> SqlArray.of(f.split(call)));
+      o.generator("regexp_split_to_table" + parameters + "text", call -> f.split(call).iterator());
+    }
+    for (String parameters : optional("text, text", "int4", "text")) {
+      o.scalar("regexp_count" + parameters + "int4", f::count);
+    }
+    for (String parameters : optional("text, text", "int4", "int4", "text", "int4")) {
+      o.scalar("regexp_substr" + parameters + "text", f::nth);
+    }
+    for (String parameters : optional("text, text, text", "text")) {
+      o.scalar(
+          "regexp_replace" + parameters + "text",
+          call -> f.replace(call, 0, flags(call, 3).contains("g") ? 0 : 1, flags(call, 3)));
+    }
+    for (String parameters : optional("text, text, text, int4", "int4", "text")) {
+      o.scalar(
+          "regexp_replace" + parameters + "text",
+          call -> f.replace(call, start(call, 3), number(call, 4, 1, 0), flags(call, 5)));
+    }
+  }
+
+  /** The lists of parameters that have the required ones and some of the further ones. */
+  private static List<String> optional(String required, String... further) {
+    return IntStream.rangeClosed(0, further.length)
+        .mapToObj(count -> Stream.of(further).limit(count).reduce(required, (a, b) -> a + ", " + b))
+        .map(parameters -> "(" + parameters + ") ")
+        .toList();
+  }
+
+  private static String flags(Call call, int index) {
+    return index < call.size() ? call.text(index) : "";
+  }
+
+  private static int number(Call call, int index, int byDefault, int min) {
+    long value = index < call.size() ? call.integer(index) : byDefault;
+    if (value < min) {
+      throw SqlState.INVALID_PARAMETER_VALUE.error(
+          "invalid value for parameter %s: %s", index + 1, value);
+    }
+    return (int) value;
+  }
+
+  /** The index at which a search starts. It may be past the end. */
+  private static int start(Call call, int index) {
+    String text = call.text(0);
+    int skipped = number(call, index, 1, 1) - 1;
+    return skipped > Texts.length(text) ? text.length() + 1 : Texts.offset(text, skipped);
+  }
+
+  private Regex compile(Call call, String flags) {
+    Source source = new Source(call.text(1), flags);
+    Regex regex = cache.getIfPresent(source);
+    if (regex == null) {
+      regex = RegexTranslator.translate(source.pattern(), flags);
+      cache.put(source, regex);
+    }
+    return regex;
+  }
+
+  private Regex.Search search(Call call, String flags, int from) {
+    return compile(call, flags).search(call.text(0), from, call.environment());
+  }
+
+  private boolean isFound(Call call, String flags) {
+    return compile(call, flags).isFoundIn(call.text(0), call.environment());
+  }
+
+  private @Nullable String substring(Call call) {
+    Regex.Search search = search(call, "", 0);
+    return search.next() ? search.group(Math.min(1, compile(call, "").groupCount())) : null;
+  }
+
+  private long count(Call call) {
+    Regex.Search search = search(call, flags(call, 3), start(call, 2));
+    long count = 0;
+    while (search.next()) {
+      count++;
+    }
+    return count;
+  }
+
+  private @Nullable String nth(Call call) {
+    int group = number(call, 5, 0, 0);
+    boolean isWholeMatch = group == 1 && compile(call, flags(call, 4)).groupCount() == 0;
+    Regex.Search search = search(call, flags(call, 4), start(call, 2));
+    for (int left = number(call, 3, 1, 1); left > 0; left--) {
+      if (!search.next()) {
+        return null;
+      }
+    }
+    return search.group(isWholeMatch ? 0 : group);
+  }
+
+  /** The groups of each match, or the whole match if the pattern has no groups. */
+  private List<SqlArray> matches(Call call, String flags, boolean isGlobal) {
+    int count = compile(call, flags).groupCount();
+    Regex.Search search = search(call, flags, 0);
+    List<SqlArray> matches = new ArrayList<>();
+    while ((isGlobal || matches.isEmpty()) && search.next()) {
+      matches.add(
+          SqlArray.of(
+              IntStream.rangeClosed(Math.min(1, count), count).mapToObj(search::group).toList()));
+      Texts.checkCount((long) matches.size() * Math.max(1, count));
+    }
+    return matches;
+  }
+
+  /** An empty match does not split at either end, or directly after another match. */
+  private List<String> split(Call call) {
+    String text = call.text(0);
+    Regex.Search search = search(call, flags(call, 2), 0);
+    List<String> parts = new ArrayList<>();
+    int end = 0;
+    while (search.next()) {
+      if (search.start() < text.length() && search.end() > end) {
+        parts.add(text.substring(end, search.start()));
+        Texts.checkCount(parts.size());
+        end = search.end();
+      }
+    }
+    parts.add(text.substring(end));
+    return parts;
+  }
+
+  /** Replaces the match with the given number, or all matches if that is 0. */
+  private String replace(Call call, int from, int wanted, String flags) {
+    String text = call.text(0);
+    Regex.Search search = search(call, flags.replace("g", ""), from);
+    StringBuilder out = new StringBuilder();
+    int end = 0;
+    for (int number = 1; (wanted == 0 || number <= wanted) && search.next(); number++) {
+      if (number >= wanted) {
+        call.environment().checkCancelled();
+        expand(call.text(2), search, out.append(text, end, search.start()));
+        end = search.end();
+      }
+    }
+    return out.append(text, end, text.length()).toString();
+  }
+
+  private static void expand(String replacement, Regex.Search match, StringBuilder out) {
+    int i = 0;
+    while (i < replacement.length()) {
+      char c = replacement.charAt(i++);
+      char next = c == '\\' && i < replacement.length() ? replacement.charAt(i) : 0;
+      int group = "&123456789".indexOf(next);
+      String part = group < 0 ? String.valueOf(c) : match.group(group);
+      Texts.append(out, part == null ? "" : part);
+      i += group >= 0 || next == '\\' ? 1 : 0;
+    }
+  }
+}
