@@ -64,7 +64,9 @@ public final class TableReader {
             ? lookup
             : Lookup.of(index, lookup.prefixes());
     boolean hasBound = bounded.from().isPresent() || bounded.to().isPresent();
-    if (length < index.prefixMin() || (length == 0 && !hasBound)) {
+    // Entries agree with their rows only in a strong snapshot.
+    boolean isUsable = index.isKey() || transaction.isStrong();
+    if (!isUsable || length < index.prefixMin() || (length == 0 && !hasBound)) {
       return scan(table, guard);
     }
     return index.isKey() ? findByKey(table, bounded, guard) : findByEntries(table, bounded, guard);

@@ -271,26 +271,18 @@ public final class Schema {
         .toList();
   }
 
-  /**
-   * The table to which the hidden table of an index or an owned sequence belongs. A caller's rights
-   * on them are those on this table.
-   */
-  public Optional<TableSpec> ownerOf(TableSpec hidden) {
-    ObjectDefinition.Body body =
-        object(hidden.name()).map(object -> object.definition().body()).orElse(null);
-    if (body instanceof ObjectDefinition.Entries entries) {
-      return object(entries.owner()).map(SqlObject::spec);
-    } else if (body instanceof SequenceDefinition sequence) {
-      return sequence.owner().flatMap(owner -> object(owner.table())).map(SqlObject::spec);
+  /** An index or foreign key that can't be enforced, because its other table is gone. */
+  public Optional<Part> lostPart(Table table) {
+    for (Part part : table.definition().parts()) {
+      boolean isLost =
+          part instanceof Part.ForeignKey
+              ? referencesFrom(table).stream().noneMatch(each -> each.key().equals(part))
+              : relations.get(table.oid(part)) instanceof Index index && index.isLost();
+      if (isLost) {
+        return Optional.of(part);
+      }
     }
     return Optional.empty();
-  }
-
-  /** Whether the table has a secondary index, or is part of a foreign key. */
-  public boolean isLinked(Table table) {
-    return table.allIndexes().stream().anyMatch(index -> !index.isKey())
-        || !table.parts(Part.ForeignKey.class).isEmpty()
-        || children.containsKey(table);
   }
 
   /** The bytes of a definition whose enum types are in this schema. */

@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** A table. Equal only to itself; each {@link Schema} has its own. */
 public final class Table implements Relation {
@@ -20,12 +21,8 @@ public final class Table implements Relation {
   private final RowCodec codec;
   private final Map<Class<?>, Object> derived = new ConcurrentHashMap<>();
 
-  /**
-   * Describes a table, which need not be stored yet.
-   *
-   * @param entries finds the hidden table of an index by its id
-   */
-  public Table(SqlObject object, LongFunction<Optional<TableSpec>> entries) {
+  /** {@code entries} finds the hidden table of an index by its id. */
+  Table(SqlObject object, LongFunction<Optional<TableSpec>> entries) {
     this.object = object;
     this.definition = (TableDefinition) object.definition().body();
     this.codec = new RowCodec(object.spec(), definition.columns());
@@ -79,6 +76,15 @@ public final class Table implements Relation {
   @Override
   public TableSpec spec() {
     return object.spec();
+  }
+
+  /** The stored table, and the hidden tables of its indexes. */
+  public List<TableSpec> specs() {
+    Stream<TableSpec> hidden =
+        allIndexes.stream()
+            .filter(index -> !index.isKey() && !index.isLost())
+            .map(index -> index.entries().spec());
+    return Stream.concat(Stream.of(spec()), hidden).toList();
   }
 
   public RowCodec codec() {

@@ -1,0 +1,203 @@
+package dev.isochrone.sql.write;
+
+import static java.util.Objects.requireNonNull;
+
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Streams;
+import dev.isochrone.model.document.Document;
+import dev.isochrone.model.document.Value;
+import dev.isochrone.model.key.Key;
+import dev.isochrone.model.key.KeyPart;
+import dev.isochrone.model.refusal.Refusal;
+import dev.isochrone.model.table.DeclaredColumns;
+import dev.isochrone.model.table.KeyColumn;
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.plan.Context;
+import dev.isochrone.sql.plan.Library;
+import dev.isochrone.sql.read.Lookup;
+import dev.isochrone.sql.read.TableReader;
+import dev.isochrone.sql.schema.Column;
+import dev.isochrone.sql.schema.Index;
+import dev.isochrone.sql.schema.RowCodec;
+import dev.isochrone.sql.schema.StoredValues;
+import dev.isochrone.sql.schema.Table;
+import dev.isochrone.sql.store.StoreTransaction.Guard;
+import dev.isochrone.sql.store.StoreTransaction.Row;
+import dev.isochrone.sql.type.Casts;
+import dev.isochrone.sql.type.Type;
+import dev.isochrone.sql.type.Types;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Gives requests that name keys and documents the constraints and indexes of SQL. Like a {@link
+ * RowWriter}, it serves one statement.
+ */
+public final class DocumentWriter {
+  private final Library library;
+  private final Context context;
+  private final RowWriter writer;
+
+  public DocumentWriter(Library library, Context context) {
+    this.library = library;
+    this.context = context;
+    this.writer = new RowWriter(library, context);
+  }
+
+  /** Inserts or replaces a row. Absent fields get the defaults of their columns. */
+  public void put(TableSpec spec, Key key, Document document) {
+    Table table = table(spec);
+    @Nullable Object[] row = toRow(table, key, document);
+    RowChecks.of(library, context, table).check(null, row, context);
+    if (!RowCodec.keyOf(table.codec().withKey(row, () -> Iterables.getLast(key.parts())))
+        .equals(key)) {
+      throw SqlState.INVALID_PARAMETER_VALUE.error(
+          "the key has trailing spaces or more precision than the columns of \"%s\"", table.name());
+    }
+    writer.apply(table, List.of(new Change(lock(table, key).orElse(null), row)));
+  }
+
+  public void delete(TableSpec spec, Key key) {
+    Table table = table(spec);
+    lock(table, key).ifPresent(row -> writer.apply(table, List.of(new Change(row, null))));
+  }
+
+  /** See {@link RowWriter#finish}. */
+  public void finish() {
+    writer.finish();
+  }
+
+  /**
+   * The rows that have these values in the leading columns of an index. Numbers and intervals may
+   * be given as text.
+   */
+  public Iterator<Row> lookup(TableSpec spec, String indexName, List<KeyPart> leading) {
+    Table table = table(spec);
+    Index index =
+        table.indexes().stream()
+            .filter(each -> each.name().equals(indexName))
+            .findFirst()
+            .orElseThrow(
+                () ->
+                    SqlState.UNDEFINED_OBJECT.error(
+                        "table \"%s\" has no valid index \"%s\"", table.name(), indexName));
+    if (leading.isEmpty() || leading.size() > index.columns().size()) {
+      throw SqlState.INVALID_PARAMETER_VALUE.error(
+          "index \"%s\" takes 1 to %s values", indexName, index.columns().size());
+    }
+    List<Object> values = new ArrayList<>();
+    Predicate<@Nullable Object[]> matches = row -> true;
+    for (KeyPart part : leading) {
+      int at = index.columns().get(values.size());
+      Type type = table.columns().get(at).type();
+      Object value = toObject(table.columns().get(at), part);
+      values.add(value);
+      matches = matches.and(row -> row[at] != null && type.compare(row[at], value) == 0);
+    }
+    return Streams.stream(reader().find(table, Lookup.of(index, List.of(values)), Guard.NONE))
+        .filter(matches)
+        .map(table.codec()::encode)
+        .iterator();
+  }
+
+  private Object toObject(Column column, KeyPart part) {
+    if (part instanceof KeyPart.Text text) {
+      return column.type().parse(text.value(), context);
+    }
+    checkForm(column, part.toValue());
+    return requireNonNull(StoredValues.decode(column.type(), part.toValue()));
+  }
+
+  private @Nullable Object[] toRow(Table table, Key key, Document document) {
+    checkFields(table, key, document);
+    @Nullable Object[] row = table.codec().decode(key, document);
+    Defaults defaults = new Defaults(library, context);
+    for (int i = 0; i < table.columns().size(); i++) {
+      Column column = table.columns().get(i);
+      Object value = row[i];
+      boolean isField = !column.field().isEmpty() && !table.codec().keyColumns().contains(i);
+      if (isField && !document.fields().containsKey(column.field())) {
+        row[i] = defaults.of(table, i);
+      } else if (document.fields().get(column.field()) instanceof Value.Float64 number) {
+        row[i] = assign(Types.FLOAT8, column.type(), number.value());
+      } else if (value != null) {
+        // Reading the text checks ranges, labels and JSON; the cast applies lengths and scales.
+        Type plain = column.type().withoutModifier();
+        String text = plain.format(value, context);
+        if (text.indexOf('\0') >= 0) {
+          throw SqlState.CHARACTER_NOT_IN_REPERTOIRE.error(
+              "column \"%s\" can't store the character 0x00", column.name());
+        }
+        row[i] = assign(plain, column.type(), plain.parse(text, context));
+      }
+    }
+    return row;
+  }
+
+  private Object assign(Type from, Type to, Object value) {
+    return Casts.find(from, to, Casts.Use.ASSIGNMENT).orElseThrow().apply(value, context);
+  }
+
+  private static void checkFields(Table table, Key key, Document document) {
+    Optional<Refusal> invalid = DeclaredColumns.validate(table.spec(), document);
+    if (invalid.isPresent()) {
+      throw SqlState.DATATYPE_MISMATCH.error("%s", invalid.get().message());
+    }
+    List<String> keyFields = table.spec().key().stream().map(KeyColumn::name).toList();
+    Set<String> unknown = new TreeSet<>(document.fields().keySet());
+    for (int i = 0; i < table.columns().size(); i++) {
+      Column column = table.columns().get(i);
+      if (keyFields.contains(column.field())) {
+        checkForm(column, key.parts().get(keyFields.indexOf(column.field())).toValue());
+      } else if (column.field().isEmpty()) {
+        unknown.clear();
+      } else if (unknown.remove(column.field()) && table.codec().isPlainField(i)) {
+        checkForm(column, requireNonNull(document.fields().get(column.field())));
+      }
+    }
+    // A row that was read may still have the fields of dropped columns.
+    table.spec().columns().forEach(declared -> unknown.remove(declared.name()));
+    if (!unknown.isEmpty()) {
+      throw SqlState.UNDEFINED_COLUMN.error(
+          "table \"%s\" has no field \"%s\"", table.name(), unknown.iterator().next());
+    }
+  }
+
+  private static void checkForm(Column column, Value value) {
+    if (!StoredValues.hasForm(column.type(), value)) {
+      throw SqlState.DATATYPE_MISMATCH.error(
+          "the value of column \"%s\" is not of type %s", column.name(), column.type());
+    }
+  }
+
+  private Optional<@Nullable Object[]> lock(Table table, Key key) {
+    return reader().get(table, List.of(key), Guard.LOCK).get(0);
+  }
+
+  private TableReader reader() {
+    return new TableReader(context.transaction(), context);
+  }
+
+  private Table table(TableSpec spec) {
+    Table table =
+        context
+            .schema()
+            .table(spec.name())
+            .orElseThrow(
+                () ->
+                    SqlState.WRONG_OBJECT_TYPE.error(
+                        "%s is no table whose definition this node can read", spec.name()));
+    if (table.spec().id() != spec.id()) {
+      throw SqlState.SERIALIZATION_FAILURE.error(
+          "table \"%s\" was replaced meanwhile", table.name());
+    }
+    return table;
+  }
+}

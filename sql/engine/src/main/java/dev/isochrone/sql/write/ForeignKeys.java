@@ -1,0 +1,176 @@
+package dev.isochrone.sql.write;
+
+import static java.util.Objects.requireNonNull;
+
+import com.google.common.collect.Lists;
+import dev.isochrone.sql.plan.Context;
+import dev.isochrone.sql.read.TableReader;
+import dev.isochrone.sql.schema.Reference;
+import dev.isochrone.sql.schema.RowCodec;
+import dev.isochrone.sql.schema.Table;
+import dev.isochrone.sql.store.StoreTransaction.Guard;
+import dev.isochrone.sql.syntax.Constraint.Action;
+import dev.isochrone.sql.type.Casts;
+import dev.isochrone.sql.type.Type;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Enforces foreign keys at the end of a statement. A new child validates its parent, and a removed
+ * parent validates the range of its children. So if two transactions race, the later commit fails.
+ */
+final class ForeignKeys {
+  /** So many new children are checked before the statement ends, to bound the memory of COPY. */
+  private static final int CHILDREN_MAX = 5_000;
+
+  private final Context context;
+  private final Defaults defaults;
+  private final RowWriter writer;
+  private final Map<Reference, List<@Nullable Object[]>> newChildren = new LinkedHashMap<>();
+  private final Map<Reference, List<Change>> removedParents = new LinkedHashMap<>();
+
+  ForeignKeys(Context context, Defaults defaults, RowWriter writer) {
+    this.context = context;
+    this.defaults = defaults;
+    this.writer = writer;
+  }
+
+  void onChanges(Table table, List<Change> changes) {
+    for (Reference reference : context.schema().referencesTo(table)) {
+      List<Integer> columns = reference.parentColumns();
+      for (Change change : changes) {
+        if (change.before() != null
+            && change.affects(columns)
+            && !RowCodec.values(change.before(), columns).contains(null)) {
+          removedParents.computeIfAbsent(reference, same -> new ArrayList<>()).add(change);
+        }
+      }
+    }
+    for (Reference reference : context.schema().referencesFrom(table)) {
+      List<Integer> columns = reference.childColumns();
+      List<@Nullable Object[]> children =
+          newChildren.computeIfAbsent(reference, same -> new ArrayList<>());
+      for (Change change : changes) {
+        if (change.after() != null && change.affects(columns)) {
+          children.add(change.after());
+        }
+      }
+      boolean isInsert = changes.stream().allMatch(change -> change.before() == null);
+      if (isInsert && children.size() >= CHILDREN_MAX && !reference.parent().equals(table)) {
+        checkParents(reference, children);
+        children.clear();
+      }
+    }
+  }
+
+  void finish() {
+    while (!removedParents.isEmpty()) {
+      Reference reference = removedParents.keySet().iterator().next();
+      Map<Boolean, List<Change>> byDeletion =
+          requireNonNull(removedParents.remove(reference)).stream()
+              .collect(Collectors.partitioningBy(change -> change.after() == null));
+      act(reference, reference.key().onDelete(), byDeletion.getOrDefault(true, List.of()));
+      act(reference, reference.key().onUpdate(), byDeletion.getOrDefault(false, List.of()));
+    }
+    newChildren.forEach(this::checkParents);
+    newChildren.clear();
+  }
+
+  private void checkParents(Reference reference, List<@Nullable Object[]> children) {
+    Optional<TableLoad> load = SessionTransaction.loadOf(context.transaction());
+    if (load.isPresent()) {
+      load.get().checkParents(reference, children, context);
+      return;
+    }
+    ReferenceReader references = new ReferenceReader(reference);
+    for (@Nullable Object[] orphan : references.orphans(children, reader(), Guard.VALIDATE)) {
+      if (isStillThere(reference, references, orphan)) {
+        throw Violations.noParent(reference, orphan, context);
+      }
+    }
+  }
+
+  /** A cascade may have changed or deleted the child since it was written. */
+  private boolean isStillThere(
+      Reference reference, ReferenceReader references, @Nullable Object[] child) {
+    Optional<@Nullable Object[]> now =
+        reader().get(reference.child(), List.of(RowCodec.keyOf(child)), Guard.NONE).get(0);
+    return now.isPresent() && references.ofChild(now.get()).equals(references.ofChild(child));
+  }
+
+  private void act(Reference reference, Action action, List<Change> changes) {
+    if (changes.isEmpty()) {
+      return;
+    }
+    ReferenceReader references = new ReferenceReader(reference);
+    List<@Nullable Object[]> parents =
+        changes.stream().map(change -> requireNonNull(change.before())).toList();
+    Map<List<Object>, Change> byValues = new HashMap<>();
+    changes.forEach(
+        change -> byValues.put(references.ofParent(requireNonNull(change.before())), change));
+    if (action != Action.NO_ACTION && action != Action.RESTRICT) {
+      List<Change> cascade = new ArrayList<>();
+      for (var locked :
+          reader()
+              .lock(
+                  reference.child(), Lists.newArrayList(references.children(parents, reader())))) {
+        Change cause = locked.map(child -> byValues.get(references.ofChild(child))).orElse(null);
+        if (cause != null) {
+          cascade.add(follow(reference, action, locked.orElseThrow(), cause));
+        }
+      }
+      writer.apply(reference.child(), cascade);
+    }
+    if (action != Action.CASCADE && action != Action.SET_NULL) {
+      // Another row may have taken the parent's values. A default may be the old value.
+      Iterator<@Nullable Object[]> children =
+          references.children(
+              action == Action.RESTRICT ? parents : references.gone(parents, reader()), reader());
+      if (children.hasNext()) {
+        Change cause = requireNonNull(byValues.get(references.ofChild(children.next())));
+        throw Violations.stillReferenced(reference, requireNonNull(cause.before()), context);
+      }
+    }
+  }
+
+  private Change follow(
+      Reference reference, Action action, @Nullable Object[] child, Change cause) {
+    @Nullable Object[] parent = cause.after();
+    if (action == Action.CASCADE && parent == null) {
+      return new Change(child, null);
+    }
+    @Nullable Object[] changed = child.clone();
+    List<Integer> columns = reference.childColumns();
+    for (int i = 0; i < columns.size(); i++) {
+      int at = columns.get(i);
+      changed[at] =
+          switch (action) {
+            case CASCADE -> inherit(reference, i, requireNonNull(parent));
+            case SET_DEFAULT -> defaults.of(reference.child(), at);
+            default -> null;
+          };
+    }
+    return writer.replace(reference.child(), child, changed);
+  }
+
+  private @Nullable Object inherit(Reference reference, int column, @Nullable Object[] parent) {
+    int from = reference.parentColumns().get(column);
+    Type source = reference.parent().columns().get(from).type();
+    Type target = reference.child().columns().get(reference.childColumns().get(column)).type();
+    Object value = parent[from];
+    return value == null
+        ? null
+        : Casts.find(source, target, Casts.Use.ASSIGNMENT).orElseThrow().apply(value, context);
+  }
+
+  private TableReader reader() {
+    return new TableReader(context.transaction(), context);
+  }
+}

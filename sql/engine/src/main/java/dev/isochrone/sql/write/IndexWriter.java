@@ -1,0 +1,151 @@
+package dev.isochrone.sql.write;
+
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Streams;
+import dev.isochrone.model.key.Key;
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.sql.read.TableReader;
+import dev.isochrone.sql.schema.EntryCodec;
+import dev.isochrone.sql.schema.Index;
+import dev.isochrone.sql.schema.KeyValues;
+import dev.isochrone.sql.schema.RowCodec;
+import dev.isochrone.sql.store.StoreTransaction;
+import dev.isochrone.sql.store.StoreTransaction.Guard;
+import dev.isochrone.sql.store.StoreTransaction.Row;
+import dev.isochrone.sql.type.Environment;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps the entries of one index in step with its table. The transaction locks a unique entry
+ * before it writes it, so the second writer of a value waits for the first.
+ */
+public final class IndexWriter {
+  private final Index index;
+  private final TableSpec spec;
+  private final StoreTransaction transaction;
+  private final Environment environment;
+  private final TableReader reader;
+
+  public IndexWriter(Index index, StoreTransaction transaction, Environment environment) {
+    this.index = index;
+    this.spec = index.entries().spec();
+    this.transaction = transaction;
+    this.environment = environment;
+    this.reader = new TableReader(transaction, environment);
+  }
+
+  /**
+   * Indexes rows that existed before the index. The transaction must have locked or validated them.
+   */
+  public void fill(List<@Nullable Object[]> rows) {
+    Optional<@Nullable Object[]> duplicate =
+        write(rows.stream().map(row -> new Change(null, row)).toList());
+    if (duplicate.isPresent()) {
+      throw Violations.existingDuplicate(index, duplicate.get(), environment);
+    }
+  }
+
+  /** Follows changes that the transaction has written to the table. */
+  void apply(List<Change> changes) {
+    Optional<@Nullable Object[]> duplicate =
+        write(
+            changes.stream()
+                .filter(each -> each.affects(index.columns()) || each.affectsKey())
+                .toList());
+    if (duplicate.isPresent()) {
+      throw Violations.duplicate(index, duplicate.get(), environment);
+    }
+  }
+
+  /** Locks the values of a new row, and the row that has them already. */
+  Optional<@Nullable Object[]> lockHolder(@Nullable Object[] row) {
+    Optional<Row> entry = newEntry(index, row).filter(each -> EntryCodec.isUnique(each.key()));
+    return entry
+        .map(each -> lock(List.of(each)).get(each.key()))
+        .flatMap(holder -> read(holder, entry.get().key(), Guard.LOCK));
+  }
+
+  static Optional<Row> newEntry(Index index, @Nullable Object[] row) {
+    Optional<Row> entry = index.entry(row);
+    if (entry.isPresent() && !KeyValues.fits(entry.get().key())) {
+      throw Violations.entryTooLarge(index);
+    }
+    return entry;
+  }
+
+  /** Returns a new row whose unique values another row has. */
+  private Optional<@Nullable Object[]> write(List<Change> changes) {
+    List<Row> removed = new ArrayList<>();
+    List<Row> added = new ArrayList<>();
+    List<@Nullable Object[]> addedRows = new ArrayList<>();
+    for (Change change : changes) {
+      if (change.before() != null) {
+        // A row that is too large for an index under construction has no entry.
+        index
+            .entry(change.before())
+            .filter(entry -> KeyValues.fits(entry.key()))
+            .ifPresent(removed::add);
+      }
+      Optional<Row> entry =
+          change.after() == null ? Optional.empty() : newEntry(index, change.after());
+      if (entry.isPresent()) {
+        added.add(entry.get());
+        addedRows.add(change.after());
+      }
+    }
+    Map<Key, Key> holders = lock(Iterables.concat(removed, added));
+    for (Row entry : removed) {
+      // While the index is being filled, the entry may name a duplicate of this row.
+      if (!EntryCodec.isUnique(entry.key())
+          || holders.remove(entry.key(), EntryCodec.rowOf(entry))) {
+        transaction.delete(spec, entry.key());
+      }
+    }
+    for (int i = 0; i < added.size(); i++) {
+      Row entry = added.get(i);
+      Key row = RowCodec.keyOf(addedRows.get(i));
+      Key holder = EntryCodec.isUnique(entry.key()) ? holders.put(entry.key(), row) : null;
+      if (holder != null && !holder.equals(row) && holds(holder, entry.key())) {
+        return Optional.of(addedRows.get(i));
+      }
+      transaction.put(spec, entry);
+    }
+    return Optional.empty();
+  }
+
+  /** Locks the unique ones among these entries, and returns the rows that they name at present. */
+  private Map<Key, Key> lock(Iterable<Row> entries) {
+    List<Key> keys =
+        Streams.stream(entries).map(Row::key).filter(EntryCodec::isUnique).distinct().toList();
+    Map<Key, Key> holders = new HashMap<>();
+    if (!keys.isEmpty()) {
+      Streams.forEachPair(
+          keys.stream(),
+          transaction.get(spec, keys, Guard.LOCK).stream(),
+          (key, found) ->
+              found.ifPresent(
+                  document -> holders.put(key, EntryCodec.rowOf(new Row(key, document)))));
+    }
+    return holders;
+  }
+
+  /**
+   * Whether a row still has the values of the entry that names it. The first read takes no lock,
+   * because a writer of that row may be waiting for the entry. The second sees a newer row.
+   */
+  private boolean holds(Key row, Key entry) {
+    return read(row, entry, Guard.NONE).isPresent() || read(row, entry, Guard.LOCK).isPresent();
+  }
+
+  private Optional<@Nullable Object[]> read(Key row, Key entry, Guard guard) {
+    return reader
+        .get(index.table(), List.of(row), guard)
+        .get(0)
+        .filter(found -> TableReader.hasEntry(index, found, entry));
+  }
+}

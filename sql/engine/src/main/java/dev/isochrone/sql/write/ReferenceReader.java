@@ -1,0 +1,149 @@
+package dev.isochrone.sql.write;
+
+import static java.util.Objects.requireNonNull;
+
+import com.google.common.collect.Iterators;
+import dev.isochrone.model.key.Key;
+import dev.isochrone.sql.read.Lookup;
+import dev.isochrone.sql.read.TableReader;
+import dev.isochrone.sql.schema.Index;
+import dev.isochrone.sql.schema.Reference;
+import dev.isochrone.sql.store.StoreTransaction.Guard;
+import dev.isochrone.sql.type.Environment;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** Finds the parents and children of one foreign key, for many rows at once. */
+public final class ReferenceReader {
+  private final Reference reference;
+  private final List<Integer> childColumns;
+  private final List<Integer> parentColumns;
+
+  public ReferenceReader(Reference reference) {
+    this.reference = reference;
+    this.childColumns = reference.childColumns();
+    this.parentColumns = reference.parentColumns();
+  }
+
+  /** Refuses the first of these children that has no parent. */
+  public void checkExisting(
+      List<@Nullable Object[]> children, TableReader reader, Environment environment) {
+    List<@Nullable Object[]> orphans = orphans(children, reader, Guard.NONE);
+    if (!orphans.isEmpty()) {
+      throw Violations.noParent(reference, orphans.get(0), environment);
+    }
+  }
+
+  /** Whether a child refers to a row. With a null it does not. */
+  boolean needsParent(@Nullable Object[] child) {
+    long nulls = childColumns.stream().filter(at -> child[at] == null).count();
+    if (reference.key().isMatchFull() && nulls > 0 && nulls < childColumns.size()) {
+      throw Violations.mixedNulls(reference);
+    }
+    return nulls == 0;
+  }
+
+  List<@Nullable Object[]> orphans(
+      List<@Nullable Object[]> children, TableReader reader, Guard guard) {
+    List<@Nullable Object[]> referring = children.stream().filter(this::needsParent).toList();
+    Set<List<Object>> found = parents(referring, childColumns, reader, guard);
+    return referring.stream().filter(child -> !found.contains(ofChild(child))).toList();
+  }
+
+  /** Of these former parents, those whose values no row has now. */
+  List<@Nullable Object[]> gone(List<@Nullable Object[]> parents, TableReader reader) {
+    Set<List<Object>> found = parents(parents, parentColumns, reader, Guard.VALIDATE);
+    return parents.stream().filter(parent -> !found.contains(ofParent(parent))).toList();
+  }
+
+  private Set<List<Object>> parents(
+      List<@Nullable Object[]> rows, List<Integer> columns, TableReader reader, Guard guard) {
+    Index index = reference.parentIndex();
+    Lookup lookup = Lookup.of(index, prefixes(rows, index.columns(), parentColumns, columns));
+    Set<List<Object>> found = new HashSet<>();
+    reader
+        .find(reference.parent(), lookup, guard)
+        .forEachRemaining(parent -> found.add(ofParent(parent)));
+    return found;
+  }
+
+  /** The key that a child's parent has in its table, or in the entries of its unique index. */
+  Key parentKey(@Nullable Object[] child) {
+    Index index = reference.parentIndex();
+    List<Object> values =
+        prefixes(Collections.singletonList(child), index.columns(), parentColumns, childColumns)
+            .get(0);
+    return index.isKey() ? TableReader.key(index, values) : index.entries().uniqueKey(values);
+  }
+
+  /** The children of these parents. The commit fails if another transaction adds one. */
+  Iterator<@Nullable Object[]> children(List<@Nullable Object[]> parents, TableReader reader) {
+    if (parents.isEmpty()) {
+      return Collections.emptyIterator();
+    }
+    Set<List<Object>> wanted = parents.stream().map(this::ofParent).collect(Collectors.toSet());
+    Optional<Index> index =
+        reference.child().indexes().stream()
+            .filter(each -> leading(each).size() >= Math.max(1, each.prefixMin()))
+            .max(Comparator.comparing(each -> leading(each).size()));
+    Iterator<@Nullable Object[]> candidates =
+        index.isEmpty()
+            ? reader.scan(reference.child(), Guard.VALIDATE)
+            : reader.find(
+                reference.child(),
+                Lookup.of(
+                    index.get(),
+                    prefixes(parents, leading(index.get()), childColumns, parentColumns)),
+                Guard.VALIDATE);
+    return Iterators.filter(candidates, child -> wanted.contains(ofChild(child)));
+  }
+
+  private List<Integer> leading(Index index) {
+    return index.columns().stream().takeWhile(childColumns::contains).toList();
+  }
+
+  /**
+   * The distinct values that rows have for columns of an index, given two lists of matching
+   * columns.
+   */
+  private static List<List<Object>> prefixes(
+      List<@Nullable Object[]> rows,
+      List<Integer> indexed,
+      List<Integer> ofIndex,
+      List<Integer> ofRows) {
+    List<Integer> positions = indexed.stream().map(at -> ofRows.get(ofIndex.indexOf(at))).toList();
+    return rows.stream()
+        .map(row -> positions.stream().<Object>map(at -> requireNonNull(row[at])).toList())
+        .distinct()
+        .toList();
+  }
+
+  /** Equal for a child and its parent; empty if a value is null. */
+  List<Object> ofChild(@Nullable Object[] child) {
+    return hashKey(child, childColumns);
+  }
+
+  List<Object> ofParent(@Nullable Object[] parent) {
+    return hashKey(parent, parentColumns);
+  }
+
+  private List<Object> hashKey(@Nullable Object[] row, List<Integer> positions) {
+    List<Object> key = new ArrayList<>(positions.size());
+    for (int i = 0; i < positions.size(); i++) {
+      Object value = row[positions.get(i)];
+      if (value == null) {
+        return List.of();
+      }
+      key.add(reference.parent().columns().get(parentColumns.get(i)).type().hashKey(value));
+    }
+    return key;
+  }
+}

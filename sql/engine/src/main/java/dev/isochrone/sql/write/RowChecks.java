@@ -1,0 +1,86 @@
+package dev.isochrone.sql.write;
+
+import dev.isochrone.sql.bind.Expressions;
+import dev.isochrone.sql.bind.RowExpression;
+import dev.isochrone.sql.plan.Context;
+import dev.isochrone.sql.plan.Library;
+import dev.isochrone.sql.schema.Part;
+import dev.isochrone.sql.schema.Table;
+import dev.isochrone.sql.syntax.Parser;
+import dev.isochrone.sql.type.Types;
+import java.util.Comparator;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** The constraints of a table that concern each row alone: {@code NOT NULL} and {@code CHECK}. */
+public final class RowChecks {
+  private record Bound(Part.Check check, List<Integer> positions, RowExpression condition) {}
+
+  private final Table table;
+  private final List<Bound> checks;
+
+  private RowChecks(Library library, Context context, Table table) {
+    this.table = table;
+    // PostgreSQL tests checks in the order of their names.
+    this.checks =
+        table.parts(Part.Check.class).stream()
+            .sorted(Comparator.comparing(Part::name))
+            .map(
+                check ->
+                    new Bound(
+                        check,
+                        table.positions(check.columns()),
+                        bind(library, context, table, check)))
+            .toList();
+  }
+
+  public static RowChecks of(Library library, Context context, Table table) {
+    return table.derived(RowChecks.class, () -> new RowChecks(library, context, table));
+  }
+
+  public static RowExpression bind(
+      Library library, Context context, Table table, Part.Check check) {
+    return Expressions.over(
+        library,
+        StoredContext.of(context, context.schema(), table),
+        table.name(),
+        table.fields(),
+        Parser.expression(check.text()),
+        Types.BOOL,
+        "check constraints");
+  }
+
+  /**
+   * Refuses a new row.
+   *
+   * @param before the row that it replaces, which passed the checks of the unchanged columns
+   */
+  void check(@Nullable Object @Nullable [] before, @Nullable Object[] row, Context context) {
+    for (int i = 0; i < table.columns().size(); i++) {
+      if (row[i] == null && table.columns().get(i).isNotNull()) {
+        throw Violations.notNull(table, table.columns().get(i), row, context);
+      }
+    }
+    Change change = new Change(before, row);
+    for (Bound bound : checks) {
+      if (change.affects(bound.positions())
+          && Boolean.FALSE.equals(bound.condition().evaluate(row, context))) {
+        throw Violations.check(table, bound.check(), row, context);
+      }
+    }
+  }
+
+  /** Refuses a row that existed before the table was changed. */
+  public void checkExisting(@Nullable Object[] row, Context context) {
+    for (int i = 0; i < table.columns().size(); i++) {
+      if (row[i] == null && table.columns().get(i).isNotNull()) {
+        throw Violations.existingNull(table, table.columns().get(i));
+      }
+    }
+    for (Bound bound : checks) {
+      if (Boolean.FALSE.equals(bound.condition().evaluate(row, context))) {
+        throw Violations.existingRow(table, bound.check());
+      }
+    }
+  }
+}

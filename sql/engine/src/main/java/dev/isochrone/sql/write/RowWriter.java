@@ -1,0 +1,192 @@
+package dev.isochrone.sql.write;
+
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Lists;
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import dev.isochrone.model.document.Document;
+import dev.isochrone.model.key.Key;
+import dev.isochrone.model.key.KeyPart;
+import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.plan.Context;
+import dev.isochrone.sql.plan.Library;
+import dev.isochrone.sql.read.TableReader;
+import dev.isochrone.sql.schema.Index;
+import dev.isochrone.sql.schema.KeyValues;
+import dev.isochrone.sql.schema.Part;
+import dev.isochrone.sql.schema.RowCodec;
+import dev.isochrone.sql.schema.Table;
+import dev.isochrone.sql.store.StoreTransaction;
+import dev.isochrone.sql.store.StoreTransaction.Guard;
+import dev.isochrone.sql.type.Environment;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Writes the rows of one statement, enforces their constraints and keeps their indexes. New rows
+ * have all columns, with defaults and assignment casts applied. After an exception the statement's
+ * writes are incomplete, and must be rolled back.
+ */
+public final class RowWriter {
+  private static final int BATCH_ROWS_MAX = 2_000;
+
+  private final Library library;
+  private final Context context;
+  private final ForeignKeys foreignKeys;
+
+  public RowWriter(Library library, Context context) {
+    this.library = library;
+    this.context = context;
+    this.foreignKeys = new ForeignKeys(context, new Defaults(library, context), this);
+  }
+
+  /** Returns the rows with their keys. */
+  @CanIgnoreReturnValue
+  public List<@Nullable Object[]> insert(Table table, List<@Nullable Object[]> rows) {
+    checkWritable(table);
+    List<@Nullable Object[]> keyed = rows.stream().map(row -> prepare(table, row)).toList();
+    for (List<@Nullable Object[]> batch : Lists.partition(keyed, BATCH_ROWS_MAX)) {
+      context.checkCancelled();
+      List<Change> changes = batch.stream().map(row -> new Change(null, row)).toList();
+      Optional<TableLoad> load =
+          context.transaction() instanceof SessionTransaction session
+              ? session.loadFor(context.schema(), table, batch.size())
+              : Optional.empty();
+      if (load.isPresent()) {
+        load.get().insert(table, batch, (index, row) -> Violations.duplicate(index, row, context));
+        foreignKeys.onChanges(table, changes);
+      } else {
+        apply(table, changes);
+      }
+    }
+    return keyed;
+  }
+
+  public void update(
+      Table table, List<@Nullable Object[]> lockedRows, List<@Nullable Object[]> newRows) {
+    List<Change> changes = new ArrayList<>(lockedRows.size());
+    for (int i = 0; i < lockedRows.size(); i++) {
+      changes.add(replace(table, lockedRows.get(i), newRows.get(i)));
+    }
+    apply(table, changes);
+  }
+
+  public void delete(Table table, List<@Nullable Object[]> lockedRows) {
+    apply(table, lockedRows.stream().map(row -> new Change(row, null)).toList());
+  }
+
+  /**
+   * Finds a row that has the values of a new row in one of these unique indexes, and locks it. If
+   * there is none, the values stay locked for the insert.
+   */
+  public Optional<@Nullable Object[]> findConflict(
+      Table table, @Nullable Object[] row, List<Index> arbiters) {
+    checkWritable(table);
+    @Nullable Object[] keyed = prepare(table, row);
+    StoreTransaction transaction = context.transaction();
+    for (Index index : arbiters) {
+      Optional<@Nullable Object[]> holder =
+          index.isKey()
+              ? new TableReader(transaction, context)
+                  .get(table, List.of(newKey(table, keyed)), Guard.LOCK)
+                  .get(0)
+              : new IndexWriter(index, transaction, context).lockHolder(keyed);
+      if (holder.isPresent()) {
+        return holder;
+      }
+    }
+    return Optional.empty();
+  }
+
+  /** Ends the statement: checks foreign keys, and runs their actions. */
+  public void finish() {
+    foreignKeys.finish();
+  }
+
+  /** A hidden component for the key of a new row. */
+  public static KeyPart randomKey(Environment environment) {
+    return new KeyPart.Uuid(new UUID(environment.random(), environment.random()));
+  }
+
+  private @Nullable Object[] prepare(Table table, @Nullable Object[] row) {
+    RowChecks.of(library, context, table).check(null, row, context);
+    return table.codec().withKey(row, () -> randomKey(context));
+  }
+
+  /** Checks the next version of a row, which keeps its hidden key. */
+  Change replace(Table table, @Nullable Object[] before, @Nullable Object[] after) {
+    RowChecks.of(library, context, table).check(before, after, context);
+    return new Change(
+        before,
+        table.codec().withKey(after, () -> Iterables.getLast(RowCodec.keyOf(before).parts())));
+  }
+
+  /** Writes rows that have passed their {@link RowChecks}. */
+  void apply(Table table, List<Change> changes) {
+    checkWritable(table);
+    StoreTransaction transaction = context.transaction();
+    List<@Nullable Object[]> arriving = new ArrayList<>();
+    for (Change change : changes) {
+      if (change.before() != null && change.affectsKey()) {
+        transaction.delete(table.spec(), RowCodec.keyOf(change.before()));
+      }
+      if (change.after() != null && change.affectsKey() && !table.codec().hasHiddenKey()) {
+        arriving.add(change.after());
+      }
+    }
+    claimKeys(table, arriving);
+    for (Change change : changes) {
+      if (change.after() != null) {
+        transaction.put(table.spec(), table.codec().encode(change.after()));
+      }
+    }
+    for (Index index : table.allIndexes()) {
+      if (!index.isKey()) {
+        new IndexWriter(index, transaction, context).apply(changes);
+      }
+    }
+    foreignKeys.onChanges(table, changes);
+  }
+
+  private void claimKeys(Table table, List<@Nullable Object[]> rows) {
+    if (rows.isEmpty()) {
+      return;
+    }
+    Set<Key> keys = new LinkedHashSet<>();
+    for (@Nullable Object[] row : rows) {
+      if (!keys.add(newKey(table, row))) {
+        throw Violations.duplicate(table.primary(), row, context);
+      }
+    }
+    List<Optional<Document>> found =
+        context.transaction().get(table.spec(), List.copyOf(keys), Guard.LOCK);
+    for (int i = 0; i < rows.size(); i++) {
+      if (found.get(i).isPresent()) {
+        throw Violations.duplicate(table.primary(), rows.get(i), context);
+      }
+    }
+  }
+
+  private static Key newKey(Table table, @Nullable Object[] row) {
+    Key key = RowCodec.keyOf(row);
+    if (!KeyValues.fits(key)) {
+      throw Violations.entryTooLarge(table.primary());
+    }
+    return key;
+  }
+
+  private void checkWritable(Table table) {
+    Optional<Part> lost = context.schema().lostPart(table);
+    if (lost.isPresent()) {
+      throw SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE
+          .error(
+              "table \"%s\" is read-only, because the table behind \"%s\" is gone",
+              table.name(), lost.get().name())
+          .withHint("Drop that index or constraint, and create it again.");
+    }
+  }
+}

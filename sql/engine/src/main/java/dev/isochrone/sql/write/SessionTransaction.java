@@ -1,0 +1,350 @@
+package dev.isochrone.sql.write;
+
+import com.google.common.base.Preconditions;
+import com.google.common.collect.Iterators;
+import com.google.common.collect.Lists;
+import com.google.common.collect.Sets;
+import dev.isochrone.model.bytes.FormatException;
+import dev.isochrone.model.document.Document;
+import dev.isochrone.model.document.DocumentCodec;
+import dev.isochrone.model.key.Key;
+import dev.isochrone.model.request.Consistency;
+import dev.isochrone.model.request.ReadLevel;
+import dev.isochrone.model.request.WriteConcern;
+import dev.isochrone.model.scan.ScanRange;
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.sql.error.SqlException;
+import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.schema.Schema;
+import dev.isochrone.sql.schema.Table;
+import dev.isochrone.sql.store.Store;
+import dev.isochrone.sql.store.StoreTransaction;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The transaction of a session. It adds {@code TRUNCATE}, and lifts the limit of size for
+ * transactions that only fill empty tables.
+ *
+ * <table>
+ *   <caption>States</caption>
+ *   <tr><th>ordinary<td>Everything goes to a transaction of the store. TRUNCATE deletes the rows.
+ *   <tr><th>loading<td>Entered instead of passing the limit, if every table that was written or locked
+ *       was truncated or is empty. The rows so far move to a {@link TableLoad}, which the commit
+ *       commits. The transaction can then only insert into those tables, and read others.
+ * </table>
+ */
+public final class SessionTransaction implements StoreTransaction {
+  // Somewhat below the limits of a transaction: docs/transactions.md.
+  private static final int ROWS_MAX = 120_000;
+  private static final long BYTES_MAX = 24 << 20;
+  private static final int KEY_BYTES_ESTIMATE = 64;
+
+  /** A deleted row counts twice: it is also validated. */
+  private static final int TRUNCATED_ROWS_MAX = 50_000;
+
+  private static final int COPIED_ROWS_MAX = 5_000;
+
+  private final Store store;
+  private final Runnable checkCancelled;
+  private StoreTransaction inner;
+  private @Nullable TableLoad load;
+
+  /** The ids of the tables that were written or locked. */
+  private final Set<Integer> held = new HashSet<>();
+
+  private final Set<Integer> validated = new HashSet<>();
+  private final Set<Integer> truncated = new HashSet<>();
+
+  /** Whether the load has rows. Until then, its tables can be read. */
+  private boolean isFilled;
+
+  private long rows;
+  private long bytes;
+
+  public SessionTransaction(Store store, StoreTransaction inner, Runnable checkCancelled) {
+    this.store = store;
+    this.inner = inner;
+    this.checkCancelled = checkCancelled;
+  }
+
+  /** Begins a transaction beside that of the session. */
+  public static StoreTransaction beginOwn(
+      Store store, WriteConcern concern, Runnable checkCancelled) {
+    Options options =
+        new Options(
+            /* isReadCommitted= */ true,
+            ReadLevel.of(Consistency.STRONG),
+            concern,
+            /* isSingleStatement= */ true,
+            /* isOneRead= */ false);
+    StoreTransaction transaction = store.begin(options, checkCancelled);
+    transaction.nextStatement();
+    return transaction;
+  }
+
+  static Optional<TableLoad> loadOf(StoreTransaction transaction) {
+    return transaction instanceof SessionTransaction session
+        ? Optional.ofNullable(session.load)
+        : Optional.empty();
+  }
+
+  /** Whether a change of this table's definition would keep the transaction from committing. */
+  public boolean dependsOn(TableSpec table) {
+    return held.contains(table.id()) || validated.contains(table.id());
+  }
+
+  /** Removes all rows of these tables. No other table may refer to them. */
+  public void truncate(Schema schema, Set<Table> tables) {
+    if (load != null) {
+      throw refusal("a further TRUNCATE");
+    }
+    List<TableSpec> specs = tables.stream().flatMap(table -> table.specs().stream()).toList();
+    boolean canDelete = specs.stream().allMatch(spec -> spec.attributes().isTransactional());
+    if (!canDelete || hasMoreRowsThan(specs, TRUNCATED_ROWS_MAX)) {
+      if (tryLoad(schema, tables)) {
+        return;
+      } else if (!canDelete) {
+        throw SqlException.notSupported(
+            "TRUNCATE of a table that is not transactional after other writes");
+      }
+    }
+    for (TableSpec spec : specs) {
+      List<Key> keys =
+          Lists.newArrayList(
+              Iterators.transform(scan(spec, ScanRange.ALL, Guard.VALIDATE), Row::key));
+      keys.forEach(key -> delete(spec, key));
+      rows += keys.size();
+      held.add(spec.id());
+      truncated.add(spec.id());
+    }
+  }
+
+  private boolean hasMoreRowsThan(List<TableSpec> specs, int count) {
+    Iterator<Row> all =
+        Iterators.concat(
+            Iterators.transform(
+                specs.iterator(), spec -> inner.scan(spec, ScanRange.ALL, Guard.NONE)));
+    return Iterators.advance(all, count + 1) > count;
+  }
+
+  /**
+   * Returns the load that takes so many new rows of a table, if they don't go to the transaction.
+   */
+  Optional<TableLoad> loadFor(Schema schema, Table table, int count) {
+    if (load == null
+        && (rows + (long) count * table.specs().size() > ROWS_MAX || bytes > BYTES_MAX)) {
+      held.add(table.spec().id());
+      if (!tryLoad(schema, Set.of())) {
+        // The store refuses the transaction when it reaches the limit.
+        rows = Long.MIN_VALUE;
+        bytes = Long.MIN_VALUE;
+      }
+    }
+    if (load != null && !load.has(table.spec())) {
+      throw refusal("writing table \"" + table.name() + "\"");
+    }
+    isFilled |= load != null;
+    return Optional.ofNullable(load);
+  }
+
+  /** Turns the transaction into a load, if that is atomic. */
+  private boolean tryLoad(Schema schema, Set<Table> emptied) {
+    List<Table> kept =
+        schema.tables().stream()
+            .filter(table -> held.contains(table.spec().id()) && !emptied.contains(table))
+            .toList();
+    Set<Table> all = Sets.union(emptied, new LinkedHashSet<>(kept));
+    Set<Integer> ids =
+        all.stream()
+            .flatMap(table -> table.specs().stream())
+            .map(TableSpec::id)
+            .collect(Collectors.toSet());
+    boolean hasOutsideParent =
+        kept.stream()
+            .flatMap(table -> schema.referencesFrom(table).stream())
+            .anyMatch(each -> !all.contains(each.parent()));
+    if (!ids.containsAll(held) || hasOutsideParent || !areEmpty(kept)) {
+      return false;
+    }
+    Map<Integer, List<Row>> written = new HashMap<>();
+    kept.stream()
+        .flatMap(table -> table.specs().stream())
+        .forEach(
+            spec ->
+                written.put(
+                    spec.id(), Lists.newArrayList(inner.scan(spec, ScanRange.ALL, Guard.NONE))));
+    inner.rollBack();
+    begin(new TableLoad(store, schema.stored(), all, checkCancelled), kept, written);
+    held.addAll(ids);
+    return true;
+  }
+
+  private void begin(TableLoad begun, List<Table> kept, Map<Integer, List<Row>> written) {
+    try {
+      if (!areEmpty(kept)) {
+        throw SqlState.SERIALIZATION_FAILURE.error(
+            "another transaction has added rows to a table that this one fills");
+      }
+      written.forEach(
+          (id, all) -> Lists.partition(all, COPIED_ROWS_MAX).forEach(part -> begun.copy(id, part)));
+      isFilled = written.values().stream().anyMatch(all -> !all.isEmpty());
+      inner = beginOwn(store, WriteConcern.HOME, checkCancelled);
+      load = begun;
+    } catch (RuntimeException e) {
+      begun.close();
+      throw e;
+    }
+  }
+
+  /** Whether the tables have no rows but those of this transaction. */
+  private boolean areEmpty(List<Table> tables) {
+    StoreTransaction other = beginOwn(store, WriteConcern.HOME, checkCancelled);
+    try {
+      return tables.stream()
+          .map(Table::spec)
+          .allMatch(
+              spec ->
+                  truncated.contains(spec.id())
+                      || !other.scan(spec, ScanRange.ALL, Guard.NONE).hasNext());
+    } finally {
+      other.rollBack();
+    }
+  }
+
+  static SqlException refusal(String what) {
+    return SqlException.notSupported(what + " in a transaction that has become a load")
+        .withDetail(
+            "A transaction becomes a load when it truncates a large table, or fills an empty one with many rows.")
+        .withHint("Commit first.");
+  }
+
+  /** Whether the table is known to be empty, because the load replaces it and has no rows yet. */
+  private boolean onRead(TableSpec table, Guard guard) {
+    if (load == null) {
+      if (guard != Guard.NONE) {
+        (guard == Guard.LOCK ? held : validated).add(table.id());
+      }
+      return false;
+    } else if (guard != Guard.NONE) {
+      throw refusal("locking rows");
+    } else if (isFilled && load.has(table)) {
+      throw refusal("reading the new rows");
+    }
+    return load.has(table);
+  }
+
+  private void onWrite(TableSpec table) {
+    if (load != null) {
+      throw refusal("UPDATE or DELETE");
+    }
+    held.add(table.id());
+    rows++;
+    bytes += KEY_BYTES_ESTIMATE;
+  }
+
+  @Override
+  public List<Optional<Document>> get(TableSpec table, List<Key> keys, Guard guard) {
+    rows += guard == Guard.VALIDATE ? keys.size() : 0;
+    return onRead(table, guard)
+        ? Collections.nCopies(keys.size(), Optional.empty())
+        : inner.get(table, keys, guard);
+  }
+
+  @Override
+  public Iterator<Row> scan(TableSpec table, ScanRange range, Guard guard) {
+    return onRead(table, guard) ? Collections.emptyIterator() : inner.scan(table, range, guard);
+  }
+
+  @Override
+  public void put(TableSpec table, Row row) {
+    onWrite(table);
+    inner.put(table, row);
+    try {
+      bytes += DocumentCodec.encode(row.document()).length(); // The document keeps these bytes.
+    } catch (FormatException e) {
+      throw SqlState.DATA_EXCEPTION.error("%s", e.getMessage());
+    }
+  }
+
+  @Override
+  public void delete(TableSpec table, Key key) {
+    onWrite(table);
+    inner.delete(table, key);
+  }
+
+  @Override
+  public void savepoint(String name) {
+    if (load == null) {
+      inner.savepoint(name);
+    }
+  }
+
+  @Override
+  public void rollBackTo(String savepoint) {
+    if (load != null) {
+      rollBack();
+      throw refusal("ROLLBACK TO SAVEPOINT");
+    }
+    inner.rollBackTo(savepoint);
+    truncated.clear(); // The rows may be back.
+  }
+
+  @Override
+  public void release(String savepoint) {
+    if (load == null) {
+      inner.release(savepoint);
+    }
+  }
+
+  @Override
+  public void commit() {
+    if (load == null) {
+      inner.commit();
+      return;
+    }
+    try {
+      Preconditions.checkState(isOpen());
+      load.commit();
+    } finally {
+      rollBack();
+    }
+  }
+
+  @Override
+  public void rollBack() {
+    inner.rollBack();
+    if (load != null) {
+      load.close();
+    }
+  }
+
+  @Override
+  public void nextStatement() {
+    inner.nextStatement();
+  }
+
+  @Override
+  public boolean isStrong() {
+    return inner.isStrong();
+  }
+
+  @Override
+  public boolean isOpen() {
+    return inner.isOpen();
+  }
+
+  @Override
+  public int roundTrips() {
+    return inner.roundTrips();
+  }
+}

@@ -1,0 +1,153 @@
+package dev.isochrone.sql.write;
+
+import com.google.common.base.CharMatcher;
+import dev.isochrone.sql.error.SqlException;
+import dev.isochrone.sql.plan.Context;
+import dev.isochrone.sql.schema.Relation;
+import dev.isochrone.sql.schema.Schema;
+import dev.isochrone.sql.schema.Table;
+import dev.isochrone.sql.store.Store;
+import dev.isochrone.sql.store.StoreTransaction;
+import dev.isochrone.sql.syntax.Names;
+import dev.isochrone.sql.syntax.Parser;
+import dev.isochrone.sql.syntax.QualifiedName;
+import dev.isochrone.sql.type.Types;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * A session with another schema and search path, for binding texts that definitions store. It
+ * prints the names of relations so that they mean the same to every session.
+ */
+public final class StoredContext implements Context {
+  private final Context session;
+  private final Schema schema;
+  private final List<String> searchPath;
+
+  public StoredContext(Context session, Schema schema, List<String> searchPath) {
+    this.session = session;
+    this.schema = schema;
+    this.searchPath = searchPath;
+  }
+
+  /** The context of the defaults and checks of a table. */
+  public static StoredContext of(Context session, Schema schema, Table table) {
+    return new StoredContext(session, schema, List.of(Schema.PUBLIC, table.schema()));
+  }
+
+  @Override
+  public Schema schema() {
+    return schema;
+  }
+
+  @Override
+  public List<String> searchPath() {
+    return searchPath;
+  }
+
+  @Override
+  public long oidOf(int regTypeOid, String name) {
+    if (regTypeOid == Types.REGCLASS.oid() && !CharMatcher.inRange('0', '9').matchesAllOf(name)) {
+      QualifiedName parsed = Parser.name(name);
+      for (String candidate : parsed.schema().map(List::of).orElse(searchPath)) {
+        Optional<Relation> found = schema.relation(candidate, parsed.name());
+        if (found.isPresent()) {
+          return found.get().oid();
+        }
+      }
+    }
+    return session.oidOf(regTypeOid, name);
+  }
+
+  @Override
+  public String nameOf(int regTypeOid, long oid) {
+    return schema
+        .relation((int) oid)
+        .filter(relation -> regTypeOid == Types.REGCLASS.oid())
+        .map(relation -> nameOf(relation.schema(), relation.name()))
+        .orElseGet(() -> session.nameOf(regTypeOid, oid));
+  }
+
+  /** A quoted name, with its schema unless that is {@code public}. */
+  public static String nameOf(String schema, String name) {
+    return (schema.equals(Schema.PUBLIC) ? "" : Names.quote(schema) + ".") + Names.quote(name);
+  }
+
+  @Override
+  public Store store() {
+    return session.store();
+  }
+
+  @Override
+  public StoreTransaction transaction() {
+    return session.transaction();
+  }
+
+  @Override
+  public String user() {
+    return session.user();
+  }
+
+  @Override
+  public Optional<String> setting(String name) {
+    return session.setting(name);
+  }
+
+  @Override
+  public Map<String, String> settings() {
+    return session.settings();
+  }
+
+  @Override
+  public void set(String name, String value, boolean isLocal) {
+    session.set(name, value, isLocal);
+  }
+
+  @Override
+  public void notice(SqlException notice) {
+    session.notice(notice);
+  }
+
+  @Override
+  public Map<Integer, Long> currentValues() {
+    return session.currentValues();
+  }
+
+  @Override
+  public long bytesMax() {
+    return session.bytesMax();
+  }
+
+  @Override
+  public ZoneId timeZone() {
+    return session.timeZone();
+  }
+
+  @Override
+  public Instant transactionStart() {
+    return session.transactionStart();
+  }
+
+  @Override
+  public Instant statementStart() {
+    return session.statementStart();
+  }
+
+  @Override
+  public Instant now() {
+    return session.now();
+  }
+
+  @Override
+  public long random() {
+    return session.random();
+  }
+
+  @Override
+  public void checkCancelled() {
+    session.checkCancelled();
+  }
+}

@@ -1,0 +1,161 @@
+package dev.isochrone.sql.write;
+
+import dev.isochrone.model.key.KeyTuple;
+import dev.isochrone.sql.error.SqlException;
+import dev.isochrone.sql.error.SqlException.Field;
+import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.schema.Column;
+import dev.isochrone.sql.schema.Index;
+import dev.isochrone.sql.schema.Part;
+import dev.isochrone.sql.schema.Reference;
+import dev.isochrone.sql.schema.Table;
+import dev.isochrone.sql.syntax.Names;
+import dev.isochrone.sql.type.Environment;
+import java.util.List;
+import java.util.StringJoiner;
+import org.jspecify.annotations.Nullable;
+
+/** The errors of constraints, with PostgreSQL's messages and fields. */
+public final class Violations {
+  private static final int VALUE_BYTES_MAX = 64;
+
+  private Violations() {}
+
+  static SqlException notNull(
+      Table table, Column column, @Nullable Object[] row, Environment environment) {
+    return in(
+            table,
+            SqlState.NOT_NULL_VIOLATION.error(
+                "null value in column \"%s\" of relation \"%s\" violates not-null constraint",
+                column.name(), table.name()))
+        .with(Field.COLUMN, column.name())
+        .withDetail(failingRow(table, row, environment));
+  }
+
+  public static SqlException existingNull(Table table, Column column) {
+    return in(
+            table,
+            SqlState.NOT_NULL_VIOLATION.error(
+                "column \"%s\" of relation \"%s\" contains null values",
+                column.name(), table.name()))
+        .with(Field.COLUMN, column.name());
+  }
+
+  static SqlException check(
+      Table table, Part.Check check, @Nullable Object[] row, Environment environment) {
+    return in(
+            table,
+            check,
+            SqlState.CHECK_VIOLATION.error(
+                "new row for relation \"%s\" violates check constraint \"%s\"",
+                table.name(), check.name()))
+        .withDetail(failingRow(table, row, environment));
+  }
+
+  public static SqlException existingRow(Table table, Part.Check check) {
+    return in(
+        table,
+        check,
+        SqlState.CHECK_VIOLATION.error(
+            "check constraint \"%s\" of relation \"%s\" is violated by some row",
+            check.name(), table.name()));
+  }
+
+  static SqlException duplicate(Index index, @Nullable Object[] row, Environment environment) {
+    return in(
+            index.table(),
+            index.definition(),
+            SqlState.UNIQUE_VIOLATION.error(
+                "duplicate key value violates unique constraint \"%s\"", index.name()))
+        .withDetail(key(index.table(), index.columns(), row, environment) + " already exists.");
+  }
+
+  static SqlException existingDuplicate(
+      Index index, @Nullable Object[] row, Environment environment) {
+    return in(
+            index.table(),
+            index.definition(),
+            SqlState.UNIQUE_VIOLATION.error("could not create unique index \"%s\"", index.name()))
+        .withDetail(key(index.table(), index.columns(), row, environment) + " is duplicated.");
+  }
+
+  static SqlException entryTooLarge(Index index) {
+    return in(
+        index.table(),
+        index.definition(),
+        SqlState.PROGRAM_LIMIT_EXCEEDED.error(
+            "index row size exceeds maximum %s for index \"%s\"",
+            KeyTuple.BYTES_MAX, index.name()));
+  }
+
+  static SqlException noParent(
+      Reference reference, @Nullable Object[] child, Environment environment) {
+    return ofChild(reference)
+        .withDetail(
+            key(reference.child(), reference.childColumns(), child, environment)
+                + " is not present in table \""
+                + reference.parent().name()
+                + "\".");
+  }
+
+  static SqlException mixedNulls(Reference reference) {
+    return ofChild(reference)
+        .withDetail("MATCH FULL does not allow mixing of null and nonnull key values.");
+  }
+
+  private static SqlException ofChild(Reference reference) {
+    return in(
+        reference.child(),
+        reference.key(),
+        SqlState.FOREIGN_KEY_VIOLATION.error(
+            "insert or update on table \"%s\" violates foreign key constraint \"%s\"",
+            reference.child().name(), reference.key().name()));
+  }
+
+  static SqlException stillReferenced(
+      Reference reference, @Nullable Object[] parent, Environment environment) {
+    return in(
+            reference.child(),
+            reference.key(),
+            SqlState.FOREIGN_KEY_VIOLATION.error(
+                "update or delete on table \"%s\" violates foreign key constraint \"%s\" on table \"%s\"",
+                reference.parent().name(), reference.key().name(), reference.child().name()))
+        .withDetail(
+            key(reference.parent(), reference.parentColumns(), parent, environment)
+                + " is still referenced from table \""
+                + reference.child().name()
+                + "\".");
+  }
+
+  private static SqlException in(Table table, Part part, SqlException error) {
+    return in(table, error).with(Field.CONSTRAINT, part.name());
+  }
+
+  private static SqlException in(Table table, SqlException error) {
+    return error.with(Field.SCHEMA, table.schema()).with(Field.TABLE, table.name());
+  }
+
+  private static String key(
+      Table table, List<Integer> positions, @Nullable Object[] row, Environment environment) {
+    List<String> names =
+        positions.stream().map(at -> Names.quote(table.columns().get(at).name())).toList();
+    List<String> values = positions.stream().map(at -> text(table, at, row, environment)).toList();
+    return "Key (" + String.join(", ", names) + ")=(" + String.join(", ", values) + ")";
+  }
+
+  private static String failingRow(Table table, @Nullable Object[] row, Environment environment) {
+    StringJoiner values = new StringJoiner(", ", "Failing row contains (", ").");
+    for (int i = 0; i < table.columns().size(); i++) {
+      String text = text(table, i, row, environment);
+      String start = Names.truncate(text, VALUE_BYTES_MAX);
+      values.add(start.equals(text) ? text : start + "...");
+    }
+    return values.toString();
+  }
+
+  private static String text(
+      Table table, int position, @Nullable Object[] row, Environment environment) {
+    Object value = row[position];
+    return value == null ? "null" : table.columns().get(position).type().format(value, environment);
+  }
+}

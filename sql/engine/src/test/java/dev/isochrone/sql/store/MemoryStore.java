@@ -1,0 +1,269 @@
+package dev.isochrone.sql.store;
+
+import static java.util.Objects.requireNonNull;
+
+import com.google.common.base.Preconditions;
+import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.Region;
+import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.model.bytes.FormatException;
+import dev.isochrone.model.document.DocumentCodec;
+import dev.isochrone.model.key.Key;
+import dev.isochrone.model.key.KeyPart;
+import dev.isochrone.model.key.KeyTuple;
+import dev.isochrone.model.table.DeclaredColumns;
+import dev.isochrone.model.table.HomeRule;
+import dev.isochrone.model.table.KeyColumn;
+import dev.isochrone.model.table.LoadState;
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.store.StoreTransaction.Row;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A store for tests, with the snapshots, locks, conflicts and limits of a cluster. Any number of
+ * sessions may share it: one monitor guards it and its transactions.
+ */
+public final class MemoryStore implements Store {
+  private static final long WAIT_MILLIS = 10;
+
+  /** A version of a row; it is empty after a deletion. */
+  record Version(long time, Optional<Row> row, @Nullable Version older) {
+    Optional<Row> at(long snapshot) {
+      Version version = this;
+      while (version != null && version.time > snapshot) {
+        version = version.older;
+      }
+      return version == null ? Optional.empty() : version.row;
+    }
+  }
+
+  record RowId(int table, Bytes key) {}
+
+  final Map<RowId, MemoryTransaction> locks = new HashMap<>();
+  final Set<Integer> closed = new HashSet<>();
+  long time;
+
+  private final List<Region> regions;
+  private final Map<Integer, NavigableMap<Bytes, Version>> rows = new HashMap<>();
+  private final SortedMap<Integer, TableSpec> specs = new TreeMap<>();
+  private volatile StoredTables tables = new StoredTables(1, List.of());
+  private int lastId;
+  private int waiting;
+
+  /** A cluster of the regions eu-west, which has this node, and us-east. */
+  public MemoryStore() {
+    regions = List.of(new Region("eu-west"), new Region("us-east"));
+  }
+
+  @Override
+  public StoredTables tables() {
+    return tables;
+  }
+
+  @Override
+  public boolean canSee(TableSpec table) {
+    return true;
+  }
+
+  @Override
+  public Region region() {
+    return regions.get(0);
+  }
+
+  @Override
+  public StoreTransaction begin(StoreTransaction.Options options, Runnable checkCancelled) {
+    return new MemoryTransaction(this, options, checkCancelled);
+  }
+
+  @Override
+  public synchronized void change(TableChange change, Runnable checkCancelled) {
+    checkBasis(change.basis(), Stream.concat(change.changed().stream(), change.dropped().stream()));
+    change.dropped().forEach(spec -> remove(spec.id()));
+    for (TableSpec spec : change.changed()) {
+      TableSpec old = requireNonNull(specs.get(spec.id()));
+      Preconditions.checkArgument(
+          spec.key().equals(old.key())
+              && spec.placement().equals(old.placement())
+              && spec.columns().subList(0, old.columns().size()).equals(old.columns()),
+          "only a load can change the key, placement or columns");
+      specs.put(spec.id(), spec.as(spec.id(), spec.name(), old.load()));
+    }
+    change.created().forEach(spec -> add(spec, LoadState.NONE, new TreeMap<>()));
+    publish();
+  }
+
+  private void checkBasis(StoredTables basis, Stream<TableSpec> affected) {
+    if (basis.version() != tables.version()) {
+      throw SqlState.SERIALIZATION_FAILURE.error("the tables have changed");
+    } else if (affected.anyMatch(spec -> closed.contains(spec.id()))) {
+      throw SqlState.LOCK_NOT_AVAILABLE.error("a load is replacing the table");
+    }
+  }
+
+  private void add(TableSpec spec, LoadState load, NavigableMap<Bytes, Version> content) {
+    lastId++;
+    specs.put(lastId, spec.as(lastId, spec.name(), load));
+    rows.put(lastId, content);
+  }
+
+  private void remove(int id) {
+    specs.remove(id);
+    rows.remove(id);
+  }
+
+  private void publish() {
+    Preconditions.checkState(
+        specs.values().stream().map(TableSpec::name).distinct().count() == specs.size(),
+        "two tables have one name");
+    tables = new StoredTables(tables.version() + 1, List.copyOf(specs.values()));
+  }
+
+  @Override
+  public synchronized StoreLoad load(
+      StoredTables basis, Map<Integer, TableSpec> successors, Runnable checkCancelled) {
+    checkBasis(basis, successors.keySet().stream().map(specs::get));
+    closed.addAll(successors.keySet());
+    return new Load(successors);
+  }
+
+  @Override
+  public SortedSet<Region> homes(TableSpec table, Optional<Key> partitionKey) {
+    HomeRule rule = table.placement().rule();
+    if (rule instanceof HomeRule.ByRegionColumn && partitionKey.isPresent()) {
+      return new TreeSet<>(homeOf(table, partitionKey.get()).stream().toList());
+    }
+    return rule.homes().isEmpty() ? new TreeSet<>(regions) : rule.homes();
+  }
+
+  private Optional<Region> homeOf(TableSpec table, Key key) {
+    KeyPart name = key.parts().get(table.key().indexOf(table.placement().rule().columns().get(0)));
+    return regions.stream().filter(each -> name.equals(new KeyPart.Text(each.name()))).findFirst();
+  }
+
+  /** The number of transactions that wait for a lock or a load. */
+  public synchronized int waiting() {
+    return waiting;
+  }
+
+  synchronized void await(Runnable checkCancelled) {
+    checkCancelled.run();
+    waiting++;
+    try {
+      wait(WAIT_MILLIS);
+    } catch (InterruptedException e) {
+      throw new AssertionError(e);
+    } finally {
+      waiting--;
+    }
+  }
+
+  /** Whether no change has touched the table since the caller got its definition. */
+  @SuppressWarnings("ReferenceEquality") // A change stops writers even if it alters nothing.
+  boolean isCurrent(TableSpec table) {
+    return specs.get(table.id()) == table;
+  }
+
+  NavigableMap<Bytes, Version> rows(int table) {
+    NavigableMap<Bytes, Version> found = rows.get(table);
+    if (found == null) {
+      throw SqlState.SERIALIZATION_FAILURE.error("the table was dropped or replaced");
+    }
+    return found;
+  }
+
+  /** Refuses what a cluster would refuse. */
+  void validate(TableSpec table, Row row) {
+    Preconditions.checkArgument(
+        row.key().parts().stream()
+            .map(KeyPart::type)
+            .toList()
+            .equals(table.key().stream().map(KeyColumn::type).toList()));
+    Preconditions.checkArgument(DeclaredColumns.validate(table, row.document()).isEmpty());
+    if (table.placement().rule() instanceof HomeRule.ByRegionColumn
+        && homeOf(table, row.key()).isEmpty()) {
+      throw SqlState.CHECK_VIOLATION.error("the row has no home");
+    }
+    try {
+      if (KeyTuple.encode(row.key()).length() > KeyTuple.BYTES_MAX
+          || DocumentCodec.encode(row.document()).length() > DocumentCodec.BYTES_MAX) {
+        throw SqlState.PROGRAM_LIMIT_EXCEEDED.error("the row is too large");
+      }
+    } catch (FormatException e) {
+      throw SqlState.DATA_EXCEPTION.error("%s", e.getMessage());
+    }
+  }
+
+  private final class Load implements StoreLoad {
+    private final Map<Integer, TableSpec> successors;
+    private final Map<Integer, NavigableMap<Bytes, Version>> loaded = new HashMap<>();
+    private boolean isOpen = true;
+
+    Load(Map<Integer, TableSpec> successors) {
+      this.successors = new TreeMap<>(successors);
+      successors.keySet().forEach(id -> loaded.put(id, new TreeMap<>()));
+    }
+
+    @Override
+    public Optional<Key> insert(int tableId, List<Row> added) {
+      for (Row row : added) {
+        validate(requireNonNull(successors.get(tableId)), row);
+        Version version = new Version(0, Optional.of(row), null);
+        if (content(tableId).putIfAbsent(KeyTuple.encode(row.key()), version) != null) {
+          return Optional.of(row.key());
+        }
+      }
+      return Optional.empty();
+    }
+
+    @Override
+    public List<Boolean> has(int tableId, List<Key> keys) {
+      return keys.stream().map(key -> content(tableId).containsKey(KeyTuple.encode(key))).toList();
+    }
+
+    private NavigableMap<Bytes, Version> content(int tableId) {
+      return requireNonNull(loaded.get(tableId));
+    }
+
+    @Override
+    public void commit() {
+      synchronized (MemoryStore.this) {
+        Preconditions.checkState(isOpen);
+        successors.forEach(
+            (id, successor) -> {
+              int firstId = requireNonNull(specs.get(id)).firstId();
+              remove(id);
+              add(
+                  successor,
+                  new LoadState(firstId, HlcTimestamp.MIN, Optional.empty()),
+                  content(id));
+            });
+        publish();
+        close();
+      }
+    }
+
+    @Override
+    public void close() {
+      synchronized (MemoryStore.this) {
+        if (isOpen) {
+          isOpen = false;
+          closed.removeAll(successors.keySet());
+          MemoryStore.this.notifyAll();
+        }
+      }
+    }
+  }
+}

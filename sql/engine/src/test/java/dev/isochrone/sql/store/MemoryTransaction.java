@@ -1,0 +1,289 @@
+package dev.isochrone.sql.store;
+
+import com.google.common.base.Preconditions;
+import com.google.common.collect.Sets;
+import dev.isochrone.model.bytes.ByteWriter;
+import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.model.document.Document;
+import dev.isochrone.model.key.Key;
+import dev.isochrone.model.key.KeyTuple;
+import dev.isochrone.model.request.Consistency;
+import dev.isochrone.model.scan.ScanRange;
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.sql.error.SqlException;
+import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.store.MemoryStore.RowId;
+import dev.isochrone.sql.store.MemoryStore.Version;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/** A transaction of a {@link MemoryStore}. */
+final class MemoryTransaction implements StoreTransaction {
+  private static final int ROWS_MAX = 131_072;
+
+  /** Encoded keys from {@code from} up to {@code to}, as they were read at a time. */
+  private record Read(int table, Bytes from, Bytes to, long time) {}
+
+  private record Savepoint(String name, int undoSize) {}
+
+  private final MemoryStore store;
+  private final Options options;
+  private final Runnable checkCancelled;
+  private final Map<Integer, NavigableMap<Bytes, Optional<Row>>> writes = new HashMap<>();
+  private final Set<TableSpec> used = Sets.newIdentityHashSet();
+  private final List<Read> reads = new ArrayList<>();
+  private final List<RowId> locked = new ArrayList<>();
+  private final Deque<Runnable> undo = new ArrayDeque<>();
+  private final Deque<Savepoint> savepoints = new ArrayDeque<>();
+  private @Nullable RowId awaited;
+  private long snapshot = -1;
+  private boolean isOpen = true;
+
+  MemoryTransaction(MemoryStore store, Options options, Runnable checkCancelled) {
+    this.store = store;
+    this.options = options;
+    this.checkCancelled = checkCancelled;
+  }
+
+  @Override
+  public boolean isStrong() {
+    return options.level().consistency() == Consistency.STRONG;
+  }
+
+  @Override
+  public void nextStatement() {
+    if (options.isReadCommitted()) {
+      snapshot = -1;
+    }
+  }
+
+  @Override
+  public List<Optional<Document>> get(TableSpec table, List<Key> keys, Guard guard) {
+    synchronized (store) {
+      List<Optional<Document>> found = new ArrayList<>();
+      for (Key key : keys) {
+        Bytes bytes = KeyTuple.encode(key);
+        Preconditions.checkArgument(
+            bytes.length() <= KeyTuple.BYTES_MAX && key.parts().size() == table.key().size());
+        if (guard == Guard.LOCK) {
+          lock(new RowId(table.id(), bytes));
+        }
+        found.add(read(table, bytes, above(bytes), guard).stream().findFirst().map(Row::document));
+      }
+      return found;
+    }
+  }
+
+  @Override
+  public Iterator<Row> scan(TableSpec table, ScanRange range, Guard guard) {
+    Preconditions.checkArgument(guard != Guard.LOCK);
+    Bytes prefix = range.prefix().map(KeyTuple::encode).orElse(Bytes.EMPTY);
+    Bytes from = range.from().map(KeyTuple::encode).orElse(prefix);
+    Bytes to = range.to().map(KeyTuple::encode).orElse(above(prefix));
+    Preconditions.checkArgument(from.startsWith(prefix) && to.startsWith(prefix));
+    synchronized (store) {
+      return read(table, from, to, guard).iterator();
+    }
+  }
+
+  private static Bytes above(Bytes prefix) {
+    return new ByteWriter().raw(prefix).u8(0xFF).toBytes();
+  }
+
+  private Collection<Row> read(TableSpec table, Bytes from, Bytes to, Guard guard) {
+    checkUsable(table);
+    snapshot = snapshot < 0 ? store.time : snapshot;
+    if (guard == Guard.LOCK
+        && !options.isReadCommitted()
+        && !isValid(new Read(table.id(), from, to, snapshot))) {
+      validate();
+      snapshot = store.time;
+    }
+    long time = guard != Guard.NONE && options.isReadCommitted() ? store.time : snapshot;
+    if (guard != Guard.NONE) {
+      used.add(table);
+    }
+    if (guard != Guard.NONE || !options.isReadCommitted()) {
+      reads.add(new Read(table.id(), from, to, time));
+    }
+    NavigableMap<Bytes, Row> rows = new TreeMap<>();
+    store
+        .rows(table.id())
+        .subMap(from, to)
+        .forEach((key, version) -> version.at(time).ifPresent(row -> rows.put(key, row)));
+    writes(table)
+        .subMap(from, to)
+        .forEach((key, row) -> rows.compute(key, (same, old) -> row.orElse(null)));
+    return rows.values();
+  }
+
+  private void lock(RowId row) {
+    awaited = row;
+    try {
+      while (store.locks.getOrDefault(row, this) != this) {
+        if (isInCycle()) {
+          rollBack();
+          throw SqlState.DEADLOCK_DETECTED.error("deadlock detected");
+        }
+        store.await(checkCancelled);
+      }
+    } finally {
+      awaited = null;
+    }
+    if (store.locks.put(row, this) == null) {
+      locked.add(row);
+    }
+  }
+
+  private boolean isInCycle() {
+    Set<MemoryTransaction> seen = new HashSet<>();
+    MemoryTransaction holder = store.locks.get(awaited);
+    while (holder != null && holder != this && seen.add(holder)) {
+      holder = store.locks.get(holder.awaited);
+    }
+    return holder == this;
+  }
+
+  @Override
+  public void put(TableSpec table, Row row) {
+    store.validate(table, row);
+    write(table, row.key(), Optional.of(row));
+  }
+
+  @Override
+  public void delete(TableSpec table, Key key) {
+    write(table, key, Optional.empty());
+  }
+
+  private void write(TableSpec table, Key key, Optional<Row> row) {
+    checkUsable(table);
+    used.add(table);
+    Bytes bytes = KeyTuple.encode(key);
+    Optional<Optional<Row>> before = Optional.ofNullable(writes(table).put(bytes, row));
+    undo.push(() -> writes(table).compute(bytes, (same, now) -> before.orElse(null)));
+    if (writtenRows() > ROWS_MAX) {
+      throw SqlState.PROGRAM_LIMIT_EXCEEDED.error(
+          "a transaction can write at most %s rows", ROWS_MAX);
+    }
+  }
+
+  private int writtenRows() {
+    return writes.values().stream().mapToInt(Map::size).sum();
+  }
+
+  private NavigableMap<Bytes, Optional<Row>> writes(TableSpec table) {
+    return writes.computeIfAbsent(table.id(), id -> new TreeMap<>());
+  }
+
+  private void checkUsable(TableSpec table) {
+    Preconditions.checkState(isOpen, "the transaction has ended");
+    if (!table.attributes().isTransactional() && !options.isSingleStatement()) {
+      throw SqlException.notSupported("transactions on a table that is not transactional");
+    }
+  }
+
+  @Override
+  public void savepoint(String name) {
+    savepoints.push(new Savepoint(name, undo.size()));
+  }
+
+  @Override
+  public void rollBackTo(String savepoint) {
+    int size = popTo(savepoint).undoSize();
+    while (undo.size() > size) {
+      undo.pop().run();
+    }
+  }
+
+  @Override
+  public void release(String savepoint) {
+    savepoints.remove(popTo(savepoint));
+  }
+
+  private Savepoint popTo(String name) {
+    if (savepoints.stream().noneMatch(each -> each.name().equals(name))) {
+      throw SqlState.INVALID_SAVEPOINT_SPECIFICATION.error("savepoint \"%s\" does not exist", name);
+    }
+    while (!savepoints.element().name().equals(name)) {
+      savepoints.pop();
+    }
+    return savepoints.element();
+  }
+
+  @Override
+  public boolean isOpen() {
+    return isOpen;
+  }
+
+  @Override
+  public int roundTrips() {
+    return 0;
+  }
+
+  @Override
+  public void commit() {
+    synchronized (store) {
+      Preconditions.checkState(isOpen, "the transaction has ended");
+      try {
+        if (writtenRows() > 0) {
+          apply();
+        }
+      } finally {
+        rollBack();
+      }
+    }
+  }
+
+  private void apply() {
+    writes.forEach((table, rows) -> rows.keySet().forEach(key -> lock(new RowId(table, key))));
+    while (writes.entrySet().stream()
+        .anyMatch(each -> !each.getValue().isEmpty() && store.closed.contains(each.getKey()))) {
+      store.await(checkCancelled);
+    }
+    if (!used.stream().allMatch(store::isCurrent)) {
+      throw SqlState.SERIALIZATION_FAILURE.error("a table has changed");
+    }
+    validate();
+    long time = ++store.time;
+    writes.forEach(
+        (table, rows) ->
+            rows.forEach(
+                (key, row) ->
+                    store.rows(table).compute(key, (same, old) -> new Version(time, row, old))));
+  }
+
+  private void validate() {
+    if (!reads.stream().allMatch(this::isValid)) {
+      rollBack();
+      throw SqlState.SERIALIZATION_FAILURE.error(
+          "could not serialize access due to concurrent update");
+    }
+  }
+
+  private boolean isValid(Read read) {
+    return store.rows(read.table()).subMap(read.from(), read.to()).values().stream()
+        .allMatch(version -> version.time() <= read.time());
+  }
+
+  @Override
+  public void rollBack() {
+    synchronized (store) {
+      isOpen = false;
+      locked.forEach(store.locks::remove);
+      locked.clear();
+      store.notifyAll();
+    }
+  }
+}
