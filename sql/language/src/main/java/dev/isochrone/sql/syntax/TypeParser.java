@@ -1,16 +1,18 @@
 package dev.isochrone.sql.syntax;
 
 import com.google.common.primitives.Ints;
-import com.google.common.primitives.Longs;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.syntax.Token.Kind;
 import java.util.List;
-import java.util.Set;
 
 /** Parses the names of types, and constants that begin with one. */
 final class TypeParser {
-  private static final Set<String> INTERVAL_FIELDS =
-      Set.of("year", "month", "day", "hour", "minute", "second");
+  /** The fields of an interval, and their bits in its first modifier. */
+  private static final List<String> FIELDS =
+      List.of("year", "month", "day", "hour", "minute", "second");
+
+  private static final List<Integer> FIELD_BITS = List.of(2, 1, 3, 10, 11, 12);
+  private static final int ALL_FIELDS = 0x7FFF;
 
   private TypeParser() {}
 
@@ -18,8 +20,8 @@ final class TypeParser {
     in.refuse("SETOF", "setof");
     boolean isInterval = in.is("interval");
     TypeName type = element(in, /* isConstant= */ false);
-    if (isInterval && INTERVAL_FIELDS.contains(in.peek().key())) {
-      throw in.notSupported("interval types with fields");
+    if (isInterval) {
+      type = withFields(in, type);
     }
     boolean isArray = in.accept("array");
     while (in.accept("[")) {
@@ -68,17 +70,31 @@ final class TypeParser {
     int at = in.at();
     boolean isInterval = in.is("interval");
     TypeName type = element(in, /* isConstant= */ true);
-    int textAt = in.at();
-    String text = in.string();
-    if (isInterval && INTERVAL_FIELDS.contains(in.peek().key())) {
-      // With a whole number, the field only gives the unit. Otherwise it also cuts the value.
-      if (Longs.tryParse(text) == null || in.peek(1).is("to") || in.peek(1).is("(")) {
-        throw in.notSupported("this field after an interval")
-            .withHint("Write the units into the string: interval '1 day 2 hours'.");
-      }
-      text += " " + in.next().text();
+    Expr text = new Expr.Literal(in.at(), Expr.Literal.Kind.STRING, in.string());
+    return new Expr.Cast(at, text, isInterval ? withFields(in, type) : type);
+  }
+
+  /** Adds the modifiers for a suffix such as {@code DAY TO SECOND(3)}. */
+  private static TypeName withFields(Tokens in, TypeName interval) {
+    int first = FIELDS.indexOf(in.peek().key());
+    if (first < 0 || !interval.modifiers().isEmpty()) {
+      return interval;
     }
-    return new Expr.Cast(at, new Expr.Literal(textAt, Expr.Literal.Kind.STRING, text), type);
+    in.next();
+    int last = first;
+    if (in.accept("to")) {
+      last = FIELDS.indexOf(in.peek().key());
+      in.require(last > first && (first >= FIELDS.indexOf("day") || in.is("month")));
+      in.next();
+    }
+    int mask = FIELD_BITS.subList(first, last + 1).stream().mapToInt(bit -> 1 << bit).sum();
+    boolean hasPrecision = FIELDS.get(last).equals("second") && in.is("(");
+    return new TypeName(
+        interval.name(), hasPrecision ? List.of(mask, precision(in)) : List.of(mask), false);
+  }
+
+  private static int precision(Tokens in) {
+    return Ints.saturatedCast(in.inParentheses(Tokens::integer));
   }
 
   static TypeName named(int at, String name, List<Integer> modifiers) {
@@ -103,7 +119,9 @@ final class TypeParser {
       case "boolean" -> named(at, "bool", List.of());
       case "float" -> named(at, in.is("(") ? floatWithBits(in) : "float8", List.of());
       case "decimal", "dec", "numeric" -> named(at, "numeric", modifiers(in));
-      case "varchar", "interval" -> named(at, word.text(), modifiers(in));
+      case "varchar" -> named(at, "varchar", modifiers(in));
+      case "interval" ->
+          named(at, "interval", in.is("(") ? List.of(ALL_FIELDS, precision(in)) : List.of());
       case "bit" -> named(at, in.accept("varying") ? "varbit" : "bit", modifiers(in));
       case "char", "character", "nchar" ->
           in.accept("varying")
@@ -121,7 +139,7 @@ final class TypeParser {
 
   private static String floatWithBits(Tokens in) {
     int at = in.peek(1).at();
-    long bits = in.inParentheses(Tokens::integer);
+    int bits = precision(in);
     if (bits < 1 || bits > 53) {
       throw SqlState.INVALID_PARAMETER_VALUE
           .error(
