@@ -24,6 +24,11 @@ public record SqlObject(TableSpec spec, String schema, ObjectDefinition definiti
     return FIRST_OID + spec.firstId() % ((Integer.MAX_VALUE - FIRST_OID) / OIDS) * OIDS;
   }
 
+  /** The OID of the object to which a part with this OID belongs. */
+  public static int oidOfOwner(int part) {
+    return part - (part - FIRST_OID) % OIDS;
+  }
+
   /** A copy that a restore has given another name goes by that name. */
   public String name() {
     return isCopy() ? spec.name().table() : definition.name();

@@ -1,0 +1,78 @@
+package dev.isochrone.sql.catalog;
+
+
+import com.google.common.collect.ImmutableMap;
+import dev.isochrone.sql.function.Routines;
+import dev.isochrone.sql.plan.Context;
+import dev.isochrone.sql.plan.Library;
+import dev.isochrone.sql.plan.SystemTable;
+import dev.isochrone.sql.type.Type;
+import java.util.List;
+import java.util.function.BiConsumer;
+
+/** The system tables and their functions, and the names behind {@code regclass} and its like. */
+public final class Catalog {
+  private static final ImmutableMap<String, BiConsumer<Visible, Rows>> SOURCES =
+      ImmutableMap.<String, BiConsumer<Visible, Rows>>builder()
+          .put("pg_class", RelationRows::classes)
+          .put("pg_attribute", RelationRows::attributes)
+          .put("pg_attrdef", RelationRows::defaults)
+          .put("pg_sequence", RelationRows::sequences)
+          .put("pg_depend", RelationRows::dependencies)
+          .put("pg_tables", RelationRows::tables)
+          .put("pg_views", RelationRows::views)
+          .put("pg_index", PartRows::indexes)
+          .put("pg_indexes", PartRows::indexDefinitions)
+          .put("pg_constraint", PartRows::constraints)
+          .put("pg_type", TypeRows::types)
+          .put("pg_enum", TypeRows::labels)
+          .put("pg_description", Comments::rows)
+          .put("pg_namespace", DatabaseRows::namespaces)
+          .put("pg_roles", DatabaseRows::roles)
+          .put("pg_user", DatabaseRows::users)
+          .put("pg_settings", DatabaseRows::settings)
+          .put("schemata", StandardRows::schemata)
+          .put("tables", StandardRows::tables)
+          .put("columns", StandardRows::columns)
+          .put("views", StandardRows::views)
+          .put("sequences", StandardRows::sequences)
+          .put("table_constraints", StandardConstraintRows::constraints)
+          .put("key_column_usage", StandardConstraintRows::keyColumns)
+          .put("constraint_column_usage", StandardConstraintRows::usedColumns)
+          .put("referential_constraints", StandardConstraintRows::references)
+          .buildOrThrow();
+
+  private Catalog() {}
+
+  /** The given routines with those of the catalog, and its tables. */
+  public static Library library(Routines others) {
+    List<SystemTable> tables = Declaration.ALL.values().stream().map(Catalog::table).toList();
+    Routines routines = others.with(SessionFunctions::define).with(ObjectFunctions::define);
+    DefinitionTexts texts = new DefinitionTexts(new Library(routines, tables));
+    return new Library(routines.with(texts::define), tables);
+  }
+
+  /** See {@link dev.isochrone.sql.type.Environment#oidOf}. */
+  public static long oidOf(Context context, int regTypeOid, String name) {
+    return new ObjectNames(new Visible(context)).oidOf(regTypeOid, name);
+  }
+
+  /** See {@link dev.isochrone.sql.type.Environment#nameOf}. */
+  public static String nameOf(Context context, int regTypeOid, long oid) {
+    return new ObjectNames(new Visible(context)).nameOf(regTypeOid, oid);
+  }
+
+  private static SystemTable table(Declaration declared) {
+    BiConsumer<Visible, Rows> source = SOURCES.getOrDefault(declared.name(), (visible, rows) -> {});
+    return new SystemTable(
+        declared.oid(),
+        declared.schema(),
+        declared.name(),
+        declared.columns().stream().map(each -> new Type.Field(each.name(), each.type())).toList(),
+        context -> {
+          Rows rows = new Rows(declared);
+          source.accept(new Visible(context), rows);
+          return rows.all();
+        });
+  }
+}

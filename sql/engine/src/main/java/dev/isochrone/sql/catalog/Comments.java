@@ -1,0 +1,81 @@
+package dev.isochrone.sql.catalog;
+
+
+import dev.isochrone.sql.schema.Index;
+import dev.isochrone.sql.schema.Part;
+import dev.isochrone.sql.schema.Relation;
+import dev.isochrone.sql.schema.Schema;
+import dev.isochrone.sql.schema.Table;
+import dev.isochrone.sql.schema.View;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** The texts of {@code COMMENT ON}: {@code pg_description} and the functions that read it. */
+final class Comments {
+  /** {@code catalog} is the table that lists the object; {@code column} is 0 for all of it. */
+  private record Comment(String catalog, int oid, int column, String text) {}
+
+  private final List<Comment> all = new ArrayList<>();
+
+  private Comments() {}
+
+  static void rows(Visible visible, Rows rows) {
+    Comments comments = new Comments();
+    visible.relations(Relation.class).forEach(comments::add);
+    comments.addTypesAndSchemas(visible.schema());
+    for (Comment comment : comments.all) {
+      rows.add()
+          .set("objoid", comment.oid())
+          .set("classoid", Declaration.named(comment.catalog()).oid())
+          .set("objsubid", comment.column())
+          .set("description", comment.text());
+    }
+  }
+
+  /** Without the name of a catalog, all are searched. */
+  static @Nullable String find(Visible visible, Optional<String> catalog, long oid, long column) {
+    Comments comments = new Comments();
+    visible.relation(oid, Relation.class).ifPresent(comments::add);
+    visible.tableOfPart(oid).ifPresent(comments::add);
+    comments.addTypesAndSchemas(visible.schema());
+    return comments.all.stream()
+        .filter(comment -> comment.oid() == oid && comment.column() == column)
+        .filter(comment -> catalog.map(comment.catalog()::equals).orElse(true))
+        .map(Comment::text)
+        .findFirst()
+        .orElse(null);
+  }
+
+  private void add(Relation relation) {
+    int oid = relation.oid();
+    if (!(relation instanceof Index index && index.isConstraint())) {
+      add("pg_class", oid, 0, relation.comment());
+    }
+    if (relation instanceof View view) {
+      view.columns().forEach(each -> add("pg_class", oid, each.number(), view.comment(each)));
+    } else if (relation instanceof Table table) {
+      table.columns().forEach(each -> add("pg_class", oid, each.number(), table.comment(each)));
+      PartRows.keys(table).forEach(key -> add("pg_constraint", key.oid(), 0, key.comment()));
+      for (Part part : table.parts(Part.class)) {
+        if (!(part instanceof Part.Indexed)) {
+          add("pg_constraint", table.oid(part), 0, table.comment(part));
+        }
+      }
+    }
+  }
+
+  private void addTypesAndSchemas(Schema schema) {
+    for (Schema.Enumeration each : schema.enumerations()) {
+      add("pg_type", each.type().oid(), 0, each.object().comment(0));
+    }
+    for (Schema.Namespace each : schema.namespaces()) {
+      add("pg_namespace", each.oid(), 0, each.object().flatMap(object -> object.comment(0)));
+    }
+  }
+
+  private void add(String catalog, int oid, int column, Optional<String> text) {
+    text.ifPresent(present -> all.add(new Comment(catalog, oid, column, present)));
+  }
+}

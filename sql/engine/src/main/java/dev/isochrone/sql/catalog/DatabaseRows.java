@@ -1,0 +1,54 @@
+package dev.isochrone.sql.catalog;
+
+
+import com.google.common.collect.ImmutableMap;
+import dev.isochrone.sql.plan.Context;
+import dev.isochrone.sql.schema.SqlObject;
+import dev.isochrone.sql.syntax.QualifiedName;
+import java.util.Map;
+
+/**
+ * The rows about schemas, roles and settings. Objects have no owners, so the catalog names one role
+ * as the owner of all. The only other role that it lists is the session's user.
+ */
+final class DatabaseRows {
+  private static final String OWNER = QualifiedName.DATABASE;
+  private static final long OWNER_OID = 10;
+  private static final long USER_OID = SqlObject.FIRST_OID - 1;
+
+  private DatabaseRows() {}
+
+  static void namespaces(Visible visible, Rows rows) {
+    visible.namespaces().forEach((name, oid) -> rows.add().set("oid", oid).set("nspname", name));
+  }
+
+  /** The names of the roles, by OID. */
+  static Map<Long, String> roles(Context context) {
+    return context.user().equals(OWNER)
+        ? ImmutableMap.of(OWNER_OID, OWNER)
+        : ImmutableMap.of(OWNER_OID, OWNER, USER_OID, context.user());
+  }
+
+  static void roles(Visible visible, Rows rows) {
+    String user = visible.context().user();
+    roles(visible.context())
+        .forEach(
+            (oid, name) ->
+                rows.add()
+                    .set("oid", oid)
+                    .set("rolname", name)
+                    .set("rolcanlogin", name.equals(user)));
+  }
+
+  static void users(Visible visible, Rows rows) {
+    String user = visible.context().user();
+    rows.add().set("usename", user).set("usesysid", user.equals(OWNER) ? OWNER_OID : USER_OID);
+  }
+
+  static void settings(Visible visible, Rows rows) {
+    visible
+        .context()
+        .settings()
+        .forEach((name, value) -> rows.add().set("name", name).set("setting", value));
+  }
+}

@@ -1,0 +1,200 @@
+package dev.isochrone.sql.catalog;
+
+import static java.util.stream.Collectors.joining;
+
+import dev.isochrone.sql.bind.Expressions;
+import dev.isochrone.sql.function.Call;
+import dev.isochrone.sql.function.Overloads;
+import dev.isochrone.sql.plan.Context;
+import dev.isochrone.sql.plan.Library;
+import dev.isochrone.sql.schema.Column;
+import dev.isochrone.sql.schema.Index;
+import dev.isochrone.sql.schema.Part;
+import dev.isochrone.sql.schema.Reference;
+import dev.isochrone.sql.schema.Table;
+import dev.isochrone.sql.schema.View;
+import dev.isochrone.sql.syntax.Constraint;
+import dev.isochrone.sql.syntax.Names;
+import dev.isochrone.sql.syntax.Parser;
+import dev.isochrone.sql.type.Type;
+import dev.isochrone.sql.type.Types;
+import dev.isochrone.sql.write.StoredContext;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Prints definitions as {@code pg_get_constraintdef} and its like do. Clients parse these texts, so
+ * each space counts. The pretty forms omit needless parentheses and schemas.
+ */
+final class DefinitionTexts {
+  private static final int DESCENDING = 1;
+  private static final int NULLS_FIRST = 2;
+
+  private final Library library;
+
+  /** The library binds the expressions whose pretty form is wanted. */
+  DefinitionTexts(Library library) {
+    this.library = library;
+  }
+
+  void define(Overloads functions) {
+    functions.add("pg_get_expr(pg_node_tree, oid) text", (String text, Long table) -> text);
+    functions.scalar("pg_get_expr(pg_node_tree, oid, bool) text", this::expression);
+    functions.scalar("pg_get_constraintdef(oid) text", call -> constraint(call, false));
+    functions.scalar("pg_get_constraintdef(oid, bool) text", call -> constraint(call, call.get(1)));
+    functions.scalar("pg_get_indexdef(oid) text", call -> index(call, 0, false));
+    functions.scalar(
+        "pg_get_indexdef(oid, int4, bool) text", call -> index(call, call.integer(1), call.get(2)));
+    for (String arguments : List.of("oid", "oid, bool", "oid, int4", "text", "text, bool")) {
+      functions.scalar("pg_get_viewdef(" + arguments + ") text", DefinitionTexts::view);
+    }
+  }
+
+  private String expression(Call call) {
+    Visible visible = Visible.of(call);
+    String text = call.text(0);
+    Optional<Table> table = visible.relation(call.integer(1), Table.class);
+    if (table.isEmpty() || !call.<Boolean>get(2)) {
+      return text;
+    }
+    Type type =
+        table.get().columns().stream()
+            .filter(column -> column.defaultText().equals(Optional.of(text)))
+            .map(Column::type)
+            .findFirst()
+            .orElse(Types.BOOL);
+    return pretty(visible, table.get(), text, type);
+  }
+
+  private String pretty(Visible visible, Table table, String text, Type type) {
+    Context context = StoredContext.of(visible.context(), visible.schema(), table);
+    return Expressions.over(
+            library,
+            context,
+            table.name(),
+            table.fields(),
+            Parser.expression(text),
+            type,
+            "DEFAULT")
+        .text(/* isPretty= */ true);
+  }
+
+  private @Nullable String constraint(Call call, boolean isPretty) {
+    Visible visible = Visible.of(call);
+    long oid = call.integer(0);
+    Table table = visible.tableOfPart(oid).orElse(null);
+    if (table == null) {
+      return null;
+    }
+    for (Index key : PartRows.keys(table)) {
+      if (key.oid() == oid) {
+        return (key.kind() == Index.Kind.PRIMARY ? "PRIMARY KEY " : "UNIQUE ")
+            + columns(table, key.definition().columns());
+      }
+    }
+    for (Part.Check check : table.parts(Part.Check.class)) {
+      if (table.oid(check) == oid) {
+        String text = isPretty ? pretty(visible, table, check.text(), Types.BOOL) : check.text();
+        return "CHECK (" + text + ")" + validity(check);
+      }
+    }
+    return visible.schema().referencesFrom(table).stream()
+        .filter(reference -> table.oid(reference.key()) == oid)
+        .map(reference -> foreignKey(visible, reference))
+        .findFirst()
+        .orElse(null);
+  }
+
+  private static String foreignKey(Visible visible, Reference reference) {
+    Part.ForeignKey key = reference.key();
+    Table parent = reference.parent();
+    return "FOREIGN KEY "
+        + columns(reference.child(), key.columns())
+        + " REFERENCES "
+        + new ObjectNames(visible).relationName(parent.schema(), parent.name())
+        + columns(parent, key.parentColumns())
+        + (key.isMatchFull() ? " MATCH FULL" : "")
+        + onEvent("UPDATE", key.onUpdate())
+        + onEvent("DELETE", key.onDelete())
+        + validity(key);
+  }
+
+  private static String onEvent(String event, Constraint.Action action) {
+    return action == Constraint.Action.NO_ACTION ? "" : " ON " + event + " " + action(action);
+  }
+
+  static String action(Constraint.Action action) {
+    return action.name().replace('_', ' ');
+  }
+
+  private static String validity(Part part) {
+    return part.isValid() ? "" : " NOT VALID";
+  }
+
+  /** The whole definition for 0, and else the name of that column. */
+  private static @Nullable String index(Call call, long column, boolean isPretty) {
+    Visible visible = Visible.of(call);
+    Index index = visible.relation(call.integer(0), Index.class).orElse(null);
+    if (index == null) {
+      return null;
+    } else if (column == 0) {
+      return index(visible, index, isPretty);
+    }
+    return column < 0 || column > index.columns().size()
+        ? ""
+        : indexColumn(index, (int) column - 1);
+  }
+
+  static String index(Visible visible, Index index, boolean isPretty) {
+    Table table = index.table();
+    return "CREATE %sINDEX %s ON %s USING btree (%s)"
+        .formatted(
+            index.isUnique() ? "UNIQUE " : "",
+            Names.quote(index.name()),
+            isPretty
+                ? new ObjectNames(visible).relationName(table.schema(), table.name())
+                : ObjectNames.qualified(table.schema(), table.name()),
+            IntStream.range(0, index.columns().size())
+                .mapToObj(i -> indexColumn(index, i) + order(index.definition().orders().get(i)))
+                .collect(joining(", ")));
+  }
+
+  private static String indexColumn(Index index, int position) {
+    return Names.quote(columnName(index.table(), index.definition().columns().get(position)));
+  }
+
+  private static String order(int option) {
+    return switch (option) {
+      case DESCENDING -> " DESC NULLS LAST";
+      case NULLS_FIRST -> " NULLS FIRST";
+      case DESCENDING | NULLS_FIRST -> " DESC";
+      default -> "";
+    };
+  }
+
+  private static @Nullable String view(Call call) {
+    Visible visible = Visible.of(call);
+    long oid =
+        call.type(0).is(Types.TEXT)
+            ? new ObjectNames(visible).oidOf(Types.REGCLASS.oid(), call.text(0))
+            : call.integer(0);
+    return visible.relation(oid, View.class).map(DefinitionTexts::view).orElse(null);
+  }
+
+  /** The query as it was written; PostgreSQL prints it anew. */
+  static String view(View view) {
+    return " " + view.text() + ";";
+  }
+
+  private static String columns(Table table, List<Integer> numbers) {
+    return numbers.stream()
+        .map(number -> Names.quote(columnName(table, number)))
+        .collect(joining(", ", "(", ")"));
+  }
+
+  static String columnName(Table table, int number) {
+    return table.columns().get(table.position(number)).name();
+  }
+}

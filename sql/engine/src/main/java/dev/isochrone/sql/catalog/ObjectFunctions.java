@@ -1,0 +1,167 @@
+package dev.isochrone.sql.catalog;
+
+
+import com.google.common.collect.ImmutableList;
+import com.google.common.math.LongMath;
+import dev.isochrone.sql.error.SqlException;
+import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.function.Call;
+import dev.isochrone.sql.function.Overloads;
+import dev.isochrone.sql.schema.Column;
+import dev.isochrone.sql.schema.Table;
+import dev.isochrone.sql.syntax.TypeName;
+import dev.isochrone.sql.type.SqlArray;
+import dev.isochrone.sql.type.Type;
+import dev.isochrone.sql.type.Types;
+import java.math.RoundingMode;
+import java.util.Arrays;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/** The functions that find and describe objects by their names and OIDs. */
+final class ObjectFunctions {
+  /** These get NULL: we have no such objects, and the schema knows no sizes. */
+  private static final ImmutableList<String> UNKNOWN =
+      ImmutableList.of(
+          "pg_get_function_arguments(oid) text",
+          "pg_get_function_identity_arguments(oid) text",
+          "pg_get_function_result(oid) text",
+          "pg_get_functiondef(oid) text",
+          "pg_function_is_visible(oid) bool",
+          "pg_get_partkeydef(oid) text",
+          "pg_get_ruledef(oid) text",
+          "pg_get_ruledef(oid, bool) text",
+          "pg_get_statisticsobjdef_columns(oid) text",
+          "pg_get_triggerdef(oid) text",
+          "pg_get_triggerdef(oid, bool) text",
+          "shobj_description(oid, name) text",
+          "pg_database_size(name) int8",
+          "pg_indexes_size(regclass) int8",
+          "pg_relation_size(regclass) int8",
+          "pg_table_size(regclass) int8",
+          "pg_total_relation_size(regclass) int8");
+
+  private static final ImmutableList<String> SIZE_UNITS =
+      ImmutableList.of("bytes", "kB", "MB", "GB", "TB", "PB");
+
+  private ObjectFunctions() {}
+
+  static void define(Overloads functions) {
+    UNKNOWN.forEach(signature -> functions.scalar(signature, call -> null));
+    functions.generator("pg_partition_ancestors(regclass) regclass", call -> List.of().iterator());
+    functions.add("pg_relation_is_publishable(regclass) bool", (Long oid) -> false);
+    functions.add("pg_collation_is_visible(oid) bool", (Long oid) -> true);
+    functions.add("pg_size_pretty(int8) text", ObjectFunctions::prettySize);
+    functions.scalar("format_type(oid, int4) text nonstrict", ObjectFunctions::formatType);
+    functions.scalar("pg_get_serial_sequence(text, text) text", ObjectFunctions::serialSequence);
+    functions.generator(
+        "_pg_expandarray(anyarray) (x anyelement, n int4)", ObjectFunctions::expand);
+    defineLookups(functions);
+    defineComments(functions);
+  }
+
+  private static void defineLookups(Overloads functions) {
+    functions.scalar(
+        "to_regclass(text) regclass",
+        call -> names(call).relation(ObjectNames.name(call.text(0))).orElse(null));
+    functions.scalar(
+        "to_regnamespace(text) regnamespace",
+        call -> names(call).namespace(call.text(0)).orElse(null));
+    functions.scalar("to_regtype(text) regtype", ObjectFunctions::findType);
+    functions.scalar(
+        "pg_table_is_visible(oid) bool",
+        call ->
+            Visible.of(call)
+                .entry(call.integer(0))
+                .map(entry -> names(call).isOnPath(entry.schema(), entry.name()))
+                .orElse(null));
+    functions.scalar(
+        "pg_type_is_visible(oid) bool",
+        call -> Visible.of(call).type(call.integer(0)).map(names(call)::isOnPath).orElse(null));
+  }
+
+  private static void defineComments(Overloads functions) {
+    functions.scalar(
+        "obj_description(oid) text",
+        call -> Comments.find(Visible.of(call), Optional.empty(), call.integer(0), 0));
+    functions.scalar(
+        "obj_description(oid, name) text",
+        call -> Comments.find(Visible.of(call), Optional.of(call.text(1)), call.integer(0), 0));
+    functions.scalar(
+        "col_description(oid, int4) text",
+        call ->
+            Comments.find(
+                Visible.of(call), Optional.of("pg_class"), call.integer(0), call.integer(1)));
+  }
+
+  private static ObjectNames names(Call call) {
+    return new ObjectNames(Visible.of(call));
+  }
+
+  /** Drivers probe for types with this function, so a type that we lack is just absent. */
+  private static @Nullable Long findType(Call call) {
+    TypeName name = ObjectNames.typeName(call.text(0));
+    try {
+      return names(call).type(name).map(type -> (long) type.oid()).orElse(null);
+    } catch (SqlException lacking) {
+      return null;
+    }
+  }
+
+  private static @Nullable String formatType(Call call) {
+    if (call.orNull(0) == null) {
+      return null;
+    }
+    Type type = Visible.of(call).type(call.integer(0)).orElse(null);
+    if (type == null) {
+      return call.integer(0) == 0 ? "-" : "???";
+    }
+    String printed =
+        call.orNull(1) == null
+            ? type.toString()
+            : Types.withModifier(type, (int) call.integer(1)).displayName();
+    return names(call).typeName(type, printed);
+  }
+
+  private static @Nullable String serialSequence(Call call) {
+    Visible visible = Visible.of(call);
+    long oid = names(call).oidOf(Types.REGCLASS.oid(), call.text(0));
+    Table table = visible.relation(oid, Table.class).orElse(null);
+    if (table == null) {
+      return null;
+    }
+    Column column =
+        table
+            .column(call.text(1))
+            .orElseThrow(
+                () ->
+                    SqlState.UNDEFINED_COLUMN.error(
+                        "column \"%s\" of relation \"%s\" does not exist",
+                        call.text(1), table.name()));
+    return visible
+        .sequence(table, column)
+        .map(sequence -> ObjectNames.qualified(sequence.schema(), sequence.name()))
+        .orElse(null);
+  }
+
+  private static Iterator<List<@Nullable Object>> expand(Call call) {
+    List<@Nullable Object> elements = call.<SqlArray>get(0).elements();
+    return IntStream.range(0, elements.size())
+        .mapToObj(i -> Arrays.<@Nullable Object>asList(elements.get(i), i + 1L))
+        .iterator();
+  }
+
+  /** Uses the smallest unit in which the rounded size is below 10,240. */
+  private static String prettySize(Long bytes) {
+    int unit = 0;
+    long size = bytes;
+    while (unit + 1 < SIZE_UNITS.size() && (size >= 10_240 || size <= -10_240)) {
+      unit++;
+      size = LongMath.divide(bytes, 1L << (10 * unit), RoundingMode.HALF_UP);
+    }
+    return size + " " + SIZE_UNITS.get(unit);
+  }
+}

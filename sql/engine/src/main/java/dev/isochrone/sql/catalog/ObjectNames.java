@@ -1,0 +1,154 @@
+package dev.isochrone.sql.catalog;
+
+
+import dev.isochrone.sql.error.SqlException;
+import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.schema.Relation;
+import dev.isochrone.sql.schema.SqlObject;
+import dev.isochrone.sql.syntax.Names;
+import dev.isochrone.sql.syntax.Parser;
+import dev.isochrone.sql.syntax.QualifiedName;
+import dev.isochrone.sql.syntax.TypeName;
+import dev.isochrone.sql.type.Type;
+import dev.isochrone.sql.type.Types;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Predicate;
+
+/**
+ * Translates between OIDs and names. A name is printed with its schema only if the search path
+ * would not find it. An OID that the session may not see is printed as a number.
+ */
+record ObjectNames(Visible visible) {
+  /** Fails if nothing has the name. */
+  long oidOf(int regTypeOid, String text) {
+    if (regTypeOid == Types.REGCLASS.oid()) {
+      QualifiedName name = name(text);
+      return relation(name).orElseThrow(() -> missing(name, SqlState.UNDEFINED_TABLE, "relation"));
+    } else if (regTypeOid == Types.REGTYPE.oid()) {
+      TypeName name = typeName(text);
+      return type(name)
+          .orElseThrow(() -> missing(name.name(), SqlState.UNDEFINED_OBJECT, "type"))
+          .oid();
+    } else if (regTypeOid == Types.REGNAMESPACE.oid()) {
+      return namespace(text).orElseThrow(() -> noSchema(name(text).name()));
+    }
+    return Optional.ofNullable(TypeRows.INPUT_FUNCTIONS.get(name(text).name()))
+        .orElseThrow(() -> SqlException.notSupported("regproc, except for the input of types"));
+  }
+
+  String nameOf(int regTypeOid, long oid) {
+    Optional<String> name;
+    if (regTypeOid == Types.REGCLASS.oid()) {
+      name = visible.entry(oid).map(entry -> relationName(entry.schema(), entry.name()));
+    } else if (regTypeOid == Types.REGTYPE.oid()) {
+      name = visible.type(oid).map(type -> typeName(type, type.toString()));
+    } else if (regTypeOid == Types.REGNAMESPACE.oid()) {
+      name = keyOf(visible.namespaces(), oid).map(Names::quote);
+    } else {
+      name = keyOf(TypeRows.INPUT_FUNCTIONS, oid);
+    }
+    return name.orElse(oid == 0 ? "-" : Long.toString(oid));
+  }
+
+  Optional<Long> relation(QualifiedName name) {
+    return search(name, schema -> relation(schema, name.name())).map(Long::valueOf);
+  }
+
+  Optional<Type> type(TypeName name) {
+    return search(name.name(), schema -> type(schema, name.name().name()))
+        .map(type -> name.isArray() ? type.array() : type);
+  }
+
+  Optional<Long> namespace(String text) {
+    return Optional.of((long) visible.namespace(name(text).toString())).filter(oid -> oid != 0);
+  }
+
+  boolean isOnPath(String schema, String relation) {
+    return firstOnPath(each -> relation(each, relation).isPresent()).equals(Optional.of(schema));
+  }
+
+  boolean isOnPath(Type type) {
+    String name = type.element().orElse(type).name();
+    return firstOnPath(each -> type(each, name).isPresent())
+        .equals(Optional.of(visible.schemaOf(type)));
+  }
+
+  String relationName(String schema, String name) {
+    return isOnPath(schema, name) ? Names.quote(name) : qualified(schema, name);
+  }
+
+  /** Puts the schema before a printed type, if it is needed. */
+  String typeName(Type type, String printed) {
+    return type.oid() < SqlObject.FIRST_OID || isOnPath(type)
+        ? printed
+        : Names.quote(visible.schemaOf(type)) + "." + printed;
+  }
+
+  static String qualified(String schema, String name) {
+    return Names.quote(schema) + "." + Names.quote(name);
+  }
+
+  /** Parses a name that is a value, so an error has no position in the statement. */
+  static QualifiedName name(String text) {
+    try {
+      return Parser.name(text);
+    } catch (SqlException e) {
+      throw SqlState.INVALID_NAME.error("invalid name syntax");
+    }
+  }
+
+  static TypeName typeName(String text) {
+    try {
+      return Parser.typeName(text);
+    } catch (SqlException e) {
+      throw e.state().error("%s", e.getMessage());
+    }
+  }
+
+  private Optional<Integer> relation(String schema, String name) {
+    return Optional.ofNullable(Declaration.ALL.get(name))
+        .filter(table -> table.schema().equals(schema))
+        .map(Declaration::oid)
+        .or(() -> visible.schema().relation(schema, name).map(Relation::oid));
+  }
+
+  private Optional<Type> type(String schema, String name) {
+    if (schema.equals(Visible.CATALOG)) {
+      return Types.named(name);
+    }
+    Optional<Type> type = visible.schema().type(schema, name);
+    return type.isEmpty() && name.startsWith("_")
+        ? visible.schema().type(schema, name.substring(1)).map(Type::array)
+        : type;
+  }
+
+  private <T> Optional<T> search(QualifiedName name, Function<String, Optional<T>> inSchema) {
+    return name.schema()
+        .or(() -> firstOnPath(schema -> inSchema.apply(schema).isPresent()))
+        .flatMap(inSchema);
+  }
+
+  private Optional<String> firstOnPath(Predicate<String> hasIt) {
+    return visible.path(/* withImplicit= */ true).stream().filter(hasIt).findFirst();
+  }
+
+  private SqlException missing(QualifiedName name, SqlState state, String kind) {
+    return name.schema()
+        .filter(schema -> visible.namespace(schema) == 0)
+        .map(ObjectNames::noSchema)
+        .orElseGet(() -> state.error("%s \"%s\" does not exist", kind, name));
+  }
+
+  private static SqlException noSchema(String name) {
+    return SqlState.INVALID_SCHEMA_NAME.error("schema \"%s\" does not exist", name);
+  }
+
+  private static Optional<String> keyOf(Map<String, Integer> oids, long oid) {
+    return oids.entrySet().stream()
+        .filter(entry -> entry.getValue() == oid)
+        .map(Map.Entry::getKey)
+        .findFirst();
+  }
+}

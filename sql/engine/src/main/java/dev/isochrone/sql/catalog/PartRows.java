@@ -1,0 +1,98 @@
+package dev.isochrone.sql.catalog;
+
+
+import dev.isochrone.sql.schema.Column;
+import dev.isochrone.sql.schema.Index;
+import dev.isochrone.sql.schema.Part;
+import dev.isochrone.sql.schema.Reference;
+import dev.isochrone.sql.schema.Table;
+import dev.isochrone.sql.syntax.Constraint;
+import dev.isochrone.sql.type.Type;
+import java.util.List;
+import java.util.Optional;
+
+/** The rows of {@code pg_catalog} about indexes and constraints. */
+final class PartRows {
+  private PartRows() {}
+
+  static void indexes(Visible visible, Rows rows) {
+    for (Index index : visible.relations(Index.class)) {
+      List<Type> types = RelationEntry.of(index).columns().stream().map(Column::type).toList();
+      rows.add()
+          .set("indexrelid", index.oid())
+          .set("indrelid", index.table().oid())
+          .set("indnatts", types.size())
+          .set("indnkeyatts", types.size())
+          .set("indisunique", index.isUnique())
+          .set("indisprimary", index.kind() == Index.Kind.PRIMARY)
+          .set("indisvalid", index.isValid())
+          .set("indkey", index.definition().columns())
+          .set("indcollation", types.stream().map(TypeRows::collation).toList())
+          .set("indclass", types.stream().map(TypeRows::operatorClass).toList())
+          .set("indoption", index.definition().orders());
+    }
+  }
+
+  static void indexDefinitions(Visible visible, Rows rows) {
+    for (Index index : visible.relations(Index.class)) {
+      rows.add()
+          .set("schemaname", index.schema())
+          .set("tablename", index.table().name())
+          .set("indexname", index.name())
+          .set("indexdef", DefinitionTexts.index(visible, index, /* isPretty= */ false));
+    }
+  }
+
+  static void constraints(Visible visible, Rows rows) {
+    for (Table table : visible.relations(Table.class)) {
+      for (Index index : keys(table)) {
+        add(visible, rows, table, index.definition())
+            .set("contype", index.kind() == Index.Kind.PRIMARY ? 'p' : 'u')
+            .set("conindid", index.oid());
+      }
+      for (Part.Check check : table.parts(Part.Check.class)) {
+        add(visible, rows, table, check)
+            .set("contype", 'c')
+            .set("connoinherit", false)
+            .set("conbin", check.text());
+      }
+      for (Reference reference : visible.schema().referencesFrom(table)) {
+        Part.ForeignKey key = reference.key();
+        add(visible, rows, table, key)
+            .set("contype", 'f')
+            .set("conindid", reference.parentIndex().oid())
+            .set("confrelid", reference.parent().oid())
+            .set("confkey", key.parentColumns())
+            .set("confupdtype", letter(key.onUpdate()))
+            .set("confdeltype", letter(key.onDelete()))
+            .set("confmatchtype", key.isMatchFull() ? 'f' : 's');
+      }
+    }
+  }
+
+  /** The indexes of {@code PRIMARY KEY} and {@code UNIQUE} constraints. */
+  static List<Index> keys(Table table) {
+    return table.allIndexes().stream().filter(Index::isConstraint).toList();
+  }
+
+  private static Rows.Row add(Visible visible, Rows rows, Table table, Part part) {
+    return rows.add()
+        .set("oid", table.oid(part))
+        .set("conname", part.name())
+        .set("connamespace", visible.namespace(table.schema()))
+        .set("conrelid", table.oid())
+        .set("convalidated", part.isValid())
+        .set("connoinherit", true)
+        .set("conkey", Optional.of(part.columns()).filter(columns -> !columns.isEmpty()));
+  }
+
+  private static char letter(Constraint.Action action) {
+    return switch (action) {
+      case NO_ACTION -> 'a';
+      case RESTRICT -> 'r';
+      case CASCADE -> 'c';
+      case SET_NULL -> 'n';
+      case SET_DEFAULT -> 'd';
+    };
+  }
+}

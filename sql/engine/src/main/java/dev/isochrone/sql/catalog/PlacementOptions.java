@@ -1,0 +1,54 @@
+package dev.isochrone.sql.catalog;
+
+import static java.util.stream.Collectors.joining;
+
+import com.google.common.base.Joiner;
+import dev.isochrone.model.table.HomeRule;
+import dev.isochrone.model.table.KeyColumn;
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.sql.schema.Column;
+import dev.isochrone.sql.schema.Table;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Shows where a table's rows are, as its {@code reloptions}. Defaults are left out. */
+final class PlacementOptions {
+  private PlacementOptions() {}
+
+  static List<String> of(Table table) {
+    TableSpec spec = table.spec();
+    TableSpec.Placement placement = spec.placement();
+    List<String> options = new ArrayList<>(List.of(home(table, placement.rule())));
+    if (spec.partitionKeyColumns() > 1) {
+      options.add("partition_key=" + names(table, spec.partitionKey()));
+    }
+    if (!placement.domains().isEmpty()) {
+      options.add("residency=" + Joiner.on(',').join(placement.domains()));
+    }
+    if (!placement.copies().isAll()) {
+      options.add("copies=" + placement.copies());
+    }
+    placement.chosenReads().ifPresent(level -> options.add("consistency=" + level.label()));
+    return options;
+  }
+
+  private static String home(Table table, HomeRule rule) {
+    if (rule instanceof HomeRule.Pinned pinned) {
+      return "home=" + pinned.region();
+    } else if (rule instanceof HomeRule.ByRegionColumn) {
+      return "home_column=" + names(table, rule.columns());
+    } else if (rule instanceof HomeRule.Everywhere) {
+      return "home=everywhere";
+    }
+    String basis = rule.columns().isEmpty() ? "hash" : names(table, rule.columns());
+    return "home_rule=by " + basis + " in " + Joiner.on(',').join(rule.homes());
+  }
+
+  /** The names in SQL of stored key columns. */
+  private static String names(Table table, List<KeyColumn> key) {
+    return key.stream()
+        .flatMap(part -> table.columns().stream().filter(each -> each.field().equals(part.name())))
+        .map(Column::name)
+        .collect(joining(","));
+  }
+}

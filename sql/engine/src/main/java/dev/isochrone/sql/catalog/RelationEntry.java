@@ -1,0 +1,69 @@
+package dev.isochrone.sql.catalog;
+
+
+import com.google.common.collect.ImmutableList;
+import dev.isochrone.sql.schema.Column;
+import dev.isochrone.sql.schema.Index;
+import dev.isochrone.sql.schema.Relation;
+import dev.isochrone.sql.schema.Table;
+import dev.isochrone.sql.schema.View;
+import dev.isochrone.sql.type.Types;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * A relation of the user or of the system, in the form in which the catalog lists both.
+ *
+ * @param kind as in {@code pg_class.relkind}
+ * @param relation empty for a system table
+ */
+record RelationEntry(
+    int oid,
+    String schema,
+    String name,
+    char kind,
+    List<Column> columns,
+    Optional<Relation> relation) {
+
+  private static final ImmutableList<Column> SEQUENCE_COLUMNS =
+      ImmutableList.of(
+          Column.of("last_value", Types.INT8, 1, "").withNotNull(true),
+          Column.of("log_cnt", Types.INT8, 2, "").withNotNull(true),
+          Column.of("is_called", Types.BOOL, 3, "").withNotNull(true));
+
+  static RelationEntry of(Declaration table) {
+    char kind = table.isView() ? 'v' : 'r';
+    return new RelationEntry(
+        table.oid(), table.schema(), table.name(), kind, table.columns(), Optional.empty());
+  }
+
+  static RelationEntry of(Relation relation) {
+    if (relation instanceof Table table) {
+      return of(table, 'r', table.columns());
+    } else if (relation instanceof View view) {
+      return of(view, 'v', view.columns());
+    } else if (relation instanceof Index index) {
+      List<Column> columns = new ArrayList<>();
+      for (int position : index.columns()) {
+        Column column = index.table().columns().get(position);
+        columns.add(Column.of(column.name(), column.type(), columns.size() + 1, ""));
+      }
+      return of(index, 'i', columns);
+    }
+    return of(relation, 'S', SEQUENCE_COLUMNS);
+  }
+
+  private static RelationEntry of(Relation relation, char kind, List<Column> columns) {
+    return new RelationEntry(
+        relation.oid(), relation.schema(), relation.name(), kind, columns, Optional.of(relation));
+  }
+
+  <T extends Relation> Optional<T> as(Class<T> type) {
+    return relation.filter(type::isInstance).map(type::cast);
+  }
+
+  boolean isTableOrView() {
+    return kind == 'r' || kind == 'v';
+  }
+}

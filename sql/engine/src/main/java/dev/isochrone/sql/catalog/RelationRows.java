@@ -1,0 +1,165 @@
+package dev.isochrone.sql.catalog;
+
+
+import dev.isochrone.sql.schema.Column;
+import dev.isochrone.sql.schema.Part;
+import dev.isochrone.sql.schema.Sequence;
+import dev.isochrone.sql.schema.SequenceDefinition;
+import dev.isochrone.sql.schema.Table;
+import dev.isochrone.sql.schema.View;
+import dev.isochrone.sql.type.Type;
+import java.util.Optional;
+
+/** The rows of {@code pg_catalog} about relations and their columns. */
+final class RelationRows {
+  private static final int HEAP = 2;
+  private static final int BTREE = 403;
+
+  private RelationRows() {}
+
+  static void classes(Visible visible, Rows rows) {
+    for (RelationEntry entry : visible.entries()) {
+      char kind = entry.kind();
+      Rows.Row row =
+          rows.add()
+              .set("oid", entry.oid())
+              .set("relname", entry.name())
+              .set("relnamespace", visible.namespace(entry.schema()))
+              .set("relkind", kind)
+              .set("relam", kind == 'r' ? HEAP : kind == 'i' ? BTREE : 0)
+              .set("relnatts", entry.columns().size())
+              .set("relhasrules", kind == 'v')
+              .set("relreplident", entry.as(Table.class).isPresent() ? 'd' : 'n');
+      entry.as(Table.class).ifPresent(table -> describe(visible, table, row));
+    }
+  }
+
+  private static void describe(Visible visible, Table table, Rows.Row row) {
+    row.set("relnatts", table.definition().lastNumber())
+        .set("relhasindex", !table.allIndexes().isEmpty())
+        .set("relchecks", table.parts(Part.Check.class).size())
+        .set("relhastriggers", hasTriggers(visible, table))
+        .set("reloptions", PlacementOptions.of(table));
+  }
+
+  /** PostgreSQL enforces foreign keys by triggers, so clients only look for them if this holds. */
+  private static boolean hasTriggers(Visible visible, Table table) {
+    return !visible.schema().referencesFrom(table).isEmpty()
+        || !visible.schema().referencesTo(table).isEmpty();
+  }
+
+  static void attributes(Visible visible, Rows rows) {
+    for (RelationEntry entry : visible.entries()) {
+      for (Column column : entry.columns()) {
+        Type type = column.type();
+        rows.add()
+            .set("attrelid", entry.oid())
+            .set("attname", column.name())
+            .set("attnum", column.number())
+            .set("atttypid", type.oid())
+            .set("atttypmod", type.modifier())
+            .set("attlen", type.length())
+            .set("attndims", entry.kind() == 'r' && type.element().isPresent() ? 1 : 0)
+            .set("attbyval", TypeRows.isByValue(type))
+            .set("attalign", TypeRows.alignment(type))
+            .set("attstorage", TypeRows.storage(type))
+            .set("attcollation", TypeRows.collation(type))
+            .set("attnotnull", column.isNotNull())
+            .set("atthasdef", defaultOf(column).isPresent())
+            .set(
+                "attidentity",
+                switch (column.identity()) {
+                  case NONE -> "";
+                  case BY_DEFAULT -> "d";
+                  case ALWAYS -> "a";
+                });
+      }
+    }
+  }
+
+  /** An identity column has no default in PostgreSQL. */
+  static Optional<String> defaultOf(Column column) {
+    return column.defaultText().filter(text -> column.identity() == Column.Identity.NONE);
+  }
+
+  static void defaults(Visible visible, Rows rows) {
+    for (Table table : visible.relations(Table.class)) {
+      for (Column column : table.columns()) {
+        defaultOf(column)
+            .ifPresent(
+                text ->
+                    rows.add()
+                        .set("oid", memberOid(table.oid(), column.number()))
+                        .set("adrelid", table.oid())
+                        .set("adnum", column.number())
+                        .set("adbin", text));
+      }
+    }
+  }
+
+  /** An OID for the default of a column or the label of an enum, above those of all objects. */
+  static long memberOid(int owner, int number) {
+    return (1L << 31) + (owner * 16L + number) % (1L << 31);
+  }
+
+  static void sequences(Visible visible, Rows rows) {
+    for (Sequence sequence : visible.relations(Sequence.class)) {
+      SequenceDefinition definition = sequence.definition();
+      rows.add()
+          .set("seqrelid", sequence.oid())
+          .set("seqtypid", definition.type().oid())
+          .set("seqstart", definition.start())
+          .set("seqincrement", definition.increment())
+          .set("seqmin", definition.min())
+          .set("seqmax", definition.max())
+          .set("seqcache", 1)
+          .set("seqcycle", definition.isCycle());
+    }
+  }
+
+  /** Only the dependencies of sequences on their columns. */
+  static void dependencies(Visible visible, Rows rows) {
+    int classes = Declaration.named("pg_class").oid();
+    for (Sequence sequence : visible.relations(Sequence.class)) {
+      Optional<Table> table = visible.owner(sequence);
+      if (table.isPresent()) {
+        rows.add()
+            .set("classid", classes)
+            .set("objid", sequence.oid())
+            .set("refclassid", classes)
+            .set("refobjid", table.get().oid())
+            .set("refobjsubid", sequence.definition().owner().orElseThrow().column())
+            .set("deptype", isIdentity(visible, sequence) ? 'i' : 'a');
+      }
+    }
+  }
+
+  static boolean isIdentity(Visible visible, Sequence sequence) {
+    int number = sequence.definition().owner().map(SequenceDefinition.Owner::column).orElse(0);
+    return visible.owner(sequence).stream()
+        .flatMap(table -> table.columns().stream())
+        .anyMatch(column -> column.number() == number && column.identity() != Column.Identity.NONE);
+  }
+
+  static void tables(Visible visible, Rows rows) {
+    for (RelationEntry entry : visible.entries()) {
+      if (entry.kind() == 'r') {
+        Optional<Table> table = entry.as(Table.class);
+        rows.add()
+            .set("schemaname", entry.schema())
+            .set("tablename", entry.name())
+            .set("hasindexes", table.filter(each -> !each.allIndexes().isEmpty()).isPresent())
+            .set("hastriggers", table.filter(each -> hasTriggers(visible, each)).isPresent());
+      }
+    }
+  }
+
+  static void views(Visible visible, Rows rows) {
+    for (View view : visible.relations(View.class)) {
+      rows.add()
+          .set("schemaname", view.schema())
+          .set("viewname", view.name())
+          .set("definition", DefinitionTexts.view(view));
+    }
+  }
+}

@@ -1,0 +1,59 @@
+package dev.isochrone.sql.catalog;
+
+
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import dev.isochrone.sql.type.SqlArray;
+import dev.isochrone.sql.type.Type;
+import dev.isochrone.sql.type.Types;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** Collects the rows of a system table, whose values are given by the names of their columns. */
+final class Rows {
+  /** A row that is being filled. */
+  final class Row {
+    private final @Nullable Object[] values = table.defaults().toArray();
+
+    /** Takes a value of the column's class, or an int, char, list or optional that means one. */
+    @CanIgnoreReturnValue
+    Row set(String column, Object value) {
+      int position = table.position(column);
+      values[position] = convert(value, table.columns().get(position).type());
+      return this;
+    }
+  }
+
+  private final Declaration table;
+  private final List<@Nullable Object[]> all = new ArrayList<>();
+
+  Rows(Declaration table) {
+    this.table = table;
+    table.constants().forEach(constant -> constant.forEach(add()::set));
+  }
+
+  Row add() {
+    Row row = new Row();
+    all.add(row.values);
+    return row;
+  }
+
+  List<@Nullable Object[]> all() {
+    return all;
+  }
+
+  private static @Nullable Object convert(Object value, Type type) {
+    if (value instanceof Optional<?> optional) {
+      return optional.isEmpty() ? null : convert(optional.get(), type);
+    } else if (value instanceof List<?> list) {
+      List<@Nullable Object> elements = new ArrayList<>();
+      list.forEach(element -> elements.add(convert(element, type.element().orElseThrow())));
+      return new SqlArray(elements, type.is(Types.INT2VECTOR) || type.is(Types.OIDVECTOR) ? 0 : 1);
+    } else if (type.category() == 'S' || value instanceof Character) {
+      // The standard's views show truth as words, and numbers that may be large as digits.
+      return value instanceof Boolean isTrue ? (isTrue ? "YES" : "NO") : value.toString();
+    }
+    return value instanceof Integer number ? Long.valueOf(number) : value;
+  }
+}

@@ -1,0 +1,84 @@
+package dev.isochrone.sql.catalog;
+
+
+import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.function.Call;
+import dev.isochrone.sql.function.Overloads;
+import dev.isochrone.sql.plan.Context;
+import dev.isochrone.sql.syntax.Keywords;
+import dev.isochrone.sql.syntax.QualifiedName;
+import dev.isochrone.sql.type.SqlArray;
+import java.util.List;
+import java.util.Map;
+
+/** The functions that tell about the session and the server. */
+final class SessionFunctions {
+  private static final long UTF8 = 6;
+
+  private SessionFunctions() {}
+
+  static void define(Overloads functions) {
+    for (String name : List.of("current_user", "session_user", "current_role", "user")) {
+      functions.scalar(name + "() name", call -> context(call).user());
+    }
+    functions.scalar("current_database() name", call -> QualifiedName.DATABASE);
+    functions.scalar("current_catalog() name", call -> QualifiedName.DATABASE);
+    functions.scalar("current_region() text", call -> context(call).store().region().toString());
+    functions.scalar(
+        "current_schema() name",
+        call -> Visible.of(call).path(/* withImplicit= */ false).stream().findFirst().orElse(null));
+    functions.scalar(
+        "current_schemas(bool) name[]", call -> SqlArray.of(Visible.of(call).path(call.get(0))));
+    functions.scalar("version() text", SessionFunctions::version);
+    functions.scalar("current_setting(text) text", call -> setting(call, call.text(0)));
+    functions.scalar(
+        "current_setting(text, bool) text",
+        call ->
+            call.<Boolean>get(1)
+                ? context(call).setting(call.text(0)).orElse(null)
+                : setting(call, call.text(0)));
+    functions.scalar("set_config(text, text, bool) text volatile", SessionFunctions::set);
+    functions.scalar("pg_is_in_recovery() bool", call -> false);
+    functions.scalar("pg_my_temp_schema() oid", call -> 0L);
+    functions.add("pg_is_other_temp_schema(oid) bool", (Long schema) -> false);
+    functions.scalar("getdatabaseencoding() name", call -> "UTF8");
+    functions.scalar("pg_client_encoding() name", call -> setting(call, "client_encoding"));
+    functions.add("pg_encoding_to_char(int4) name", (Long code) -> code == UTF8 ? "UTF8" : "");
+    functions.scalar(
+        "pg_get_userbyid(oid) name",
+        call ->
+            DatabaseRows.roles(context(call))
+                .getOrDefault(call.integer(0), "unknown (OID=" + call.integer(0) + ")"));
+    functions.generator(
+        "pg_get_keywords() (word text, catcode char, barelabel bool)",
+        call -> Keywords.CATEGORIES.entrySet().stream().map(SessionFunctions::keyword).iterator());
+  }
+
+  private static Context context(Call call) {
+    return (Context) call.environment();
+  }
+
+  /** Clients look for the word PostgreSQL, and the number after it. */
+  private static String version(Call call) {
+    return "PostgreSQL " + setting(call, "server_version") + " on Isochrone";
+  }
+
+  private static String setting(Call call, String name) {
+    return context(call)
+        .setting(name)
+        .orElseThrow(
+            () ->
+                SqlState.UNDEFINED_OBJECT.error(
+                    "unrecognized configuration parameter \"%s\"", name));
+  }
+
+  private static String set(Call call) {
+    context(call).set(call.text(0), call.text(1), call.get(2));
+    return setting(call, call.text(0));
+  }
+
+  private static List<Object> keyword(Map.Entry<String, Keywords.Category> keyword) {
+    String word = keyword.getKey();
+    return List.of(word, keyword.getValue().name().substring(0, 1), Keywords.isBareLabel(word));
+  }
+}

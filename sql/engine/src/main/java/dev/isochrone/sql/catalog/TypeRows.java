@@ -1,0 +1,131 @@
+package dev.isochrone.sql.catalog;
+
+import static java.util.Objects.requireNonNull;
+
+import com.google.common.base.CharMatcher;
+import com.google.common.base.Splitter;
+import com.google.common.collect.ImmutableMap;
+import com.google.common.collect.Maps;
+import dev.isochrone.sql.schema.Schema;
+import dev.isochrone.sql.type.Type;
+import dev.isochrone.sql.type.Types;
+import java.util.Map;
+
+/** The rows of {@code pg_type} and {@code pg_enum}. Layouts are PostgreSQL's, and only shown. */
+final class TypeRows {
+  /** The OIDs of the functions in {@code typinput}, by which drivers tell arrays and enums. */
+  static final Map<String, Integer> INPUT_FUNCTIONS =
+      ImmutableMap.copyOf(
+          Maps.transformValues(
+              Splitter.on(CharMatcher.whitespace())
+                  .omitEmptyStrings()
+                  .withKeyValueSeparator('=')
+                  .split(
+                      """
+                      aclitemin=1031 array_in=750 boolin=1242 bpcharin=1044 byteain=1244
+                      charin=1245 date_in=1084 enum_in=3506 float4in=200 float8in=214 int2in=38
+                      int2vectorin=40 int4in=42 int8in=460 interval_in=1160 json_in=321
+                      jsonb_in=3806 namein=34 numeric_in=1701 oidin=1798 oidvectorin=54
+                      pg_node_tree_in=195 record_in=2290 regclassin=2218 regnamespacein=4084
+                      regprocin=44 regtypein=2220 textin=46 time_in=1143 timestamp_in=1312
+                      timestamptz_in=1150 unknownin=109 uuid_in=2952 varcharin=1046 void_in=2298
+                      """),
+              Integer::valueOf));
+
+  private static final int DEFAULT_COLLATION = 100;
+  private static final int C_COLLATION = 950;
+
+  private TypeRows() {}
+
+  static void types(Visible visible, Rows rows) {
+    Types.all().forEach(type -> add(rows, type, visible.namespace(Visible.CATALOG)));
+    for (Schema.Enumeration enumeration : visible.schema().enumerations()) {
+      int namespace = visible.namespace(enumeration.object().schema());
+      add(rows, enumeration.type(), namespace);
+      add(rows, enumeration.type().array(), namespace);
+    }
+  }
+
+  private static void add(Rows rows, Type type, int namespace) {
+    char category = type.category();
+    String input = isArray(type) ? "array" : category == 'E' ? "enum" : type.name();
+    rows.add()
+        .set("oid", type.oid())
+        .set("typname", type.name())
+        .set("typnamespace", namespace)
+        .set("typlen", type.length())
+        .set("typbyval", isByValue(type))
+        .set("typtype", category == 'E' ? 'e' : category == 'P' || category == 'X' ? 'p' : 'b')
+        .set("typcategory", category)
+        .set("typispreferred", type.isPreferred())
+        .set(
+            "typelem",
+            type.is(Types.NAME) ? Types.CHAR.oid() : type.element().map(Type::oid).orElse(0))
+        .set("typarray", type.arrayOid())
+        .set(
+            "typinput",
+            INPUT_FUNCTIONS.getOrDefault(
+                input + "in", INPUT_FUNCTIONS.getOrDefault(input + "_in", 0)))
+        .set("typalign", alignment(type))
+        .set("typstorage", storage(type))
+        .set("typcollation", collation(type));
+  }
+
+  static void labels(Visible visible, Rows rows) {
+    for (Schema.Enumeration enumeration : visible.schema().enumerations()) {
+      Type type = enumeration.type();
+      for (int i = 0; i < type.labels().size(); i++) {
+        rows.add()
+            .set("oid", RelationRows.memberOid(type.oid(), i))
+            .set("enumtypid", type.oid())
+            .set("enumsortorder", i + 1f)
+            .set("enumlabel", type.labels().get(i));
+      }
+    }
+  }
+
+  /** False for {@code int2vector} and {@code oidvector}. */
+  private static boolean isArray(Type type) {
+    return type.element().isPresent() && type.arrayOid() == 0;
+  }
+
+  static boolean isByValue(Type type) {
+    return type.length() > 0 && type.length() <= Long.BYTES;
+  }
+
+  static char alignment(Type type) {
+    if (type.element().isPresent()) {
+      return alignment(type.element().get()) == 'd' ? 'd' : 'i';
+    }
+    return switch (type.name()) {
+      case "bool", "char", "name", "uuid", "unknown" -> 'c';
+      case "int2" -> 's';
+      case "interval", "record" -> 'd';
+      default -> type.length() == Long.BYTES ? 'd' : 'i';
+    };
+  }
+
+  static char storage(Type type) {
+    boolean isPlain = type.length() != -1 || (type.element().isPresent() && !isArray(type));
+    return isPlain ? 'p' : type.is(Types.NUMERIC) ? 'm' : 'x';
+  }
+
+  static int collation(Type type) {
+    Type element = type.element().orElse(type);
+    if (element.is(Types.NAME)) {
+      return C_COLLATION;
+    }
+    return element.category() == 'S' || element.is(Types.PG_NODE_TREE) ? DEFAULT_COLLATION : 0;
+  }
+
+  /** The OID in {@code pg_opclass} for an index on this type. */
+  static Object operatorClass(Type type) {
+    String name = isArray(type) ? "array" : type.category() == 'E' ? "enum" : type.name();
+    String wanted = (type.is(Types.VARCHAR) ? "text" : name) + "_ops";
+    return Declaration.named("pg_opclass").constants().stream()
+        .filter(row -> wanted.equals(row.get("opcname")))
+        .map(row -> requireNonNull(row.get("oid")))
+        .findFirst()
+        .orElse(0L);
+  }
+}

@@ -1,0 +1,125 @@
+package dev.isochrone.sql.catalog;
+
+
+import com.google.common.collect.ImmutableMap;
+import com.google.common.collect.Maps;
+import dev.isochrone.sql.function.Call;
+import dev.isochrone.sql.plan.Context;
+import dev.isochrone.sql.schema.Column;
+import dev.isochrone.sql.schema.Relation;
+import dev.isochrone.sql.schema.Schema;
+import dev.isochrone.sql.schema.Sequence;
+import dev.isochrone.sql.schema.SequenceDefinition;
+import dev.isochrone.sql.schema.SqlObject;
+import dev.isochrone.sql.schema.Table;
+import dev.isochrone.sql.type.Type;
+import dev.isochrone.sql.type.Types;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** The objects that a session may see: those of the system, and those to which it has a right. */
+record Visible(Context context) {
+  static final String CATALOG = "pg_catalog";
+
+  private static final ImmutableMap<String, Integer> SYSTEM_SCHEMAS =
+      ImmutableMap.of(CATALOG, 11, "information_schema", 13_207);
+  private static final ImmutableMap<Integer, RelationEntry> SYSTEM_TABLES =
+      Maps.uniqueIndex(
+          Declaration.ALL.values().stream().map(RelationEntry::of).toList(), RelationEntry::oid);
+
+  static Visible of(Call call) {
+    return new Visible((Context) call.environment());
+  }
+
+  Schema schema() {
+    return context.schema();
+  }
+
+  <T extends Relation> List<T> relations(Class<T> kind) {
+    return schema().relations(kind).stream().filter(this::canSee).toList();
+  }
+
+  <T extends Relation> Optional<T> relation(long oid, Class<T> kind) {
+    return schema()
+        .relation((int) oid)
+        .filter(kind::isInstance)
+        .filter(this::canSee)
+        .map(kind::cast);
+  }
+
+  List<RelationEntry> entries() {
+    return Stream.concat(
+            SYSTEM_TABLES.values().stream(),
+            relations(Relation.class).stream().map(RelationEntry::of))
+        .toList();
+  }
+
+  Optional<RelationEntry> entry(long oid) {
+    return Optional.ofNullable(SYSTEM_TABLES.get((int) oid))
+        .or(() -> relation(oid, Relation.class).map(RelationEntry::of));
+  }
+
+  /** The table to which the OID of an index or constraint belongs. */
+  Optional<Table> tableOfPart(long oid) {
+    return relation(SqlObject.oidOfOwner((int) oid), Table.class);
+  }
+
+  /** The table of an owned sequence. */
+  Optional<Table> owner(Sequence sequence) {
+    return sequence.definition().owner().flatMap(owner -> schema().table(owner.table()));
+  }
+
+  /** The sequence that a column owns. */
+  Optional<Sequence> sequence(Table table, Column column) {
+    var owner = Optional.of(new SequenceDefinition.Owner(table.id(), column.number()));
+    return schema().sequencesOf(table).stream()
+        .filter(sequence -> sequence.definition().owner().equals(owner))
+        .findFirst();
+  }
+
+  /** A built-in type, an enum, or an array of one. Types need no right, as in PostgreSQL. */
+  Optional<Type> type(long oid) {
+    return Types.withOid((int) oid).or(() -> schema().type((int) oid));
+  }
+
+  String schemaOf(Type type) {
+    int oid = type.element().orElse(type).oid();
+    return oid < SqlObject.FIRST_OID
+        ? CATALOG
+        : schema().enumerations().stream()
+            .filter(each -> each.type().oid() == oid)
+            .map(each -> each.object().schema())
+            .findFirst()
+            .orElse(CATALOG);
+  }
+
+  /** The OIDs of all schemas, by name. */
+  Map<String, Integer> namespaces() {
+    Map<String, Integer> all = new LinkedHashMap<>(SYSTEM_SCHEMAS);
+    schema().namespaces().forEach(each -> all.putIfAbsent(each.name(), each.oid()));
+    return all;
+  }
+
+  /** The OID of a schema, or 0. */
+  int namespace(String name) {
+    return SYSTEM_SCHEMAS.getOrDefault(
+        name, schema().namespace(name).map(Schema.Namespace::oid).orElse(0));
+  }
+
+  /** The schemas of the search path that exist. */
+  List<String> path(boolean withImplicit) {
+    List<String> path = new ArrayList<>(context.searchPath());
+    if (withImplicit && !path.contains(CATALOG)) {
+      path.add(0, CATALOG);
+    }
+    return path.stream().filter(name -> namespace(name) != 0).distinct().toList();
+  }
+
+  private boolean canSee(Relation relation) {
+    return context.store().canSee(relation.spec());
+  }
+}

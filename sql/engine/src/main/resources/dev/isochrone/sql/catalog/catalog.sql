@@ -1,0 +1,336 @@
+-- The tables of the catalog, with the columns and OIDs of PostgreSQL 15. Catalog.java computes the
+-- rows that are not inserted here. A column that a row omits has its DEFAULT; without one it has
+-- zero, false or '' if it is NOT NULL, and else NULL.
+
+CREATE TABLE pg_catalog.pg_class (
+  oid oid NOT NULL, relname name NOT NULL, relnamespace oid NOT NULL, reltype oid NOT NULL,
+  reloftype oid NOT NULL, relowner oid DEFAULT 10, relam oid NOT NULL, relfilenode oid NOT NULL,
+  reltablespace oid NOT NULL, relpages int4 NOT NULL, reltuples float4 DEFAULT -1,
+  relallvisible int4 NOT NULL, reltoastrelid oid NOT NULL, relhasindex bool NOT NULL,
+  relisshared bool NOT NULL, relpersistence "char" DEFAULT 'p', relkind "char" NOT NULL,
+  relnatts int2 NOT NULL, relchecks int2 NOT NULL, relhasrules bool NOT NULL,
+  relhastriggers bool NOT NULL, relhassubclass bool NOT NULL, relrowsecurity bool NOT NULL,
+  relforcerowsecurity bool NOT NULL, relispopulated bool DEFAULT true, relreplident "char" NOT NULL,
+  relispartition bool NOT NULL, relrewrite oid NOT NULL, relfrozenxid oid NOT NULL,
+  relminmxid oid NOT NULL, relacl aclitem[], reloptions text[], relpartbound pg_node_tree
+) WITH (oid = 1259);
+
+CREATE TABLE pg_catalog.pg_namespace (
+  oid oid NOT NULL, nspname name NOT NULL, nspowner oid DEFAULT 10, nspacl aclitem[]
+) WITH (oid = 2615);
+
+CREATE TABLE pg_catalog.pg_attribute (
+  attrelid oid NOT NULL, attname name NOT NULL, atttypid oid NOT NULL,
+  attstattarget int4 DEFAULT -1, attlen int2 NOT NULL, attnum int2 NOT NULL, attndims int4 NOT NULL,
+  attcacheoff int4 DEFAULT -1, atttypmod int4 NOT NULL, attbyval bool NOT NULL,
+  attalign "char" NOT NULL, attstorage "char" NOT NULL, attcompression "char" NOT NULL,
+  attnotnull bool NOT NULL, atthasdef bool NOT NULL, atthasmissing bool NOT NULL,
+  attidentity "char" NOT NULL, attgenerated "char" NOT NULL, attisdropped bool NOT NULL,
+  attislocal bool DEFAULT true, attinhcount int4 NOT NULL, attcollation oid NOT NULL,
+  attacl aclitem[], attoptions text[], attfdwoptions text[], attmissingval text[]
+) WITH (oid = 1249);
+
+CREATE TABLE pg_catalog.pg_attrdef (
+  oid oid NOT NULL, adrelid oid NOT NULL, adnum int2 NOT NULL, adbin pg_node_tree NOT NULL
+) WITH (oid = 2604);
+
+CREATE TABLE pg_catalog.pg_type (
+  oid oid NOT NULL, typname name NOT NULL, typnamespace oid NOT NULL, typowner oid DEFAULT 10,
+  typlen int2 NOT NULL, typbyval bool NOT NULL, typtype "char" NOT NULL,
+  typcategory "char" NOT NULL, typispreferred bool NOT NULL, typisdefined bool DEFAULT true,
+  typdelim "char" DEFAULT ',', typrelid oid NOT NULL, typsubscript regproc NOT NULL,
+  typelem oid NOT NULL, typarray oid NOT NULL, typinput regproc NOT NULL,
+  typoutput regproc NOT NULL, typreceive regproc NOT NULL, typsend regproc NOT NULL,
+  typmodin regproc NOT NULL, typmodout regproc NOT NULL, typanalyze regproc NOT NULL,
+  typalign "char" NOT NULL, typstorage "char" NOT NULL, typnotnull bool NOT NULL,
+  typbasetype oid NOT NULL, typtypmod int4 DEFAULT -1, typndims int4 NOT NULL,
+  typcollation oid NOT NULL, typdefaultbin pg_node_tree, typdefault text, typacl aclitem[]
+) WITH (oid = 1247);
+
+CREATE TABLE pg_catalog.pg_enum (
+  oid oid NOT NULL, enumtypid oid NOT NULL, enumsortorder float4 NOT NULL, enumlabel name NOT NULL
+) WITH (oid = 3501);
+
+CREATE TABLE pg_catalog.pg_index (
+  indexrelid oid NOT NULL, indrelid oid NOT NULL, indnatts int2 NOT NULL, indnkeyatts int2 NOT NULL,
+  indisunique bool NOT NULL, indnullsnotdistinct bool NOT NULL, indisprimary bool NOT NULL,
+  indisexclusion bool NOT NULL, indimmediate bool DEFAULT true, indisclustered bool NOT NULL,
+  indisvalid bool NOT NULL, indcheckxmin bool NOT NULL, indisready bool DEFAULT true,
+  indislive bool DEFAULT true, indisreplident bool NOT NULL, indkey int2vector NOT NULL,
+  indcollation oidvector NOT NULL, indclass oidvector NOT NULL, indoption int2vector NOT NULL,
+  indexprs pg_node_tree, indpred pg_node_tree
+) WITH (oid = 2610);
+
+CREATE TABLE pg_catalog.pg_constraint (
+  oid oid NOT NULL, conname name NOT NULL, connamespace oid NOT NULL, contype "char" NOT NULL,
+  condeferrable bool NOT NULL, condeferred bool NOT NULL, convalidated bool NOT NULL,
+  conrelid oid NOT NULL, contypid oid NOT NULL, conindid oid NOT NULL, conparentid oid NOT NULL,
+  confrelid oid NOT NULL, confupdtype "char" DEFAULT ' ', confdeltype "char" DEFAULT ' ',
+  confmatchtype "char" DEFAULT ' ', conislocal bool DEFAULT true, coninhcount int4 NOT NULL,
+  connoinherit bool NOT NULL, conkey int2[], confkey int2[], conpfeqop oid[], conppeqop oid[],
+  conffeqop oid[], confdelsetcols int2[], conexclop oid[], conbin pg_node_tree
+) WITH (oid = 2606);
+
+CREATE TABLE pg_catalog.pg_sequence (
+  seqrelid oid NOT NULL, seqtypid oid NOT NULL, seqstart int8 NOT NULL, seqincrement int8 NOT NULL,
+  seqmax int8 NOT NULL, seqmin int8 NOT NULL, seqcache int8 NOT NULL, seqcycle bool NOT NULL
+) WITH (oid = 2224);
+
+CREATE TABLE pg_catalog.pg_description (
+  objoid oid NOT NULL, classoid oid NOT NULL, objsubid int4 NOT NULL, description text NOT NULL
+) WITH (oid = 2609);
+
+CREATE TABLE pg_catalog.pg_depend (
+  classid oid NOT NULL, objid oid NOT NULL, objsubid int4 NOT NULL, refclassid oid NOT NULL,
+  refobjid oid NOT NULL, refobjsubid int4 NOT NULL, deptype "char" NOT NULL
+) WITH (oid = 2608);
+
+CREATE TABLE pg_catalog.pg_database (
+  oid oid NOT NULL, datname name NOT NULL, datdba oid DEFAULT 10, encoding int4 DEFAULT 6,
+  datlocprovider "char" DEFAULT 'c', datistemplate bool NOT NULL, datallowconn bool DEFAULT true,
+  datconnlimit int4 DEFAULT -1, datfrozenxid oid NOT NULL, datminmxid oid NOT NULL,
+  dattablespace oid DEFAULT 1663, datcollate text DEFAULT 'C', datctype text DEFAULT 'C',
+  daticulocale text, datcollversion text, datacl aclitem[]
+) WITH (oid = 1262);
+INSERT INTO pg_database (oid, datname) VALUES (5, 'isochrone');
+
+CREATE TABLE pg_catalog.pg_roles (
+  rolname name, rolsuper bool DEFAULT false, rolinherit bool DEFAULT true,
+  rolcreaterole bool DEFAULT false, rolcreatedb bool DEFAULT false, rolcanlogin bool,
+  rolreplication bool DEFAULT false, rolconnlimit int4 DEFAULT -1,
+  rolpassword text DEFAULT '********', rolvaliduntil timestamptz, rolbypassrls bool DEFAULT false,
+  rolconfig text[], oid oid
+) WITH (oid = 12000, view);
+
+CREATE TABLE pg_catalog.pg_user (
+  usename name, usesysid oid, usecreatedb bool DEFAULT false, usesuper bool DEFAULT false,
+  userepl bool DEFAULT false, usebypassrls bool DEFAULT false, passwd text DEFAULT '********',
+  valuntil timestamptz, useconfig text[]
+) WITH (oid = 12014, view);
+
+CREATE TABLE pg_catalog.pg_settings (
+  name text, setting text, unit text, category text, short_desc text, extra_desc text, context text,
+  vartype text, source text, min_val text, max_val text, enumvals text[], boot_val text,
+  reset_val text, sourcefile text, sourceline int4, pending_restart bool DEFAULT false
+) WITH (oid = 12104, view);
+
+CREATE TABLE pg_catalog.pg_tables (
+  schemaname name, tablename name, tableowner name DEFAULT 'isochrone', tablespace name,
+  hasindexes bool, hasrules bool DEFAULT false, hastriggers bool, rowsecurity bool DEFAULT false
+) WITH (oid = 12033, view);
+
+CREATE TABLE pg_catalog.pg_views (
+  schemaname name, viewname name, viewowner name DEFAULT 'isochrone', definition text
+) WITH (oid = 12028, view);
+
+CREATE TABLE pg_catalog.pg_indexes (
+  schemaname name, tablename name, indexname name, tablespace name, indexdef text
+) WITH (oid = 12043, view);
+
+CREATE TABLE pg_catalog.pg_am (
+  oid oid NOT NULL, amname name NOT NULL, amhandler regproc NOT NULL, amtype "char" NOT NULL
+) WITH (oid = 2601);
+INSERT INTO pg_am (oid, amname, amtype) VALUES (2, 'heap', 't'), (403, 'btree', 'i');
+
+CREATE TABLE pg_catalog.pg_collation (
+  oid oid NOT NULL, collname name NOT NULL, collnamespace oid DEFAULT 11, collowner oid DEFAULT 10,
+  collprovider "char" NOT NULL, collisdeterministic bool DEFAULT true, collencoding int4 DEFAULT -1,
+  collcollate text, collctype text, colliculocale text, collversion text
+) WITH (oid = 3456);
+INSERT INTO pg_collation (oid, collname, collprovider, collcollate, collctype) VALUES
+  (100, 'default', 'd', NULL, NULL), (950, 'C', 'c', 'C', 'C'), (951, 'POSIX', 'c', 'POSIX', 'POSIX');
+
+CREATE TABLE pg_catalog.pg_opclass (
+  oid oid NOT NULL, opcmethod oid DEFAULT 403, opcname name NOT NULL, opcnamespace oid DEFAULT 11,
+  opcowner oid DEFAULT 10, opcfamily oid NOT NULL, opcintype oid NOT NULL,
+  opcdefault bool DEFAULT true, opckeytype oid NOT NULL
+) WITH (oid = 2616);
+INSERT INTO pg_opclass (oid, opcname, opcfamily, opcintype) VALUES
+  (10000, 'array_ops', 397, 2277), (10003, 'bool_ops', 424, 16), (10004, 'bpchar_ops', 426, 1042),
+  (10006, 'bytea_ops', 428, 17), (10007, 'char_ops', 429, 18), (3122, 'date_ops', 434, 1082),
+  (10069, 'enum_ops', 3522, 3500), (10012, 'float4_ops', 1970, 700),
+  (3123, 'float8_ops', 1970, 701), (1979, 'int2_ops', 1976, 21), (1978, 'int4_ops', 1976, 23),
+  (3124, 'int8_ops', 1976, 20), (10022, 'interval_ops', 1982, 1186),
+  (10088, 'jsonb_ops', 4033, 3802), (10028, 'name_ops', 1994, 19),
+  (3125, 'numeric_ops', 1988, 1700), (1981, 'oid_ops', 1989, 26),
+  (10032, 'oidvector_ops', 1991, 30), (10034, 'record_ops', 2994, 2249),
+  (3126, 'text_ops', 1994, 25), (10038, 'time_ops', 1996, 1083), (3128, 'timestamp_ops', 434, 1114),
+  (3127, 'timestamptz_ops', 434, 1184), (10065, 'uuid_ops', 2968, 2950);
+
+CREATE TABLE pg_catalog.pg_tablespace (
+  oid oid NOT NULL, spcname name NOT NULL, spcowner oid DEFAULT 10, spcacl aclitem[],
+  spcoptions text[]
+) WITH (oid = 1213);
+INSERT INTO pg_tablespace (oid, spcname) VALUES (1663, 'pg_default');
+
+CREATE TABLE information_schema.schemata (
+  catalog_name name DEFAULT 'isochrone', schema_name name, schema_owner name DEFAULT 'isochrone',
+  default_character_set_catalog name, default_character_set_schema name,
+  default_character_set_name name, sql_path varchar
+) WITH (oid = 13382, view);
+
+CREATE TABLE information_schema.tables (
+  table_catalog name DEFAULT 'isochrone', table_schema name, table_name name, table_type varchar,
+  self_referencing_column_name name, reference_generation varchar, user_defined_type_catalog name,
+  user_defined_type_schema name, user_defined_type_name name, is_insertable_into varchar,
+  is_typed varchar DEFAULT 'NO', commit_action varchar
+) WITH (oid = 13425, view);
+
+CREATE TABLE information_schema.columns (
+  table_catalog name DEFAULT 'isochrone', table_schema name, table_name name, column_name name,
+  ordinal_position int4, column_default varchar, is_nullable varchar, data_type varchar,
+  character_maximum_length int4, character_octet_length int4, numeric_precision int4,
+  numeric_precision_radix int4, numeric_scale int4, datetime_precision int4, interval_type varchar,
+  interval_precision int4, character_set_catalog name, character_set_schema name,
+  character_set_name name, collation_catalog name, collation_schema name, collation_name name,
+  domain_catalog name, domain_schema name, domain_name name, udt_catalog name DEFAULT 'isochrone',
+  udt_schema name, udt_name name, scope_catalog name, scope_schema name, scope_name name,
+  maximum_cardinality int4, dtd_identifier name, is_self_referencing varchar DEFAULT 'NO',
+  is_identity varchar, identity_generation varchar, identity_start varchar,
+  identity_increment varchar, identity_maximum varchar, identity_minimum varchar,
+  identity_cycle varchar, is_generated varchar DEFAULT 'NEVER', generation_expression varchar,
+  is_updatable varchar
+) WITH (oid = 13295, view);
+
+CREATE TABLE information_schema.views (
+  table_catalog name DEFAULT 'isochrone', table_schema name, table_name name,
+  view_definition varchar, check_option varchar DEFAULT 'NONE', is_updatable varchar,
+  is_insertable_into varchar, is_trigger_updatable varchar DEFAULT 'NO',
+  is_trigger_deletable varchar DEFAULT 'NO', is_trigger_insertable_into varchar DEFAULT 'NO'
+) WITH (oid = 13483, view);
+
+CREATE TABLE information_schema.sequences (
+  sequence_catalog name DEFAULT 'isochrone', sequence_schema name, sequence_name name,
+  data_type varchar, numeric_precision int4, numeric_precision_radix int4, numeric_scale int4,
+  start_value varchar, minimum_value varchar, maximum_value varchar, increment varchar,
+  cycle_option varchar
+) WITH (oid = 13386, view);
+
+CREATE TABLE information_schema.table_constraints (
+  constraint_catalog name DEFAULT 'isochrone', constraint_schema name, constraint_name name,
+  table_catalog name DEFAULT 'isochrone', table_schema name, table_name name,
+  constraint_type varchar, is_deferrable varchar DEFAULT 'NO',
+  initially_deferred varchar DEFAULT 'NO', enforced varchar DEFAULT 'YES', nulls_distinct varchar
+) WITH (oid = 13411, view);
+
+CREATE TABLE information_schema.key_column_usage (
+  constraint_catalog name DEFAULT 'isochrone', constraint_schema name, constraint_name name,
+  table_catalog name DEFAULT 'isochrone', table_schema name, table_name name, column_name name,
+  ordinal_position int4, position_in_unique_constraint int4
+) WITH (oid = 13329, view);
+
+CREATE TABLE information_schema.constraint_column_usage (
+  table_catalog name DEFAULT 'isochrone', table_schema name, table_name name, column_name name,
+  constraint_catalog name DEFAULT 'isochrone', constraint_schema name, constraint_name name
+) WITH (oid = 13300, view);
+
+CREATE TABLE information_schema.referential_constraints (
+  constraint_catalog name DEFAULT 'isochrone', constraint_schema name, constraint_name name,
+  unique_constraint_catalog name DEFAULT 'isochrone', unique_constraint_schema name,
+  unique_constraint_name name, match_option varchar, update_rule varchar, delete_rule varchar
+) WITH (oid = 13339, view);
+
+-- The remaining tables are empty. Clients ask them about objects that we don't have.
+
+CREATE TABLE pg_catalog.pg_auth_members (
+  roleid oid, member oid, grantor oid, admin_option bool
+) WITH (oid = 1261);
+
+CREATE TABLE pg_catalog.pg_default_acl (
+  oid oid, defaclrole oid, defaclnamespace oid, defaclobjtype "char", defaclacl aclitem[]
+) WITH (oid = 826);
+
+CREATE TABLE pg_catalog.pg_event_trigger (
+  oid oid, evtname name, evtevent name, evtowner oid, evtfoid oid, evtenabled "char", evttags text[]
+) WITH (oid = 3466);
+
+CREATE TABLE pg_catalog.pg_extension (
+  oid oid, extname name, extowner oid, extnamespace oid, extrelocatable bool, extversion text,
+  extconfig oid[], extcondition text[]
+) WITH (oid = 3079);
+
+CREATE TABLE pg_catalog.pg_foreign_data_wrapper (
+  oid oid, fdwname name, fdwowner oid, fdwhandler oid, fdwvalidator oid, fdwacl aclitem[],
+  fdwoptions text[]
+) WITH (oid = 2328);
+
+CREATE TABLE pg_catalog.pg_foreign_server (
+  oid oid, srvname name, srvowner oid, srvfdw oid, srvtype text, srvversion text, srvacl aclitem[],
+  srvoptions text[]
+) WITH (oid = 1417);
+
+CREATE TABLE pg_catalog.pg_foreign_table (
+  ftrelid oid, ftserver oid, ftoptions text[]
+) WITH (oid = 3118);
+
+CREATE TABLE pg_catalog.pg_inherits (
+  inhrelid oid, inhparent oid, inhseqno int4, inhdetachpending bool
+) WITH (oid = 2611);
+
+CREATE TABLE pg_catalog.pg_language (
+  oid oid, lanname name, lanowner oid, lanispl bool, lanpltrusted bool, lanplcallfoid oid,
+  laninline oid, lanvalidator oid, lanacl aclitem[]
+) WITH (oid = 2612);
+
+CREATE TABLE pg_catalog.pg_matviews (
+  schemaname name, matviewname name, matviewowner name, tablespace name, hasindexes bool,
+  ispopulated bool, definition text
+) WITH (oid = 12038, view);
+
+CREATE TABLE pg_catalog.pg_partitioned_table (
+  partrelid oid, partstrat "char", partnatts int2, partdefid oid, partattrs int2vector,
+  partclass oidvector, partcollation oidvector, partexprs pg_node_tree
+) WITH (oid = 3350);
+
+CREATE TABLE pg_catalog.pg_policy (
+  oid oid, polname name, polrelid oid, polcmd "char", polpermissive bool, polroles oid[],
+  polqual pg_node_tree, polwithcheck pg_node_tree
+) WITH (oid = 3256);
+
+CREATE TABLE pg_catalog.pg_proc (
+  oid oid, proname name, pronamespace oid, proowner oid, prolang oid, procost float4,
+  prorows float4, provariadic oid, prosupport regproc, prokind "char", prosecdef bool,
+  proleakproof bool, proisstrict bool, proretset bool, provolatile "char", proparallel "char",
+  pronargs int2, pronargdefaults int2, prorettype oid, proargtypes oidvector, proallargtypes oid[],
+  proargmodes "char"[], proargnames text[], proargdefaults pg_node_tree, protrftypes oid[],
+  prosrc text, probin text, prosqlbody pg_node_tree, proconfig text[], proacl aclitem[]
+) WITH (oid = 1255);
+
+CREATE TABLE pg_catalog.pg_publication (
+  oid oid, pubname name, pubowner oid, puballtables bool, pubinsert bool, pubupdate bool,
+  pubdelete bool, pubtruncate bool, pubviaroot bool
+) WITH (oid = 6104);
+
+CREATE TABLE pg_catalog.pg_publication_namespace (
+  oid oid, pnpubid oid, pnnspid oid
+) WITH (oid = 6237);
+
+CREATE TABLE pg_catalog.pg_publication_rel (
+  oid oid, prpubid oid, prrelid oid, prqual pg_node_tree, prattrs int2vector
+) WITH (oid = 6106);
+
+CREATE TABLE pg_catalog.pg_range (
+  rngtypid oid, rngsubtype oid, rngmultitypid oid, rngcollation oid, rngsubopc oid,
+  rngcanonical regproc, rngsubdiff regproc
+) WITH (oid = 3541);
+
+CREATE TABLE pg_catalog.pg_rewrite (
+  oid oid, rulename name, ev_class oid, ev_type "char", ev_enabled "char", is_instead bool,
+  ev_qual pg_node_tree, ev_action pg_node_tree
+) WITH (oid = 2618);
+
+CREATE TABLE pg_catalog.pg_shdescription (
+  objoid oid, classoid oid, description text
+) WITH (oid = 2396);
+
+CREATE TABLE pg_catalog.pg_statistic_ext (
+  oid oid, stxrelid oid, stxname name, stxnamespace oid, stxowner oid, stxstattarget int4,
+  stxkeys int2vector, stxkind "char"[], stxexprs pg_node_tree
+) WITH (oid = 3381);
+
+CREATE TABLE pg_catalog.pg_trigger (
+  oid oid, tgrelid oid, tgparentid oid, tgname name, tgfoid oid, tgtype int2, tgenabled "char",
+  tgisinternal bool, tgconstrrelid oid, tgconstrindid oid, tgconstraint oid, tgdeferrable bool,
+  tginitdeferred bool, tgnargs int2, tgattr int2vector, tgargs bytea, tgqual pg_node_tree,
+  tgoldtable name, tgnewtable name
+) WITH (oid = 2620);
