@@ -1,0 +1,28 @@
+SELECT 1, 2147483648, 9223372036854775808, -2147483648, 1.50, 'a', true, NULL;
+SELECT 1::text, (SELECT 2 AS two)::text, CASE WHEN true THEN 1 END, ARRAY[1], ROW(1, 'a'), EXISTS (SELECT), coalesce(1), date '2026-01-02', date(timestamp '2026-01-02 03:04');
+SELECT NULL AND false, NULL AND true, NULL OR true, NOT NULL, NULL IS TRUE, NULL IS NOT FALSE, NULL IS UNKNOWN;
+SELECT 1 IN (1, NULL), 2 IN (1, NULL), 2 NOT IN (1, NULL), 2 NOT IN (1, 3), 1.0 IN (1, 2), '1' IN (1, 2);
+SELECT 1 = ANY ('{1,2}'), 1 < ALL (ARRAY[2, NULL]), NULL::int = ALL ('{}'), 1 = ANY (NULL::int[]), 'ab' LIKE ANY (ARRAY['x', 'a%']);
+SELECT NULL IS DISTINCT FROM NULL, 1 IS DISTINCT FROM 1.0, (1, NULL) IS NOT DISTINCT FROM (1, NULL);
+SELECT (1, 2) < (1, 3), (1, NULL) < (2, 1), (NULL, 1) < (1, 2), (1, 2) <> (NULL, 3), (1, 'a') IN ((2, 'b'), (1, 'a'));
+SELECT ROW(NULL, NULL) IS NULL, ROW(1, NULL) IS NULL, ROW(1, NULL) IS NOT NULL, (ROW(1, 2)).f2;
+SELECT CASE 2 WHEN 1 THEN 'a' WHEN 2 THEN 'b' END, CASE WHEN false THEN 1 ELSE 2.5 END;
+-- The operand of CASE is evaluated once.
+SELECT count(CASE random() < 0.5 WHEN true THEN 1 WHEN false THEN 1 END) FROM generate_series(1, 100);
+SELECT nullif(1, 1), nullif(1, 2::int8), nullif(1, 2.0), greatest(1, NULL, 2.5), least('b', 'a'), coalesce(NULL, 1, 2.0), pg_typeof(1.0);
+SELECT v[2], v[9], v[2:], v[:1], v[3:2], v[NULL], ('{"a": [5]}'::jsonb)['a'][0] FROM (SELECT ARRAY[1, 2, 3] AS v) q;
+SELECT ARRAY[]::int[], ARRAY['1', '2']::int[], 'abc'::varchar(2), 'a' COLLATE "C" < 'B';
+SELECT ARRAY[];
+SELECT ARRAY[[1], [2]];
+SELECT 1 WHERE 1;
+SELECT 1 WHERE 'x';
+SELECT CASE WHEN true THEN 1 ELSE true END;
+SELECT (1, 2) = (1, 2, 3);
+SELECT 1 IN (true, false);
+SELECT true::date;
+SELECT 1::nothing;
+SELECT nothing;
+SELECT nothing(1);
+SELECT $1;
+SELECT *;
+SELECT DEFAULT;
