@@ -79,8 +79,15 @@ public record ExprBinder(
     return Scalars.conjuncts(bool(expr, clause));
   }
 
-  /** Binds a select list or {@code RETURNING}. */
-  public List<NamedValue> items(List<Query.Item> items) {
+  /** Binds {@code RETURNING}. */
+  public List<NamedValue> typedItems(List<Query.Item> items) {
+    return items(items).stream()
+        .map(column -> column.with(coercions().typed(column.value())))
+        .toList();
+  }
+
+  /** Binds a select list. */
+  List<NamedValue> items(List<Query.Item> items) {
     List<NamedValue> columns = new ArrayList<>();
     for (Query.Item item : items) {
       Expr expr = item.expr();

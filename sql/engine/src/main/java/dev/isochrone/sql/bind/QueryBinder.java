@@ -88,9 +88,7 @@ public record QueryBinder(Binding binding, Scope outer) {
     Query query = table.query();
     if (!(query.body() instanceof Query.SetOperation union)
         || union.kind() != Query.SetOperation.Kind.UNION
-        || !query.equals(
-            new Query(
-                Query.With.NONE, union, List.of(), Optional.empty(), Optional.empty(), false))) {
+        || !query.isOnlyBody()) {
       return bind(query);
     }
     Rows seed = bind(union.left()).rename(table.name(), table.columns()).project(binding, "");

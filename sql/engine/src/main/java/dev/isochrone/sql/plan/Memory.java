@@ -50,6 +50,10 @@ public final class Memory {
       return row;
     }
 
+    public long bytes() {
+      return bytes;
+    }
+
     public void clear() {
       add(-bytes);
     }

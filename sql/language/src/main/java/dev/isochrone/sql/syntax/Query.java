@@ -17,6 +17,15 @@ public record Query(
     Optional<Expr> offset,
     boolean isForUpdate)
     implements Statement {
+  /** Whether it has no clause around its body. */
+  public boolean isOnlyBody() {
+    return with.tables().isEmpty()
+        && orderBy.isEmpty()
+        && limit.isEmpty()
+        && offset.isEmpty()
+        && !isForUpdate;
+  }
+
   public record With(boolean isRecursive, List<CommonTable> tables) {
     public static final With NONE = new With(false, List.of());
   }

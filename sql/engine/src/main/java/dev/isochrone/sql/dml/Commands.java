@@ -1,0 +1,41 @@
+package dev.isochrone.sql.dml;
+
+import dev.isochrone.sql.bind.Binding;
+import dev.isochrone.sql.bind.Queries;
+import dev.isochrone.sql.bind.QueryBinder;
+import dev.isochrone.sql.bind.Scope;
+import dev.isochrone.sql.plan.Command;
+import dev.isochrone.sql.plan.Context;
+import dev.isochrone.sql.plan.Library;
+import dev.isochrone.sql.syntax.Query;
+import dev.isochrone.sql.syntax.Statement;
+import dev.isochrone.sql.syntax.Write;
+import dev.isochrone.sql.type.Type;
+import java.util.List;
+
+/** Plans the statements that read or write rows. */
+public final class Commands {
+  private Commands() {}
+
+  /**
+   * Plans a query, a write or an {@code EXPLAIN}. It infers the types of the parameters that are
+   * unknown or missing in the list.
+   */
+  public static Command plan(
+      Library library, Context context, Statement statement, List<Type> parameterTypes) {
+    if (statement instanceof Query query) {
+      return Queries.plan(library, context, query, parameterTypes);
+    } else if (statement instanceof Write write) {
+      return Binding.bind(
+          library,
+          context,
+          parameterTypes,
+          binding ->
+              new QueryBinder(binding, Scope.EMPTY)
+                  .with(write.with(), scope -> new WriteBinder(binding, scope, write).bind()));
+    }
+    Statement.Explain explain = (Statement.Explain) statement;
+    return new Explain(
+        plan(library, context, explain.statement(), parameterTypes), explain.isAnalyze());
+  }
+}

@@ -1,0 +1,27 @@
+package dev.isochrone.sql.dml;
+
+import dev.isochrone.sql.plan.Execution;
+import dev.isochrone.sql.plan.Library;
+import dev.isochrone.sql.plan.Scalar;
+import dev.isochrone.sql.schema.Table;
+import dev.isochrone.sql.type.Type;
+import dev.isochrone.sql.write.Defaults;
+import org.jspecify.annotations.Nullable;
+
+/** The default of a column. */
+record DefaultValue(Library library, Table table, int position) implements Scalar {
+  @Override
+  public Type type() {
+    return table.columns().get(position).type();
+  }
+
+  @Override
+  public @Nullable Object evaluate(Execution run) {
+    return new Defaults(library, run.context()).of(table, position);
+  }
+
+  @Override
+  public boolean isVolatile() {
+    return table.columns().get(position).defaultText().isPresent();
+  }
+}

@@ -1,0 +1,65 @@
+package dev.isochrone.sql.dml;
+
+import dev.isochrone.model.key.Key;
+import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.operator.Scan;
+import dev.isochrone.sql.plan.Execution;
+import dev.isochrone.sql.plan.Scalar;
+import dev.isochrone.sql.plan.Slot;
+import dev.isochrone.sql.schema.Index;
+import dev.isochrone.sql.schema.RowCodec;
+import dev.isochrone.sql.schema.Table;
+import dev.isochrone.sql.write.RowWriter;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * {@code ON CONFLICT}.
+ *
+ * @param target its slots take the row that exists
+ * @param excluded takes the row that was to be inserted
+ * @param values one for each slot of the target; empty for {@code DO NOTHING}
+ */
+record OnConflict(
+    List<Index> arbiters,
+    Scan target,
+    List<Slot> excluded,
+    Optional<List<Scalar>> values,
+    List<Scalar> conditions) {
+  /**
+   * Inserts a row, or updates the one that is in its way. Adds the key to those that the statement
+   * has written.
+   */
+  void write(
+      @Nullable Object[] row,
+      Execution run,
+      RowWriter writer,
+      ChangedRows changed,
+      Set<Key> written) {
+    Table table = target.table();
+    Optional<@Nullable Object[]> existing = writer.findConflict(table, row, arbiters);
+    if (existing.isEmpty()) {
+      changed.add(row);
+      written.add(RowCodec.keyOf(writer.insert(table, Collections.singletonList(row)).get(0)));
+    } else if (values.isPresent()) {
+      if (written.contains(RowCodec.keyOf(existing.get()))) {
+        throw SqlState.CARDINALITY_VIOLATION
+            .error("ON CONFLICT DO UPDATE command cannot affect row a second time")
+            .withHint(
+                "Ensure that no rows proposed for insertion within the same command have duplicate constrained values.");
+      }
+      run.load(target.outputs(), existing.get());
+      ChangedRows.load(excluded, row, run);
+      if (run.holds(conditions)) {
+        Object[] updated = run.evaluate(values.get());
+        changed.add(updated);
+        writer.update(
+            table, Collections.singletonList(existing.get()), Collections.singletonList(updated));
+        written.add(RowCodec.keyOf(existing.get()));
+      }
+    }
+  }
+}

@@ -1,0 +1,59 @@
+package dev.isochrone.sql.dml;
+
+import com.google.common.collect.Lists;
+import dev.isochrone.sql.bind.NamedValue;
+import dev.isochrone.sql.operator.Scan;
+import dev.isochrone.sql.plan.Command;
+import dev.isochrone.sql.plan.Context;
+import dev.isochrone.sql.plan.Execution;
+import dev.isochrone.sql.plan.Library;
+import dev.isochrone.sql.plan.Result;
+import dev.isochrone.sql.plan.ResultColumn;
+import dev.isochrone.sql.type.Type;
+import dev.isochrone.sql.write.RowWriter;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An insert, update or delete that is ready to run.
+ *
+ * @param target its slots hold the row that {@code RETURNING} sees
+ */
+record PlannedWrite(
+    Library library,
+    Scan target,
+    Change change,
+    List<NamedValue> returning,
+    List<Type> parameterTypes,
+    int slotCount)
+    implements Command {
+  @Override
+  public Optional<List<ResultColumn>> columns() {
+    return returning.isEmpty()
+        ? Optional.empty()
+        : Optional.of(Lists.transform(returning, NamedValue::toResultColumn));
+  }
+
+  @Override
+  public boolean isWrite() {
+    return true;
+  }
+
+  @Override
+  public boolean isOneRead() {
+    return false;
+  }
+
+  @Override
+  public Result run(Context context, @Nullable Object[] parameters) {
+    Execution run = new Execution(context, parameters, slotCount);
+    RowWriter writer = new RowWriter(library, context);
+    ChangedRows changed = new ChangedRows(target.outputs(), NamedValue.values(returning), run);
+    change.apply(run, writer, changed);
+    writer.finish();
+    return new Result(
+        changed.returned().iterator(), change.verb(), OptionalLong.of(changed.count()));
+  }
+}

@@ -1,0 +1,227 @@
+package dev.isochrone.sql.dml;
+
+import dev.isochrone.sql.bind.Binding;
+import dev.isochrone.sql.bind.ExprBinder;
+import dev.isochrone.sql.bind.FromBinder;
+import dev.isochrone.sql.bind.Locks;
+import dev.isochrone.sql.bind.NamedValue;
+import dev.isochrone.sql.bind.QueryBinder;
+import dev.isochrone.sql.bind.Residency;
+import dev.isochrone.sql.bind.Rows;
+import dev.isochrone.sql.bind.Scope;
+import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.operator.Filter;
+import dev.isochrone.sql.operator.Project;
+import dev.isochrone.sql.operator.Values;
+import dev.isochrone.sql.plan.Node;
+import dev.isochrone.sql.plan.Scalar;
+import dev.isochrone.sql.plan.Slot;
+import dev.isochrone.sql.schema.Index;
+import dev.isochrone.sql.syntax.Expr;
+import dev.isochrone.sql.syntax.From;
+import dev.isochrone.sql.syntax.Query;
+import dev.isochrone.sql.syntax.Write;
+import dev.isochrone.sql.type.Types;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BiFunction;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/** Binds {@code INSERT}, {@code UPDATE} and {@code DELETE}. */
+final class WriteBinder {
+  private final Binding binding;
+  private final Scope outer;
+  private final Write write;
+  private final Target target;
+
+  WriteBinder(Binding binding, Scope outer, Write write) {
+    this.binding = binding;
+    this.outer = outer;
+    this.write = write;
+    this.target = Target.bind(binding, write.table());
+  }
+
+  PlannedWrite bind() {
+    List<From> others =
+        write instanceof Write.Update update
+            ? update.from()
+            : write instanceof Write.Delete delete ? delete.using() : List.of();
+    FromBinder.Source from = new FromBinder(binding, outer).bind(target.source(), others);
+    Scope scope = outer.with(from.ranges());
+    Change change;
+    if (write instanceof Write.Update update) {
+      change = update(from, update.where(), update.assignments());
+    } else if (write instanceof Write.Delete delete) {
+      change = update(from, delete.where(), List.of());
+    } else {
+      change = insert((Write.Insert) write);
+    }
+    if (!(write instanceof Write.Delete)) {
+      Residency.requireKept(binding.reads(), target.table());
+    }
+    binding.reads().add(target.table());
+    List<NamedValue> returning =
+        new ExprBinder(binding, scope, "RETURNING").typedItems(write.returning());
+    return new PlannedWrite(
+        binding.resolver().library(),
+        target.scan(),
+        change,
+        returning,
+        binding.coercions().parameterTypes(),
+        binding.slotCount());
+  }
+
+  private Change update(
+      FromBinder.Source from, Optional<Expr> where, List<Write.Assignment> assignments) {
+    Scope scope = outer.with(from.ranges());
+    Node found = Filter.of(from.node(), conditions(where, scope));
+    return new Update(
+        binding.planner().plan(new Locks(found).of(found, target.scan())),
+        target.scan(),
+        values(assignments, scope));
+  }
+
+  private List<Scalar> conditions(Optional<Expr> where, Scope scope) {
+    return where.map(new ExprBinder(binding, scope, "WHERE")::conditions).orElse(List.of());
+  }
+
+  private Optional<List<Scalar>> values(List<Write.Assignment> assignments, Scope scope) {
+    return assignments.isEmpty()
+        ? Optional.empty()
+        : Optional.of(target.updated(assignments, new ExprBinder(binding, scope, "UPDATE")));
+  }
+
+  private Change insert(Write.Insert insert) {
+    Node source = binding.planner().plan(source(insert));
+    boolean isReadingTarget = binding.reads().contains(target.table());
+    return new Insert(
+        source, target.table(), isReadingTarget, insert.onConflict().map(this::onConflict));
+  }
+
+  /**
+   * The rows to insert. In plain {@code VALUES}, each value gets the type of its column by itself.
+   */
+  private Node source(Write.Insert insert) {
+    List<Slot> slots =
+        target.scan().outputs().stream()
+            .map(slot -> binding.slot(slot.type(), "", slot.name()))
+            .toList();
+    if (insert.source().isEmpty()) {
+      return new Values(
+          slots, List.of(row(List.of(), List.of(), (position, value) -> Scalar.Constant.TRUE)));
+    }
+    Query query = insert.source().get();
+    if (query.body() instanceof Query.Values values && query.isOnlyBody()) {
+      ExprBinder exprs = new ExprBinder(binding, outer, "VALUES");
+      List<Integer> positions = positions(insert, values.rows().get(0).size());
+      return new Values(
+          slots,
+          values.rows().stream()
+              .map(
+                  row ->
+                      row(
+                          positions,
+                          row,
+                          (position, expr) ->
+                              target.value(position, expr, exprs, insert.isOverriding())))
+              .toList());
+    }
+    Rows rows = new QueryBinder(binding, outer).bind(query);
+    return new Project(
+        rows.node(),
+        slots,
+        row(
+            positions(insert, rows.columns().size()),
+            rows.values(),
+            (position, value) -> target.assigned(position, value, insert.isOverriding())));
+  }
+
+  /** The columns that get values. */
+  private List<Integer> positions(Write.Insert insert, int valueCount) {
+    List<Integer> named = new ArrayList<>();
+    for (Write.Target column : insert.columns()) {
+      if (named.contains(target.position(column))) {
+        throw SqlState.DUPLICATE_COLUMN
+            .error("column \"%s\" specified more than once", column.name())
+            .at(column.at());
+      }
+      named.add(target.position(column));
+    }
+    if (valueCount > (named.isEmpty() ? target.table().columns().size() : named.size())) {
+      throw SqlState.SYNTAX_ERROR.error("INSERT has more expressions than target columns");
+    } else if (valueCount < named.size()) {
+      throw SqlState.SYNTAX_ERROR
+          .error("INSERT has more target columns than expressions")
+          .at(insert.columns().get(valueCount).at());
+    }
+    return named.isEmpty() ? IntStream.range(0, valueCount).boxed().toList() : named;
+  }
+
+  /** A whole row: these values, defaults for the other columns, and no key yet. */
+  private <T> List<Scalar> row(
+      List<Integer> positions, List<T> values, BiFunction<Integer, T, Scalar> bind) {
+    if (values.size() != positions.size()) {
+      throw SqlState.SYNTAX_ERROR.error("VALUES lists must all be the same length");
+    }
+    List<Scalar> row = new ArrayList<>();
+    IntStream.range(0, target.table().columns().size())
+        .forEach(position -> row.add(target.defaultValue(position)));
+    row.add(new Scalar.Constant(Types.UNKNOWN, null));
+    for (int i = 0; i < values.size(); i++) {
+      row.set(positions.get(i), bind.apply(positions.get(i), values.get(i)));
+    }
+    return row;
+  }
+
+  private OnConflict onConflict(Write.OnConflict clause) {
+    Target excluded =
+        Target.of(binding, target.table(), new From.Alias(clause.at(), "excluded", List.of()));
+    Scope scope =
+        outer.with(List.of(target.source().ranges().get(0), excluded.source().ranges().get(0)));
+    return new OnConflict(
+        arbiters(clause),
+        target.scan(),
+        excluded.scan().outputs(),
+        values(clause.assignments(), scope),
+        conditions(clause.where(), scope));
+  }
+
+  private List<Index> arbiters(Write.OnConflict clause) {
+    List<Index> unique = target.table().indexes().stream().filter(Index::isUnique).toList();
+    if (clause.constraint().isPresent()) {
+      String name = clause.constraint().get();
+      return List.of(
+          unique.stream()
+              .filter(index -> index.isConstraint() && index.name().equals(name))
+              .findAny()
+              .orElseThrow(
+                  () ->
+                      SqlState.UNDEFINED_OBJECT
+                          .error(
+                              "constraint \"%s\" for table \"%s\" does not exist",
+                              name, target.table().name())
+                          .at(clause.at())));
+    } else if (clause.columns().isEmpty()) {
+      if (!clause.assignments().isEmpty()) {
+        throw SqlState.SYNTAX_ERROR
+            .error("ON CONFLICT DO UPDATE requires inference specification or constraint name")
+            .at(clause.at());
+      }
+      return unique;
+    }
+    Set<Integer> columns =
+        clause.columns().stream().map(target::position).collect(Collectors.toSet());
+    List<Index> matching =
+        unique.stream().filter(index -> Set.copyOf(index.columns()).equals(columns)).toList();
+    if (matching.isEmpty()) {
+      throw SqlState.INVALID_COLUMN_REFERENCE
+          .error(
+              "there is no unique or exclusion constraint matching the ON CONFLICT specification")
+          .at(clause.at());
+    }
+    return matching;
+  }
+}
