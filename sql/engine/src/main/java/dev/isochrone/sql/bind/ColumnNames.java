@@ -1,6 +1,5 @@
 package dev.isochrone.sql.bind;
 
-import com.google.common.collect.Iterables;
 import dev.isochrone.sql.syntax.Expr;
 import dev.isochrone.sql.syntax.Query;
 import java.util.Locale;
@@ -17,7 +16,7 @@ final class ColumnNames {
   /** A name that survives a cast. */
   private static Optional<String> strong(Expr expr) {
     if (expr instanceof Expr.Name name) {
-      return Optional.of(Iterables.getLast(name.parts()));
+      return Optional.of(name.parts().get(name.parts().size() - 1));
     } else if (expr instanceof Expr.Field field) {
       return Optional.of(field.name());
     } else if (expr instanceof Expr.Call call) {

@@ -1,7 +1,6 @@
 package dev.isochrone.sql.bind;
 
 import com.google.common.collect.Iterables;
-import com.google.common.collect.Streams;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.plan.Form;
@@ -12,6 +11,7 @@ import dev.isochrone.sql.type.Type;
 import dev.isochrone.sql.type.Types;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 
 /** Binds arrays, rows and their parts. */
 record Composites(ExprBinder exprs) {
@@ -57,9 +57,8 @@ record Composites(ExprBinder exprs) {
     List<Scalar> values = fields(row).stream().map(exprs.coercions()::typed).toList();
     return Form.ROW.of(
         Types.record(
-            Streams.mapWithIndex(
-                    values.stream(),
-                    (value, index) -> new Type.Field("f" + (index + 1), value.type()))
+            IntStream.range(0, values.size())
+                .mapToObj(i -> new Type.Field("f" + (i + 1), values.get(i).type()))
                 .toList()),
         values);
   }

@@ -1,6 +1,5 @@
 package dev.isochrone.sql.bind;
 
-import com.google.common.collect.Streams;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.operator.CatalogScan;
@@ -26,6 +25,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 
 /** Binds {@code FROM} clauses. */
 public record FromBinder(Binding binding, Scope outer) {
@@ -156,9 +156,8 @@ public record FromBinder(Binding binding, Scope outer) {
             .toList();
     return new Rows(
         new CatalogScan(table, slots),
-        Streams.mapWithIndex(
-                slots.stream(),
-                (slot, index) -> new NamedValue(slot.name(), slot, table.oid(), (int) index + 1))
+        IntStream.range(0, slots.size())
+            .mapToObj(i -> new NamedValue(slots.get(i).name(), slots.get(i), table.oid(), i + 1))
             .toList());
   }
 

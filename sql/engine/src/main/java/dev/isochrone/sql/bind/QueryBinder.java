@@ -1,6 +1,5 @@
 package dev.isochrone.sql.bind;
 
-import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
 import com.google.common.collect.Streams;
 import dev.isochrone.sql.error.SqlException;
@@ -100,8 +99,9 @@ public record QueryBinder(Binding binding, Scope outer) {
                 outer.with(
                     table.name(),
                     () -> {
-                      uses.add(alike(seed, slots -> new Recursion.WorkScan(work, slots)));
-                      return Iterables.getLast(uses);
+                      Rows use = alike(seed, slots -> new Recursion.WorkScan(work, slots));
+                      uses.add(use);
+                      return use;
                     }))
             .bind(union.right());
     if (uses.isEmpty()) {

@@ -1,6 +1,5 @@
 package dev.isochrone.sql.bind;
 
-import com.google.common.collect.Iterables;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.operator.Scan;
 import dev.isochrone.sql.schema.View;
@@ -44,7 +43,7 @@ public record Scope(
 
   /** A column, or else the whole row of a range. */
   NamedValue resolve(List<String> parts) {
-    String name = Iterables.getLast(parts);
+    String name = parts.get(parts.size() - 1);
     if (parts.size() > 1) {
       Range range = range(parts.subList(0, parts.size() - 1));
       return range
@@ -80,7 +79,7 @@ public record Scope(
 
   /** A range by its name, which may follow that of its table's schema. */
   Range range(List<String> qualifier) {
-    String name = Iterables.getLast(qualifier);
+    String name = qualifier.get(qualifier.size() - 1);
     Predicate<Scan> isInSchema =
         scan ->
             qualifier.size() == 1

@@ -1,6 +1,5 @@
 package dev.isochrone.sql.dml;
 
-import com.google.common.collect.Iterables;
 import dev.isochrone.sql.plan.Execution;
 import dev.isochrone.sql.plan.Memory;
 import dev.isochrone.sql.plan.Scalar;
@@ -37,7 +36,7 @@ final class ChangedRows {
   /** Makes a row the current one of a table, also if it has no key yet. */
   static void load(List<Slot> slots, @Nullable Object[] row, Execution run) {
     run.load(slots, row);
-    run.set(Iterables.getLast(slots), true);
+    run.set(slots.get(slots.size() - 1), true);
   }
 
   long count() {

@@ -1,6 +1,5 @@
 package dev.isochrone.sql.dml;
 
-import com.google.common.collect.Iterables;
 import dev.isochrone.model.key.Key;
 import dev.isochrone.sql.operator.Scan;
 import dev.isochrone.sql.plan.Execution;
@@ -36,8 +35,9 @@ record Update(Node source, Scan target, Optional<List<Scalar>> values) implement
     for (Node.Cursor rows = source.open(run); rows.next(); ) {
       Object[] row = run.evaluate(target.outputs());
       if (oldRows.putIfAbsent(RowCodec.keyOf(row), row) == null) { // A join can find a row twice.
-        newRows.add(memory.hold(values.map(run::evaluate).orElse(row)));
-        changed.add(Iterables.getLast(newRows));
+        Object[] next = values.map(run::evaluate).orElse(row);
+        newRows.add(memory.hold(next));
+        changed.add(next);
       }
     }
     if (values.isPresent()) {

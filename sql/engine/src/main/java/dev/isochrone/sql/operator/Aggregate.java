@@ -1,6 +1,7 @@
 package dev.isochrone.sql.operator;
 
 import com.google.common.collect.Iterators;
+import com.google.common.collect.ObjectArrays;
 import dev.isochrone.sql.plan.Execution;
 import dev.isochrone.sql.plan.Memory;
 import dev.isochrone.sql.plan.Node;
@@ -14,6 +15,7 @@ import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,12 +31,10 @@ public record Aggregate(
     List<AggregateCall> calls,
     List<Slot> outputs)
     implements Stage {
-  private record Group(@Nullable Object[] row, List<AggregateCall.State> states) {
+  private record Group(List<@Nullable Object> values, List<AggregateCall.State> states) {
     @Nullable Object[] finish() {
-      for (int i = 0; i < states.size(); i++) {
-        row[row.length - states.size() + i] = states.get(i).result();
-      }
-      return row;
+      return Stream.concat(values.stream(), states.stream().map(AggregateCall.State::result))
+          .toArray();
     }
   }
 
@@ -57,11 +57,11 @@ public record Aggregate(
   }
 
   private Group start(@Nullable Object[] values, Execution run, Memory.Account memory) {
-    Object[] row = Arrays.copyOf(values, outputs.size());
-    System.arraycopy(run.evaluate(dependents), 0, row, values.length, dependents.size());
+    Object[] row = ObjectArrays.concat(values, run.evaluate(dependents), Object.class);
     memory.add(2 * SeenRows.ENTRY_BYTES);
     return new Group(
-        memory.hold(row), calls.stream().map(call -> call.start(run, memory)).toList());
+        Arrays.asList(memory.hold(row)),
+        calls.stream().map(call -> call.start(run, memory)).toList());
   }
 
   @Override

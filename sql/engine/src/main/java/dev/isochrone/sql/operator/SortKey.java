@@ -32,7 +32,7 @@ public record SortKey(Scalar value, boolean isDescending, boolean areNullsFirst)
   }
 
   int compare(@Nullable Object left, @Nullable Object right) {
-    boolean isReversed = left == null || right == null ? areNullsFirst : isDescending;
+    boolean isReversed = (left == null || right == null) ? areNullsFirst : isDescending;
     return isReversed
         ? Scalars.compare(value.type(), right, left)
         : Scalars.compare(value.type(), left, right);

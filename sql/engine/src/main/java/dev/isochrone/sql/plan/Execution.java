@@ -2,7 +2,6 @@ package dev.isochrone.sql.plan;
 
 import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -11,7 +10,7 @@ public final class Execution {
   private final Context context;
   private final @Nullable Object[] parameters;
   private final @Nullable Object[] slots;
-  private final Map<Object, Object> kept = new IdentityHashMap<>(2);
+  private final IdentityHashMap<Object, Object> kept = new IdentityHashMap<>(2);
   private final Memory memory;
 
   public Execution(Context context, @Nullable Object[] parameters, int slotCount) {

@@ -9,7 +9,6 @@ import java.math.BigDecimal;
 import java.util.Arrays;
 import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,7 +20,7 @@ public final class Memory {
   private static final int OBJECT_BYTES = 24;
 
   private final long bytesMax;
-  private final Map<Object, Account> accounts = new IdentityHashMap<>(2);
+  private final IdentityHashMap<Object, Account> accounts = new IdentityHashMap<>(2);
   private long total;
 
   Memory(long bytesMax) {

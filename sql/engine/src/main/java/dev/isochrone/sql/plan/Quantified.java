@@ -67,9 +67,8 @@ public record Quantified(
     if (value != null && keys.contains(left.type().hashKey(value))) {
       return !isAll;
     }
-    return keys.isEmpty() || (value != null && !keys.contains(null))
-        ? Boolean.valueOf(isAll)
-        : null;
+    boolean isCertain = keys.isEmpty() || (value != null && !keys.contains(null));
+    return isCertain ? isAll : null;
   }
 
   @Override

@@ -74,7 +74,7 @@ public final class Scalars {
 
   /** Compares values of a type, with nulls last. */
   public static int compare(Type type, @Nullable Object left, @Nullable Object right) {
-    return left == null || right == null
+    return (left == null || right == null)
         ? Boolean.compare(left == null, right == null)
         : type.compare(left, right);
   }

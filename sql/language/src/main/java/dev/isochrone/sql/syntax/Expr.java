@@ -13,7 +13,7 @@ public sealed interface Expr {
   /**
    * A constant. The text of a number includes its minus sign; that of a boolean is true or false.
    */
-  record Literal(int at, Kind kind, String text) implements Expr {
+  record Literal(int at, Literal.Kind kind, String text) implements Expr {
     public enum Kind {
       INTEGER,
       DECIMAL,
@@ -65,7 +65,7 @@ public sealed interface Expr {
   /** A comparison with {@code ANY} or {@code ALL} rows of a query. {@code IN} is {@code = ANY}. */
   record EachRow(int at, Expr left, String symbol, boolean isAll, Query query) implements Expr {}
 
-  record Subquery(int at, Kind kind, Query query) implements Expr {
+  record Subquery(int at, Subquery.Kind kind, Query query) implements Expr {
     public enum Kind {
       SCALAR,
       EXISTS,
