@@ -71,8 +71,9 @@ final class CopyParser {
         options.values().add(new Option(at, word.text(), in.string()));
       }
       case "force" -> {
-        String name = in.accept("not") ? "force_not_" : "force_";
-        in.require(in.is("null") || in.is("quote"));
+        boolean isNot = in.accept("not");
+        in.require(in.is("null") || (!isNot && in.is("quote")));
+        String name = isNot ? "force_not_" : "force_";
         addColumns(
             options, at, name + in.label(), in.accept("*") ? List.of() : in.list(Tokens::name));
       }

@@ -116,7 +116,10 @@ public final class Parser {
     return switch (Ascii.toLowerCase(option.value())) {
       case "true", "on", "1" -> true;
       case "false", "off", "0" -> false;
-      default -> throw SqlState.SYNTAX_ERROR.error("%s requires a Boolean value", option.name());
+      default ->
+          throw SqlState.SYNTAX_ERROR
+              .error("%s requires a Boolean value", option.name())
+              .at(option.at());
     };
   }
 }
