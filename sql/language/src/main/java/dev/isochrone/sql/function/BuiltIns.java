@@ -5,6 +5,20 @@ final class BuiltIns {
   private BuiltIns() {}
 
   static void define(Overloads overloads) {
+    Comparisons.define(overloads);
+    IntegerFunctions.define(overloads);
+    FloatFunctions.define(overloads);
+    NumericFunctions.define(overloads);
+    Statistics.define(overloads);
+    Series.define(overloads);
+    NumberPrinter.define(overloads);
+    TimeFunctions.define(overloads);
+    TimeArithmetic.define(overloads);
+    IntervalFunctions.define(overloads);
+    Extraction.define(overloads);
+    Truncation.define(overloads);
+    DatePrinter.define(overloads);
+    DateScanner.define(overloads);
     TextFunctions.define(overloads);
     ByteaFunctions.define(overloads);
     LikeFunctions.define(overloads);

@@ -112,7 +112,7 @@ final class DateTimeParser {
       } else if (token.group("date") != null) {
         readDate(token.group("date"));
       } else if (token.group("offset") != null) {
-        readOffset(token.group("sign"), token.group("offset"));
+        setZone(Zones.inValue(token.group("sign") + token.group("offset")));
       } else if (token.group("number") != null) {
         readDigits(token.group("number"), token.group("decimals"));
       } else if (token.group("julian") != null) {
@@ -141,21 +141,6 @@ final class DateTimeParser {
     parts.stream().filter(part -> part.charAt(0) > '9').forEach(this::readWord);
     parts.stream().filter(part -> part.charAt(0) <= '9').forEach(this::readDatePart);
     require(hasDate());
-  }
-
-  private void readOffset(String sign, String offset) {
-    long[] parts =
-        Splitter.on(':').splitToStream(offset + ":0:0").mapToLong(this::number).toArray();
-    if (offset.length() > 2 && !offset.contains(":")) {
-      parts[1] = parts[0] % 100;
-      parts[0] /= 100;
-    }
-    if (parts[0] > 15 || parts[1] > 59 || parts[2] > 59) {
-      throw SqlState.INVALID_TIME_ZONE_DISPLACEMENT_VALUE.error(
-          "time zone displacement out of range: \"%s\"", text);
-    }
-    long seconds = 3600 * parts[0] + 60 * parts[1] + parts[2];
-    setZone(Zones.offset(sign.equals("-") ? -seconds : seconds));
   }
 
   /** Reads a part of the date, or a whole date or time without separators. */

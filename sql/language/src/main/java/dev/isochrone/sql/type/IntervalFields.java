@@ -39,17 +39,7 @@ enum IntervalFields {
 
   /** Drops what is smaller than the last field, unless that is the second. */
   Interval truncate(Interval value) {
-    return switch (last) {
-      case YEAR -> new Interval(value.months() / 12 * 12, 0, 0);
-      case MONTH -> new Interval(value.months(), 0, 0);
-      case DAY -> new Interval(value.months(), value.days(), 0);
-      case SECOND -> value;
-      default ->
-          new Interval(
-              value.months(),
-              value.days(),
-              value.micros() - value.micros() % last.length().micros());
-    };
+    return last == IntervalUnit.SECOND ? value : last.truncate(value);
   }
 
   /** The words after {@code interval}, with a space before them. */

@@ -8,8 +8,8 @@ import java.util.Optional;
 
 /** The units of intervals, from the smallest, with all their spellings. */
 public enum IntervalUnit {
-  MICROSECOND(0, 0, 1, "us usec usecs usecond useconds microsecon microseconds"),
-  MILLISECOND(0, 0, 1000, "ms msec msecs msecond mseconds millisecon milliseconds"),
+  MICROSECOND(0, 0, 1, "us usec usecs usecond useconds microsecon"),
+  MILLISECOND(0, 0, 1000, "ms msec msecs msecond mseconds millisecon"),
   SECOND(0, 0, Times.SECOND, "s sec secs seconds"),
   MINUTE(0, 0, Times.MINUTE, "m min mins minutes"),
   HOUR(0, 0, Times.HOUR, "h hr hrs hours"),
@@ -35,13 +35,22 @@ public enum IntervalUnit {
         ImmutableSet.copyOf(Splitter.on(' ').split(Ascii.toLowerCase(name()) + " " + words));
   }
 
-  /** Finds the unit for a word in lower case. */
+  /** Finds the unit for a word in lower case. Only its first ten letters count. */
   public static Optional<IntervalUnit> named(String word) {
-    return Arrays.stream(values()).filter(unit -> unit.words.contains(word)).findFirst();
+    String start = Ascii.truncate(word, 10, "");
+ return Arrays.stream(values()).filter(unit -> unit.words.contains(start)).findFirst();
   }
 
   /** One of this unit. Exactly one part of it is not zero. */
   public Interval length() {
     return new Interval(months, days, micros);
+  }
+
+  /** Drops what is smaller than this unit. Weeks count as days. */
+  public Interval truncate(Interval value) {
+    if (months != 0) {
+      return new Interval(value.months() / months * months, 0, 0);
+    }
+    return new Interval(value.months(), value.days(), micros == 0 ? 0 : value.micros() / micros * micros);
   }
 }

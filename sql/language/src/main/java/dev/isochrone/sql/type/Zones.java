@@ -37,6 +37,8 @@ public final class Zones {
   private static final Pattern POSIX =
       Pattern.compile("(?:[a-z]*|<[^>]*>)([+-]?)(\\d{1,2})(?::([0-5]?\\d)(?::([0-5]?\\d))?)?");
 
+  private static final Pattern ISO = Pattern.compile("([+-])(\\d{1,9})(?::(\\d{1,9})(?::(\\d{1,9}))?)?");
+
   private Zones() {}
 
   /** The zone for the setting {@code TimeZone}. Here {@code CET} has daylight saving time. */
@@ -45,9 +47,34 @@ public final class Zones {
     return find(lower).or(() -> abbreviation(lower)).orElseThrow(() -> unknown(name));
   }
 
-  /** The zone in a value or in {@code AT TIME ZONE}. Here {@code CET} is a fixed offset. */
+  /** The zone of {@code AT TIME ZONE}. Here {@code CET} is a fixed offset. */
   public static ZoneId abbreviatedOrNamed(String name) {
     return abbreviation(Ascii.toLowerCase(name)).orElseGet(() -> named(name));
+  }
+
+  /** The zone of a timestamp's text. Here {@code +02} is east of Greenwich, as in ISO 8601. */
+  public static ZoneId inValue(String zone) {
+    Matcher iso = ISO.matcher(zone);
+    if (!iso.matches()) {
+      return abbreviatedOrNamed(zone);
+    }
+    int sign = iso.group(1).equals("-") ? -1 : 1;
+    long first = number(iso, 2);
+    return iso.group(3) == null && iso.group(2).length() > 2
+        ? displacement(sign, first / 100, first % 100, 0)
+        : displacement(sign, first, number(iso, 3), number(iso, 4));
+  }
+
+  /** Checks the parts of an offset in a value. */
+  public static ZoneId displacement(int sign, long hours, long minutes, long seconds) {
+    if (hours < 0 || hours > 15 || minutes < 0 || minutes > 59 || seconds > 59) {
+      throw SqlState.INVALID_TIME_ZONE_DISPLACEMENT_VALUE.error("time zone displacement out of range");
+    }
+    return offset(sign * (3600 * hours + 60 * minutes + seconds));
+  }
+
+  private static long number(Matcher matcher, int group) {
+    return Long.parseLong(Objects.requireNonNullElse(matcher.group(group), "0"));
   }
 
   static Optional<ZoneId> abbreviation(String lower) {
@@ -60,10 +87,7 @@ public final class Zones {
     if (NAMES.containsKey(lower) || !posix.matches()) {
       return Optional.ofNullable(NAMES.get(lower)).map(ZoneId::of);
     }
-    long seconds = 0;
-    for (int group = 2; group <= 4; group++) {
-      seconds = 60 * seconds + Long.parseLong(Objects.requireNonNullElse(posix.group(group), "0"));
-    }
+    long seconds = 3600 * number(posix, 2) + 60 * number(posix, 3) + number(posix, 4);
     return Optional.of(offset(posix.group(1).equals("-") ? seconds : -seconds));
   }
 

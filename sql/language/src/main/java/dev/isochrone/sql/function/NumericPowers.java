@@ -1,0 +1,154 @@
+package dev.isochrone.sql.function;
+
+import java.math.RoundingMode;
+import java.math.MathContext;
+import java.math.BigDecimal;
+import java.math.BigInteger;
+import com.google.common.math.BigIntegerMath;
+import dev.isochrone.sql.error.SqlException;
+import dev.isochrone.sql.type.Numerics;
+
+import static dev.isochrone.sql.function.NumericFunctions.inexactScale;
+import static java.math.BigDecimal.ONE;
+import static java.math.RoundingMode.HALF_UP;
+
+import com.google.common.primitives.Doubles;
+
+/**
+ * Roots, powers and logarithms of {@code numeric}. Each estimates the size of its result as
+ * PostgreSQL 15 does, takes its scale from that, and computes with some digits to spare.
+ */
+final class NumericPowers {
+  private static final int SPARE_DIGITS = 30;
+
+  /** The most digits of an exponential. It bounds a call to about a second. */
+  private static final int PRECISION_MAX = 5000;
+
+  /** From this exponent on, an exponential overflows or is zero. */
+  private static final int EXPONENT_END = 6000;
+
+  private static final double LOG10_E = 0.434294481903252;
+
+  private NumericPowers() {}
+
+  static BigDecimal sqrt(BigDecimal x) {
+    MathErrors.checkSquareRoot(x.signum());
+    return sqrt(x, inexactScale(2 * NumericFunctions.weight(x) + 1, x));
+  }
+
+  static BigDecimal sqrt(BigDecimal x, int scale) {
+    BigInteger square = x.scaleByPowerOfTen(2 * (scale + 1)).toBigInteger();
+    return new BigDecimal(BigIntegerMath.sqrt(square, RoundingMode.DOWN), scale + 1).setScale(scale, HALF_UP);
+  }
+
+  static BigDecimal exp(BigDecimal x) {
+    return exp(x, inexactScale((int) Math.max(-EXPONENT_END, x.doubleValue() * LOG10_E), x));
+  }
+
+  private static BigDecimal exp(BigDecimal x, int scale) {
+    double estimate = x.doubleValue();
+    if (estimate >= EXPONENT_END) {
+      throw Numerics.overflow();
+    } else if (estimate <= -EXPONENT_END) {
+      return BigDecimal.valueOf(0, scale);
+    }
+    return exponential(x, context(estimate * LOG10_E + scale)).setScale(scale, HALF_UP);
+  }
+
+  static BigDecimal ln(BigDecimal x) {
+    MathErrors.checkLogarithm(x.signum());
+    int scale = inexactScale(lnMagnitude(x), x);
+    return logarithm(x, scale).setScale(scale, HALF_UP);
+  }
+
+  static BigDecimal log(BigDecimal base, BigDecimal x) {
+    MathErrors.checkLogarithm(Math.min(base.signum(), x.signum()));
+    int magnitude = lnMagnitude(x) - lnMagnitude(base);
+    int scale = inexactScale(magnitude, base, x);
+    int needed = scale + Math.max(0, magnitude) - lnMagnitude(base);
+    return logarithm(x, needed).divide(NumericFunctions.divisor(logarithm(base, needed)), scale, HALF_UP);
+  }
+
+  static BigDecimal power(BigDecimal base, BigDecimal exponent) {
+    boolean isWhole = Numerics.trim(exponent).scale() == 0;
+    MathErrors.checkPower(base.signum(), exponent.signum(), isWhole);
+    if (isWhole && exponent.toBigInteger().bitLength() < Integer.SIZE) {
+      return power(base, exponent.intValue(), inexactScale(0, base));
+    } else if (base.signum() == 0) {
+      return BigDecimal.valueOf(0, NumericFunctions.DIGITS);
+    }
+    int exponentDigits = Math.max(0, Numerics.integerDigits(exponent));
+    double estimate = logarithm(base.abs(), exponentDigits).multiply(exponent).doubleValue();
+    int magnitude = (int) (Doubles.constrainToRange(estimate, -EXPONENT_END, EXPONENT_END) * LOG10_E);
+    int scale = inexactScale(magnitude, base, exponent);
+    BigDecimal result = exp(logarithm(base.abs(), exponentDigits + magnitude + scale).multiply(exponent), scale);
+    return base.signum() < 0 && exponent.toBigInteger().testBit(0) ? result.negate() : result;
+  }
+
+  private static BigDecimal power(BigDecimal base, int exponent, int scale) {
+    double magnitude = exponent == 0 ? 0 : exponent * log10(base.abs());
+    if (magnitude > Numerics.INTEGER_DIGITS_MAX) {
+      throw Numerics.overflow();
+    } else if (magnitude + 1 < -scale) {
+      return BigDecimal.valueOf(0, scale);
+    }
+    MathContext context = context(magnitude + scale);
+    long count = Math.abs((long) exponent);
+    BigDecimal result = ONE;
+    for (long bit = Long.highestOneBit(count); bit > 0; bit /= 2) {
+      result = result.multiply(result).multiply((count & bit) == 0 ? ONE : base, context);
+    }
+    return exponent < 0 ? ONE.divide(result, scale, HALF_UP) : result.setScale(scale, HALF_UP);
+  }
+
+  /** Sums Taylor's series for a small fraction of the exponent, and squares the sum repeatedly. */
+  private static BigDecimal exponential(BigDecimal x, MathContext context) {
+    if (context.getPrecision() > PRECISION_MAX) {
+      throw SqlException.notSupported("powers and logarithms of more than " + PRECISION_MAX + " digits");
+    }
+    int halvings = 32;
+    BigDecimal small = x.divide(BigDecimal.valueOf(1L << halvings), context);
+    BigDecimal sum = ONE;
+    BigDecimal term = small;
+    for (int n = 2; term.signum() != 0; n++) {
+      sum = sum.add(term);
+      term = term.multiply(small).divide(BigDecimal.valueOf(n), context.getPrecision(), HALF_UP);
+    }
+    for (int i = 0; i < halvings; i++) {
+      sum = sum.multiply(sum, context);
+    }
+    return sum;
+  }
+
+  /** Refines an estimate by Halley's method, each step of which triples the right digits. */
+  private static BigDecimal logarithm(BigDecimal x, int scale) {
+    BigDecimal y = BigDecimal.valueOf(log10(x) / LOG10_E);
+    MathContext context = context(scale);
+    int precision = context.getPrecision();
+    BigDecimal rounded = x.round(context);
+    for (int right = 8; right < precision; right *= 3) {
+      BigDecimal power = exponential(y, context);
+      BigDecimal half = rounded.subtract(power).divide(rounded.add(power), precision, HALF_UP);
+      y = y.add(half).add(half);
+    }
+    return y;
+  }
+
+  /** About the decimal exponent of the natural logarithm. */
+  private static int lnMagnitude(BigDecimal x) {
+    BigDecimal distance = x.subtract(ONE).abs();
+    if (distance.compareTo(BigDecimal.valueOf(1, 1)) > 0) {
+      return (int) Math.log10(Math.abs(log10(x) / LOG10_E));
+    }
+    return distance.signum() == 0 ? 0 : Numerics.integerDigits(distance) - 1;
+  }
+
+  private static double log10(BigDecimal x) {
+    int exponent = Numerics.integerDigits(x) - 1;
+    return exponent + Math.log10(x.scaleByPowerOfTen(-exponent).round(MathContext.DECIMAL64).doubleValue());
+  }
+
+  private static MathContext context(double digits) {
+    return new MathContext((int) Math.max(0, digits) + SPARE_DIGITS);
+  }
+}
