@@ -11,6 +11,7 @@ import dev.isochrone.model.key.Key;
 import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.model.table.Copies;
 import dev.isochrone.model.table.DomainName;
+import dev.isochrone.model.table.SqlTables;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
 import java.util.Collection;
@@ -383,6 +384,10 @@ public record Directory(
   /** Finds a region by name. */
   public Optional<RegionEntry> region(Region region) {
     return Optional.ofNullable(regions.get(region));
+  }
+
+  public SqlTables sqlTables() {
+    return new SqlTables(tables.values());
   }
 
   /** Finds a table by name. */

@@ -42,6 +42,7 @@ import dev.isochrone.region.store.ReplicatedDirectory;
 import dev.isochrone.region.store.ReplicatedDirectory.MemberEndpoint;
 import dev.isochrone.region.tables.DroppedTables;
 import dev.isochrone.region.tables.LoadDriver;
+import dev.isochrone.region.tables.grpc.DefinitionsService;
 import dev.isochrone.region.tables.grpc.GrpcFreezeSurvey;
 import dev.isochrone.region.tables.grpc.LoadsService;
 import dev.isochrone.region.votes.grpc.VotersService;
@@ -230,6 +231,7 @@ public final class RegionController implements AutoCloseable {
             failovers, () -> host.roster.voters().stream().map(MemberEndpoint::internal).toList())
         .serve(services);
     new LoadsService(loads).serve(services);
+    new DefinitionsService(controlPlane, loads, PhysicalClock.system()).serve(services);
     new RelocationsService(relocations).serve(services);
     new AccessServices(controlPlane, nodes).serve(services);
     new FollowDirectoryService(new FollowRequests(controlPlane, follow::candidates))

@@ -271,6 +271,11 @@ public enum RefusalCode {
       NEVER,
       "The transaction or load is not open: it was committed or rolled back, or took too long.",
       "Begin a new one."),
+  CONSTRAINT_VIOLATED(
+      440,
+      NEVER,
+      "The write would break a constraint that SQL has defined for the table.",
+      "Correct the row; the message names the constraint and its SQLSTATE."),
   OUTCOME_UNKNOWN(
       500,
       UNKNOWN,

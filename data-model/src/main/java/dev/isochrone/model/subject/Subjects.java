@@ -86,6 +86,11 @@ public final class Subjects {
     return Optional.ofNullable(byId.get(id));
   }
 
+  /** Whether some rows of a table belong to a subject. */
+  public boolean covers(TableSpec table) {
+    return tables.contains(table.firstId());
+  }
+
   /** The subject of a row. For a table without subjects, this takes two lookups. */
   public Optional<Subject> ofRow(StoredKey key) throws FormatException {
     if (isEmpty()) {

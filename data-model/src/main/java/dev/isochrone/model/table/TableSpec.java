@@ -427,6 +427,23 @@ public record TableSpec(
         id, name, key, partitionKeyColumns, columns, placement, versions, other, load, dropped);
   }
 
+  /** A copy with the next schema version, and with this name, these columns and attributes. */
+  public TableSpec redefined(
+      TableName otherName, List<Column> otherColumns, TableAttributes otherAttributes) {
+    Versions next = new Versions(versions.rule(), versions.schema() + 1, versions.policy());
+    return new TableSpec(
+        id,
+        otherName,
+        key,
+        partitionKeyColumns,
+        otherColumns,
+        placement,
+        next,
+        otherAttributes,
+        load,
+        dropped);
+  }
+
   /** A copy with another state of loads. */
   public TableSpec with(LoadState other) {
     return as(id, name, other);
@@ -477,9 +494,12 @@ public record TableSpec(
     return load.open().isPresent() && load.open().get().hiddenId() == id;
   }
 
-  /** The name to which grants apply: for a hidden table, that of the table it will replace. */
+  /** The name to which grants apply: that of its owner, or of the table that it will replace. */
   public TableName visibleName() {
-    return load.open().isPresent() ? load.open().get().table() : name;
+    return attributes
+        .links()
+        .owner()
+        .orElse(load.open().isPresent() ? load.open().get().table() : name);
   }
 
   /** Refuses a change of the table's definition or homes while it is dropped or a load is open. */

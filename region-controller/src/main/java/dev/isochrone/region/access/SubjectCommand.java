@@ -1,6 +1,7 @@
 package dev.isochrone.region.access;
 
 import dev.isochrone.model.refusal.Outcome;
+import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.subject.Subject;
 import dev.isochrone.model.subject.SubjectScope;
@@ -47,6 +48,10 @@ public sealed interface SubjectCommand extends GlobalDirectoryCommand.Feature {
                 + " has the policy merge, and encrypted rows can't merge; use the policy lww or vector");
       } else if (table.get().load().open().isPresent()) { // The hidden table may have plain rows.
         return new CommandResult<>(state, table.get().checkChangeable());
+      }
+      Optional<Refusal> linked = state.sqlTables().checkUnlinked(table.get(), "a subject");
+      if (linked.isPresent()) {
+        return new CommandResult<>(state, linked);
       }
     }
     return result(state, state.subjects().add(subject));

@@ -12,6 +12,7 @@ import dev.isochrone.model.subject.Subjects;
 import dev.isochrone.model.table.DomainName;
 import dev.isochrone.model.table.HomeVersions;
 import dev.isochrone.model.table.LeasePolicy;
+import dev.isochrone.model.table.SqlTables;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.CopyPlan;
@@ -172,6 +173,10 @@ public record GlobalDirectoryState(
             .collect(Collectors.toSet()),
         copyPlan,
         openRelocation().map(RelocationRecord::shared));
+  }
+
+  public SqlTables sqlTables() {
+    return new SqlTables(tables.values());
   }
 
   /** The relocation that is under way. */

@@ -20,6 +20,7 @@ import dev.isochrone.region.homes.HomeCommand;
 import dev.isochrone.region.homes.LeaseCommand;
 import dev.isochrone.region.relocation.RelocationCommand;
 import dev.isochrone.region.store.Codec;
+import dev.isochrone.region.tables.DefinitionCommand;
 import dev.isochrone.region.tables.LoadCommand;
 import dev.isochrone.region.tables.TableCommand;
 
@@ -112,6 +113,8 @@ public final class GlobalDirectoryCommandCodec implements Codec<GlobalDirectoryC
       TableCodecs.attributes(out.u32(set.id()), set.attributes());
     } else if (command instanceof LoadCommand load) {
       LoadCodecs.command(out, load);
+    } else if (command instanceof DefinitionCommand definitions) {
+      LoadCodecs.definitions(out, definitions);
     } else if (command instanceof RelocationCommand relocation) {
       RelocationCodecs.command(out, relocation);
     } else if (command instanceof TableCommand.KeepDropped drop) {
@@ -166,6 +169,8 @@ public final class GlobalDirectoryCommandCodec implements Codec<GlobalDirectoryC
       case UNDROP_TABLE ->
           new TableCommand.UndropTable(TableCodecs.name(in), in.nonNegativeInt("table id"));
       case LoadCodecs.LOAD -> LoadCodecs.command(in);
+      case LoadCodecs.BEGIN_WITH_SUCCESSORS -> LoadCodecs.beginWithSuccessors(in);
+      case LoadCodecs.DEFINE -> LoadCodecs.definitions(in);
       case RelocationCodecs.BEGIN, RelocationCodecs.ADVANCE, RelocationCodecs.CANCEL ->
           RelocationCodecs.command(in, kind);
       case CREATE_DOMAIN -> new TableCommand.CreateDomain(TableCodecs.domain(in));

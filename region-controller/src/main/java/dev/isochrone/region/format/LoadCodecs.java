@@ -4,11 +4,14 @@ import dev.isochrone.model.bytes.ByteReader;
 import dev.isochrone.model.bytes.ByteWriter;
 import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.model.table.LoadState;
+import dev.isochrone.region.tables.DefinitionCommand;
 import dev.isochrone.region.tables.LoadCommand;
 
-/** Encodes loads; see docs/formats.md, sections 19.2 and 19.3. */
+/** Encodes loads and the DDL of SQL; see docs/formats.md, sections 19.2 and 19.3. */
 final class LoadCodecs {
   static final int LOAD = 65;
+  static final int BEGIN_WITH_SUCCESSORS = 66;
+  static final int DEFINE = 67;
 
   private LoadCodecs() {}
 
@@ -41,10 +44,40 @@ final class LoadCodecs {
   }
 
   static void command(ByteWriter out, LoadCommand command) {
+    if (command.successors().isPresent()) {
+      LoadCommand.Successors successors = command.successors().get();
+      out.u8(BEGIN_WITH_SUCCESSORS).string(command.load()).u64(successors.basis());
+      CodecSupport.list(out, successors.tables(), TableCodecs::table);
+      return;
+    }
     out.u8(LOAD).u8(command.step().number()).string(command.load());
     CodecSupport.<LoadCommand.OldTable>list(
         out, command.tables(), (to, table) -> TableCodecs.name(to.u32(table.id()), table.name()));
     out.hlc(command.loadedAt());
+  }
+
+  static LoadCommand beginWithSuccessors(ByteReader in) throws FormatException {
+    return new LoadCommand(
+        in.string(),
+        new LoadCommand.Successors(in.u64(), CodecSupport.list(in, TableCodecs::table)));
+  }
+
+  static void definitions(ByteWriter out, DefinitionCommand command) {
+    out.u8(DEFINE).string(command.requestId()).u64(command.basis());
+    CodecSupport.list(out, command.created(), TableCodecs::table);
+    CodecSupport.list(out, command.changed(), TableCodecs::table);
+    CodecSupport.<Integer>list(out, command.dropped(), (to, id) -> to.u32(id));
+    out.hlc(command.at());
+  }
+
+  static DefinitionCommand definitions(ByteReader in) throws FormatException {
+    return new DefinitionCommand(
+        in.string(),
+        in.u64(),
+        CodecSupport.list(in, TableCodecs::table),
+        CodecSupport.list(in, TableCodecs::table),
+        CodecSupport.list(in, from -> from.nonNegativeInt("table id")),
+        in.hlc());
   }
 
   static LoadCommand command(ByteReader in) throws FormatException {

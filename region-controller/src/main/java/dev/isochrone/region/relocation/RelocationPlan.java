@@ -70,7 +70,8 @@ record RelocationPlan(GlobalDirectoryState after, List<Scope> scopes) {
       throws RefusedException {
     NextPlacement next = new NextPlacement(state, time);
     for (TableSpec table : next.tables(order)) {
-      Optional<Refusal> closed = table.checkChangeable();
+      Optional<Refusal> closed =
+          table.checkChangeable().or(() -> checkUnlinked(state, order, table));
       if (closed.isPresent()) {
         throw closed.get().asException();
       }
@@ -98,6 +99,15 @@ record RelocationPlan(GlobalDirectoryState after, List<Scope> scopes) {
           .asException();
     }
     return new RelocationPlan(after, scopes);
+  }
+
+  /** An order names one table, so the entries of its indexes would stay behind. */
+  private static Optional<Refusal> checkUnlinked(
+      GlobalDirectoryState state, RelocationOrder order, TableSpec table) {
+    boolean isHarmless = !(order instanceof RelocationOrder.OfTable) && !order.mayLeaveDomain();
+    return isHarmless || !state.sqlTables().isLinked(table)
+        ? Optional.empty()
+        : state.sqlTables().checkUnlinked(table, "this relocation");
   }
 
   /** The same, but empty instead of a refusal. */

@@ -8,6 +8,7 @@ import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.table.LoadState;
 import dev.isochrone.model.table.LoadState.Open;
+import dev.isochrone.model.table.SqlTables;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.region.directory.CommandResult;
@@ -132,6 +133,7 @@ record LoadChanges(GlobalDirectoryState state, LoadCommand command) {
     Optional<Refusal> refusal =
         table
             .checkChangeable()
+            .or(() -> checkSuccessor(table))
             .or(() -> Overlaps.Operation.LOAD.check(state))
             .or(() -> Overlaps.Operation.LOAD.checkRelocation(state, table))
             .or(() -> checkRuleSuffices(table))
@@ -164,6 +166,44 @@ record LoadChanges(GlobalDirectoryState state, LoadCommand command) {
                         .formatted(table.name(), moved.scope())));
   }
 
+  /** Subjects find their rows by key, and their keys are in the regions of the table. */
+  private Optional<Refusal> checkSuccessor(TableSpec old) {
+    if (command.successors().isEmpty()) {
+      return SqlTables.checkNoDefinition(old, "TRUNCATE and COPY");
+    }
+    TableSpec next = successor(old);
+    if (state.subjects().covers(old)
+        && !(next.key().equals(old.key()) && next.placement().equals(old.placement()))) {
+      return Optional.of(
+          Refusal.of(
+              RefusalCode.NOT_SUPPORTED,
+              old.name() + " has subjects, so it keeps its key and its placement"));
+    }
+    return DefinitionChanges.checkBasis(state, command.successors().get().basis())
+        .or(() -> DefinitionChanges.checkLinkable(state, next));
+  }
+
+  private TableSpec successor(TableSpec old) {
+    return command.successors().stream()
+        .flatMap(all -> all.tables().stream())
+        .filter(table -> table.name().equals(old.name()))
+        .findAny()
+        .map(
+            next ->
+                new TableSpec(
+                    old.id(),
+                    old.name(),
+                    next.key(),
+                    next.partitionKeyColumns(),
+                    next.columns(),
+                    next.placement(),
+                    old.versions(),
+                    next.attributes(),
+                    old.load(),
+                    old.dropped()))
+        .orElse(old);
+  }
+
   private GlobalDirectoryState begin(GlobalDirectoryState before, TableSpec old)
       throws RefusedException {
     int id = before.numbers().table();
@@ -180,7 +220,7 @@ record LoadChanges(GlobalDirectoryState state, LoadCommand command) {
           .asException();
     }
     LoadState load = new LoadState(old.firstId(), HlcTimestamp.MIN, Optional.of(open));
-    TableSpec hidden = old.as(id, open.hiddenName(), load);
+    TableSpec hidden = successor(old).as(id, open.hiddenName(), load);
     return new TableChanges(before)
         .create(request("begin", old.name()), hidden)
         .outcome()

@@ -5,6 +5,7 @@ import dev.isochrone.model.FormatFeature;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.table.TableName;
+import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.region.directory.CommandResult;
 import dev.isochrone.region.directory.GlobalDirectoryCommand;
 import dev.isochrone.region.directory.GlobalDirectoryState;
@@ -16,8 +17,14 @@ import java.util.Optional;
  *
  * @param load the id of the load
  * @param loadedAt for a commit: a time that no row of the hidden tables is after
+ * @param successors for a begin by SQL; without them, the hidden tables are like the old ones
  */
-public record LoadCommand(Step step, String load, List<OldTable> tables, HlcTimestamp loadedAt)
+public record LoadCommand(
+    Step step,
+    String load,
+    List<OldTable> tables,
+    HlcTimestamp loadedAt,
+    Optional<Successors> successors)
     implements GlobalDirectoryCommand.Feature {
   /** The directory must remember the begin and the commit of each table. */
   public static final int TABLES_MAX = 100;
@@ -43,6 +50,14 @@ public record LoadCommand(Step step, String load, List<OldTable> tables, HlcTime
   /** A table that the load replaces, with any id that it has had. */
   public record OldTable(int id, TableName name) {}
 
+  /**
+   * The definitions of the hidden tables.
+   *
+   * @param basis as in {@link DefinitionCommand}
+   * @param tables each with the id and name of the table that it replaces
+   */
+  public record Successors(long basis, List<TableSpec> tables) {}
+
   public LoadCommand {
     tables = List.copyOf(tables);
     if (load.isEmpty() || load.length() > REQUEST_CHARACTERS_MAX) {
@@ -53,6 +68,20 @@ public record LoadCommand(Step step, String load, List<OldTable> tables, HlcTime
         || tables.stream().map(OldTable::name).distinct().count() < tables.size()) {
       throw new IllegalArgumentException("a load has 1 to " + TABLES_MAX + " different tables");
     }
+  }
+
+  public LoadCommand(Step step, String load, List<OldTable> tables, HlcTimestamp loadedAt) {
+    this(step, load, tables, loadedAt, Optional.empty());
+  }
+
+  /** The begin of a load by SQL. */
+  public LoadCommand(String load, Successors successors) {
+    this(
+        Step.BEGIN,
+        load,
+        successors.tables().stream().map(table -> new OldTable(table.id(), table.name())).toList(),
+        HlcTimestamp.MIN,
+        Optional.of(successors));
   }
 
   public LoadCommand(Step step, String load, List<OldTable> tables) {
@@ -67,7 +96,10 @@ public record LoadCommand(Step step, String load, List<OldTable> tables, HlcTime
   @Override
   public Optional<Refusal> checkSupported(GlobalDirectoryState state) {
     return FormatFeature.LOADS.isOn(state.formatLevel())
-        ? Optional.empty()
+        ? successors.stream()
+            .flatMap(all -> all.tables().stream())
+            .flatMap(table -> TableCheck.checkNew(state, table).stream())
+            .findFirst()
         : Optional.of(
             Refusal.of(
                 RefusalCode.NOT_SUPPORTED,

@@ -24,8 +24,10 @@ import dev.isochrone.region.tables.LoadCommand.Step;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -114,19 +116,50 @@ public final class LoadDriver {
    */
   private CompletableFuture<Outcome<HlcTimestamp>> checkFreezes(
       GlobalDirectoryState state, List<Open> all) {
-    Directory directory = state.directory();
     List<TableSpec> tables =
-        all.stream().map(open -> LoadChanges.get(state.tables(), open.table())).toList();
+        all.stream()
+            .flatMap(open -> Stream.of(open.table(), open.hiddenName()))
+            .map(name -> LoadChanges.get(state.tables(), name))
+            .toList();
+    return checkFreezes(
+        state, tables, all.stream().mapToInt(Open::homeVersion).max().orElseThrow());
+  }
+
+  /** The same for tables that a {@link DefinitionCommand} has changed. */
+  public CompletableFuture<Outcome<HlcTimestamp>> checkFence(
+      ClusterId cluster, List<Integer> tableIds, int homeVersion) {
+    return controlPlane.withConfirmed(
+        cluster,
+        state ->
+            checkFreezes(
+                state,
+                state.tables().values().stream()
+                    .filter(table -> tableIds.contains(table.id()))
+                    .toList(),
+                homeVersion));
+  }
+
+  private CompletableFuture<Outcome<HlcTimestamp>> checkFreezes(
+      GlobalDirectoryState state, List<TableSpec> tables, int homeVersion) {
+    Directory directory = state.directory();
     List<RegionEntry> regions =
         directory.regions().values().stream()
             .filter(
                 region ->
-                    tables.stream().anyMatch(table -> directory.mayHold(table, region.region())))
+                    tables.stream()
+                        .anyMatch(table -> mustAnswer(state, directory, table, region.region())))
             .toList();
-    int homeVersion = all.stream().mapToInt(Open::homeVersion).max().orElseThrow();
+
     return survey
         .ask(directory.cluster().id(), regions, homeVersion)
         .thenApply(answers -> checkAllSlots(regions, answers));
+  }
+
+  /** A region that is failed over counts only for a table that had no heir. */
+  private static boolean mustAnswer(
+      GlobalDirectoryState state, Directory directory, TableSpec table, Region region) {
+    return directory.mayHold(table, region)
+        && (!state.homes().isFailedOver(region) || directory.homes(table).equals(Set.of(region)));
   }
 
   private static Outcome<HlcTimestamp> checkAllSlots(
@@ -139,7 +172,7 @@ public final class LoadDriver {
         : Outcome.refused(
             Refusal.later(
                 RefusalCode.REGION_BUSY,
-                "the load waits until %s have the writes of all regions; if that lasts, 'isochrone status' says why"
+                "the change waits until %s have the writes of all regions; if that lasts, 'isochrone status' says why"
                     .formatted(behind),
                 Duration.ofMillis(200)));
   }

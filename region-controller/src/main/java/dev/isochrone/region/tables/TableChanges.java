@@ -6,6 +6,7 @@ import dev.isochrone.model.table.Column;
 import dev.isochrone.model.table.DomainName;
 import dev.isochrone.model.table.FollowUsers;
 import dev.isochrone.model.table.HomeRule;
+import dev.isochrone.model.table.SqlTables;
 import dev.isochrone.model.table.TableAttributes;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
@@ -135,6 +136,8 @@ record TableChanges(GlobalDirectoryState state) {
   private CommandResult<GlobalDirectoryState> addColumn(TableSpec table, Column column) {
     if (table.columns().contains(column)) {
       return CommandResult.done(state);
+    } else if (table.attributes().hasDefinition()) {
+      return new CommandResult<>(state, SqlTables.checkNoDefinition(table, "ALTER TABLE"));
     } else if (table.columns().isEmpty()) {
       return state.refused(
           RefusalCode.INVALID_REQUEST,
@@ -144,21 +147,9 @@ record TableChanges(GlobalDirectoryState state) {
     }
     List<Column> columns = new ArrayList<>(table.columns());
     columns.add(column);
-    TableSpec.Versions old = table.versions();
     try {
-      return withTable(
-          new TableSpec(
-              table.id(),
-              table.name(),
-              table.key(),
-              table.partitionKeyColumns(),
-              columns,
-              table.placement(),
-              new TableSpec.Versions(old.rule(), old.schema() + 1, old.policy()),
-              table.attributes(),
-              table.load(),
-              table.dropped()),
-          state.numbers());
+      return withTable(table.redefined(table.name(), columns, table.attributes()), state.numbers());
+
     } catch (IllegalArgumentException e) {
       return state.refused(RefusalCode.INVALID_REQUEST, String.valueOf(e.getMessage()));
     }
@@ -192,15 +183,38 @@ record TableChanges(GlobalDirectoryState state) {
           table.name() + " stays transactional, because transactions may be open on it");
     }
     try {
-      return withTable(table.with(attributes), state.numbers());
+      TableSpec next =
+          attributes.hasDefinition()
+              ? table.redefined(table.name(), table.columns(), attributes)
+              : table.with(attributes);
+      Optional<Refusal> refusal =
+          checkSameDefinition(table, attributes)
+              .or(() -> DefinitionChanges.checkLinkable(state, next));
+      return refusal.isPresent()
+          ? new CommandResult<>(state, refusal)
+          : withTable(next, state.numbers());
     } catch (IllegalArgumentException e) {
       return state.refused(RefusalCode.INVALID_REQUEST, String.valueOf(e.getMessage()));
     }
   }
 
+  /**
+   * A restore sets definitions once the tables have their rows. Nothing else may skip the fence.
+   */
+  private static Optional<Refusal> checkSameDefinition(TableSpec table, TableAttributes next) {
+    TableAttributes old = table.attributes();
+    return old.definition().equals(next.definition()) && old.links().equals(next.links())
+        ? Optional.empty()
+        : SqlTables.checkNoDefinition(table, "ALTER TABLE");
+  }
+
   CommandResult<GlobalDirectoryState> drop(TableName name, int id) {
     Optional<TableSpec> table = find(name, id);
-    if (table.isPresent()) {
+    if (table.isPresent() && table.get().attributes().hasDefinition() && !table.get().isHidden()) {
+      return table.get().dropped().isPresent()
+          ? CommandResult.done(new DroppedTables(state).purge(table.get()))
+          : new CommandResult<>(state, SqlTables.checkNoDefinition(table.get(), "DROP"));
+    } else if (table.isPresent()) {
       return withTables(
           tables -> {
             table.get().load().open().ifPresent(open -> LoadChanges.rollBack(tables, open));

@@ -29,17 +29,8 @@ final class TableCheck {
     if (command instanceof TableCommand.CreateTable create
         && !state.tables().containsKey(create.definition().name())
         && state.numbers().tableCreatedBy(create.requestId()).isEmpty()) {
-      TableSpec table = create.definition();
-      return table
-          .checkCreatable()
-          .or(() -> check(state, table.placement()))
-          .or(() -> check(state, table.attributes()))
-          .or(() -> checkReadable(table, table.attributes()))
-          .or(
-              () ->
-                  table.load().equals(LoadState.NONE) ? Optional.empty() : checkAttributesOn(state))
-          .or(() -> table.key().stream().flatMap(key -> check(state, key).stream()).findFirst())
-          .or(() -> table.columns().stream().flatMap(c -> check(state, c).stream()).findFirst());
+      return checkNew(state, create.definition());
+
     } else if (command instanceof TableCommand.UndropTable) {
       return checkAttributesOn(state);
     } else if (command instanceof TableCommand.SetPlacement set) {
@@ -52,6 +43,23 @@ final class TableCheck {
     return command instanceof TableCommand.AddColumn add
         ? check(state, add.column())
         : Optional.empty();
+  }
+
+  static Optional<Refusal> checkNew(GlobalDirectoryState state, TableSpec table) {
+    return table
+        .checkCreatable()
+        .or(() -> check(state, table.placement()))
+        .or(() -> check(state, table.attributes()))
+        .or(() -> checkReadable(table, table.attributes()))
+        .or(() -> table.load().equals(LoadState.NONE) ? Optional.empty() : checkAttributesOn(state))
+        .or(() -> table.key().stream().flatMap(key -> check(state, key).stream()).findFirst())
+        .or(() -> table.columns().stream().flatMap(c -> check(state, c).stream()).findFirst());
+  }
+
+  static Optional<Refusal> checkDefinitionsOn(GlobalDirectoryState state) {
+    return FormatFeature.DEFINITIONS.isOn(state.formatLevel())
+        ? Optional.empty()
+        : needsFinalize("which has no SQL");
   }
 
   private static Optional<Refusal> check(

@@ -95,6 +95,13 @@ public final class Caller {
     standing = null;
   }
 
+  /** The same caller with its present token, for another thread. */
+  public Caller copy() {
+    Caller copy = new Caller(control, connection, token);
+    copy.standing = standing;
+    return copy;
+  }
+
   /** The clock by which the node checks its callers. */
   public PhysicalClock clock() {
     return control.clock();

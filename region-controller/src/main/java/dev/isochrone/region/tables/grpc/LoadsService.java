@@ -34,12 +34,15 @@ public record LoadsService(LoadDriver driver) {
         services,
         method,
         (cluster, request) -> handler.handle(cluster, read(step, request)),
-        progress ->
-            LoadAnswer.newBuilder()
-                .addAllHiddenTable(progress.hidden().stream().map(TableName::toString).toList())
-                .setWaitsFor(progress.waitsFor())
-                .setCommitted(progress.isCommitted())
-                .build());
+        LoadsService::toProto);
+  }
+
+  static LoadAnswer toProto(LoadDriver.Progress progress) {
+    return LoadAnswer.newBuilder()
+        .addAllHiddenTable(progress.hidden().stream().map(TableName::toString).toList())
+        .setWaitsFor(progress.waitsFor())
+        .setCommitted(progress.isCommitted())
+        .build();
   }
 
   private static LoadCommand read(Step step, LoadRequest request) throws RefusedException {

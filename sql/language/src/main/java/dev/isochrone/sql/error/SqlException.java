@@ -1,9 +1,11 @@
 package dev.isochrone.sql.error;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import dev.isochrone.model.refusal.Refusal;
 import java.util.Collections;
 import java.util.EnumMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalInt;
 
 /**
@@ -24,6 +26,7 @@ public final class SqlException extends RuntimeException {
   private final SqlState state;
   private final EnumMap<Field, String> fields = new EnumMap<>(Field.class);
   private int position = -1;
+  private transient Optional<Refusal> refusal = Optional.empty();
 
   SqlException(SqlState state, String message) {
     super(message, null, /* enableSuppression= */ false, /* writableStackTrace= */ false);
@@ -59,6 +62,17 @@ public final class SqlException extends RuntimeException {
   public SqlException with(Field field, String text) {
     fields.put(field, text);
     return this;
+  }
+
+  @CanIgnoreReturnValue
+  public SqlException causedBy(Refusal cause) {
+    refusal = Optional.of(cause);
+    return this;
+  }
+
+  /** The refusal of the cluster that this error stands for. */
+  public Optional<Refusal> refusal() {
+    return refusal;
   }
 
   @CanIgnoreReturnValue

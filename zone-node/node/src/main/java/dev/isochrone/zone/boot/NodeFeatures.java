@@ -120,7 +120,8 @@ final class NodeFeatures {
     expiry.bind(metrics.registry());
     var feeds = new FeedsFeature(node, localNode, gateway, replicas, historyReads, requestIds);
     feeds.bind(metrics.registry());
-    var stores = new StoreFeature(node, gateway, transactions.transactions(), data, security);
+    var stores =
+        new StoreFeature(node, gateway, transactions.transactions(), scans, security.audit());
     this.features =
         List.of(
             security,

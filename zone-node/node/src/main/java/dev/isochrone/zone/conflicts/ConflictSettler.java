@@ -11,6 +11,8 @@ import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.request.RequestHeader;
 import dev.isochrone.model.row.ConflictId;
+import dev.isochrone.model.row.Settlement;
+import dev.isochrone.model.table.SqlTables;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.Placement;
@@ -58,6 +60,12 @@ public record ConflictSettler(
     try {
       ConflictQuery query = order.conflict();
       TableSpec table = view.table(query.table());
+      Optional<Refusal> defined =
+          SqlTables.checkNoDefinition(
+              table, "'isochrone put' with the lost version, and then drop its record");
+      if (defined.isPresent() && order.settlement() != Settlement.DROP) {
+        throw defined.get().asException();
+      }
       ConflictId id = ConflictPageToken.decodeId(query.id(), table.id());
       LocatedRow row = locate(table, id);
       PartitionReplica leader = leader(row, query.header());

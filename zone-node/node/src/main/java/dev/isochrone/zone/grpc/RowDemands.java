@@ -81,7 +81,8 @@ public record RowDemands(Directory directory, PhysicalClock clock) {
     return rows(READ_AND_HISTORY, AuditLevel.ALL, list.getTable(), List.of(list.getKey()));
   }
 
-  private Demand asOf(Demand present, HlcTimestamp moment) {
+  /** The same request for a moment of the past. */
+  public Demand asOf(Demand present, HlcTimestamp moment) {
     boolean isRecent = moment.millis() >= clock.millis() - RECENT.toMillis();
     return new Demand(
         isRecent ? READ : READ_AND_HISTORY,
@@ -250,7 +251,12 @@ public record RowDemands(Directory directory, PhysicalClock clock) {
   }
 
   public Target table(TableSpec table) {
-    return Target.of(table, () -> directory.homes(table));
+    return Target.of(table, () -> directory.homes(ownerOf(table)));
+  }
+
+  /** The table whose grants apply. */
+  public TableSpec ownerOf(TableSpec table) {
+    return table.attributes().links().owner().flatMap(directory::table).orElse(table);
   }
 
   /** All rows of a table, in their present homes and in a new one. */
@@ -303,9 +309,13 @@ public record RowDemands(Directory directory, PhysicalClock clock) {
       return Target.CLUSTER;
     }
     Optional<TableSpec> table = directory.table(name.get());
-    return table.isPresent()
-        ? Target.of(table.get(), () -> homes.apply(table.get()))
-        : Target.ofUnknown(name.get());
+    if (table.isEmpty()) {
+      return Target.ofUnknown(name.get());
+    }
+    // An entry of an index can tell of a row with any home.
+    return table.get().attributes().links().owner().isPresent()
+        ? table(table.get())
+        : Target.of(table.get(), () -> homes.apply(table.get()));
   }
 
   private Set<Region> homes(TableSpec table, List<Key> keys) {

@@ -82,6 +82,7 @@ record Commit(
   private Step<Applied> attempt(Reads reads, WriteBuffer writes, WriteConcern concern)
       throws RefusedException {
     Routes routes = calls.routes();
+    writes.schemas().check(routes);
     CommitPlan plan = CommitPlan.of(routes, reads, writes, calls::isLocal, waivesStandbys);
     checkConcern(routes, plan, concern);
     plan.shares().keySet().forEach(locks::add);

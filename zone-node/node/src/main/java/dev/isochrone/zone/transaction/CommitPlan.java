@@ -88,7 +88,7 @@ record CommitPlan(
                       Optional.empty()));
     }
     for (Reads.ScannedRange range : reads.ranges()) {
-      shareOf.apply(routes.partition(range)).ranges().add(range.read());
+      shareOf.apply(routes.partition(range)).ranges().add(routes.restated(range));
     }
     OriginPartition primary =
         shares.keySet().stream()

@@ -116,6 +116,16 @@ final class Reads {
     snapshot = isFixed() ? snapshot : snapshot.max(time);
   }
 
+  /** Lets each partition name its time again, so that the next reads see the present. */
+  void renew() {
+    firstTimes.clear();
+  }
+
+  /** Notes a row that must not exist at the commit, without reading it. */
+  void expectAbsent(StoredKey key) {
+    rows.put(key, Optional.empty());
+  }
+
   /** Reads rows at the snapshot. */
   Step<Map<StoredKey, StoredRow>> get(SortedSet<StoredKey> keys, TimeLimit deadline) {
     return calls
@@ -280,7 +290,7 @@ final class Reads {
     for (ScannedRange range : ranges) {
       byPartition
           .computeIfAbsent(routes.partition(range), any -> new ArrayList<>())
-          .add(range.read());
+          .add(routes.restated(range));
     }
     for (Map.Entry<OriginPartition, List<Call.RangeRead>> all : byPartition.entrySet()) {
       for (List<Call.RangeRead> some : Lists.partition(all.getValue(), Routes.KEYS_PER_CALL / 2)) {

@@ -3,6 +3,7 @@ package dev.isochrone.zone.transaction;
 import com.google.common.collect.Lists;
 import dev.isochrone.model.Origin;
 import dev.isochrone.model.Region;
+import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.model.key.Key;
 import dev.isochrone.model.key.KeyTuple;
@@ -14,6 +15,7 @@ import dev.isochrone.model.table.HomeVersions;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.Departure;
 import dev.isochrone.placement.Directory;
+import dev.isochrone.placement.HomeOverrides;
 import dev.isochrone.placement.Layout;
 import dev.isochrone.placement.Placement;
 import dev.isochrone.placement.RegionEntry;
@@ -25,6 +27,7 @@ import dev.isochrone.zone.scan.Scan;
 import dev.isochrone.zone.scan.ScanSegment;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -114,11 +117,33 @@ record Routes(Directory directory) {
         directory
             .origin(scanned.region())
             .map(region -> ScanSegment.at(region.layout(), range.keys(), scanned.first()));
-    if (!range.homes().equals(homes())
+    if (hasMoved(table(range.keys().tableId()), range.homes())
         || segment.filter(whole -> whole.keys().equals(range.keys())).isEmpty()) {
       throw Refusals.RANGE_MOVED.asException();
     }
     return new OriginPartition(scanned.region(), segment.orElseThrow().partition());
+  }
+
+  /** A range that was read, for leaders with this directory. See {@link #partition}. */
+  Call.RangeRead restated(Reads.ScannedRange scanned) {
+    return new Call.RangeRead(
+        new Call.Range(scanned.read().range().keys(), homes()), scanned.read().digest());
+  }
+
+  /**
+   * Whether rows of a table may have moved since then. Loads and DDL raise the version, but move
+   * none.
+   */
+  boolean hasMoved(TableSpec table, HomesVersion since) {
+    int version = since.homeVersion();
+    Map<Bytes, HomeOverrides.MovedHome> moved = directory.overrides().byTable().get(table.id());
+    return !since.equals(homes())
+        && (since.removals() != homes().removals()
+            || version > homeVersion()
+            || homeVersion() - version > HomeVersions.SKIPPED_BY_RESTORE / 2
+            || !versions().failovers().isEmpty()
+            || (table.isRelocated() && table.versions().rule() > version)
+            || (moved != null && moved.values().stream().anyMatch(home -> home.epoch() > version)));
   }
 
   /** The first partition that has the same log. */

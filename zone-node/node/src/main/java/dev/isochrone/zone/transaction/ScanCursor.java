@@ -60,7 +60,7 @@ record ScanCursor(
             resume.isEmpty() ? token(routes.homes(), homes.get(0), first, Bytes.EMPTY) : resume);
     try {
       in.checkFormat(FORMAT, "resume token");
-      if (!HomesVersion.read(in).equals(routes.homes())) {
+      if (routes.hasMoved(table, HomesVersion.read(in))) {
         throw Refusals.RANGE_MOVED.asException();
       }
       Origin origin = in.origin();

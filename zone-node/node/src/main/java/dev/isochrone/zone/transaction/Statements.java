@@ -98,6 +98,7 @@ record Statements(
 
   WriteBuffer.Write write(StoredKey key, Optional<Document> document) throws RefusedException {
     TableSpec table = calls.routes().table(key.tableId());
+    writes.schemas().add(table);
     return new WriteBuffer.Write(
         document.isEmpty()
             ? Optional.empty()

@@ -19,6 +19,7 @@ import dev.isochrone.model.request.WriteConcern;
 import dev.isochrone.model.row.TransactionId;
 import dev.isochrone.model.scan.ScanRange;
 import dev.isochrone.model.table.TableName;
+import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.zone.store.record.StoredRow;
 import dev.isochrone.zone.transaction.Transactions.Ending;
 import java.time.Duration;
@@ -107,6 +108,15 @@ public final class Transaction {
    */
   public record Committed(HlcTimestamp time, List<Version> versions) {}
 
+  /** A snapshot that several reads of a transaction share. */
+  public static final class View {
+    private final Statements statements;
+
+    private View(Statements statements) {
+      this.statements = statements;
+    }
+  }
+
   private enum State {
     OPEN,
     COMMITTING,
@@ -129,8 +139,8 @@ public final class Transaction {
   /** What the node has counted of this transaction's memory. */
   private final AtomicLong countedBytes = new AtomicLong();
 
-  /** Reads the pages of the last scan. With READ COMMITTED, it has that scan's snapshot. */
-  private Statements lastScan;
+  /** That of the last scan, or of the last get that was given one. */
+  private View lastView;
 
   private volatile TimeLimit expiry;
   private volatile Refusal ended = Refusals.ENDED;
@@ -153,7 +163,7 @@ public final class Transaction {
             node.calls(),
             reads,
             writes);
-    this.lastScan = unlocked();
+    this.lastView = newView();
     this.ageLimit = node.calls().in(AGE_MAX);
     this.expiry = ageLimit;
   }
@@ -178,20 +188,31 @@ public final class Transaction {
    */
   public CompletableFuture<Outcome<List<Row>>> get(
       List<RowName> rows, boolean lock, TimeLimit deadline) {
-    return statement(() -> read(rows, lock || locksAll, deadline));
+    return statement(
+        () ->
+            lock || locksAll
+                ? read(statements, rows, /* lock= */ true, deadline)
+                : read(newView().statements, rows, /* lock= */ false, deadline));
   }
 
   /** Reads rows without locks, even if the transaction locks all others. */
   public CompletableFuture<Outcome<List<Row>>> getUnlocked(List<RowName> rows, TimeLimit deadline) {
-    return statement(() -> read(rows, /* lock= */ false, deadline));
+    return statement(() -> read(newView().statements, rows, /* lock= */ false, deadline));
   }
 
-  private Step<List<Row>> read(List<RowName> rows, boolean lock, TimeLimit deadline)
+  /** The same in a view. */
+  public CompletableFuture<Outcome<List<Row>>> get(
+      View view, List<RowName> rows, TimeLimit deadline) {
+    lastView = view;
+    return statement(() -> read(view.statements, rows, /* lock= */ false, deadline));
+  }
+
+  private Step<List<Row>> read(Statements get, List<RowName> rows, boolean lock, TimeLimit deadline)
       throws RefusedException {
     if (rows.size() > ROWS_PER_STATEMENT_MAX) {
       throw Refusals.tooLarge(ROWS_PER_STATEMENT_MAX + " rows in one get").asException();
     }
-    Statements get = lock ? statements : unlocked();
+
     List<StoredKey> keys = new ArrayList<>(rows.size());
     for (RowName row : rows) {
       keys.add(get.key(row));
@@ -209,11 +230,24 @@ public final class Transaction {
     return found.then(byKey -> Step.done(statements.rows(keys, byKey)));
   }
 
-  /** What a read without locks uses. With READ COMMITTED, the commit knows nothing of it. */
-  private Statements unlocked() {
-    return isReadCommitted
-        ? statements.with(new Reads(node.calls(), trips, node.latestSeen()))
-        : statements;
+  /**
+   * With READ COMMITTED, a new snapshot whose reads the commit does not validate. Otherwise the
+   * transaction's.
+   */
+  public View newView() {
+    return new View(
+        isReadCommitted
+            ? statements.with(new Reads(node.calls(), trips, node.latestSeen()))
+            : statements);
+  }
+
+  /**
+   * The transaction's snapshot, which its next reads move to the present. The commit validates them
+   * at any isolation level.
+   */
+  public View renewedView() {
+    reads.renew();
+    return new View(statements);
   }
 
   /** Keeps later snapshots from going back before a read. */
@@ -230,12 +264,18 @@ public final class Transaction {
    */
   public CompletableFuture<Outcome<Page>> scan(
       TableName table, ScanRange range, Bytes resume, int rowsMax, TimeLimit deadline) {
+    return scan(resume.isEmpty() ? newView() : lastView, table, range, resume, rowsMax, deadline);
+  }
+
+  /** The same in a view, so that scans can take turns. */
+  public CompletableFuture<Outcome<Page>> scan(
+      View view, TableName table, ScanRange range, Bytes resume, int rowsMax, TimeLimit deadline) {
+    lastView = view;
     int limit = rowsMax < 1 ? ROWS_PER_STATEMENT_MAX : Math.min(rowsMax, ROWS_PER_STATEMENT_MAX);
     return statement(
         () -> {
           requireRoom(1, 0, /* willWrite= */ false);
-          Statements scan = resume.isEmpty() ? unlocked() : lastScan;
-          lastScan = scan;
+          Statements scan = view.statements;
           return node.calls()
               .repeat(
                   Refusals::isTransient,
@@ -249,6 +289,27 @@ public final class Transaction {
   public CompletableFuture<Outcome<Key>> write(
       RowName row, Optional<Document> document, TimeLimit deadline) {
     return statement(() -> buffer(statements.key(row), document, deadline));
+  }
+
+  /** Lets the commit fail if the definition of the table is no longer this one. */
+  public void dependOn(TableSpec table) {
+    writes.schemas().add(table);
+  }
+
+  public boolean isReadCommitted() {
+    return isReadCommitted;
+  }
+
+  public boolean waivesStandbys() {
+    return waivesStandbys;
+  }
+
+  /** Writes rows of a load's hidden table. The commit is a conflict if one of them exists. */
+  void insertAll(List<StoredKey> keys, Map<StoredKey, Document> documents) throws RefusedException {
+    for (StoredKey key : keys) {
+      reads.expectAbsent(key);
+      writes.put(key, statements.write(key, Optional.ofNullable(documents.get(key))));
+    }
   }
 
   private Step<Key> buffer(StoredKey key, Optional<Document> document, TimeLimit deadline)
@@ -347,7 +408,7 @@ public final class Transaction {
   private void afterStatement(@Nullable Outcome<?> outcome) {
     expiry = isReadOnly() ? node.calls().in(AGE_MAX) : ageLimit;
     node.onSeen(reads.latest());
-    long scanBytes = isReadCommitted ? lastScan.reads().bytes() : 0;
+    long scanBytes = lastView.statements.reads() == reads ? 0 : lastView.statements.reads().bytes();
     count(
         scanBytes
             + reads.bytes()

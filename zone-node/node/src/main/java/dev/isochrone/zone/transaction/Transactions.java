@@ -7,9 +7,13 @@ import dev.isochrone.hlc.HybridClock;
 import dev.isochrone.hlc.ObserveResult;
 import dev.isochrone.hlc.TickResult;
 import dev.isochrone.hlc.TimeLimit;
+import dev.isochrone.model.document.Document;
+import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.model.request.WriteConcern;
 import dev.isochrone.model.row.TransactionId;
 import dev.isochrone.model.table.Cut;
 import dev.isochrone.placement.NodeEntry;
@@ -25,6 +29,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
@@ -153,6 +158,39 @@ public final class Transactions {
   /** Answers the controllers about an open cut, whose directory has this home version. */
   public CompletableFuture<Outcome<CutAnswer>> serve(int partition, Cut cut, int homeVersion) {
     return Step.run(() -> cuts.answer(partition, cut, homeVersion)).future();
+  }
+
+  /**
+   * Adds rows to the hidden table of a load, with one transaction for each batch of a partition.
+   * After a refusal, any of the batches may be written.
+   *
+   * @return the keys of the batches that were not written, because the table has one of them
+   */
+  public CompletableFuture<Outcome<List<StoredKey>>> load(
+      Map<StoredKey, Document> rows, TimeLimit deadline) {
+    return Step.run(
+            () ->
+                Step.all(
+                    calls.routes().batches(new TreeSet<>(rows.keySet())).stream()
+                        .map(batch -> Step.run(() -> load(batch.keys(), rows, deadline)))))
+        .map(batches -> batches.stream().flatMap(List::stream).toList())
+        .future();
+  }
+
+  private Step<List<StoredKey>> load(
+      List<StoredKey> keys, Map<StoredKey, Document> rows, TimeLimit deadline)
+      throws RefusedException {
+    Transaction transaction =
+        begin(new Transaction.Options(Optional.empty(), /* locksAll= */ false)).orThrow();
+    return Step.run(
+            () -> {
+              transaction.insertAll(keys, rows);
+              return new Step<>(transaction.commit(WriteConcern.HOME, deadline));
+            })
+        .always(transaction::rollBack)
+        .handle(
+            committed -> Step.done(List.of()),
+            refusal -> refusal.equals(Refusals.CHANGED) ? Step.done(keys) : Step.refused(refusal));
   }
 
   private Step<Reply> answer(int partition, Call call, TimeLimit deadline) {

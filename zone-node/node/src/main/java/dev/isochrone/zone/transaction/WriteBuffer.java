@@ -34,10 +34,15 @@ final class WriteBuffer {
   private final NavigableMap<StoredKey, Write> writes = new TreeMap<>();
   private final List<Undo> undos = new ArrayList<>();
   private final List<Savepoint> savepoints = new ArrayList<>();
+  private final SchemaVersions schemas = new SchemaVersions();
   private long bytes;
 
   SortedMap<StoredKey, Write> all() {
     return writes;
+  }
+
+  SchemaVersions schemas() {
+    return schemas;
   }
 
   SortedMap<StoredKey, Write> within(StoredKeyRange range) {

@@ -20,6 +20,7 @@ import dev.isochrone.zone.routing.LocalNode;
 import dev.isochrone.zone.routing.LocatedRow;
 import dev.isochrone.zone.routing.ReplicaStaleness;
 import dev.isochrone.zone.routing.RowRouter;
+import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -39,6 +40,12 @@ import java.util.Set;
  * the routing again, and {@link FencedAnswers} the fence. Thread-safe; never blocks.
  */
 public final class WriteAdmission {
+  private static final Refusal DEFINED =
+      Refusal.later(
+          RefusalCode.NOT_READY,
+          "SQL has just defined the table, and the caller's node does not know that yet",
+          Duration.ofMillis(100));
+
   private final RowRouter router;
   private final FirstCopy firstCopy;
   private final FencedAnswers fenced;
@@ -107,7 +114,13 @@ public final class WriteAdmission {
       LocatedRow row, RequestHeader header, PartitionReplica leader) {
     return checkAtHome(row, leader)
         .or(row.table()::checkWritable)
+        .or(() -> checkPlain(row.table()))
         .or(() -> row.checkSessionAfterMove(header, leader, clock.offsetMax()));
+  }
+
+  /** A node that knows the definition turns a plain write into a transaction. */
+  private static Optional<Refusal> checkPlain(TableSpec table) {
+    return table.attributes().hasDefinition() ? Optional.of(DEFINED) : Optional.empty();
   }
 
   /** The same for a caller that never repeats a write at another home. */

@@ -21,12 +21,10 @@ import dev.isochrone.api.v1.TablesGrpc;
 import dev.isochrone.model.access.Action;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
-import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.server.Services;
 import dev.isochrone.server.access.Caller;
 import dev.isochrone.server.access.Demand;
-import dev.isochrone.server.config.DurationText;
 import dev.isochrone.wire.cluster.TableWire;
 import dev.isochrone.zone.feature.NodeFeature;
 import dev.isochrone.zone.feature.NodeParts;
@@ -43,9 +41,12 @@ public record TablesFeature(NodeParts node) implements NodeFeature {
     permissions.declare(
         TablesGrpc.getCreateTableMethod(),
         (rows, q) ->
-            q.getSubjectsOf() == 0
-                ? toChange(SCHEMA).on(rows.newTable(q.getTable()))
-                : toChange(Action.ADMIN, q.getTable().getName(), "subjects of", q.getSubjectsOf()));
+            isOfSql(q.getTable().getAttributes())
+                ? toChange(Action.ADMIN, q.getTable().getName(), "definition")
+                : q.getSubjectsOf() == 0
+                    ? toChange(SCHEMA).on(rows.newTable(q.getTable()))
+                    : toChange(
+                        Action.ADMIN, q.getTable().getName(), "subjects of", q.getSubjectsOf()));
     permissions.declare(
         TablesGrpc.getAddColumnMethod(),
         (rows, q) ->
@@ -54,13 +55,15 @@ public record TablesFeature(NodeParts node) implements NodeFeature {
     permissions.declare(
         TablesGrpc.getSetAttributesMethod(),
         (rows, q) ->
-            toChange(
-                    SCHEMA,
-                    TextFormat.printer()
-                        .emittingSingleLine(true)
-                        .printToString(q.getAttributes())
-                        .strip())
-                .on(rows.tableIfCurrent(q.getTable(), q.getTableId())));
+            isOfSql(q.getAttributes())
+                ? toChange(Action.ADMIN, q.getTable(), "definition")
+                : toChange(
+                        SCHEMA,
+                        TextFormat.printer()
+                            .emittingSingleLine(true)
+                            .printToString(q.getAttributes())
+                            .strip())
+                    .on(rows.tableIfCurrent(q.getTable(), q.getTableId())));
     permissions.declare(
         TablesGrpc.getDropTableMethod(),
         (rows, q) ->
@@ -178,19 +181,14 @@ public record TablesFeature(NodeParts node) implements NodeFeature {
         .build();
   }
 
-  /**
-   * A scan of the past finds deleted rows by their tombstones. Only nodes know how long these stay.
-   */
   private Optional<Refusal> checkWindow(TableAttributes attributes) {
-    Duration tombstones = node.config().retention().deletedRows();
-    return tombstones.isZero()
-            || Duration.ofSeconds(attributes.getHistorySeconds()).compareTo(tombstones) < 0
-        ? Optional.empty()
-        : Optional.of(
-            Refusal.of(
-                RefusalCode.INVALID_REQUEST,
-                "the history must be shorter than the nodes' retention.deleted-rows, which is "
-                    + DurationText.inLargestUnit(tombstones)
-                    + "; choose a shorter one, or raise that setting"));
+    return node.config()
+        .retention()
+        .checkHistory(Duration.ofSeconds(attributes.getHistorySeconds()));
+  }
+
+  /** A definition can name any other table, and only a restore needs to set one. */
+  private static boolean isOfSql(TableAttributes attributes) {
+    return attributes.hasLinks() || !attributes.getDefinition().isEmpty();
   }
 }

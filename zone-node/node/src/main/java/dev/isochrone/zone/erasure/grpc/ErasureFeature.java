@@ -64,7 +64,11 @@ public record ErasureFeature(NodeParts node, RowEraser eraser) implements NodeFe
                 RequestWire.table(request.getTable()),
                 Optional.of(routedBy))
             .orThrow();
-    Optional<Refusal> refusal = table.checkChangeable().or(() -> checkSettled(directory, table));
+    Optional<Refusal> refusal =
+        table
+            .checkChangeable()
+            .or(() -> directory.sqlTables().checkUnlinked(table, "an erasure"))
+            .or(() -> checkSettled(directory, table));
     if (refusal.isPresent()) {
       throw refusal.get().asException();
     }

@@ -1,25 +1,71 @@
 package dev.isochrone.zone.sql.grpc;
 
+import dev.isochrone.server.Services;
 import dev.isochrone.server.access.Caller;
+import dev.isochrone.server.audit.AuditTrail;
 import dev.isochrone.sql.store.Store;
+import dev.isochrone.wire.cluster.ForwardingGateway;
 import dev.isochrone.zone.feature.NodeFeature;
 import dev.isochrone.zone.feature.NodeParts;
+import dev.isochrone.zone.feature.NodeTasks;
 import dev.isochrone.zone.gateway.Gateway;
-import dev.isochrone.zone.gateway.grpc.DataFeature;
-import dev.isochrone.zone.security.grpc.SecurityFeature;
+import dev.isochrone.zone.scan.ScanManager;
+import dev.isochrone.zone.scan.grpc.ScanChunk;
+import dev.isochrone.zone.scan.grpc.ScanForwarder;
+import dev.isochrone.zone.sql.NodeStores;
+import dev.isochrone.zone.sql.StoreContext;
 import dev.isochrone.zone.transaction.Transactions;
+import java.time.Duration;
+import java.util.concurrent.atomic.AtomicLong;
 
 /** Gives each SQL connection its store. */
 public final class StoreFeature implements NodeFeature {
+  private static final Duration LOAD_RENEWAL = Duration.ofSeconds(10);
+
+  private final ScanForwarder scanForwarder;
+  private final DirectorySpread spread;
+  private final GrpcDirectoryChanges changes;
+  private final NodeStores stores;
+
   public StoreFeature(
       NodeParts node,
       Gateway gateway,
       Transactions transactions,
-      DataFeature data,
-      SecurityFeature security) {}
+      ScanManager scans,
+      AuditTrail audit) {
+    var self = new ForwardingGateway(node.cluster(), node.self().id(), gateway.localRegion());
+    this.scanForwarder =
+        new ScanForwarder(self, node.channels()::to, scans.limits(), node.ticker());
+    this.spread = new DirectorySpread(node);
+    this.changes = new GrpcDirectoryChanges(node, spread);
+    AtomicLong requests = new AtomicLong();
+    var context =
+        new StoreContext(
+            node,
+            gateway,
+            transactions,
+            request -> ScanChunk.read(scans, scanForwarder, node.stats().clients(), request),
+            () -> "sql-" + requests.incrementAndGet());
+    this.stores = new NodeStores(context, changes, audit);
+  }
 
   /** The store of one connection. */
   public Store storeOf(Caller caller) {
-    throw new UnsupportedOperationException();
+    return stores.storeOf(caller);
+  }
+
+  @Override
+  public void serve(Services clients, Services servers) {
+    spread.serve(servers);
+  }
+
+  @Override
+  public void schedule(NodeTasks tasks) {
+    tasks.every(LOAD_RENEWAL, changes::renewLoads);
+  }
+
+  @Override
+  public void closeStreams() {
+    scanForwarder.close();
   }
 }

@@ -1,0 +1,84 @@
+package dev.isochrone.region.tables.grpc;
+
+import dev.isochrone.api.internal.v1.BeginLoadRequest;
+import dev.isochrone.api.internal.v1.ChangeTablesAnswer;
+import dev.isochrone.api.internal.v1.ChangeTablesRequest;
+import dev.isochrone.api.internal.v1.CheckFenceAnswer;
+import dev.isochrone.api.internal.v1.DefinitionsGrpc;
+import dev.isochrone.api.v1.Table;
+import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.hlc.PhysicalClock;
+import dev.isochrone.model.ClusterId;
+import dev.isochrone.model.refusal.Outcome;
+import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.region.core.ControlPlane;
+import dev.isochrone.region.directory.GlobalDirectoryState;
+import dev.isochrone.region.tables.DefinitionCommand;
+import dev.isochrone.region.tables.LoadCommand;
+import dev.isochrone.region.tables.LoadDriver;
+import dev.isochrone.server.Services;
+import dev.isochrone.wire.FieldPath;
+import dev.isochrone.wire.cluster.TableWire;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/** The controllers' end of {@code isochrone.internal.v1.Definitions}. */
+public record DefinitionsService(ControlPlane controlPlane, LoadDriver loads, PhysicalClock clock) {
+  public void serve(Services services) {
+    services.add(
+        DefinitionsGrpc.getChangeMethod(),
+        this::change,
+        state ->
+            ChangeTablesAnswer.newBuilder()
+                .setGlobalVersion(state.version())
+                .setHomeVersion(state.homes().versions().current())
+                .build());
+    services.add(DefinitionsGrpc.getBeginLoadMethod(), this::beginLoad, LoadsService::toProto);
+    services.add(
+        DefinitionsGrpc.getCheckFenceMethod(),
+        request ->
+            loads.checkFence(
+                cluster(request.getClusterId()),
+                request.getTableIdList(),
+                request.getHomeVersion()),
+        time -> CheckFenceAnswer.getDefaultInstance());
+  }
+
+  private CompletableFuture<Outcome<GlobalDirectoryState>> change(ChangeTablesRequest request)
+      throws RefusedException {
+    List<TableSpec> created = tables("created", request.getCreatedList());
+    List<TableSpec> changed = tables("changed", request.getChangedList());
+    HlcTimestamp now = HlcTimestamp.of(clock.millis(), 0);
+    return controlPlane.change(
+        cluster(request.getClusterId()),
+        FieldPath.of("request")
+            .construct(
+                () ->
+                    new DefinitionCommand(
+                        request.getRequest(),
+                        request.getBasis(),
+                        created,
+                        changed,
+                        request.getDroppedList(),
+                        now)));
+  }
+
+  private CompletableFuture<Outcome<LoadDriver.Progress>> beginLoad(BeginLoadRequest request)
+      throws RefusedException {
+    var successors =
+        new LoadCommand.Successors(
+            request.getBasis(), tables("successor", request.getSuccessorList()));
+    return loads.change(
+        cluster(request.getClusterId()),
+        FieldPath.of("load").construct(() -> new LoadCommand(request.getLoad(), successors)));
+  }
+
+  private static List<TableSpec> tables(String field, List<Table> tables) throws RefusedException {
+    return FieldPath.of(field).list(tables, (table, path) -> TableWire.fromProto(table).orThrow());
+  }
+
+  private static ClusterId cluster(String hex) throws RefusedException {
+    return FieldPath.of("cluster_id").construct(() -> new ClusterId(hex));
+  }
+}

@@ -1,0 +1,226 @@
+package dev.isochrone.zone.sql;
+
+import com.google.common.collect.Streams;
+import dev.isochrone.model.Region;
+import dev.isochrone.model.access.Action;
+import dev.isochrone.model.access.Target;
+import dev.isochrone.model.key.Key;
+import dev.isochrone.model.refusal.Refusal;
+import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.model.request.SessionToken;
+import dev.isochrone.model.scan.ScanRange;
+import dev.isochrone.model.table.LoadState;
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.server.access.Demand;
+import dev.isochrone.server.audit.AuditEvent;
+import dev.isochrone.server.audit.AuditTrail;
+import dev.isochrone.server.directory.FetchedDirectory;
+import dev.isochrone.sql.error.SqlException;
+import dev.isochrone.sql.store.Store;
+import dev.isochrone.sql.store.StoreLoad;
+import dev.isochrone.sql.store.StoreTransaction;
+import dev.isochrone.sql.store.StoredTables;
+import dev.isochrone.sql.store.TableChange;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.SortedSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/** The cluster for one caller. Not thread-safe. */
+final class NodeStore implements Store {
+  private static final Refusal NOT_RECORDED =
+      Refusal.of(
+          RefusalCode.DISK_FULL, "this node can't write its audit log, so it starts no change");
+
+  private final Supplier<StoredTables> tables;
+  private final StoreContext context;
+  private final TableGrants grants;
+  private final DirectoryChanges changes;
+  private final AuditTrail audit;
+
+  /** The writes of this caller. */
+  private final AtomicReference<SessionToken> seen;
+
+  /** What DDL needs on one table, under the name of the same call of gRPC. */
+  private record Need(String call, Demand demand) {}
+
+  NodeStore(
+      Supplier<StoredTables> tables,
+      TableGrants grants,
+      DirectoryChanges changes,
+      AuditTrail audit) {
+    this.tables = tables;
+    this.context = grants.context();
+    this.grants = grants;
+    this.changes = changes;
+    this.audit = audit;
+    this.seen = new AtomicReference<>(SessionToken.empty(context.node().cluster()));
+  }
+
+  @Override
+  public StoredTables tables() {
+    return tables.get();
+  }
+
+  @Override
+  public boolean canSee(TableSpec table) {
+    return grants.canSee(table);
+  }
+
+  @Override
+  public boolean hasSubjects(TableSpec table) {
+    return context
+        .node()
+        .controllers()
+        .newestCopy()
+        .filter(copy -> copy.subjects().covers(table))
+        .isPresent();
+  }
+
+  @Override
+  public boolean isEncrypted() {
+    return context.node().controllers().newestCopy().flatMap(FetchedDirectory::keys).isPresent();
+  }
+
+  @Override
+  public Region region() {
+    return context.gateway().localRegion();
+  }
+
+  @Override
+  public SortedSet<Region> homes(TableSpec table, Optional<Key> partitionKey) {
+    return context.homes(table, partitionKey.map(ScanRange::of).orElse(ScanRange.ALL));
+  }
+
+  @Override
+  public NodeTransaction begin(StoreTransaction.Options options, Runnable checkCancelled) {
+    return new NodeTransaction(grants, options, waiter(checkCancelled), seen);
+  }
+
+  @Override
+  public void change(TableChange change, Runnable checkCancelled) {
+    List<Need> needs = new ArrayList<>();
+    change.created().forEach(table -> needs.add(onNew("Tables/CreateTable", table)));
+    for (TableSpec table : change.changed()) {
+      TableSpec old = find(change.basis(), table.id());
+      needs.add(need("Tables/SetAttributes", old, grants.demands().table(old)));
+      if (!table.visibleName().equals(old.visibleName())) {
+        needs.add(onNew("Tables/CreateTable", table));
+      }
+    }
+    change
+        .dropped()
+        .forEach(
+            table -> needs.add(need("Tables/DropTable", table, grants.demands().table(table))));
+    Stream.concat(change.created().stream(), change.changed().stream()).forEach(this::checkHistory);
+    Waiter waiter = waiter(checkCancelled);
+    audited(needs, waiter, () -> changes.change(change, waiter));
+  }
+
+  @Override
+  public StoreLoad load(
+      StoredTables basis, Map<Integer, TableSpec> successors, Runnable checkCancelled) {
+    List<TableSpec> old = successors.keySet().stream().map(id -> find(basis, id)).toList();
+    List<TableSpec> next =
+        old.stream()
+            .map(
+                table ->
+                    Objects.requireNonNull(successors.get(table.id()))
+                        .as(table.id(), table.name(), LoadState.NONE))
+            .toList();
+    next.forEach(this::checkHistory);
+    Waiter waiter = waiter(checkCancelled);
+    AtomicReference<DirectoryChanges.Load> begun = new AtomicReference<>();
+    audited(
+        onLoad("Loads/Begin", old, next),
+        waiter,
+        () -> begun.set(changes.load(basis, next, waiter)));
+    DirectoryChanges.Load load = Objects.requireNonNull(begun.get());
+    Map<Integer, TableSpec> hidden = new HashMap<>();
+    Streams.forEachPair(old.stream().map(TableSpec::id), load.hidden().stream(), hidden::put);
+    return new HiddenTables(
+        grants,
+        waiter,
+        load,
+        hidden,
+        new PlainRows(context, waiter, seen),
+        commit -> audited(onLoad("Loads/Commit", old, next), waiter, commit));
+  }
+
+  private List<Need> onLoad(String call, List<TableSpec> old, List<TableSpec> next) {
+    List<Need> needs = new ArrayList<>();
+    Streams.forEachPair(
+        old.stream(),
+        next.stream(),
+        (table, successor) -> {
+          needs.add(need(call, table, grants.demands().table(table)));
+          if (!successor.placement().equals(table.placement())) {
+            needs.add(onNew("Tables/CreateTable", successor));
+          }
+        });
+    return needs;
+  }
+
+  /** The directory has other homes under the id of such a table. */
+  private Need onNew(String call, TableSpec table) {
+    return need(
+        call,
+        table,
+        grants.demands().table(table.as(Integer.MAX_VALUE, table.name(), LoadState.NONE)));
+  }
+
+  private static Need need(String call, TableSpec table, Target target) {
+    String part = table.visibleName().equals(table.name()) ? "" : table.name().toString();
+    return new Need(call, Demand.toChange(Action.SCHEMA, "sql", part).on(target));
+  }
+
+  /** Runs a change if the caller may make it, once the audit log has it on the disk. */
+  private void audited(List<Need> needs, Waiter waiter, Runnable change) {
+    needs.forEach(need -> SqlErrors.require(grants.caller().admit(need.call(), need.demand())));
+    if (!waiter.await(record(needs, AuditEvent.STARTED))) {
+      throw SqlErrors.of(NOT_RECORDED);
+    }
+    String result = RefusalCode.OUTCOME_UNKNOWN.name();
+    try {
+      change.run();
+      result = AuditEvent.DONE;
+    } catch (SqlException e) {
+      result = e.refusal().map(refusal -> refusal.code().name()).orElse(result);
+      throw e;
+    } finally {
+      boolean unused =
+          waiter
+              .uncancellable()
+              .await(record(needs, result).completeOnTimeout(false, 500, TimeUnit.MILLISECONDS));
+    }
+  }
+
+  private CompletableFuture<Boolean> record(List<Need> needs, String result) {
+    return needs.stream()
+        .map(need -> audit.appendDurably(grants.caller().event(need.call(), need.demand(), result)))
+        .reduce(
+            CompletableFuture.completedFuture(true),
+            (all, next) -> all.thenCombine(next, Boolean::logicalAnd));
+  }
+
+  private void checkHistory(TableSpec table) {
+    SqlErrors.require(
+        context.node().config().retention().checkHistory(table.attributes().history()));
+  }
+
+  private static TableSpec find(StoredTables basis, int id) {
+    return basis.all().stream().filter(table -> table.id() == id).findAny().orElseThrow();
+  }
+
+  private Waiter waiter(Runnable checkCancelled) {
+    return new Waiter(context.node().ticker(), checkCancelled);
+  }
+}

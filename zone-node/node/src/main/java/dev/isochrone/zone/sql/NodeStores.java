@@ -1,0 +1,55 @@
+package dev.isochrone.zone.sql;
+
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.placement.Directory;
+import dev.isochrone.server.access.Caller;
+import dev.isochrone.server.audit.AuditTrail;
+import dev.isochrone.sql.store.Store;
+import dev.isochrone.sql.store.StoredTables;
+import java.util.List;
+
+/** Makes the stores of a node, which share its view of the tables. Thread-safe. */
+public final class NodeStores {
+  private final StoreContext context;
+  private final DirectoryChanges changes;
+  private final AuditTrail audit;
+  private volatile Known known = new Known(0, new StoredTables(0, List.of()));
+
+  private record Known(long directoryVersion, StoredTables tables) {}
+
+  public NodeStores(StoreContext context, DirectoryChanges changes, AuditTrail audit) {
+    this.context = context;
+    this.changes = changes;
+    this.audit = audit;
+  }
+
+  /** The store of one connection. */
+  public Store storeOf(Caller caller) {
+    return storeOf(new TableGrants(context, caller));
+  }
+
+  NodeStore storeOf(TableGrants grants) {
+    return new NodeStore(this::tables, grants, changes, audit);
+  }
+
+  StoreContext context() {
+    return context;
+  }
+
+  private StoredTables tables() {
+    Known last = known;
+    return last.directoryVersion() == context.directory().version() ? last.tables() : update();
+  }
+
+  /** Plans stay valid while other parts of the directory change. */
+  private synchronized StoredTables update() {
+    Directory directory = context.directory();
+    List<TableSpec> all = directory.sqlTables().inUse().toList();
+    StoredTables last = known.tables();
+    known =
+        new Known(
+            directory.version(),
+            all.equals(last.all()) ? last : new StoredTables(directory.version(), all));
+    return known.tables();
+  }
+}

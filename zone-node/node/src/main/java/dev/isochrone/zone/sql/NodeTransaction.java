@@ -1,0 +1,224 @@
+package dev.isochrone.zone.sql;
+
+import com.google.common.collect.Streams;
+import dev.isochrone.model.document.Document;
+import dev.isochrone.model.key.Key;
+import dev.isochrone.model.refusal.Outcome;
+import dev.isochrone.model.request.Consistency;
+import dev.isochrone.model.request.ReadLevel;
+import dev.isochrone.model.request.SessionToken;
+import dev.isochrone.model.scan.ScanRange;
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.placement.RowPlace;
+import dev.isochrone.sql.error.SqlException;
+import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.store.StoreTransaction;
+import dev.isochrone.zone.transaction.Transaction;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A transaction of SQL. It checks grants, and chooses how to reach the rows. Not thread-safe.
+ *
+ * <pre>
+ *   read                                      by
+ *   below strong                              plain requests, at that level
+ *   of a table that is not transactional      plain requests, at the table's level
+ *   the only row that the transaction reads   a plain strong get
+ *   any other, and writes                     a transaction of the node, begun on first use
+ * </pre>
+ */
+final class NodeTransaction implements StoreTransaction {
+  private final StoreContext context;
+  private final TableGrants grants;
+  private final Options options;
+  private final Waiter waiter;
+  private final AtomicReference<SessionToken> seen;
+  private final PlainRows plain;
+  private @Nullable TransactionRows begun;
+
+  NodeTransaction(
+      TableGrants grants, Options options, Waiter waiter, AtomicReference<SessionToken> seen) {
+    this.context = grants.context();
+    this.grants = grants;
+    this.options = options;
+    this.waiter = waiter;
+    this.seen = seen;
+    this.plain = new PlainRows(context, waiter, seen);
+  }
+
+  /** Continues a transaction that a caller of gRPC has begun. */
+  void join(Transaction transaction) {
+    begun = new TransactionRows(context, waiter, transaction, options.isReadCommitted());
+  }
+
+  private TransactionRows rows() {
+    if (begun == null) {
+      var wanted =
+          new Transaction.Options(
+              Optional.empty(),
+              /* locksAll= */ false,
+              /* waivesStandbys= */ false,
+              options.isReadCommitted());
+      join(SqlErrors.valueOf(context.transactions().begin(wanted)));
+    }
+    return Objects.requireNonNull(begun);
+  }
+
+  @Override
+  public boolean isStrong() {
+    return options.level().consistency() == Consistency.STRONG;
+  }
+
+  @Override
+  public void nextStatement() {
+    if (begun != null) {
+      begun.nextStatement();
+    }
+  }
+
+  @Override
+  public List<Optional<Document>> get(TableSpec table, List<Key> keys, Guard guard) {
+    grants.get(table, keys, guard, options.level());
+    context.requireCurrent(table);
+    List<Key> possible =
+        keys.stream().filter(key -> context.place(table, key) instanceof Outcome.Done).toList();
+    List<Optional<Document>> found = possible.isEmpty() ? List.of() : read(table, possible, guard);
+    if (possible.size() == keys.size()) {
+      return found;
+    }
+    Map<Key, Optional<Document>> byKey = new HashMap<>();
+    Streams.forEachPair(possible.stream(), found.stream(), byKey::put);
+    return keys.stream().map(key -> byKey.getOrDefault(key, Optional.empty())).toList();
+  }
+
+  private List<Optional<Document>> read(TableSpec table, List<Key> keys, Guard guard) {
+    if (guard != Guard.NONE) {
+      return isPlainWrite(table) ? plain.getForWrite(table, keys) : rows().get(table, keys, guard);
+    } else if (isPlainRead(table)) {
+      return plain.get(table, keys, chosenLevel());
+    }
+    return options.isOneRead() && keys.size() == 1 && begun == null
+        ? plain.get(table, keys, Optional.of(options.level()))
+        : rows().get(table, keys, guard);
+  }
+
+  @Override
+  public Iterator<Row> scan(TableSpec table, ScanRange range, Guard guard) {
+    grants.scan(table, range, guard, options.level());
+    if (context.homes(table, range).isEmpty()) {
+      return Collections.emptyIterator();
+    }
+    return isPlainRead(table)
+        ? plain.scan(table, range, chosenLevel())
+        : rows().scan(table, range, guard);
+  }
+
+  private boolean isPlainRead(TableSpec table) {
+    boolean isTransactional = table.attributes().isTransactional();
+    if (!isTransactional
+        && isStrong()
+        && !options.isReadCommitted()
+        && !options.isSingleStatement()) {
+      throw PlainRows.notTransactional(table, "a serializable read");
+    }
+    return !isTransactional || !isStrong();
+  }
+
+  private Optional<ReadLevel> chosenLevel() {
+    return isStrong() ? Optional.empty() : Optional.of(options.level());
+  }
+
+  @Override
+  public void put(TableSpec table, Row row) {
+    grants.put(table, List.of(row.key()));
+    RowPlace unused = SqlErrors.valueOf(context.place(table, row.key()));
+    write(table, row.key(), Optional.of(row.document()));
+  }
+
+  @Override
+  public void delete(TableSpec table, Key key) {
+    grants.delete(table, key);
+    if (context.place(table, key) instanceof Outcome.Done) {
+      write(table, key, Optional.empty());
+    }
+  }
+
+  private void write(TableSpec table, Key key, Optional<Document> document) {
+    context.requireCurrent(table);
+    if (isPlainWrite(table)) {
+      plain.write(table, key, document);
+    } else {
+      rows().write(table, key, document);
+    }
+  }
+
+  private boolean isPlainWrite(TableSpec table) {
+    boolean isTransactional = table.attributes().isTransactional();
+    if (!isStrong()) {
+      throw SqlState.READ_ONLY_SQL_TRANSACTION.error(
+          "a transaction that reads with consistency %s can't write or lock rows",
+          options.level().label());
+    } else if (!isTransactional && !options.isSingleStatement()) {
+      throw PlainRows.notTransactional(table, "writing in a transaction of several statements");
+    } else if (isTransactional && plain.hasWrites()) {
+      throw SqlException.notSupported("writing transactional and other tables in one statement");
+    }
+    return !isTransactional;
+  }
+
+  @Override
+  public void savepoint(String name) {
+    SqlErrors.require(rows().transaction().savepoint(name));
+  }
+
+  @Override
+  public void rollBackTo(String savepoint) {
+    SqlErrors.require(rows().transaction().rollBackTo(savepoint));
+  }
+
+  @Override
+  public void release(String savepoint) {
+    SqlErrors.require(rows().transaction().release(savepoint));
+  }
+
+  @Override
+  public boolean isOpen() {
+    return begun == null || begun.transaction().isOpen();
+  }
+
+  @Override
+  public int roundTrips() {
+    return plain.roundTrips() + (begun == null ? 0 : begun.transaction().roundTrips());
+  }
+
+  @Override
+  public void commit() {
+    try {
+      plain.commit(options.concern());
+      if (begun != null && !plain.hasWrites()) {
+        Waiter toEnd = waiter.uncancellable();
+        Transaction.Committed committed =
+            SqlErrors.valueOf(
+                toEnd.await(begun.transaction().commit(options.concern(), toEnd.deadline())));
+        committed.versions().forEach(version -> seen.updateAndGet(token -> token.with(version)));
+      }
+    } finally {
+      rollBack();
+    }
+  }
+
+  @Override
+  public void rollBack() {
+    if (begun != null) {
+      begun.transaction().rollBack();
+    }
+  }
+}

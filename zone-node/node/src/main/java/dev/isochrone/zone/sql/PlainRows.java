@@ -1,0 +1,307 @@
+package dev.isochrone.zone.sql;
+
+import com.google.common.collect.Lists;
+import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.model.bytes.FormatException;
+import dev.isochrone.model.document.Document;
+import dev.isochrone.model.key.Key;
+import dev.isochrone.model.refusal.Outcome;
+import dev.isochrone.model.request.AnswerHeader;
+import dev.isochrone.model.request.Condition;
+import dev.isochrone.model.request.Consistency;
+import dev.isochrone.model.request.KeyForm;
+import dev.isochrone.model.request.ReadAnswer;
+import dev.isochrone.model.request.ReadLevel;
+import dev.isochrone.model.request.ReadRequest;
+import dev.isochrone.model.request.RequestHeader;
+import dev.isochrone.model.request.RowWrite;
+import dev.isochrone.model.request.SessionToken;
+import dev.isochrone.model.request.WriteAnswer;
+import dev.isochrone.model.request.WriteConcern;
+import dev.isochrone.model.request.WriteRequest;
+import dev.isochrone.model.row.CausalContext;
+import dev.isochrone.model.scan.ResumeToken;
+import dev.isochrone.model.scan.ScanPage;
+import dev.isochrone.model.scan.ScanRange;
+import dev.isochrone.model.scan.ScanRequest;
+import dev.isochrone.model.scan.ScannedRow;
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.sql.error.SqlException;
+import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.store.StoreTransaction.Row;
+import dev.isochrone.zone.routing.Moments;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/**
+ * What one transaction of SQL does with plain requests: it reads copies, and uses tables that are
+ * not transactional. Those have no locks, so their write has the versions that were read as its
+ * condition. Not thread-safe.
+ */
+final class PlainRows {
+  /** The gets that are under way at once. */
+  private static final int GETS_MAX = 256;
+
+  private final StoreContext context;
+  private final Waiter waiter;
+  private final AtomicReference<SessionToken> seen;
+  private final Map<Key, Condition> conditions = new HashMap<>();
+  private final Map<Key, RowWrite> writes = new LinkedHashMap<>();
+  private Optional<TableSpec> written = Optional.empty();
+
+  /** The moment of all reads of the past, once one has chosen it. */
+  private Optional<HlcTimestamp> moment = Optional.empty();
+
+  private int roundTrips;
+
+  /** Reads of copies include the connection's writes, which {@code seen} collects. */
+  PlainRows(StoreContext context, Waiter waiter, AtomicReference<SessionToken> seen) {
+    this.context = context;
+    this.waiter = waiter;
+    this.seen = seen;
+  }
+
+  int roundTrips() {
+    return roundTrips;
+  }
+
+  boolean hasWrites() {
+    return written.isPresent();
+  }
+
+  /** Reads rows. An empty level is the table's default. */
+  List<Optional<Document>> get(TableSpec table, List<Key> keys, Optional<ReadLevel> level) {
+    return read(table, keys, level).stream().map(PlainRows::document).toList();
+  }
+
+  /** Reads the newest versions of rows, or the statement's own. */
+  List<Optional<Document>> getForWrite(TableSpec table, List<Key> keys) {
+    useForWrites(table);
+    List<ReadAnswer> answers =
+        read(table, keys, Optional.of(ReadLevel.strongestOf(table.placement().locality())));
+    List<Optional<Document>> rows = new ArrayList<>();
+    for (int i = 0; i < keys.size(); i++) {
+      RowWrite own = writes.get(keys.get(i));
+      conditions.putIfAbsent(keys.get(i), Condition.on(answers.get(i).header().version()));
+      rows.add(own == null ? document(answers.get(i)) : own.document());
+    }
+    return rows;
+  }
+
+  private List<ReadAnswer> read(TableSpec table, List<Key> keys, Optional<ReadLevel> wanted) {
+    Optional<ReadLevel> level =
+        wanted.map(
+            asked ->
+                atOneMoment(
+                    table,
+                    asked,
+                    () ->
+                        readAll(table, keys.subList(0, 1), Optional.of(ReadLevel.SNAPSHOT))
+                            .get(0)
+                            .moment()
+                            .orElseThrow()));
+    List<ReadAnswer> answers = new ArrayList<>(keys.size());
+    Lists.partition(keys, GETS_MAX).forEach(some -> answers.addAll(readAll(table, some, level)));
+    return answers;
+  }
+
+  private List<ReadAnswer> readAll(TableSpec table, List<Key> keys, Optional<ReadLevel> level) {
+    RequestHeader header = header(level);
+    List<ReadAnswer> answers =
+        SqlErrors.valueOf(
+            waiter.repeat(
+                deadline ->
+                    all(
+                        keys.stream()
+                            .map(
+                                key ->
+                                    context
+                                        .gateway()
+                                        .read(
+                                            new ReadRequest(
+                                                header,
+                                                table.name(),
+                                                new KeyForm.Typed(key),
+                                                level),
+                                            deadline))
+                            .toList())));
+    count(answers.stream().map(answer -> answer.header().served()));
+    return answers;
+  }
+
+  private static <T> CompletableFuture<Outcome<List<T>>> all(
+      List<CompletableFuture<Outcome<T>>> started) {
+    return CompletableFuture.allOf(started.toArray(CompletableFuture<?>[]::new))
+        .thenApply(
+            done -> {
+              List<T> values = new ArrayList<>(started.size());
+              for (CompletableFuture<Outcome<T>> each : started) {
+                Outcome<Boolean> added = each.join().map(values::add);
+                if (added instanceof Outcome.Refused<Boolean> refused) {
+                  return refused.as();
+                }
+              }
+              return Outcome.done(values);
+            });
+  }
+
+  /** Scans a range. An empty level is the table's default, but with the connection's writes. */
+  Iterator<Row> scan(TableSpec table, ScanRange range, Optional<ReadLevel> wanted) {
+    boolean isInPartitionKey =
+        range.prefix().filter(key -> key.parts().size() >= table.partitionKeyColumns()).isPresent();
+    ReadLevel byDefault = ReadLevel.ofScan(table, isInPartitionKey);
+    boolean hasWritten = !Objects.requireNonNull(seen.get()).seen().equals(CausalContext.EMPTY);
+    ReadLevel level =
+        wanted
+            .map(
+                asked ->
+                    atOneMoment(
+                        table,
+                        asked,
+                        () -> page(table, range, ReadLevel.SNAPSHOT, Bytes.EMPTY, 1).header().at()))
+            .orElse(
+                byDefault.equals(ReadLevel.EVENTUAL) && hasWritten
+                    ? ReadLevel.of(Consistency.SESSION)
+                    : byDefault);
+    return new PagedRows(
+        (resume, rowsMax) -> {
+          ScanPage<ScannedRow> page = page(table, range, level, resume, rowsMax);
+          return new PagedRows.Page(Lists.transform(page.rows(), PlainRows::row), page.resume());
+        });
+  }
+
+  private ScanPage<ScannedRow> page(
+      TableSpec table, ScanRange range, ReadLevel level, Bytes resume, int rowsMax) {
+    context.requireCurrent(table);
+    ScanRequest request =
+        new ScanRequest(
+            header(Optional.of(level)),
+            table.name(),
+            range,
+            Optional.of(level),
+            new ScanRequest.Limits(rowsMax, 0),
+            token(resume));
+    ScanPage<ScannedRow> page =
+        SqlErrors.valueOf(waiter.repeat(deadline -> context.scans().apply(request)));
+    count(Stream.of(page.header().served()));
+    return page;
+  }
+
+  private static Optional<ResumeToken> token(Bytes resume) {
+    try {
+      return resume.isEmpty() ? Optional.empty() : Optional.of(ResumeToken.decode(resume));
+    } catch (FormatException e) {
+      throw new IllegalStateException("a node of this cluster has made the token", e);
+    }
+  }
+
+  /**
+   * Gives snapshots and bounded staleness the moment of the first read, or the present if that is
+   * too stale.
+   */
+  private ReadLevel atOneMoment(TableSpec table, ReadLevel level, Supplier<HlcTimestamp> snapshot) {
+    boolean isBounded = level.stalenessMax().isPresent() && Moments.check(table).isEmpty();
+    if (!isBounded && level.consistency() != Consistency.SNAPSHOT) {
+      return level;
+    } else if (moment.isEmpty()) {
+      HlcTimestamp safe = snapshot.get();
+      moment =
+          Optional.of(
+              level.allows(context.gateway().moments().age(safe))
+                  ? safe
+                  : context.node().clock().now());
+    }
+    return ReadLevel.asOf(moment.get());
+  }
+
+  private RequestHeader header(Optional<ReadLevel> level) {
+    return level.isPresent() && level.get().consistency() == Consistency.SESSION
+        ? context.newHeader().withSessionToken(Objects.requireNonNull(seen.get()))
+        : context.newHeader();
+  }
+
+  /** Puts a row at the commit, or deletes it if there is no document. */
+  void write(TableSpec table, Key key, Optional<Document> document) {
+    useForWrites(table);
+    Key first = writes.keySet().stream().findFirst().orElse(key);
+    int columns = table.partitionKeyColumns();
+    if (!first.prefix(columns).equals(key.prefix(columns))
+        || writes.size() == WriteRequest.ROWS_MAX) {
+      throw notTransactional(
+          table, "writing several partition keys, or more than 4,096 rows, in one statement");
+    }
+    writes.put(
+        key,
+        new RowWrite(
+            new KeyForm.Typed(key), document, conditions.getOrDefault(key, Condition.None.NONE)));
+  }
+
+  private void useForWrites(TableSpec table) {
+    if (written.filter(other -> other.id() != table.id()).isPresent()) {
+      throw notTransactional(table, "writing several tables in one statement");
+    }
+    written = Optional.of(table);
+  }
+
+  void commit(WriteConcern concern) {
+    if (!writes.isEmpty()) {
+      context.requireCurrent(written.orElseThrow());
+      var request =
+          new WriteRequest(
+              context.newHeader(),
+              written.orElseThrow().name(),
+              List.copyOf(writes.values()),
+              concern);
+      WriteAnswer answer =
+          SqlErrors.valueOf(
+              waiter
+                  .uncancellable()
+                  .repeat(deadline -> context.gateway().write(request, deadline)));
+      seen.updateAndGet(token -> token.after(answer));
+      count(Stream.of(answer.header().served()));
+    }
+  }
+
+  private void count(Stream<AnswerHeader.Served> servers) {
+    roundTrips +=
+        servers.anyMatch(served -> !served.region().equals(context.gateway().localRegion()))
+            ? 1
+            : 0;
+  }
+
+  static SqlException notTransactional(TableSpec table, String what) {
+    return SqlException.notSupported(what + ", because " + table.name() + " is not transactional")
+        .withHint(
+            table.placement().locality().isHomed()
+                ? "Run 'isochrone table alter " + table.name() + " --transactional'."
+                : "Use a table with homes.");
+  }
+
+  private static Optional<Document> document(ReadAnswer answer) {
+    if (!answer.siblings().isEmpty()) {
+      throw hasSiblings();
+    }
+    return answer.document();
+  }
+
+  private static Row row(ScannedRow row) {
+    return new Row(row.key(), row.document().orElseThrow(PlainRows::hasSiblings));
+  }
+
+  private static SqlException hasSiblings() {
+    return SqlState.CARDINALITY_VIOLATION
+        .error("a row has concurrent versions from several regions")
+        .withHint("Read them with 'isochrone get', and put the row that replaces them.");
+  }
+}

@@ -1,0 +1,148 @@
+package dev.isochrone.zone.sql;
+
+import dev.isochrone.model.Region;
+import dev.isochrone.model.access.Action;
+import dev.isochrone.model.access.Target;
+import dev.isochrone.model.key.Key;
+import dev.isochrone.model.key.KeyTuple;
+import dev.isochrone.model.request.ReadLevel;
+import dev.isochrone.model.scan.ScanRange;
+import dev.isochrone.model.table.TableName;
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.server.access.Caller;
+import dev.isochrone.server.access.Demand;
+import dev.isochrone.server.audit.AuditLevel;
+import dev.isochrone.sql.store.StoreTransaction.Guard;
+import dev.isochrone.zone.grpc.RowDemands;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+
+/**
+ * Checks and audits what a statement does to rows, as the same request of gRPC. Used by one thread
+ * at a time.
+ *
+ * <p>An index or an owned sequence takes the grants of its table. Its writes and guarded reads only
+ * serve writes of that table's rows, which are checked and recorded. So any right to write there
+ * suffices, and they leave no record.
+ *
+ * @param admitted a table for which the caller's request of gRPC has been checked already
+ */
+public record TableGrants(StoreContext context, Caller caller, Optional<TableName> admitted) {
+  private static final String DETAIL = "sql";
+
+  /** Grants for a connection of SQL. */
+  public TableGrants(StoreContext context, Caller caller) {
+    this(context, caller, Optional.empty());
+  }
+
+  boolean canSee(TableSpec table) {
+    return caller.meets(Demand.toSee(demands().table(table)));
+  }
+
+  /** A lock holds up the row's writers, so only a writer may take it. */
+  void get(TableSpec table, List<Key> keys, Guard guard, ReadLevel level) {
+    if (isImplied(table, guard != Guard.NONE)) {
+      return;
+    }
+    Demand read = onRows(Action.READ, AuditLevel.ALL, table, keys);
+    admit("Data/Get", at(level, read));
+    if (guard == Guard.LOCK && !mayWrite(read.target())) {
+      admit("Data/Put", onRows(Action.WRITE, AuditLevel.ALL, table, keys));
+    }
+  }
+
+  void scan(TableSpec table, ScanRange range, Guard guard, ReadLevel level) {
+    if (!isImplied(table, guard != Guard.NONE)) {
+      Target target = target(table, () -> context.homes(table, range));
+      admit(
+          "Data/Scan",
+          at(
+              level,
+              new Demand(Set.of(Action.READ), target, AuditLevel.ALL, max -> List.of(), DETAIL)));
+    }
+  }
+
+  void put(TableSpec table, List<Key> keys) {
+    if (!isImplied(table, /* isForWrite= */ true)) {
+      admit("Data/Put", onRows(Action.WRITE, AuditLevel.WRITES, table, keys));
+    }
+  }
+
+  void delete(TableSpec table, Key key) {
+    if (!isImplied(table, /* isForWrite= */ true)) {
+      admit("Data/Delete", onRows(Action.DELETE, AuditLevel.WRITES, table, List.of(key)));
+    }
+  }
+
+  private boolean isImplied(TableSpec table, boolean isForWrite) {
+    if (admitted.isPresent() && admitted.get().equals(table.visibleName())) {
+      return true;
+    } else if (!isForWrite || table.attributes().links().owner().isEmpty()) {
+      return false;
+    }
+    Target all = demands().table(table);
+    return mayWrite(all)
+        || all.homes().get().stream()
+            .anyMatch(home -> mayWrite(Target.of(table, () -> Set.of(home))));
+  }
+
+  private boolean mayWrite(Target rows) {
+    return caller.meets(Demand.toInspect(Action.WRITE).on(rows))
+        || caller.meets(Demand.toInspect(Action.DELETE).on(rows));
+  }
+
+  private Demand onRows(Action action, AuditLevel level, TableSpec table, List<Key> keys) {
+    List<Key> audited = table.attributes().links().isInternal() ? List.of() : keys;
+    return new Demand(
+        Set.of(action),
+        target(table, () -> homes(table, keys)),
+        level,
+        max -> audited.stream().limit(max).map(KeyTuple::encode).toList(),
+        DETAIL);
+  }
+
+  private Set<Region> homes(TableSpec table, List<Key> keys) {
+    return keys.stream()
+        .flatMap(key -> context.place(table, key).toOptional().stream())
+        .map(place -> place.home().region())
+        .collect(Collectors.toSet());
+  }
+
+  /** An entry of an index can tell of a row with any home, unless both have theirs by one rule. */
+  private Target target(TableSpec table, Supplier<Set<Region>> ownHomes) {
+    return Target.of(
+        table,
+        () -> {
+          TableSpec owner = demands().ownerOf(table);
+          Set<Region> own =
+              owner.placement().locality().isHomed()
+                      && (owner.id() == table.id() || sharesHomes(table, owner))
+                  ? ownHomes.get()
+                  : Set.of();
+          return own.isEmpty() ? context.directory().homes(owner) : own;
+        });
+  }
+
+  private boolean sharesHomes(TableSpec index, TableSpec table) {
+    Set<Integer> moved = context.directory().overrides().byTable().keySet();
+    return index.placement().rule().equals(table.placement().rule())
+        && !index.placement().rule().columns().isEmpty()
+        && !moved.contains(index.id())
+        && !moved.contains(table.id());
+  }
+
+  private Demand at(ReadLevel level, Demand present) {
+    return level.moment().map(moment -> demands().asOf(present, moment)).orElse(present);
+  }
+
+  private void admit(String call, Demand demand) {
+    SqlErrors.require(caller.admit(call, demand));
+  }
+
+  public RowDemands demands() {
+    return new RowDemands(context.directory(), caller.clock());
+  }
+}

@@ -1,0 +1,90 @@
+package dev.isochrone.zone.sql;
+
+import dev.isochrone.hlc.Ticker;
+import dev.isochrone.hlc.TimeLimit;
+import dev.isochrone.model.refusal.Outcome;
+import dev.isochrone.model.refusal.Refusal;
+import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.model.refusal.RefusalKind;
+import dev.isochrone.sql.error.SqlState;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Predicate;
+
+/**
+ * Blocks the thread of a connection until the node has an answer.
+ *
+ * @param checkCancelled called during waits; throws to end them
+ */
+public record Waiter(Ticker ticker, Runnable checkCancelled) {
+  /** How long a request is repeated while its servers elect a leader or can't be reached. */
+  private static final Duration ATTEMPTS_MAX = Duration.ofSeconds(10);
+
+  private static final long POLL_MILLIS = 20;
+
+  /** One attempt of a request. */
+  @FunctionalInterface
+  public interface Attempt<T> {
+    CompletableFuture<Outcome<T>> start(TimeLimit deadline);
+  }
+
+  /** The same for work that must end with its outcome, such as a commit. */
+  public Waiter uncancellable() {
+    return new Waiter(ticker, () -> {});
+  }
+
+  public TimeLimit deadline() {
+    return TimeLimit.in(ATTEMPTS_MAX, ticker);
+  }
+
+  public <T> T await(CompletableFuture<T> future) {
+    while (!isDoneSoon(future)) {
+      checkCancelled.run();
+    }
+    return future.join();
+  }
+
+  /** Repeats a request while it has had no effect, and may succeed later. */
+  public <T> Outcome<T> repeat(Attempt<T> attempt) {
+    return repeat(deadline(), Waiter::isTransient, attempt);
+  }
+
+  /** Repeats a request while its refusal is worth it, and there is time. */
+  public <T> Outcome<T> repeat(
+      TimeLimit deadline, Predicate<Refusal> isWorthIt, Attempt<T> attempt) {
+    while (true) {
+      Outcome<T> outcome = await(attempt.start(deadline));
+      if (!(outcome instanceof Outcome.Refused<T> refused)
+          || !isWorthIt.test(refused.refusal())
+          || deadline.remaining().toMillis() < 5 * POLL_MILLIS) {
+        return outcome;
+      }
+      boolean unused = isDoneSoon(new CompletableFuture<>());
+      checkCancelled.run();
+    }
+  }
+
+  /** No other node will do for a caller that is outside a residency domain. */
+  public static boolean isTransient(Refusal refusal) {
+    return refusal.kind() == RefusalKind.LATER
+        || (refusal.kind() == RefusalKind.ELSEWHERE
+            && (refusal.code() != RefusalCode.NOT_HOME || refusal.endpoint().isEmpty()));
+  }
+
+  private static boolean isDoneSoon(CompletableFuture<?> future) {
+    try {
+      future.get(POLL_MILLIS, TimeUnit.MILLISECONDS);
+      return true;
+    } catch (TimeoutException e) {
+      return false;
+    } catch (ExecutionException e) {
+      throw new IllegalStateException("a request of SQL failed", e);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw SqlState.ADMIN_SHUTDOWN.error("the node is stopping");
+    }
+  }
+}
