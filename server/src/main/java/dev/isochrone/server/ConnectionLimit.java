@@ -95,7 +95,7 @@ public final class ConnectionLimit {
   }
 
   /** Registers the metrics of the port. */
-  void bind(MeterRegistry registry) {
+  public void bind(MeterRegistry registry) {
     Gauge.builder("isochrone_connections", this, ConnectionLimit::open)
         .description("Open connections of callers")
         .tag("port", port)

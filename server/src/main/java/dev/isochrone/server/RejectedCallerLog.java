@@ -6,7 +6,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /** Limits the log to one line per minute for each rejected caller. Thread-safe. */
-final class RejectedCallerLog {
+public final class RejectedCallerLog {
   private static final Duration LOG_INTERVAL = Duration.ofMinutes(1);
 
   /**
@@ -17,12 +17,12 @@ final class RejectedCallerLog {
   private final Ticker ticker;
   private final Map<String, Long> loggedNanos = new LinkedHashMap<>();
 
-  RejectedCallerLog(Ticker ticker) {
+  public RejectedCallerLog(Ticker ticker) {
     this.ticker = ticker;
   }
 
   /** Whether to log this rejection of the caller. */
-  synchronized boolean shouldLog(String caller) {
+  public synchronized boolean shouldLog(String caller) {
     long now = ticker.nanos();
     Long loggedAt = loggedNanos.get(caller);
     if (loggedAt != null && now - loggedAt < LOG_INTERVAL.toNanos()) {

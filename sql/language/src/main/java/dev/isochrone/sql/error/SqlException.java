@@ -20,7 +20,8 @@ public final class SqlException extends RuntimeException {
     SCHEMA,
     TABLE,
     COLUMN,
-    CONSTRAINT
+    CONSTRAINT,
+    ROUTINE
   }
 
   private final SqlState state;

@@ -1,0 +1,198 @@
+package dev.isochrone.sql.session;
+
+import dev.isochrone.sql.bind.Resolver;
+import dev.isochrone.sql.error.SqlException;
+import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.schema.Column;
+import dev.isochrone.sql.schema.Table;
+import dev.isochrone.sql.syntax.Control;
+import dev.isochrone.sql.syntax.Write;
+import dev.isochrone.sql.type.Cast;
+import dev.isochrone.sql.type.Casts;
+import dev.isochrone.sql.write.Defaults;
+import dev.isochrone.sql.write.RowWriter;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/** {@code COPY ... FROM STDIN}, which inserts its rows in batches. */
+final class CopyIn {
+  private static final int BATCH_ROWS_MAX = 4_000;
+  private static final int BATCH_BYTES_MAX = 2 << 20;
+
+  /**
+   * A column that the data has.
+   *
+   * @param fit applies the type's modifier
+   */
+  private record Target(int position, Column column, Cast fit) {}
+
+  private final SessionContext context;
+  private final Table table;
+  private final List<Target> targets = new ArrayList<>();
+  private final List<Integer> omitted = new ArrayList<>();
+  private final CopyFormat format;
+  private final RowWriter writer;
+  private final Defaults defaults;
+  private List<@Nullable Object[]> batch = new ArrayList<>();
+  private long batchBytes;
+  private long rows;
+
+  CopyIn(Control.CopyIn copy, SessionContext context) {
+    if (!(new Resolver(context.library(), context).relation(copy.table()) instanceof Table found)) {
+      throw SqlState.WRONG_OBJECT_TYPE.error(
+          "cannot copy to \"%s\", which is not a table", copy.table());
+    }
+    List<String> all = found.columns().stream().map(Column::name).toList();
+    List<String> names =
+        copy.columns().isEmpty() ? all : copy.columns().stream().map(Write.Target::name).toList();
+    for (String name : names) {
+      if (!all.contains(name)) {
+        throw SqlState.UNDEFINED_COLUMN.error(
+            "column \"%s\" of relation \"%s\" does not exist", name, found.name());
+      } else if (names.indexOf(name) != names.lastIndexOf(name)) {
+        throw SqlState.DUPLICATE_COLUMN.error("column \"%s\" specified more than once", name);
+      }
+      Column column = found.columns().get(all.indexOf(name));
+      Cast fit =
+          Casts.find(column.type().withoutModifier(), column.type(), Casts.Use.ASSIGNMENT)
+              .orElseThrow();
+      targets.add(new Target(all.indexOf(name), column, fit));
+    }
+    IntStream.range(0, all.size()).filter(i -> !names.contains(all.get(i))).forEach(omitted::add);
+    this.context = context;
+    this.table = found;
+    this.format = CopyFormat.of(copy.options(), names, /* isIn= */ true);
+    this.writer = new RowWriter(context.library(), context);
+    this.defaults = new Defaults(context.library(), context);
+  }
+
+  /** Returns the number of rows. */
+  long run(Client client) {
+    boolean isBinary = format.kind() == CopyFormat.Kind.BINARY;
+    client.beginCopyIn(isBinary, targets.size());
+    CopyData data = new CopyData(client);
+    CopyLines lines = new CopyLines(data, format);
+    if (isBinary) {
+      readBinaryHeader(data);
+    } else if (format.header() != CopyFormat.Header.NONE) {
+      readHeader(lines);
+    }
+    while (readRow(() -> isBinary ? readBinary(data) : readText(lines))) {
+      context.checkCancelled();
+      batchBytes += data.endRow();
+      if (batch.size() >= BATCH_ROWS_MAX || batchBytes >= BATCH_BYTES_MAX) {
+        insertBatch();
+      }
+    }
+    data.skipRest();
+    insertBatch();
+    writer.finish();
+    return rows;
+  }
+
+  private boolean readRow(BooleanSupplier read) {
+    try {
+      return read.getAsBoolean();
+    } catch (SqlException e) {
+      throw e.fields().containsKey(SqlException.Field.WHERE)
+          ? e
+          : e.with(SqlException.Field.WHERE, where());
+    }
+  }
+
+  private String where() {
+    return "COPY %s, line %s"
+        .formatted(table.name(), rows + (format.header() == CopyFormat.Header.NONE ? 1 : 2));
+  }
+
+  private void insertBatch() {
+    if (!batch.isEmpty()) {
+      var unused = writer.insert(table, batch);
+      batch = new ArrayList<>();
+      batchBytes = 0;
+    }
+  }
+
+  private void readHeader(CopyLines lines) {
+    List<String> names = targets.stream().map(target -> target.column().name()).toList();
+    if (lines.next()
+        && format.header() == CopyFormat.Header.MATCH
+        && !names.equals(lines.fields(names.size()))) {
+      throw SqlState.BAD_COPY_FILE_FORMAT.error(
+          "the header line does not name the columns %s", String.join(", ", names));
+    }
+  }
+
+  private boolean readText(CopyLines lines) {
+    if (!lines.next()) {
+      return false;
+    }
+    List<@Nullable String> fields = lines.fields(targets.size());
+    if (fields.size() > targets.size()) {
+      throw SqlState.BAD_COPY_FILE_FORMAT.error("extra data after last expected column");
+    }
+    addRow(
+        (index, column) -> {
+          if (index == fields.size()) {
+            throw SqlState.BAD_COPY_FILE_FORMAT.error(
+                "missing data for column \"%s\"", column.name());
+          }
+          String text = fields.get(index);
+          return text == null ? null : column.type().parse(text, context);
+        });
+    return true;
+  }
+
+  private static void readBinaryHeader(CopyData data) {
+    // The upper half of the flags changes the format.
+    if (!data.readBytes(CopyFormat.SIGNATURE.length()).equals(CopyFormat.SIGNATURE)
+        || data.readInt(4) >>> 16 != 0) {
+      throw SqlState.BAD_COPY_FILE_FORMAT.error("COPY file signature not recognized");
+    }
+    data.readBytes(data.readInt(4));
+  }
+
+  private boolean readBinary(CopyData data) {
+    int count = data.peek() == CopyData.END ? -1 : data.readInt(2);
+    if (count == -1) {
+      if (data.peek() != CopyData.END) {
+        throw SqlState.BAD_COPY_FILE_FORMAT.error("received copy data after EOF marker");
+      }
+      return false;
+    } else if (count != targets.size()) {
+      throw SqlState.BAD_COPY_FILE_FORMAT.error(
+          "row field count is %s, expected %s", count, targets.size());
+    }
+    addRow(
+        (index, column) -> {
+          int length = data.readInt(4);
+          return length == -1 ? null : column.type().decode(data.readBytes(length), context);
+        });
+    return true;
+  }
+
+  private void addRow(FieldReader fields) {
+    @Nullable Object[] row = new Object[table.columns().size()];
+    for (int i = 0; i < targets.size(); i++) {
+      Target target = targets.get(i);
+      try {
+        Object value = fields.read(i, target.column());
+        row[target.position()] = value == null ? null : target.fit().apply(value, context);
+      } catch (SqlException e) {
+        throw e.with(SqlException.Field.WHERE, where() + ", column " + target.column().name());
+      }
+    }
+    for (int position : omitted) {
+      row[position] = defaults.of(table, position);
+    }
+    batch.add(row);
+    rows++;
+  }
+
+  private interface FieldReader {
+    @Nullable Object read(int index, Column column);
+  }
+}

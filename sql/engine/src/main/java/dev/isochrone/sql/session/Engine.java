@@ -1,0 +1,75 @@
+package dev.isochrone.sql.session;
+
+import dev.isochrone.hlc.PhysicalClock;
+import dev.isochrone.hlc.Ticker;
+import dev.isochrone.sql.catalog.Catalog;
+import dev.isochrone.sql.function.Routines;
+import dev.isochrone.sql.plan.Context;
+import dev.isochrone.sql.plan.Library;
+import dev.isochrone.sql.schema.Schema;
+import dev.isochrone.sql.store.Store;
+import dev.isochrone.sql.store.StoreTransaction;
+import dev.isochrone.sql.store.StoredTables;
+import dev.isochrone.sql.write.Sequences;
+import java.time.Instant;
+import java.util.Map;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/** What the sessions of a node share. Thread-safe. */
+public final class Engine {
+  private final PhysicalClock clock;
+  private final Ticker ticker;
+  private final LongSupplier random;
+  private final Library library = Catalog.library(Routines.BUILT_IN.with(new Sequences()::define));
+  private volatile @Nullable Schema schema;
+
+  /**
+   * Creates an engine.
+   *
+   * @param random thread-safe and secure
+   */
+  public Engine(PhysicalClock clock, Ticker ticker, LongSupplier random) {
+    this.clock = clock;
+    this.ticker = ticker;
+    this.random = random;
+  }
+
+  public Library library() {
+    return library;
+  }
+
+  public Ticker ticker() {
+    return ticker;
+  }
+
+  public LongSupplier random() {
+    return random;
+  }
+
+  /** A context with the default settings, for a transaction that no session runs. */
+  public Context context(Store store, StoreTransaction transaction) {
+    return new SessionContext(
+        store, this, new Settings("", Map.of()), () -> transaction, (notice, isWarning) -> {});
+  }
+
+  Instant now() {
+    return Instant.ofEpochMilli(clock.millis());
+  }
+
+  @SuppressWarnings("ReferenceEquality") // A store returns the same object until a table changes.
+  Schema schemaOf(StoredTables tables) {
+    Schema known = schema;
+    if (known != null && known.stored() == tables) {
+      return known;
+    }
+    synchronized (this) { // After a change, all sessions arrive here together.
+      known = schema;
+      if (known == null || known.stored() != tables) {
+        known = Schema.of(tables);
+        schema = known;
+      }
+      return known;
+    }
+  }
+}

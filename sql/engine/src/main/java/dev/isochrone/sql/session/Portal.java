@@ -1,0 +1,151 @@
+package dev.isochrone.sql.session;
+
+import static java.util.Objects.requireNonNull;
+
+import dev.isochrone.sql.error.SqlException;
+import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.plan.Memory;
+import dev.isochrone.sql.plan.ResultColumn;
+import dev.isochrone.sql.syntax.Control;
+import java.util.ArrayDeque;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.Deque;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** A statement with its parameters, from which a client takes rows. A cursor is a portal, too. */
+public final class Portal {
+  private final Prepared prepared;
+  private final @Nullable Object[] parameters;
+  private final Formats formats;
+  private final Optional<List<ResultColumn>> columns;
+  private @Nullable Output output;
+
+  /** Rows that were read ahead. After them comes the failure, or the rest of the output. */
+  private final Deque<@Nullable Object[]> ahead = new ArrayDeque<>(1);
+
+  private @Nullable SqlException failure;
+  private long bytesAhead;
+
+  Portal(
+      Prepared prepared,
+      @Nullable Object[] parameters,
+      Formats formats,
+      Optional<List<ResultColumn>> columns) {
+    this.prepared = prepared;
+    this.parameters = parameters;
+    this.formats = formats;
+    this.columns = columns;
+  }
+
+  public String text() {
+    return prepared.text();
+  }
+
+  public Optional<List<ResultColumn>> columns() {
+    return columns;
+  }
+
+  public Formats formats() {
+    return formats;
+  }
+
+  /** Whether its text has no statement. */
+  public boolean isEmpty() {
+    return prepared.statement().isEmpty();
+  }
+
+  public boolean isCopyIn() {
+    return prepared.statement().orElse(null) instanceof Control.CopyIn;
+  }
+
+  Prepared prepared() {
+    return prepared;
+  }
+
+  @Nullable Object[] parameters() {
+    return parameters;
+  }
+
+  boolean isStarted() {
+    return output != null;
+  }
+
+  void start(Output started) {
+    output = started;
+  }
+
+  String tag(long returned) {
+    return requireNonNull(output).tag().apply(returned);
+  }
+
+  /** Returns null after the last row. */
+  @Nullable Object @Nullable [] next() {
+    if (!ahead.isEmpty()) {
+      @Nullable Object[] row = ahead.remove();
+      bytesAhead -= sizeOf(row);
+      return row;
+    } else if (failure != null) {
+      throw failure;
+    }
+    return pull();
+  }
+
+  private @Nullable Object @Nullable [] pull() {
+    Iterator<@Nullable Object[]> rows = requireNonNull(output).rows();
+    boolean isIntact = false;
+    try {
+      @Nullable Object[] row = rows.hasNext() ? rows.next() : null;
+      isIntact = true;
+      return row;
+    } finally {
+      if (!isIntact) {
+        abandon(
+            SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE.error(
+                "the cursor has failed, and cannot be run"));
+      }
+    }
+  }
+
+  long bytesAhead() {
+    return bytesAhead;
+  }
+
+  /**
+   * Reads rows ahead while they fit. An error in a row waits until the client arrives at that row.
+   *
+   * @return whether the output has ended
+   */
+  boolean readAhead(long bytesMax) {
+    try {
+      while (bytesAhead <= bytesMax) {
+        @Nullable Object[] row = pull();
+        if (row == null) {
+          return true;
+        }
+        ahead.add(row);
+        bytesAhead += sizeOf(row);
+      }
+      return false;
+    } catch (SqlException e) {
+      if (!e.state().code().startsWith("2")) { // It concerns the transaction, not the data.
+        throw e;
+      }
+      abandon(e);
+      return true;
+    }
+  }
+
+  /** Stops reading the output. The client gets the reason after the rows that were read ahead. */
+  void abandon(SqlException reason) {
+    failure = reason;
+    output = new Output(Collections.emptyIterator(), requireNonNull(output).tag());
+  }
+
+  private static long sizeOf(@Nullable Object[] row) {
+    return Memory.sizeOf(Arrays.asList(row));
+  }
+}

@@ -1,0 +1,91 @@
+package dev.isochrone.sql.session;
+
+import dev.isochrone.sql.error.SqlState;
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/** The portals and cursors of a session. The unnamed portal has the name "". */
+final class Portals {
+  static final int COUNT_MAX = 1_000;
+
+  /**
+   * An open portal.
+   *
+   * @param mark see {@link Transactions#mark}
+   * @param isHeld whether it outlives a commit
+   * @param bytes the size of its name, text and parameters
+   */
+  record Open(Portal portal, long mark, boolean isHeld, long bytes) {}
+
+  private final Map<String, Open> byName = new LinkedHashMap<>();
+  private final long bytesMax;
+
+  /**
+   * Creates the empty set.
+   *
+   * @param bytesMax limits both the parameters and the rows that all portals hold
+   */
+  Portals(long bytesMax) {
+    this.bytesMax = bytesMax;
+  }
+
+  Portal get(String name) {
+    Open open = byName.get(name);
+    if (open == null) {
+      throw SqlState.INVALID_CURSOR_NAME.error("cursor \"%s\" does not exist", name);
+    }
+    return open.portal();
+  }
+
+  void add(String name, Open open) {
+    if (!name.isEmpty()) {
+      if (byName.containsKey(name)) {
+        throw SqlState.DUPLICATE_CURSOR.error("cursor \"%s\" already exists", name);
+      } else if (byName.size() >= COUNT_MAX
+          || byName.values().stream().mapToLong(Open::bytes).sum() + open.bytes() > bytesMax) {
+        throw SqlState.PROGRAM_LIMIT_EXCEEDED
+            .error(
+                "a session has at most %s open cursors with %s bytes of text and parameters",
+                COUNT_MAX, bytesMax)
+            .withHint("CLOSE those that are no longer needed.");
+      }
+    }
+    byName.put(name, open);
+  }
+
+  void close(String name) {
+    byName.remove(name);
+  }
+
+  void closeSince(long mark) {
+    byName.values().removeIf(open -> open.mark() >= mark);
+  }
+
+  /** Prepares for a commit. */
+  void keepHeld() {
+    byName.values().removeIf(open -> !open.isHeld());
+    drain();
+  }
+
+  /** Reads the remaining rows of all started portals into memory. */
+  void drain() {
+    long bytesFree = bytesMax;
+    for (Open open : byName.values()) {
+      bytesFree -= open.portal().bytesAhead();
+    }
+    for (Open open : byName.values()) {
+      Portal portal = open.portal();
+      bytesFree += portal.bytesAhead();
+      if (portal.isStarted() && !portal.readAhead(Math.max(bytesFree, portal.bytesAhead()))) {
+        portal.abandon(
+            SqlState.OUT_OF_MEMORY
+                .error(
+                    "the rest of this cursor did not fit into %s MiB when a later statement ran",
+                    bytesMax >> 20)
+                .withHint(
+                    "Run the other statements on another connection, or fetch all rows first."));
+      }
+      bytesFree -= portal.bytesAhead();
+    }
+  }
+}

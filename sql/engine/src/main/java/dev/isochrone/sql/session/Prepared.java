@@ -1,0 +1,90 @@
+package dev.isochrone.sql.session;
+
+import dev.isochrone.sql.error.SqlException;
+import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.plan.Command;
+import dev.isochrone.sql.plan.ResultColumn;
+import dev.isochrone.sql.schema.Schema;
+import dev.isochrone.sql.syntax.Statement;
+import dev.isochrone.sql.type.Type;
+import java.util.List;
+import java.util.Optional;
+
+/** A parsed statement with its plan. Its types never change; its plan follows the schema. */
+public final class Prepared {
+  /**
+   * What planning a statement yields.
+   *
+   * @param command that of a query or write, also within {@code DECLARE} or {@code COPY}
+   */
+  record Plan(
+      List<Type> parameterTypes, Optional<List<ResultColumn>> columns, Optional<Command> command) {}
+
+  /** What a plan depends on. Schemas are equal only if they are the same object. */
+  record Basis(Schema schema, List<String> searchPath) {}
+
+  private final String text;
+  private final Optional<Statement> statement;
+  private Plan plan;
+  private Basis basis;
+
+  Prepared(String text, Optional<Statement> statement, Plan plan, Basis basis) {
+    this.text = text;
+    this.statement = statement;
+    this.plan = plan;
+    this.basis = basis;
+  }
+
+  public String text() {
+    return text;
+  }
+
+  public List<Type> parameterTypes() {
+    return plan.parameterTypes();
+  }
+
+  /** Empty if it returns no rows. */
+  public Optional<List<ResultColumn>> columns() {
+    return plan.columns();
+  }
+
+  /** Empty if the text has no statement. */
+  Optional<Statement> statement() {
+    return statement;
+  }
+
+  Command command() {
+    return plan.command().orElseThrow();
+  }
+
+  /** A plan without a command depends on cursors and other statements, and costs nothing. */
+  boolean isCurrent(Basis now) {
+    return basis.equals(now) && (plan.command().isPresent() || plan.columns().isEmpty());
+  }
+
+  void replace(Plan next, Basis now) {
+    if (!shape(next).equals(shape(plan))) {
+      // Drivers prepare the statement again if they see this state and routine.
+      throw SqlState.FEATURE_NOT_SUPPORTED
+          .error("cached plan must not change result type")
+          .with(SqlException.Field.ROUTINE, "RevalidateCachedQuery");
+    }
+    plan = next;
+    basis = now;
+  }
+
+  private static Optional<List<String>> shape(Plan plan) {
+    return plan.columns()
+        .map(
+            columns ->
+                columns.stream()
+                    .map(
+                        column ->
+                            column.type().oid()
+                                + " "
+                                + column.type().modifier()
+                                + " "
+                                + column.name())
+                    .toList());
+  }
+}

@@ -1,0 +1,168 @@
+package dev.isochrone.sql.session;
+
+import dev.isochrone.sql.dml.Commands;
+import dev.isochrone.sql.error.SqlException;
+import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.plan.Command;
+import dev.isochrone.sql.plan.ResultColumn;
+import dev.isochrone.sql.syntax.Control;
+import dev.isochrone.sql.syntax.Definition;
+import dev.isochrone.sql.syntax.Parser;
+import dev.isochrone.sql.syntax.Statement;
+import dev.isochrone.sql.type.Type;
+import dev.isochrone.sql.type.Types;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Plans the statements of a session, and keeps those that it prepares. The unnamed one has the name
+ * "".
+ */
+final class PreparedStatements {
+  static final int COUNT_MAX = 10_000;
+  private static final long CHARACTERS_MAX = 2L * Parser.CHARACTERS_MAX;
+
+  private final SessionContext context;
+  private final Portals portals;
+  private final Map<String, Prepared> byName = new HashMap<>();
+  private long characters;
+
+  /** What the names that have changed in this request meant before it. */
+  private final Map<String, Optional<Prepared>> before = new HashMap<>();
+
+  PreparedStatements(SessionContext context, Portals portals) {
+    this.context = context;
+    this.portals = portals;
+  }
+
+  /**
+   * Plans a statement, and does not keep it.
+   *
+   * @param parameterTypes {@code unknown} for those to infer
+   */
+  Prepared plan(String text, Optional<Statement> statement, List<Type> parameterTypes) {
+    Prepared.Basis basis = basis();
+    return new Prepared(text, statement, plan(statement.orElse(null), parameterTypes), basis);
+  }
+
+  /** Plans a statement again if the schema or the search path have changed. */
+  void refresh(Prepared prepared) {
+    Prepared.Basis basis = basis();
+    if (!prepared.isCurrent(basis)) {
+      List<Type> types = // An enum may have new labels.
+          prepared.parameterTypes().stream()
+              .map(type -> basis.schema().type(type.oid()).orElse(type))
+              .toList();
+      prepared.replace(plan(prepared.statement().orElse(null), types), basis);
+    }
+  }
+
+  private Prepared.Basis basis() {
+    return new Prepared.Basis(context.schema(), context.searchPath());
+  }
+
+  private Prepared.Plan plan(@Nullable Statement statement, List<Type> types) {
+    if (statement instanceof Control.Declare declare) {
+      return planCommand(declare.query(), types, /* returnsRows= */ false);
+    } else if (statement instanceof Control.CopyOut copy) {
+      return planCommand(copy.query(), types, /* returnsRows= */ false);
+    } else if (statement == null
+        || statement instanceof Control
+        || statement instanceof Definition) {
+      return new Prepared.Plan(types, columns(statement), Optional.empty());
+    }
+    return planCommand(statement, types, /* returnsRows= */ true);
+  }
+
+  private Prepared.Plan planCommand(Statement statement, List<Type> types, boolean returnsRows) {
+    Command command = Commands.plan(context.library(), context, statement, types);
+    return new Prepared.Plan(
+        command.parameterTypes(),
+        returnsRows ? command.columns() : Optional.empty(),
+        Optional.of(command));
+  }
+
+  private Optional<List<ResultColumn>> columns(@Nullable Statement statement) {
+    if (statement instanceof Control.Show show) {
+      return Optional.of(
+          show.name()
+              .map(name -> Stream.of(Settings.spelling(name)))
+              .orElseGet(() -> Stream.of("name", "setting", "description"))
+              .map(name -> new ResultColumn(name, Types.TEXT, 0, 0))
+              .toList());
+    } else if (statement instanceof Control.Fetch fetch && !fetch.isMove()) {
+      return portals.get(fetch.cursor()).columns();
+    } else if (statement instanceof Control.Execute execute) {
+      Prepared prepared = get(execute.name());
+      if (prepared.statement().orElse(null) instanceof Control) {
+        throw SqlException.notSupported("EXECUTE of a statement that is no query or write");
+      }
+      refresh(prepared);
+      return prepared.columns();
+    }
+    return Optional.empty();
+  }
+
+  Prepared get(String name) {
+    Prepared prepared = byName.get(name);
+    if (prepared == null) {
+      throw SqlState.INVALID_SQL_STATEMENT_NAME.error(
+          "prepared statement \"%s\" does not exist", name);
+    }
+    return prepared;
+  }
+
+  void add(String name, Prepared prepared) {
+    if (byName.containsKey(name)) {
+      throw SqlState.DUPLICATE_PREPARED_STATEMENT.error(
+          "prepared statement \"%s\" already exists", name);
+    } else if (!name.isEmpty() // The unnamed statement can always run DEALLOCATE.
+        && (byName.size() >= COUNT_MAX || characters + size(name, prepared) > CHARACTERS_MAX)) {
+      throw SqlState.PROGRAM_LIMIT_EXCEEDED
+          .error(
+              "a session has at most %s prepared statements with %s characters",
+              COUNT_MAX, CHARACTERS_MAX)
+          .withHint("DEALLOCATE those that are no longer needed.");
+    }
+    before.putIfAbsent(name, Optional.empty());
+    put(name, Optional.of(prepared));
+  }
+
+  void remove(String name) {
+    Prepared removed = byName.get(name);
+    if (removed != null) {
+      if (!before.remove(name, Optional.empty())) {
+        before.putIfAbsent(name, Optional.of(removed));
+      }
+      put(name, Optional.empty());
+    }
+  }
+
+  void removeNamed() {
+    List.copyOf(byName.keySet()).stream().filter(name -> !name.isEmpty()).forEach(this::remove);
+  }
+
+  void beginRequest() {
+    before.clear();
+  }
+
+  void undoRequest() {
+    before.forEach(this::put);
+    before.clear();
+  }
+
+  private void put(String name, Optional<Prepared> prepared) {
+    Prepared old = prepared.isPresent() ? byName.put(name, prepared.get()) : byName.remove(name);
+    characters += size(name, prepared.orElse(null)) - size(name, old);
+  }
+
+  private static long size(String name, @Nullable Prepared prepared) {
+    return prepared == null
+        ? 0
+        : (long) name.length() + prepared.text().length() + prepared.parameterTypes().size();
+  }
+}

@@ -1,0 +1,281 @@
+package dev.isochrone.sql.session;
+
+import com.google.common.base.Ascii;
+import dev.isochrone.sql.bind.Expressions;
+import dev.isochrone.sql.bind.Resolver;
+import dev.isochrone.sql.error.SqlException;
+import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.plan.Command;
+import dev.isochrone.sql.plan.Memory;
+import dev.isochrone.sql.plan.Result;
+import dev.isochrone.sql.syntax.Control;
+import dev.isochrone.sql.syntax.Definition;
+import dev.isochrone.sql.syntax.Names;
+import dev.isochrone.sql.syntax.Statement;
+import dev.isochrone.sql.syntax.Write;
+import dev.isochrone.sql.type.Type;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Runs a statement of any kind, up to its first row. */
+record Runner(
+    SessionContext context,
+    Client client,
+    Settings settings,
+    Transactions transactions,
+    PreparedStatements statements,
+    Portals portals) {
+
+  Output start(Prepared prepared, @Nullable Object[] parameters) {
+    statements.refresh(prepared);
+    Statement statement = prepared.statement().orElseThrow();
+    if (statement instanceof Definition definition) {
+      return Output.of(define(definition));
+    } else if (statement instanceof Control.Declare declare) {
+      return declare(declare, prepared, parameters);
+    } else if (statement instanceof Control.CopyOut copy) {
+      CopyOut out =
+          new CopyOut(copy.options(), prepared.command().columns().orElseThrow(), context);
+      return Output.of("COPY " + out.run(run(prepared, parameters).rows(), client));
+    } else if (statement instanceof Control control) {
+      return control(control);
+    }
+    Output output = Output.of(run(prepared, parameters));
+    return statement instanceof Statement.Explain
+        ? new Output(output.rows(), returned -> "EXPLAIN")
+        : output;
+  }
+
+  private Result run(Prepared prepared, @Nullable Object[] parameters) {
+    Command command = prepared.command();
+    if (command.isWrite()) {
+      transactions.checkWritable(
+          prepared.statement().orElseThrow() instanceof Write write
+              ? Ascii.toUpperCase(write.getClass().getSimpleName())
+              : "a statement that locks rows");
+    }
+    transactions.onQuery(command.isWrite(), command.isOneRead());
+    return command.run(context, parameters);
+  }
+
+  private String define(Definition definition) {
+    beginWrite("a change of the schema");
+    if (definition instanceof Definition.CreateIndex index && index.isConcurrent()) {
+      checkAlone("CREATE INDEX CONCURRENTLY");
+    }
+    long version = context.store().tables().version();
+    String tag =
+        Optional.<String>empty()
+            .orElseThrow(() -> SqlException.notSupported("DDL")); // D: Definitions.run
+    if (!(definition instanceof Definition.Truncate)
+        && context.store().tables().version() != version) {
+      transactions.onDefinition(tag);
+    }
+    return tag;
+  }
+
+  private void beginWrite(String what) {
+    transactions.checkWritable(what);
+    transactions.onQuery(/* isWrite= */ true, /* isOneRead= */ false);
+  }
+
+  private Output control(Control control) {
+    if (control instanceof Control.Show show) {
+      return new Output(show(show.name()).iterator(), returned -> "SHOW");
+    } else if (control instanceof Control.Execute execute) {
+      Prepared prepared = statements.get(execute.name());
+      return prepared.statement().isEmpty()
+          ? Output.of("EXECUTE")
+          : start(prepared, arguments(execute, prepared.parameterTypes()));
+    } else if (control instanceof Control.Fetch fetch) {
+      return fetch(fetch);
+    } else if (control instanceof Control.CopyIn copy) {
+      beginWrite("COPY FROM");
+      return Output.of("COPY " + new CopyIn(copy, context).run(client));
+    }
+    return Output.of(transact(control).or(() -> set(control)).orElseGet(() -> keepHouse(control)));
+  }
+
+  /** Returns the tag if the statement controls the transaction. */
+  private Optional<String> transact(Control control) {
+    if (control instanceof Control.Begin begin) {
+      transactions.begin(begin.modes());
+      return Optional.of(begin.tag());
+    } else if (control instanceof Control.Commit commit) {
+      return Optional.of(transactions.end(/* isCommit= */ true, commit.isChained()));
+    } else if (control instanceof Control.Rollback rollback) {
+      return Optional.of(transactions.end(/* isCommit= */ false, rollback.isChained()));
+    } else if (control instanceof Control.Savepoint savepoint) {
+      transactions.savepoint(savepoint.name());
+      return Optional.of("SAVEPOINT");
+    } else if (control instanceof Control.Release release) {
+      transactions.release(release.name());
+      return Optional.of("RELEASE");
+    } else if (control instanceof Control.RollbackTo rollback) {
+      transactions.rollBackTo(rollback.name());
+      return Optional.of("ROLLBACK");
+    }
+    return Optional.empty();
+  }
+
+  /** Returns the tag if the statement changes settings. */
+  private Optional<String> set(Control control) {
+    if (control instanceof Control.SetModes set) {
+      warnIfAlone(!set.isForSession(), "SET TRANSACTION");
+      transactions.setModes(set.modes(), set.isForSession() ? "default_" : "");
+      return Optional.of("SET");
+    } else if (control instanceof Control.Set set) {
+      warnIfAlone(set.isLocal(), "SET LOCAL");
+      if (set.values().isEmpty()) {
+        settings.reset(set.name(), set.isLocal());
+      } else {
+        settings.set(set.name(), text(set), set.isLocal());
+      }
+      return Optional.of("SET");
+    } else if (control instanceof Control.Reset reset) {
+      reset
+          .name()
+          .ifPresentOrElse(name -> settings.reset(name, /* isLocal= */ false), settings::resetAll);
+      return Optional.of("RESET");
+    }
+    return Optional.empty();
+  }
+
+  private static String text(Control.Set set) {
+    if (set.name().equals("search_path")) {
+      return set.values().stream().map(Names::quote).collect(Collectors.joining(", "));
+    } else if (set.values().size() > 1 && !set.name().equals("datestyle")) {
+      throw SqlState.INVALID_PARAMETER_VALUE.error("SET %s takes only one argument", set.name());
+    }
+    return String.join(", ", set.values());
+  }
+
+  private List<@Nullable Object[]> show(Optional<String> name) {
+    List<@Nullable Object[]> rows = new ArrayList<>();
+    if (name.isPresent()) {
+      rows.add(new Object[] {settings.get(name.get())});
+    } else {
+      settings.all().forEach((each, value) -> rows.add(new Object[] {each, value, ""}));
+    }
+    return rows;
+  }
+
+  /** Runs the remaining statements, and returns the tag. */
+  private String keepHouse(Control control) {
+    Resolver resolver = new Resolver(context.library(), context);
+    if (control instanceof Control.Prepare prepare) {
+      List<Type> types =
+          prepare.parameterTypes().stream()
+              .map(name -> resolver.type(name).withoutModifier())
+              .toList();
+      statements.add(
+          prepare.name(), statements.plan(prepare.text(), Optional.of(prepare.statement()), types));
+      return "PREPARE";
+    } else if (control instanceof Control.Deallocate deallocate) {
+      deallocate.name().ifPresent(statements::get);
+      deallocate.name().ifPresentOrElse(statements::remove, statements::removeNamed);
+      return deallocate.name().isPresent() ? "DEALLOCATE" : "DEALLOCATE ALL";
+    } else if (control instanceof Control.Close close) {
+      close.cursor().ifPresent(portals::get);
+      close.cursor().ifPresentOrElse(portals::close, () -> portals.closeSince(0));
+      return close.cursor().isPresent() ? "CLOSE CURSOR" : "CLOSE CURSOR ALL";
+    } else if (control instanceof Control.Discard discard) {
+      discard(discard.what());
+      return "DISCARD " + discard.what();
+    }
+    Control.Maintain maintain = (Control.Maintain) control;
+    if (maintain.tag().equals("VACUUM")) {
+      checkAlone("VACUUM");
+    }
+    maintain.tables().forEach(resolver::relation);
+    return maintain.tag();
+  }
+
+  private void discard(String what) {
+    if (what.equals("ALL")) {
+      checkAlone("DISCARD ALL");
+      portals.closeSince(0);
+      statements.removeNamed();
+      settings.resetAll();
+    }
+    if (what.equals("ALL") || what.equals("SEQUENCES")) {
+      context.currentValues().clear();
+    }
+  }
+
+  private @Nullable Object[] arguments(Control.Execute execute, List<Type> types) {
+    if (!types.isEmpty() && execute.arguments().size() != types.size()) {
+      throw SqlState.SYNTAX_ERROR
+          .error("wrong number of parameters for prepared statement \"%s\"", execute.name())
+          .withDetail(
+              "Expected %s parameters but got %s."
+                  .formatted(types.size(), execute.arguments().size()));
+    }
+    @Nullable Object[] values = new Object[types.size()];
+    for (int i = 0; i < values.length; i++) {
+      values[i] =
+          Expressions.over(
+                  context.library(),
+                  context,
+                  "",
+                  List.of(),
+                  execute.arguments().get(i),
+                  types.get(i),
+                  "EXECUTE parameter")
+              .evaluate(new Object[0], context);
+    }
+    return values;
+  }
+
+  private Output declare(
+      Control.Declare declare, Prepared prepared, @Nullable Object[] parameters) {
+    if (transactions.isAlone() && !declare.isWithHold()) {
+      throw Transactions.outsideBlock("DECLARE CURSOR");
+    }
+    Formats formats = declare.isBinary() ? Formats.BINARY : Formats.TEXT;
+    Portal cursor = new Portal(prepared, parameters, formats, prepared.command().columns());
+    long bytes = prepared.text().length() + Memory.sizeOf(Arrays.asList(parameters));
+    cursor.start(Output.of(run(prepared, parameters)));
+    var unused = cursor.readAhead(0); // The first row fixes the snapshot.
+    portals.add(
+        declare.name(), new Portals.Open(cursor, transactions.mark(), declare.isWithHold(), bytes));
+    return Output.of("DECLARE CURSOR");
+  }
+
+  private Output fetch(Control.Fetch fetch) {
+    Portal cursor = portals.get(fetch.cursor());
+    if (!cursor.isStarted()) {
+      throw SqlException.notSupported("FETCH from a portal that has not been executed");
+    }
+    Iterator<@Nullable Object[]> rows =
+        Stream.generate(cursor::next).limit(fetch.count()).takeWhile(Objects::nonNull).iterator();
+    if (!fetch.isMove()) {
+      return new Output(rows, returned -> "FETCH " + returned);
+    }
+    long moved = 0;
+    for (; rows.hasNext(); rows.next()) {
+      context.checkCancelled();
+      moved++;
+    }
+    return Output.of("MOVE " + moved);
+  }
+
+  private void warnIfAlone(boolean needsBlock, String what) {
+    if (needsBlock && transactions.isAlone()) {
+      context.warn(Transactions.outsideBlock(what));
+    }
+  }
+
+  private void checkAlone(String what) {
+    if (!transactions.isAlone()) {
+      throw SqlState.ACTIVE_SQL_TRANSACTION.error("%s cannot run inside a transaction block", what);
+    }
+  }
+}

@@ -1,0 +1,273 @@
+package dev.isochrone.sql.session;
+
+import dev.isochrone.sql.error.SqlException;
+import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.store.Store;
+import dev.isochrone.sql.store.StoreTransaction;
+import dev.isochrone.sql.syntax.Control;
+import dev.isochrone.sql.syntax.Definition;
+import dev.isochrone.sql.syntax.Parser;
+import dev.isochrone.sql.syntax.Statement;
+import dev.isochrone.sql.type.Environment;
+import dev.isochrone.sql.type.Type;
+import dev.isochrone.sql.type.Types;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One client's statements, in the steps of PostgreSQL's extended protocol. A request begins with
+ * {@link #beginRequest}, and ends with {@link #sync}, or with {@link #fail} after any call has
+ * thrown. Only {@link #interrupt} may come from another thread.
+ */
+public final class Session implements AutoCloseable {
+  /** How often a request runs again after conflicts. */
+  private static final int REPEATS_MAX = 10;
+
+  private final Client client;
+  private final Settings settings;
+  private final SessionContext context;
+  private final Portals portals;
+  private final Transactions transactions;
+  private final PreparedStatements statements;
+  private final Runner runner;
+
+  /** Whether a rollback would undo all that this request has done. */
+  private boolean isRepeatable;
+
+  private int repeats;
+
+  /**
+   * Opens a session.
+   *
+   * @param parameters the settings with which the client connects
+   */
+  public Session(
+      Store store, Engine engine, String user, Map<String, String> parameters, Client client) {
+    this.client = client;
+    this.settings = new Settings(user, parameters);
+    this.context =
+        new SessionContext(store, engine, settings, this::storeTransaction, client::notice);
+    this.portals = new Portals(context.bytesMax());
+    this.transactions = new Transactions(context, settings, portals);
+    this.statements = new PreparedStatements(context, portals);
+    this.runner = new Runner(context, client, settings, transactions, statements, portals);
+  }
+
+  private StoreTransaction storeTransaction() {
+    return transactions.store();
+  }
+
+  /** For reading and printing values. */
+  public Environment environment() {
+    return context;
+  }
+
+  public void beginRequest() {
+    context.forgetCancel();
+    context.onStatementReceived();
+    statements.beginRequest();
+    isRepeatable = transactions.state() == Transactions.State.IDLE;
+    repeats = 0;
+  }
+
+  /**
+   * Parses and plans a statement.
+   *
+   * @param parameterOids 0 for the types to infer
+   */
+  public void prepare(String name, String text, List<Integer> parameterOids) {
+    if (name.isEmpty()) {
+      statements.remove(name);
+    }
+    List<Statement> parsed = Parser.parse(text);
+    if (parsed.size() > 1) {
+      throw SqlState.SYNTAX_ERROR.error(
+          "cannot insert multiple commands into a prepared statement");
+    }
+    Optional<Statement> statement = parsed.stream().findFirst();
+    enter(statement);
+    statements.add(
+        name, statements.plan(text, statement, parameterOids.stream().map(this::type).toList()));
+  }
+
+  private Type type(int oid) {
+    return oid == 0
+        ? Types.UNKNOWN
+        : Types.withOid(oid)
+            .or(() -> context.schema().type(oid))
+            .orElseThrow(
+                () ->
+                    SqlException.notSupported(
+                        "the type with the OID " + Integer.toUnsignedString(oid)));
+  }
+
+  /** Returns a prepared statement, planned for the current schema. */
+  public Prepared statement(String name) {
+    Prepared prepared = statements.get(name);
+    context.onStatementReceived();
+    enter(prepared.statement());
+    statements.refresh(prepared);
+    return prepared;
+  }
+
+  public void closeStatement(String name) {
+    statements.remove(name);
+  }
+
+  /**
+   * Opens a portal.
+   *
+   * @param bytes the size of the name and the parameters
+   */
+  public void bind(
+      String name, Prepared statement, @Nullable Object[] parameters, Formats formats, int bytes) {
+    Portal portal = new Portal(statement, parameters, formats, statement.columns());
+    portals.add(
+        name,
+        new Portals.Open(
+            portal,
+            transactions.mark(),
+            /* isHeld= */ false,
+            (long) bytes + statement.text().length()));
+  }
+
+  /** Plans a statement of a simple query, which has no parameters. */
+  public Portal open(Statement statement, String text) {
+    portals.close("");
+    enter(Optional.of(statement));
+    Prepared prepared = statements.plan(text, Optional.of(statement), List.of());
+    if (!prepared.parameterTypes().isEmpty()) {
+      throw SqlState.UNDEFINED_PARAMETER.error(
+          "there is no parameter $%s", prepared.parameterTypes().size());
+    }
+    Formats formats =
+        statement instanceof Control.Fetch fetch
+            ? portals.get(fetch.cursor()).formats()
+            : Formats.TEXT;
+    return new Portal(prepared, new Object[0], formats, prepared.columns());
+  }
+
+  public Portal portal(String name) {
+    return portals.get(name);
+  }
+
+  public void closePortal(String name) {
+    portals.close(name);
+  }
+
+  /**
+   * Runs a portal, or continues it, and sends its rows.
+   *
+   * @param isLast whether the request ends after this call. An implicit transaction then commits
+   *     before the client gets the tag
+   * @return the command tag; empty if the portal stops at {@code rowsMax}
+   */
+  public Optional<String> execute(Portal portal, long rowsMax, boolean isLast) {
+    Optional<Statement> statement = portal.prepared().statement();
+    enter(statement);
+    transactions.onStatement(isLast);
+    isRepeatable &= !portal.isStarted() && isUndoneByRollback(statement.orElseThrow());
+    if (!portal.isStarted()) {
+      portal.start(runner.start(portal.prepared(), portal.parameters()));
+    } else if (portal.columns().isEmpty()) {
+      throw SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE.error(
+          "the portal has ended, and cannot be run");
+    }
+    long returned = 0;
+    for (; returned < rowsMax; returned++) {
+      @Nullable Object[] row = portal.next();
+      if (row == null) {
+        if (isLast) {
+          sync();
+        }
+        return Optional.of(portal.tag(returned));
+      }
+      context.checkCancelled();
+      client.row(row, portal.columns().orElseThrow(), portal.formats(), context);
+    }
+    return Optional.empty();
+  }
+
+  private static boolean isUndoneByRollback(Statement statement) {
+    return statement instanceof Control
+        ? statement instanceof Control.Set
+            || statement instanceof Control.Show
+            || statement instanceof Control.Execute
+        : statement instanceof Definition.Truncate || !(statement instanceof Definition);
+  }
+
+  /** Begins any step of a statement. */
+  private void enter(Optional<Statement> statement) {
+    transactions.ensureBegun();
+    if (repeats == 0) { // Repeats count towards the timeout.
+      context.startTimeout();
+    }
+    if (statement.isEmpty() || isExit(statement.get())) {
+      return;
+    } else if (transactions.state() == Transactions.State.FAILED) {
+      throw SqlState.IN_FAILED_SQL_TRANSACTION.error(
+          "current transaction is aborted, commands ignored until end of transaction block");
+    }
+    context.checkCancelled();
+  }
+
+  private static boolean isExit(Statement statement) {
+    return statement instanceof Control.Commit
+        || statement instanceof Control.Rollback
+        || statement instanceof Control.RollbackTo;
+  }
+
+  /** Commits an implicit transaction. */
+  public void sync() {
+    if (transactions.state() == Transactions.State.IMPLICIT) {
+      transactions.commit();
+      isRepeatable = false;
+    }
+  }
+
+  /** Rolls an implicit transaction back, or marks a block as failed. */
+  public void fail() {
+    transactions.fail();
+  }
+
+  /** Undoes the request if it failed by a conflict and can run again. Otherwise does nothing. */
+  public boolean prepareRepeat(SqlException error) {
+    boolean isConflict =
+        error.state() == SqlState.SERIALIZATION_FAILURE
+            || error.state() == SqlState.DEADLOCK_DETECTED;
+    if (!isConflict || !isRepeatable || repeats >= REPEATS_MAX) {
+      return false;
+    }
+    repeats++;
+    transactions.fail();
+    statements.undoRequest();
+    return true;
+  }
+
+  /** The letter of {@code ReadyForQuery}. */
+  public char status() {
+    return switch (transactions.state()) {
+      case IDLE, IMPLICIT -> 'I';
+      case BLOCK -> 'T';
+      case FAILED -> 'E';
+    };
+  }
+
+  /** Passes on the settings that the client must know, if they have changed since the last call. */
+  public void reportSettings(BiConsumer<String, String> consumer) {
+    settings.report(consumer);
+  }
+
+  /** Makes the running request fail. A reason other than 57014 also fails all later ones. */
+  public void interrupt(SqlException reason) {
+    context.interrupt(reason);
+  }
+
+  @Override
+  public void close() {
+    transactions.rollBack();
+  }
+}

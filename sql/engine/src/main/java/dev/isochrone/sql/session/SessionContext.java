@@ -1,0 +1,209 @@
+package dev.isochrone.sql.session;
+
+import dev.isochrone.sql.catalog.Catalog;
+import dev.isochrone.sql.error.SqlException;
+import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.plan.Context;
+import dev.isochrone.sql.plan.Library;
+import dev.isochrone.sql.schema.Schema;
+import dev.isochrone.sql.store.Store;
+import dev.isochrone.sql.store.StoreTransaction;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BiConsumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** A session as its statements see it. Only {@link #interrupt} may come from another thread. */
+final class SessionContext implements Context {
+  private static final long BYTES_MAX = 32 << 20;
+
+  private final Store store;
+  private final Engine engine;
+  private final Settings settings;
+  private final Supplier<StoreTransaction> transaction;
+  private final BiConsumer<SqlException, Boolean> notices;
+  private final Map<Integer, Long> currentValues = new HashMap<>();
+  private final AtomicReference<@Nullable SqlException> interruption = new AtomicReference<>();
+  private Instant statementStart;
+  private Instant transactionStart;
+  private OptionalLong deadlineNanos = OptionalLong.empty();
+
+  /**
+   * Creates a context.
+   *
+   * @param notices gets each notice, and whether it is a warning
+   */
+  SessionContext(
+      Store store,
+      Engine engine,
+      Settings settings,
+      Supplier<StoreTransaction> transaction,
+      BiConsumer<SqlException, Boolean> notices) {
+    this.store = store;
+    this.engine = engine;
+    this.settings = settings;
+    this.transaction = transaction;
+    this.notices = notices;
+    this.statementStart = engine.now();
+    this.transactionStart = statementStart;
+  }
+
+  Library library() {
+    return engine.library();
+  }
+
+  void onStatementReceived() {
+    statementStart = engine.now();
+  }
+
+  void onTransactionBegun() {
+    transactionStart = statementStart;
+  }
+
+  void startTimeout() {
+    Duration timeout = settings.statementTimeout();
+    deadlineNanos =
+        timeout.isZero()
+            ? OptionalLong.empty()
+            : OptionalLong.of(engine.ticker().nanos() + timeout.toNanos());
+  }
+
+  void stopTimeout() {
+    deadlineNanos = OptionalLong.empty();
+  }
+
+  void interrupt(SqlException reason) {
+    interruption.updateAndGet(earlier -> isFinal(earlier) ? earlier : reason);
+  }
+
+  /** A cancel that arrives between requests has no effect. */
+  void forgetCancel() {
+    if (interruption.get() != null) {
+      interruption.updateAndGet(reason -> isFinal(reason) ? reason : null);
+    }
+  }
+
+  private static boolean isFinal(@Nullable SqlException reason) {
+    return reason != null && reason.state() != SqlState.QUERY_CANCELED;
+  }
+
+  @Override
+  public void checkCancelled() {
+    SqlException reason = interruption.get();
+    if (reason != null) {
+      throw reason;
+    } else if (deadlineNanos.isPresent()
+        && engine.ticker().nanos() - deadlineNanos.getAsLong() > 0) {
+      throw SqlState.QUERY_CANCELED.error("canceling statement due to statement timeout");
+    }
+  }
+
+  @Override
+  public Store store() {
+    return store;
+  }
+
+  @Override
+  public Schema schema() {
+    return engine.schemaOf(store.tables());
+  }
+
+  @Override
+  public StoreTransaction transaction() {
+    return transaction.get();
+  }
+
+  @Override
+  public List<String> searchPath() {
+    return settings.searchPath();
+  }
+
+  @Override
+  public String user() {
+    return settings.user();
+  }
+
+  @Override
+  public Optional<String> setting(String name) {
+    return settings.find(name);
+  }
+
+  @Override
+  public Map<String, String> settings() {
+    return settings.all();
+  }
+
+  @Override
+  public void set(String name, String value, boolean isLocal) {
+    settings.set(name, value, isLocal);
+  }
+
+  @Override
+  public void notice(SqlException notice) {
+    send(notice, /* isWarning= */ notice.state() == SqlState.WARNING);
+  }
+
+  void warn(SqlException warning) {
+    send(warning, /* isWarning= */ true);
+  }
+
+  private void send(SqlException notice, boolean isWarning) {
+    String level = settings.get("client_min_messages");
+    if (!level.equals("error") && (isWarning || !level.equals("warning"))) {
+      notices.accept(notice, isWarning);
+    }
+  }
+
+  @Override
+  public Map<Integer, Long> currentValues() {
+    return currentValues;
+  }
+
+  @Override
+  public long bytesMax() {
+    return BYTES_MAX;
+  }
+
+  @Override
+  public ZoneId timeZone() {
+    return settings.timeZone();
+  }
+
+  @Override
+  public Instant transactionStart() {
+    return transactionStart;
+  }
+
+  @Override
+  public Instant statementStart() {
+    return statementStart;
+  }
+
+  @Override
+  public Instant now() {
+    return engine.now();
+  }
+
+  @Override
+  public long random() {
+    return engine.random().getAsLong();
+  }
+
+  @Override
+  public long oidOf(int regTypeOid, String name) {
+    return Catalog.oidOf(this, regTypeOid, name);
+  }
+
+  @Override
+  public String nameOf(int regTypeOid, long oid) {
+    return Catalog.nameOf(this, regTypeOid, oid);
+  }
+}

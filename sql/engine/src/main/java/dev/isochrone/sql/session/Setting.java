@@ -1,0 +1,174 @@
+package dev.isochrone.sql.session;
+
+import com.google.common.base.Ascii;
+import com.google.common.collect.Maps;
+import dev.isochrone.model.request.WriteConcern;
+import dev.isochrone.sql.error.SqlException;
+import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.syntax.Names;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.UnaryOperator;
+
+/**
+ * A setting that exists. It accepts only the values that the engine honors.
+ *
+ * @param normalize returns a value as {@code SHOW} prints it, or throws
+ */
+record Setting(String name, String initial, UnaryOperator<String> normalize) {
+  static final String ISOLATION = "transaction_isolation";
+  static final String READ_ONLY = "transaction_read_only";
+  static final String DEFERRABLE = "transaction_deferrable";
+  static final String CONSISTENCY = "isochrone.consistency";
+  static final String MAX_STALENESS = "isochrone.max_staleness";
+  static final String WRITE_CONCERN = "isochrone.write_concern";
+
+  /** These last for one transaction, and begin with the value of their {@code default_} setting. */
+  static final Set<String> MODES = Set.of(ISOLATION, READ_ONLY, DEFERRABLE);
+
+  /** The client is told their values, and each change. */
+  static final List<String> REPORTED =
+      List.of(
+          "application_name",
+          "client_encoding",
+          "DateStyle",
+          "default_transaction_read_only",
+          "in_hot_standby",
+          "integer_datetimes",
+          "IntervalStyle",
+          "is_superuser",
+          "server_encoding",
+          "server_version",
+          "session_authorization",
+          "standard_conforming_strings",
+          "TimeZone");
+
+  private static final String[] ISOLATIONS = {
+    "read committed", "serializable", "repeatable read", "read uncommitted"
+  };
+
+  /** By their names in lower case. */
+  static final Map<String, Setting> ALL =
+      Maps.uniqueIndex(
+          List.of(
+              new Setting("application_name", "", SettingValues::applicationName),
+              only("array_nulls", "on"),
+              only("bytea_output", "hex"),
+              flag("check_function_bodies", "on"),
+              new Setting("client_encoding", "UTF8", SettingValues::encoding),
+              choice(
+                  "client_min_messages",
+                  "notice",
+                  "warning",
+                  "error",
+                  "log",
+                  "debug1",
+                  "debug2",
+                  "debug3",
+                  "debug4",
+                  "debug5"),
+              new Setting("DateStyle", "ISO, MDY", SettingValues::dateStyle),
+              only("default_table_access_method", "heap"),
+              only("default_tablespace", ""),
+              only("default_transaction_deferrable", "off"),
+              choice("default_transaction_isolation", ISOLATIONS),
+              flag("default_transaction_read_only", "off"),
+              only("default_with_oids", "off"),
+              flag("escape_string_warning", "on"),
+              new Setting("extra_float_digits", "1", SettingValues::floatDigits),
+              only("idle_in_transaction_session_timeout", "0"),
+              only("idle_session_timeout", "0"),
+              fixed("in_hot_standby", "off"),
+              fixed("integer_datetimes", "on"),
+              only("IntervalStyle", "postgres"),
+              fixed("is_superuser", "off"),
+              choice(CONSISTENCY, "strong", "bounded-staleness", "snapshot", "eventual"),
+              new Setting(MAX_STALENESS, "10s", SettingValues::staleness),
+              new Setting(WRITE_CONCERN, "home", value -> WriteConcern.parse(value).toString()),
+              only("jit", "off"),
+              fixed("lc_collate", "C"),
+              fixed("lc_ctype", "C"),
+              only("lc_messages", "C"),
+              only("lc_monetary", "C"),
+              only("lc_numeric", "C"),
+              only("lc_time", "C"),
+              only("lock_timeout", "0"),
+              fixed("max_connections", "1000"),
+              fixed("max_identifier_length", Integer.toString(Names.BYTES_MAX)),
+              fixed("max_index_keys", "32"),
+              fixed("max_prepared_transactions", "0"),
+              only("role", "none"),
+              flag("row_security", "on"),
+              new Setting("search_path", "\"$user\", public", SettingValues::searchPath),
+              fixed("server_encoding", "UTF8"),
+              fixed("server_version", "15.0 (Isochrone)"),
+              fixed("server_version_num", "150000"),
+              fixed("session_authorization", ""),
+              only("session_replication_role", "origin"),
+              only("standard_conforming_strings", "on"),
+              new Setting("statement_timeout", "0", SettingValues::timeout),
+              flag("synchronize_seqscans", "on"),
+              only("synchronous_commit", "on"),
+              new Setting("TimeZone", "UTC", SettingValues::timeZone),
+              only(DEFERRABLE, "off"),
+              choice(ISOLATION, ISOLATIONS),
+              flag(READ_ONLY, "off"),
+              only("work_mem", "32MB"),
+              choice("xmloption", "content", "document")),
+          setting -> Ascii.toLowerCase(setting.name()));
+
+  /** Returns the value as {@code SHOW} prints it. */
+  String check(String value) {
+    try {
+      return normalize.apply(value);
+    } catch (IllegalArgumentException e) {
+      throw SqlState.INVALID_PARAMETER_VALUE
+          .error("invalid value for parameter \"%s\": \"%s\"", name, value)
+          .withHint(String.valueOf(e.getMessage()));
+    }
+  }
+
+  private static Setting flag(String name, String initial) {
+    return new Setting(name, initial, value -> SettingValues.flag(value) ? "on" : "off");
+  }
+
+  /** The first choice is the default. */
+  private static Setting choice(String name, String... choices) {
+    return new Setting(
+        name,
+        choices[0],
+        value -> {
+          String choice = Ascii.toLowerCase(value);
+          if (!List.of(choices).contains(choice)) {
+            throw new IllegalArgumentException(
+                "Available values: " + String.join(", ", choices) + ".");
+          }
+          return choice;
+        });
+  }
+
+  /** PostgreSQL has further values for it. */
+  private static Setting only(String name, String only) {
+    boolean isFlag = only.equals("on") || only.equals("off");
+    return new Setting(
+        name,
+        only,
+        value -> {
+          if (!Ascii.equalsIgnoreCase(only, isFlag ? flag(name, only).check(value) : value)) {
+            throw SqlException.notSupported("%s other than '%s'".formatted(name, only));
+          }
+          return only;
+        });
+  }
+
+  private static Setting fixed(String name, String value) {
+    return new Setting(
+        name,
+        value,
+        other -> {
+          throw SqlState.CANT_CHANGE_RUNTIME_PARAM.error(
+              "parameter \"%s\" cannot be changed", name);
+        });
+  }
+}

@@ -1,0 +1,140 @@
+package dev.isochrone.sql.session;
+
+import com.google.common.base.Ascii;
+import com.google.common.base.CharMatcher;
+import com.google.common.base.Splitter;
+import dev.isochrone.model.request.ReadLevel;
+import dev.isochrone.sql.error.SqlException;
+import dev.isochrone.sql.syntax.Names;
+import dev.isochrone.sql.type.Zones;
+import java.time.Duration;
+import java.time.ZoneId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Parses the values of settings. An invalid one throws {@link IllegalArgumentException}, whose
+ * message is the hint; one that only PostgreSQL can honor throws 0A000.
+ */
+final class SettingValues {
+  private static final Pattern DURATION =
+      Pattern.compile("\\s*(\\d{1,10}(?:\\.\\d{1,9})?)\\s*([a-z]*)\\s*");
+  private static final Pattern LISTED_NAME =
+      Pattern.compile(
+          "\\G\\s*+(?:\"((?:[^\"]|\"\")*+)\"|([^\\s,\"][^\\s,]*+))\\s*+(?:,(?!\\s*$)|$)");
+
+  /** The largest first. */
+  private static final List<Map.Entry<String, Long>> UNIT_MILLIS =
+      List.of(
+          Map.entry("d", 86_400_000L),
+          Map.entry("h", 3_600_000L),
+          Map.entry("min", 60_000L),
+          Map.entry("s", 1_000L),
+          Map.entry("ms", 1L));
+
+  private SettingValues() {}
+
+  static boolean flag(String value) {
+    return switch (Ascii.toLowerCase(value)) {
+      case "on", "true", "t", "yes", "y", "1" -> true;
+      case "off", "false", "f", "no", "n", "0" -> false;
+      default -> throw new IllegalArgumentException("Write on or off.");
+    };
+  }
+
+  static String applicationName(String value) {
+    return CharMatcher.inRange(' ', '~')
+        .negate()
+        .replaceFrom(Names.truncate(value, Names.BYTES_MAX), '?');
+  }
+
+  /**
+   * {@code SQL_ASCII} asks for no conversion, so it is UTF-8, too. psql sends it in the C locale.
+   */
+  static String encoding(String value) {
+    return switch (Ascii.toLowerCase(CharMatcher.anyOf("-_'").removeFrom(value))) {
+      case "utf8", "unicode" -> "UTF8";
+      case "sqlascii" -> "SQL_ASCII";
+      default -> throw SqlException.notSupported("an encoding other than UTF8");
+    };
+  }
+
+  static String dateStyle(String value) {
+    for (String word : Splitter.on(',').trimResults().split(Ascii.toLowerCase(value))) {
+      if (!Set.of("iso", "mdy", "us", "default").contains(word)) {
+        throw SqlException.notSupported("DateStyle other than 'ISO, MDY'");
+      }
+    }
+    return "ISO, MDY";
+  }
+
+  /** All positive values mean the shortest text that is exact. */
+  static String floatDigits(String value) {
+    if (value.matches("0|-[1-9]|-1[0-5]")) {
+      throw SqlException.notSupported("extra_float_digits below 1");
+    } else if (!value.matches("[123]")) {
+      throw new IllegalArgumentException("Write 1, 2 or 3.");
+    }
+    return value;
+  }
+
+  static String timeZone(String value) {
+    ZoneId zone = Zones.named(value);
+    return Ascii.equalsIgnoreCase(zone.getId(), value) ? zone.getId() : value;
+  }
+
+  static String searchPath(String value) {
+    var unused = names(value);
+    return value;
+  }
+
+  /** Splits a list of names, and folds those without quotes. */
+  static List<String> names(String list) {
+    List<String> names = new ArrayList<>();
+    Matcher name = LISTED_NAME.matcher(list);
+    int end = 0;
+    while (name.find()) {
+      names.add(
+          name.group(1) != null
+              ? name.group(1).replace("\"\"", "\"")
+              : Ascii.toLowerCase(name.group(2)));
+      end = name.end();
+    }
+    if (!list.substring(end).isBlank()) {
+      throw new IllegalArgumentException("Write names with commas between them.");
+    }
+    return names;
+  }
+
+  static String timeout(String value) {
+    long millis = duration(value).toMillis();
+    return UNIT_MILLIS.stream()
+        .filter(unit -> millis > 0 && millis % unit.getValue() == 0)
+        .map(unit -> millis / unit.getValue() + unit.getKey())
+        .findFirst()
+        .orElse("0");
+  }
+
+  static String staleness(String value) {
+    var unused = ReadLevel.within(duration(value));
+    return timeout(value);
+  }
+
+  static Duration duration(String value) {
+    Matcher form = DURATION.matcher(value);
+    if (form.matches()) {
+      String written = form.group(2).isEmpty() ? "ms" : form.group(2);
+      for (Map.Entry<String, Long> unit : UNIT_MILLIS) {
+        double millis = Math.rint(Double.parseDouble(form.group(1)) * unit.getValue());
+        if (unit.getKey().equals(written) && millis <= Integer.MAX_VALUE) {
+          return Duration.ofMillis((long) millis);
+        }
+      }
+    }
+    throw new IllegalArgumentException("Write up to 24 days, as a number with ms, s, min, h or d.");
+  }
+}

@@ -1,0 +1,220 @@
+package dev.isochrone.sql.session;
+
+import static java.util.Objects.requireNonNull;
+
+import com.google.common.base.Ascii;
+import dev.isochrone.sql.error.SqlException;
+import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.type.Zones;
+import java.time.Duration;
+import java.time.ZoneId;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BiConsumer;
+import java.util.regex.Pattern;
+
+/** The settings of one session. A change ends with its transaction, unless that commits. */
+final class Settings {
+  /** Applications may invent settings with a dot in their names. */
+  private static final Pattern CUSTOM_NAME =
+      Pattern.compile("(?!isochrone\\.)[a-z_][\\w$]*+\\.[\\w$.]++");
+
+  private static final int CHANGED_MAX = 1_000;
+  private static final int CHARACTERS_MAX = 16 << 10;
+
+  /**
+   * The settings at one moment, by their names in lower case. The last three are parsed from {@code
+   * current}.
+   *
+   * @param committed those that differ from the defaults after a commit
+   * @param current the same with the local ones
+   */
+  record Snapshot(
+      Map<String, String> committed,
+      Map<String, String> current,
+      ZoneId timeZone,
+      List<String> searchPath,
+      Duration statementTimeout) {}
+
+  private final String user;
+  private final Map<String, String> initial = new HashMap<>();
+  private final Map<String, String> reported = new HashMap<>();
+  private final Set<String> frozen = new HashSet<>();
+  private Snapshot now;
+  private Snapshot atBegin;
+  private boolean hasChanged = true;
+
+  /**
+   * Creates the settings of a new session.
+   *
+   * @param startup the values to which {@code RESET} returns
+   */
+  Settings(String user, Map<String, String> startup) {
+    this.user = user;
+    startup.forEach((name, value) -> initial.put(key(name), check(key(name), value)));
+    initial.put("session_authorization", user);
+    this.now = snapshotOf(initial, initial, user);
+    this.atBegin = now;
+  }
+
+  String user() {
+    return user;
+  }
+
+  ZoneId timeZone() {
+    return now.timeZone();
+  }
+
+  List<String> searchPath() {
+    return now.searchPath();
+  }
+
+  Duration statementTimeout() {
+    return now.statementTimeout();
+  }
+
+  Optional<String> find(String name) {
+    String key = key(name);
+    String value = now.current().get(key);
+    if (value != null) {
+      return Optional.of(value);
+    }
+    return Setting.MODES.contains(key)
+        ? Optional.of(valueIn(atBegin.current(), "default_" + key))
+        : Optional.ofNullable(Setting.ALL.get(key)).map(Setting::initial);
+  }
+
+  String get(String name) {
+    return find(name).orElseThrow(() -> unknown(name));
+  }
+
+  /** The name as PostgreSQL spells it. */
+  static String spelling(String name) {
+    Setting setting = Setting.ALL.get(key(name));
+    return setting == null ? name : setting.name();
+  }
+
+  /** All but the custom ones, in alphabetical order. */
+  Map<String, String> all() {
+    Map<String, String> all = new LinkedHashMap<>();
+    Setting.ALL.values().forEach(setting -> all.put(setting.name(), get(setting.name())));
+    return all;
+  }
+
+  void set(String name, String text, boolean isLocal) {
+    String key = key(name);
+    String value = check(key, text);
+    boolean restricts = key.equals(Setting.READ_ONLY) && value.equals("on");
+    if (frozen.contains(key) && !restricts && !value.equals(get(key))) {
+      throw SqlState.ACTIVE_SQL_TRANSACTION.error(
+          "%s must be set before any query of the transaction", key);
+    } else if (now.current().size() >= CHANGED_MAX && !now.current().containsKey(key)) {
+      throw SqlState.PROGRAM_LIMIT_EXCEEDED.error(
+          "a session can change at most %s settings", CHANGED_MAX);
+    }
+    boolean lasts = !isLocal && !Setting.MODES.contains(key);
+    restore(
+        snapshotOf(
+            lasts ? with(now.committed(), key, value) : now.committed(),
+            with(now.current(), key, value),
+            user));
+  }
+
+  void reset(String name, boolean isLocal) {
+    Setting setting = Setting.ALL.get(key(name));
+    set(name, initial.getOrDefault(key(name), setting == null ? "" : setting.initial()), isLocal);
+  }
+
+  /** Keeps the modes of the transaction. */
+  void resetAll() {
+    Map<String, String> current = new HashMap<>(now.current());
+    current.keySet().retainAll(Setting.MODES);
+    current.putAll(initial);
+    restore(snapshotOf(initial, current, user));
+  }
+
+  /** Refuses changes of these settings until the transaction ends, because it has used them. */
+  void freeze(Set<String> names) {
+    frozen.addAll(names);
+  }
+
+  Snapshot snapshot() {
+    return now;
+  }
+
+  void restore(Snapshot snapshot) {
+    hasChanged |= !snapshot.equals(now);
+    now = snapshot;
+  }
+
+  void endTransaction(boolean isCommitted) {
+    if (!isCommitted) {
+      restore(atBegin);
+    } else if (!now.current().equals(now.committed())) {
+      restore(snapshotOf(now.committed(), now.committed(), user));
+    }
+    atBegin = now;
+    frozen.clear();
+  }
+
+  /** Passes on the values that the client must know, and does not know yet. */
+  void report(BiConsumer<String, String> client) {
+    if (hasChanged) {
+      hasChanged = false;
+      for (String name : Setting.REPORTED) {
+        String value = get(name);
+        if (!value.equals(reported.put(name, value))) {
+          client.accept(name, value);
+        }
+      }
+    }
+  }
+
+  private static String check(String key, String value) {
+    Setting setting = Setting.ALL.get(key);
+    if (key.length() + value.length() > CHARACTERS_MAX) {
+      throw SqlState.PROGRAM_LIMIT_EXCEEDED.error(
+          "a setting has at most %s characters", CHARACTERS_MAX);
+    } else if (setting == null && !CUSTOM_NAME.matcher(key).matches()) {
+      throw unknown(key);
+    }
+    return setting == null ? value : setting.check(value);
+  }
+
+  private static Snapshot snapshotOf(
+      Map<String, String> committed, Map<String, String> current, String user) {
+    return new Snapshot(
+        committed,
+        current,
+        Zones.named(valueIn(current, "timezone")),
+        SettingValues.names(valueIn(current, "search_path")).stream()
+            .map(schema -> schema.equals("$user") ? user : schema)
+            .toList(),
+        SettingValues.duration(valueIn(current, "statement_timeout")));
+  }
+
+  private static String valueIn(Map<String, String> values, String key) {
+    return values.getOrDefault(key, requireNonNull(Setting.ALL.get(key)).initial());
+  }
+
+  private static Map<String, String> with(Map<String, String> values, String key, String value) {
+    Map<String, String> copy = new HashMap<>(values);
+    copy.put(key, value);
+    return copy;
+  }
+
+  private static String key(String name) {
+    return Ascii.toLowerCase(name);
+  }
+
+  private static SqlException unknown(String name) {
+    return SqlState.UNDEFINED_OBJECT
+        .error("unrecognized configuration parameter \"%s\"", name)
+        .withHint("SHOW ALL lists the settings.");
+  }
+}

@@ -1,0 +1,382 @@
+package dev.isochrone.sql.session;
+
+import dev.isochrone.model.request.Consistency;
+import dev.isochrone.model.request.ReadLevel;
+import dev.isochrone.model.request.WriteConcern;
+import dev.isochrone.sql.error.SqlException;
+import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.store.StoreTransaction;
+import dev.isochrone.sql.syntax.Control;
+import dev.isochrone.sql.type.Interval;
+import dev.isochrone.sql.type.Types;
+import dev.isochrone.sql.write.SessionTransaction;
+import java.math.BigInteger;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The transactions of a session, one after the other. The store's transaction begins with its first
+ * use, so statements without tables cost nothing.
+ *
+ * <pre>
+ * state     statement  BEGIN    COMMIT, ROLLBACK  ROLLBACK TO  error   end of the request
+ * IDLE      IMPLICIT
+ * IMPLICIT  IMPLICIT   BLOCK    IDLE, warning     error        IDLE    IDLE, committed
+ * BLOCK     BLOCK      warning  IDLE              BLOCK        FAILED  BLOCK
+ * FAILED    25P02      25P02    IDLE, undone      BLOCK        FAILED  FAILED
+ * </pre>
+ */
+final class Transactions {
+  private static final int SAVEPOINTS_MAX = 100_000;
+  private static final Set<String> STORE_SETTINGS =
+      Set.of(Setting.CONSISTENCY, Setting.MAX_STALENESS, Setting.WRITE_CONCERN);
+
+  enum State {
+    IDLE,
+    IMPLICIT,
+    BLOCK,
+    FAILED
+  }
+
+  private record Savepoint(String name, long mark, Settings.Snapshot settings) {
+    /** Unlike the name, it is unique. */
+    String id() {
+      return Long.toString(mark);
+    }
+  }
+
+  private final SessionContext context;
+  private final Settings settings;
+  private final Portals portals;
+  private final List<Savepoint> savepoints = new ArrayList<>();
+
+  /** The tags of the DDL that has taken effect, with the mark of the last of each. */
+  private final Map<String, Long> definitions = new TreeMap<>();
+
+  private State state = State.IDLE;
+  private @Nullable StoreTransaction store;
+  private Optional<Instant> asOf = Optional.empty();
+
+  /** Grows with each transaction and savepoint, and so tells what a rollback undoes. */
+  private long mark;
+
+  private long beginMark;
+  private boolean hasStatements;
+
+  // Of the running statement.
+  private boolean isAlone;
+  private boolean isWrite;
+  private boolean isOneRead;
+  private boolean needsSnapshot;
+
+  Transactions(SessionContext context, Settings settings, Portals portals) {
+    this.context = context;
+    this.settings = settings;
+    this.portals = portals;
+  }
+
+  State state() {
+    return state;
+  }
+
+  long mark() {
+    return mark;
+  }
+
+  /** Begins an implicit transaction, unless one is open. */
+  void ensureBegun() {
+    if (state == State.IDLE) {
+      state = State.IMPLICIT;
+      beginMark = ++mark;
+      context.onTransactionBegun();
+    }
+  }
+
+  /**
+   * Announces a statement.
+   *
+   * @param isLast whether the request ends after it
+   */
+  void onStatement(boolean isLast) {
+    isAlone = state == State.IMPLICIT && !hasStatements && isLast;
+    hasStatements = true;
+  }
+
+  /** Whether the running statement is its transaction's only one. */
+  boolean isAlone() {
+    return isAlone;
+  }
+
+  /** Announces that the statement may use tables. */
+  void onQuery(boolean isWrite, boolean isOneRead) {
+    if (isWrite || isReadCommitted()) {
+      portals.drain(); // They must see neither this statement's writes nor its snapshot.
+    }
+    this.isWrite = isWrite;
+    this.isOneRead = isOneRead;
+    needsSnapshot = true;
+    settings.freeze(Setting.MODES);
+  }
+
+  void onDefinition(String tag) {
+    definitions.put(tag, mark);
+  }
+
+  void checkWritable(String what) {
+    if (isReadOnly()) {
+      throw SqlState.READ_ONLY_SQL_TRANSACTION.error(
+          "cannot execute %s in a read-only transaction", what);
+    }
+  }
+
+  StoreTransaction store() {
+    StoreTransaction open = store;
+    if (open == null) {
+      Runnable check = context::checkCancelled;
+      open =
+          new SessionTransaction(context.store(), context.store().begin(options(), check), check);
+      store = open;
+      settings.freeze(STORE_SETTINGS);
+      for (Savepoint savepoint : savepoints) {
+        open.savepoint(savepoint.id());
+      }
+    }
+    if (needsSnapshot) {
+      needsSnapshot = false;
+      open.nextStatement();
+    }
+    return open;
+  }
+
+  private StoreTransaction.Options options() {
+    return new StoreTransaction.Options(
+        isReadCommitted(),
+        asOf.map(ReadLevel::asOf).orElseGet(this::level),
+        WriteConcern.parse(settings.get(Setting.WRITE_CONCERN)),
+        isAlone,
+        isAlone && isOneRead);
+  }
+
+  /** A transaction that may write reads strongly. */
+  private ReadLevel level() {
+    boolean mayWrite = isAlone ? isWrite : !isReadOnly();
+    return switch (mayWrite ? "strong" : settings.get(Setting.CONSISTENCY)) {
+      case "bounded-staleness" ->
+          ReadLevel.within(SettingValues.duration(settings.get(Setting.MAX_STALENESS)));
+      case "snapshot" -> ReadLevel.SNAPSHOT;
+      case "eventual" -> ReadLevel.EVENTUAL;
+      default -> ReadLevel.of(Consistency.STRONG);
+    };
+  }
+
+  private boolean isReadCommitted() {
+    return settings.get(Setting.ISOLATION).startsWith("read");
+  }
+
+  private boolean isReadOnly() {
+    return asOf.isPresent() || settings.get(Setting.READ_ONLY).equals("on");
+  }
+
+  void begin(Control.Modes modes) {
+    if (state == State.BLOCK) {
+      context.warn(
+          SqlState.ACTIVE_SQL_TRANSACTION.error("there is already a transaction in progress"));
+    }
+    setModes(modes, "");
+    state = State.BLOCK;
+  }
+
+  /**
+   * Sets the modes of this transaction, or their defaults.
+   *
+   * @param prefix empty or {@code default_}
+   */
+  void setModes(Control.Modes modes, String prefix) {
+    BiConsumer<String, Object> set =
+        (name, value) ->
+            settings.set(prefix + name, value.toString().replace('_', ' '), /* isLocal= */ false);
+    modes.isolation().ifPresent(isolation -> set.accept(Setting.ISOLATION, isolation));
+    modes.isReadOnly().ifPresent(isOn -> set.accept(Setting.READ_ONLY, isOn));
+    modes.isDeferrable().ifPresent(isOn -> set.accept(Setting.DEFERRABLE, isOn));
+    if (modes.asOf().isPresent()) {
+      if (store != null || !prefix.isEmpty()) {
+        throw SqlState.ACTIVE_SQL_TRANSACTION.error(
+            "AS OF SYSTEM TIME must be set for one transaction, before any query");
+      }
+      asOf = Optional.of(moment(modes.asOf().get()));
+      set.accept(Setting.READ_ONLY, true);
+    }
+  }
+
+  /** Reads a timestamp, or a negative interval from now. */
+  private Instant moment(String text) {
+    Instant now = context.transactionStart();
+    Instant moment;
+    if (text.startsWith("-")) {
+      BigInteger micros = ((Interval) Types.INTERVAL.parse(text, context)).span();
+      moment = now.plusMillis((long) (micros.doubleValue() / 1_000));
+    } else {
+      moment = (Instant) Types.TIMESTAMPTZ.parse(text, context);
+    }
+    if (!moment.isAfter(Instant.EPOCH) || moment.isAfter(now)) {
+      throw SqlState.INVALID_PARAMETER_VALUE.error("AS OF SYSTEM TIME needs a time in the past");
+    }
+    return moment;
+  }
+
+  /** Runs {@code COMMIT} or {@code ROLLBACK}, and returns the tag. */
+  String end(boolean isCommit, boolean isChained) {
+    if (isChained) {
+      checkInBlock((isCommit ? "COMMIT" : "ROLLBACK") + " AND CHAIN");
+    } else if (state == State.IMPLICIT) {
+      context.warn(SqlState.NO_ACTIVE_SQL_TRANSACTION.error("there is no transaction in progress"));
+    }
+    String isolation = settings.get(Setting.ISOLATION);
+    String readOnly = settings.get(Setting.READ_ONLY);
+    boolean commits = isCommit && state != State.FAILED;
+    if (commits) {
+      commit();
+    } else {
+      rollBack();
+    }
+    if (isChained) {
+      ensureBegun();
+      state = State.BLOCK;
+      settings.set(Setting.ISOLATION, isolation, /* isLocal= */ true);
+      settings.set(Setting.READ_ONLY, readOnly, /* isLocal= */ true);
+    }
+    return commits ? "COMMIT" : "ROLLBACK";
+  }
+
+  /** If this throws, {@link #fail} ends the transaction, also a block. */
+  void commit() {
+    state = State.IMPLICIT;
+    portals.keepHeld();
+    context.stopTimeout();
+    if (store != null) {
+      store.commit();
+    }
+    reset(/* isCommitted= */ true);
+  }
+
+  void rollBack() {
+    StoreTransaction open = store;
+    portals.closeSince(beginMark);
+    try {
+      if (open != null) {
+        open.rollBack();
+      }
+      warnOfDefinitions(beginMark);
+    } finally {
+      reset(/* isCommitted= */ false);
+    }
+  }
+
+  private void reset(boolean isCommitted) {
+    settings.endTransaction(isCommitted);
+    savepoints.clear();
+    definitions.clear();
+    state = State.IDLE;
+    store = null;
+    asOf = Optional.empty();
+    hasStatements = false;
+  }
+
+  /** Handles an error. The writes of the failed statement can never commit. */
+  void fail() {
+    if (state == State.IMPLICIT) {
+      rollBack();
+    } else if (state == State.BLOCK) {
+      state = State.FAILED;
+      if (store != null && savepoints.isEmpty()) {
+        store.rollBack(); // Other transactions need not wait for this client's ROLLBACK.
+      }
+    }
+  }
+
+  void savepoint(String name) {
+    checkInBlock("SAVEPOINT");
+    if (savepoints.size() >= SAVEPOINTS_MAX) {
+      throw SqlState.PROGRAM_LIMIT_EXCEEDED
+          .error("a transaction has at most %s savepoints", SAVEPOINTS_MAX)
+          .withHint("RELEASE those that are no longer needed.");
+    }
+    Savepoint savepoint = new Savepoint(name, ++mark, settings.snapshot());
+    if (store != null) {
+      store.savepoint(savepoint.id());
+    }
+    savepoints.add(savepoint);
+    settings.freeze(Setting.MODES);
+  }
+
+  void release(String name) {
+    checkInBlock("RELEASE SAVEPOINT");
+    int index = indexOf(name);
+    if (store != null) {
+      store.release(savepoints.get(index).id());
+    }
+    savepoints.subList(index, savepoints.size()).clear();
+  }
+
+  void rollBackTo(String name) {
+    checkInBlock("ROLLBACK TO SAVEPOINT");
+    int index = indexOf(name);
+    Savepoint savepoint = savepoints.get(index);
+    if (store != null) {
+      if (!store.isOpen()) {
+        throw SqlState.SERIALIZATION_FAILURE
+            .error("the whole transaction was rolled back, so its savepoints are gone")
+            .withHint("Run ROLLBACK, and repeat the transaction.");
+      }
+      store.rollBackTo(savepoint.id());
+    }
+    savepoints.subList(index + 1, savepoints.size()).clear();
+    settings.restore(savepoint.settings());
+    portals.closeSince(savepoint.mark());
+    state = State.BLOCK;
+    warnOfDefinitions(savepoint.mark());
+  }
+
+  private int indexOf(String savepoint) {
+    for (int i = savepoints.size() - 1; i >= 0; i--) {
+      if (savepoints.get(i).name().equals(savepoint)) {
+        return i;
+      }
+    }
+    throw SqlState.INVALID_SAVEPOINT_SPECIFICATION.error(
+        "savepoint \"%s\" does not exist", savepoint);
+  }
+
+  private void warnOfDefinitions(long since) {
+    List<String> tags =
+        definitions.entrySet().stream()
+            .filter(tag -> tag.getValue() >= since)
+            .map(Map.Entry::getKey)
+            .toList();
+    if (!tags.isEmpty()) {
+      tags.forEach(definitions::remove);
+      context.warn(
+          SqlState.WARNING
+              .error("the rollback does not undo %s", String.join(", ", tags))
+              .withHint("Changes of the schema take effect at once."));
+    }
+  }
+
+  private void checkInBlock(String what) {
+    if (state == State.IMPLICIT) {
+      throw outsideBlock(what);
+    }
+  }
+
+  static SqlException outsideBlock(String what) {
+    return SqlState.NO_ACTIVE_SQL_TRANSACTION.error(
+        "%s can only be used in transaction blocks", what);
+  }
+}

@@ -1,0 +1,212 @@
+package dev.isochrone.sql.pgwire;
+
+import dev.isochrone.server.RejectedCallerLog;
+import dev.isochrone.sql.error.SqlException;
+import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.pgwire.Authenticator.Login;
+import dev.isochrone.sql.session.Engine;
+import dev.isochrone.sql.session.Session;
+import dev.isochrone.wire.tls.Revocations;
+import dev.isochrone.wire.tls.TlsFailureMessage;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.Socket;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Semaphore;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongConsumer;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLHandshakeException;
+import javax.net.ssl.SSLSession;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * One client from its first byte to its last. {@link #run} has a thread of its own; any thread may
+ * call the other methods. Nothing interrupts that thread, because it may be in the storage engine.
+ */
+final class Connection {
+  private static final Logger LOG = LoggerFactory.getLogger(Connection.class);
+
+  /**
+   * What the connections of a server share.
+   *
+   * @param sessions a permit for each connection that may be logged in
+   * @param messageBytes see {@link MessageReader}
+   * @param cancel cancels the statement of the connection with a key
+   */
+  record Shared(
+      Engine engine,
+      Authenticator authenticator,
+      Optional<SSLContext> tls,
+      Revocations revocations,
+      RejectedCallerLog rejectedCallers,
+      Semaphore sessions,
+      Semaphore messageBytes,
+      StatementCounts counts,
+      LongConsumer cancel) {}
+
+  private final Socket socket;
+  private final long key;
+  private final long acceptedNanos;
+  private final Shared server;
+  private final CompletableFuture<Session> session = new CompletableFuture<>();
+  private volatile BooleanSupplier isRevoked = () -> false;
+  private volatile boolean isStopping;
+
+  /**
+   * Wraps a socket that was just accepted.
+   *
+   * @param key the process id and the secret with which the client can cancel
+   */
+  Connection(Socket socket, long key, Shared server) {
+    this.socket = socket;
+    this.key = key;
+    this.server = server;
+    this.acceptedNanos = server.engine().ticker().nanos();
+  }
+
+  CompletionStage<?> loggedIn() {
+    return session;
+  }
+
+  void run() {
+    try (socket) {
+      socket.setTcpNoDelay(true);
+      socket.setKeepAlive(true);
+      Startup startup = new Startup(socket, server.tls());
+      Optional<SqlException> error = converse(startup);
+      error.ifPresent(present -> startup.out().report('E', "FATAL", present, ""));
+      startup.out().flush();
+      startup.socket().shutdownOutput();
+    } catch (IOException | UncheckedIOException e) {
+      // The client has left.
+    }
+  }
+
+  /** Returns the error with which the connection ends. */
+  private Optional<SqlException> converse(Startup startup) {
+    try {
+      startup.read(server.cancel()).ifPresent(parameters -> logIn(startup, parameters));
+      return Optional.empty();
+    } catch (SqlException e) {
+      return Optional.of(e);
+    } catch (FatalException e) {
+      return Optional.of(e.error());
+    } catch (SSLHandshakeException e) {
+      String caller = socket.getInetAddress().getHostAddress();
+      if (server.rejectedCallers().shouldLog(caller)) {
+        LOG.warn(
+            "the SQL port rejected a connection from {}: {}",
+            caller,
+            TlsFailureMessage.ofCaller(e));
+      }
+      return Optional.empty();
+    } catch (IOException | UncheckedIOException e) {
+      return isStopping ? Optional.of(shutdown()) : Optional.empty();
+    }
+  }
+
+  private void logIn(Startup startup, Map<String, String> parameters) {
+    String user = parameters.remove("user");
+    parameters.remove("database"); // A cluster is one database, whatever its name.
+    if (user == null || user.isEmpty()) {
+      throw SqlState.INVALID_AUTHORIZATION_SPECIFICATION.error(
+          "no user name specified in startup packet");
+    }
+    Optional<SSLSession> tls = startup.tlsSession();
+    tls.ifPresent(present -> isRevoked = server.revocations().watch(present));
+    checkOpen();
+    Login login =
+        server.authenticator().logIn(user, socket.getRemoteSocketAddress(), tls, startup::password);
+    if (!server.sessions().tryAcquire()) {
+      throw SqlState.TOO_MANY_CONNECTIONS
+          .error("sorry, too many clients already")
+          .withHint("Use a smaller pool of connections, or another node.");
+    }
+    try {
+      serve(startup, login, parameters);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    } finally {
+      server.sessions().release();
+    }
+  }
+
+  private void serve(Startup startup, Login login, Map<String, String> parameters)
+      throws IOException {
+    MessageReader in = new MessageReader(startup.socket().getInputStream(), server.messageBytes());
+    Answers answers = new Answers(in, startup.out());
+    try (Session opened =
+        new Session(login.store(), server.engine(), login.user(), parameters, answers)) {
+      session.complete(opened);
+      startup.out().begin('R').int32(0).end();
+      startup.out().begin('K').int32((int) (key >> 32)).int32((int) key).end();
+      new Requests(answers, opened, server.counts())
+          .serve(
+              () -> {
+                checkOpen();
+                login.checkValid().run();
+              });
+    } finally {
+      in.release();
+    }
+  }
+
+  private void checkOpen() {
+    if (isStopping) {
+      throw shutdown();
+    } else if (isRevoked.getAsBoolean()) {
+      throw SqlState.INVALID_AUTHORIZATION_SPECIFICATION.error("the client certificate is revoked");
+    }
+  }
+
+  void cancel() {
+    interrupt(SqlState.QUERY_CANCELED.error("canceling statement due to user request"));
+  }
+
+  /** Closes the connection if its login takes too long, or its certificate is revoked. */
+  void closeIfExpired(Duration loginMax) {
+    long nanos = server.engine().ticker().nanos() - acceptedNanos;
+    if ((!session.isDone() && nanos > loginMax.toNanos()) || isRevoked.getAsBoolean()) {
+      close();
+    }
+  }
+
+  /** Makes the thread tell the client that the server stops, and end. */
+  void stop() {
+    isStopping = true;
+    interrupt(shutdown());
+    try {
+      socket.shutdownInput();
+    } catch (IOException e) {
+      // The connection has ended already.
+    }
+  }
+
+  /** Ends the connection without a word. */
+  void close() {
+    interrupt(shutdown());
+    try {
+      socket.close();
+    } catch (IOException e) {
+      // The descriptor is released in any case.
+    }
+  }
+
+  private void interrupt(SqlException reason) {
+    if (session.isDone()) {
+      session.join().interrupt(reason);
+    }
+  }
+
+  private static SqlException shutdown() {
+    return SqlState.ADMIN_SHUTDOWN
+        .error("terminating connection because the node stops")
+        .withHint("Connect to another node.");
+  }
+}

@@ -1,0 +1,21 @@
+package dev.isochrone.sql.pgwire;
+
+import dev.isochrone.sql.error.SqlException;
+
+/** An error that ends the connection, after the client was told. */
+final class FatalException extends RuntimeException {
+  private final SqlException error;
+
+  FatalException(SqlException error) {
+    super(
+        error.state().code(),
+        null,
+        /* enableSuppression= */ false,
+        /* writableStackTrace= */ false);
+    this.error = error;
+  }
+
+  SqlException error() {
+    return error;
+  }
+}

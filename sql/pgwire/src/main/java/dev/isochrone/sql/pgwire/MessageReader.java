@@ -1,0 +1,150 @@
+package dev.isochrone.sql.pgwire;
+
+import dev.isochrone.sql.error.SqlException;
+import dev.isochrone.sql.error.SqlState;
+import java.io.BufferedInputStream;
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.concurrent.Semaphore;
+
+/**
+ * Reads the messages of a client that has logged in. It keeps those of the current request, which
+ * ends with {@code ReadyForQuery}, so that the request can run again after a conflict. Throws
+ * {@link UncheckedIOException} if the connection ends.
+ */
+final class MessageReader {
+  static final int MESSAGE_BYTES_MAX = 16 << 20;
+
+  /** Larger messages take their bytes from the server's budget. */
+  private static final int SMALL_BYTES_MAX = 64 << 10;
+
+  /** The limits of a request that can be repeated, unless it is a single message. */
+  private static final int KEPT_BYTES_MAX = 1 << 20;
+
+  private static final int KEPT_MESSAGES_MAX = 4_096;
+
+  private final DataInputStream in;
+  private final Semaphore budget;
+  private final Deque<Message> ahead = new ArrayDeque<>();
+  private final Deque<Message> kept = new ArrayDeque<>();
+  private int keptBytes;
+  private boolean isRequestKept = true;
+
+  /**
+   * Creates a reader.
+   *
+   * @param budget the bytes of large messages that all connections may hold
+   */
+  MessageReader(InputStream in, Semaphore budget) {
+    this.in = new DataInputStream(new BufferedInputStream(in));
+    this.budget = budget;
+  }
+
+  Message next() {
+    if (keptBytes > KEPT_BYTES_MAX || kept.size() > KEPT_MESSAGES_MAX) {
+      forget();
+      isRequestKept = false;
+    }
+    Message message = ahead.isEmpty() ? read() : ahead.remove();
+    kept.add(message);
+    keptBytes += message.length();
+    return message;
+  }
+
+  /** Waits for the next message, and returns its type. */
+  char peek() {
+    if (ahead.isEmpty()) {
+      ahead.add(read());
+    }
+    return ahead.element().type();
+  }
+
+  void endRequest() {
+    forget();
+    isRequestKept = true;
+  }
+
+  boolean canRewind() {
+    return isRequestKept;
+  }
+
+  /** Goes back to the first message of the request. */
+  void rewind() {
+    while (!kept.isEmpty()) {
+      ahead.addFirst(kept.removeLast());
+      ahead.element().rewind();
+    }
+    keptBytes = 0;
+  }
+
+  /** Returns the budget of all messages. */
+  void release() {
+    rewind();
+    ahead.forEach(message -> budget.release(cost(message.length())));
+    ahead.clear();
+  }
+
+  private void forget() {
+    while (!kept.isEmpty()) {
+      int cost = cost(kept.remove().length());
+      if (cost > 0) {
+        budget.release(cost);
+      }
+    }
+    keptBytes = 0;
+  }
+
+  private Message read() {
+    try {
+      char type = (char) in.readUnsignedByte();
+      int length = in.readInt() - Integer.BYTES;
+      if ("QPBEDCHSXFdcf".indexOf(type) < 0) {
+        throw new FatalException(
+            SqlState.PROTOCOL_VIOLATION.error("invalid frontend message type %s", (int) type));
+      } else if (length < 0 || length >= 1 << 30) {
+        throw new FatalException(SqlState.PROTOCOL_VIOLATION.error("invalid message length"));
+      } else if (length > MESSAGE_BYTES_MAX) {
+        return skip(
+            type,
+            length,
+            SqlState.PROGRAM_LIMIT_EXCEEDED
+                .error("a message has %s bytes; the limit is %s", length, MESSAGE_BYTES_MAX)
+                .withHint("Send fewer rows in one statement, or use COPY."));
+      } else if (cost(length) > 0 && !budget.tryAcquire(cost(length))) {
+        return skip(
+            type,
+            length,
+            SqlState.OUT_OF_MEMORY
+                .error("too many large messages are in progress at this node")
+                .withHint("Try again, or use fewer connections."));
+      }
+      return readBody(type, length);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private Message readBody(char type, int length) throws IOException {
+    byte[] body = new byte[length];
+    try {
+      in.readFully(body);
+    } catch (IOException e) {
+      budget.release(cost(length));
+      throw e;
+    }
+    return new Message(type, body);
+  }
+
+  private Message skip(char type, int length, SqlException reason) throws IOException {
+    in.skipNBytes(length);
+    return Message.refused(type, reason);
+  }
+
+  private static int cost(int length) {
+    return length > SMALL_BYTES_MAX ? length : 0;
+  }
+}

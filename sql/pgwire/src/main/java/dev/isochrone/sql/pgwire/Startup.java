@@ -1,0 +1,186 @@
+package dev.isochrone.sql.pgwire;
+
+import com.google.common.base.Splitter;
+import dev.isochrone.sql.error.SqlState;
+import java.io.ByteArrayInputStream;
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.Socket;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.LongConsumer;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLParameters;
+import javax.net.ssl.SSLSession;
+import javax.net.ssl.SSLSocket;
+
+/**
+ * The first messages of a connection: encryption, the protocol's version, and the password. It
+ * reads without a buffer, so bytes that arrived before the TLS handshake never count as encrypted.
+ */
+final class Startup {
+  private static final int CANCEL_REQUEST = 80877102;
+  private static final int SSL_REQUEST = 80877103;
+  private static final int GSS_REQUEST = 80877104;
+  private static final int VERSION = 3 << 16;
+  private static final int TLS_HANDSHAKE = 22;
+  private static final int CLEARTEXT_PASSWORD = 3;
+
+  /** Has room for a token as the password. */
+  private static final int MESSAGE_BYTES_MAX = 16 << 10;
+
+  private final Optional<SSLContext> tls;
+  private Socket socket;
+  private MessageWriter out;
+
+  Startup(Socket socket, Optional<SSLContext> tls) throws IOException {
+    this.socket = socket;
+    this.tls = tls;
+    this.out = new MessageWriter(socket.getOutputStream());
+  }
+
+  /** The socket, with TLS once that has begun. */
+  Socket socket() {
+    return socket;
+  }
+
+  MessageWriter out() {
+    return out;
+  }
+
+  Optional<SSLSession> tlsSession() {
+    return socket instanceof SSLSocket secure ? Optional.of(secure.getSession()) : Optional.empty();
+  }
+
+  /**
+   * Reads up to the startup message, and returns its parameters.
+   *
+   * @param onCancel gets the key if the connection is a request to cancel; the result is then empty
+   */
+  Optional<Map<String, String>> read(LongConsumer onCancel) throws IOException {
+    Set<Integer> requests = new HashSet<>();
+    while (true) {
+      Message message = readUntyped();
+      int code = message.int32();
+      if (code == CANCEL_REQUEST) {
+        onCancel.accept((long) message.int32() << 32 | Integer.toUnsignedLong(message.int32()));
+        return Optional.empty();
+      } else if ((code != SSL_REQUEST && code != GSS_REQUEST)
+          || socket instanceof SSLSocket
+          || !requests.add(code)) {
+        return Optional.of(parameters(code, message));
+      } else if (code == SSL_REQUEST && tls.isPresent()) {
+        socket.getOutputStream().write('S');
+        beginTls(new byte[0]);
+      } else {
+        socket.getOutputStream().write('N');
+      }
+    }
+  }
+
+  /** Asks for the password. */
+  String password() {
+    out.begin('R').int32(CLEARTEXT_PASSWORD).end();
+    out.flush();
+    try {
+      DataInputStream in = new DataInputStream(socket.getInputStream());
+      if (in.readUnsignedByte() != 'p') {
+        throw SqlState.PROTOCOL_VIOLATION.error("expected a password message");
+      }
+      return readBody(in, in.readInt()).string();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private Message readUntyped() throws IOException {
+    DataInputStream in = new DataInputStream(socket.getInputStream());
+    byte[] length = new byte[Integer.BYTES];
+    in.readFully(length);
+    if (length[0] == TLS_HANDSHAKE && tls.isPresent() && !(socket instanceof SSLSocket)) {
+      beginTls(length);
+      return readUntyped();
+    }
+    return readBody(in, ByteBuffer.wrap(length).getInt());
+  }
+
+  private static Message readBody(DataInputStream in, int length) throws IOException {
+    if (length < Integer.BYTES || length > MESSAGE_BYTES_MAX) {
+      throw SqlState.PROTOCOL_VIOLATION.error("invalid length of startup packet");
+    }
+    byte[] body = new byte[length - Integer.BYTES];
+    in.readFully(body);
+    return new Message('p', body);
+  }
+
+  private void beginTls(byte[] consumed) throws IOException {
+    SSLSocket secure =
+        (SSLSocket)
+            tls.orElseThrow()
+                .getSocketFactory()
+                .createSocket(socket, new ByteArrayInputStream(consumed), /* autoClose= */ true);
+    SSLParameters parameters = secure.getSSLParameters();
+    parameters.setProtocols(new String[] {"TLSv1.3"});
+    parameters.setApplicationProtocols(new String[] {"postgresql"});
+    parameters.setWantClientAuth(true); // An untrusted certificate fails the handshake.
+    secure.setSSLParameters(parameters);
+    secure.startHandshake();
+    socket = secure;
+    out = new MessageWriter(secure.getOutputStream());
+  }
+
+  private Map<String, String> parameters(int version, Message message) {
+    if (version >>> 16 != VERSION >>> 16) {
+      throw SqlState.FEATURE_NOT_SUPPORTED.error(
+          "unsupported frontend protocol %s.%s: server supports 3.0",
+          version >>> 16, version & 0xffff);
+    } else if (tls.isPresent() && !(socket instanceof SSLSocket)) {
+      throw SqlState.INVALID_AUTHORIZATION_SPECIFICATION
+          .error("this port requires TLS")
+          .withHint("Connect with sslmode=verify-full.");
+    }
+    Map<String, String> parameters = new LinkedHashMap<>();
+    List<String> extensions = new ArrayList<>();
+    for (String name = message.string(); !name.isEmpty(); name = message.string()) {
+      String value = message.string();
+      if (name.startsWith("_pq_.")) {
+        extensions.add(name);
+      } else if (name.equals("options")) {
+        options(value).forEach(parameters::putIfAbsent);
+      } else {
+        parameters.put(name, value);
+      }
+    }
+    message.checkEnd();
+    if (version != VERSION || !extensions.isEmpty()) {
+      out.begin('v').int32(VERSION).int32(extensions.size());
+      extensions.forEach(out::string);
+      out.end();
+    }
+    return parameters;
+  }
+
+  /** Parses {@code -c name=value --name=value}, in which a backslash escapes a blank. */
+  private static Map<String, String> options(String text) {
+    Map<String, String> options = new LinkedHashMap<>();
+    for (String word : Splitter.onPattern("(?<!\\\\)\\s").omitEmptyStrings().split(text)) {
+      String option = word.replaceFirst("^-[c-]", "").replaceAll("\\\\(.)", "$1");
+      int equals = option.indexOf('=');
+      if (equals > 0) {
+        options.put(option.substring(0, equals).replace('-', '_'), option.substring(equals + 1));
+      } else if (!word.equals("-c")) {
+        throw SqlState.SYNTAX_ERROR
+            .error("invalid command-line argument for server process: %s", word)
+            .withHint("Write -c name=value.");
+      }
+    }
+    return options;
+  }
+}
