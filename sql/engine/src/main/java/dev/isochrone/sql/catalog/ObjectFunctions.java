@@ -57,8 +57,12 @@ final class ObjectFunctions {
     functions.add("pg_size_pretty(int8) text", ObjectFunctions::prettySize);
     functions.scalar("format_type(oid, int4) text nonstrict", ObjectFunctions::formatType);
     functions.scalar("pg_get_serial_sequence(text, text) text", ObjectFunctions::serialSequence);
-    functions.generator(
-        "_pg_expandarray(anyarray) (x anyelement, n int4)", ObjectFunctions::expand);
+    functions.generator("_pg_expandarray(int2vector) (x int2, n int4)", ObjectFunctions::expand);
+    functions.generator("_pg_expandarray(oidvector) (x oid, n int4)", ObjectFunctions::expand);
+    for (String type : List.of("int2", "int4", "oid", "text")) {
+      functions.generator(
+          "_pg_expandarray(%s[]) (x %s, n int4)".formatted(type, type), ObjectFunctions::expand);
+    }
     defineLookups(functions);
     defineComments(functions);
   }
