@@ -11,6 +11,7 @@ import dev.isochrone.sql.type.Type;
 import dev.isochrone.sql.type.Types;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -105,15 +106,18 @@ final class DefinitionCodec {
         out.string(view.text());
         list(view.searchPath(), out::string);
         list(view.columns(), this::column);
-        list(
-            view.widths().entrySet(),
-            used -> out.string(used.getKey().toString()).u16(used.getValue()));
+        list(view.uses().entrySet(), this::use);
         return VIEW;
       } else if (body instanceof ObjectDefinition.Labels labels) {
         list(labels.labels(), out::string);
         return ENUM;
       }
       return SCHEMA;
+    }
+
+    private void use(Map.Entry<TableName, ObjectDefinition.Use> use) {
+      out.string(use.getKey().toString()).u16(use.getValue().width());
+      list(use.getValue().columns(), out::u16);
     }
 
     private void sequence(SequenceDefinition sequence) {
@@ -224,11 +228,13 @@ final class DefinitionCodec {
       String text = in.string();
       List<String> searchPath = in.list(1, ByteReader::string);
       List<Column> columns = in.list(1, same -> column());
-      SortedMap<TableName, Integer> widths = new TreeMap<>();
+      SortedMap<TableName, ObjectDefinition.Use> uses = new TreeMap<>();
       for (int left = in.count(1); left > 0; left--) {
-        widths.put(TableName.parse(in.string()), in.u16());
+        uses.put(
+            TableName.parse(in.string()),
+            new ObjectDefinition.Use(in.u16(), in.list(2, ByteReader::u16)));
       }
-      return new ObjectDefinition.Query(text, searchPath, columns, widths);
+      return new ObjectDefinition.Query(text, searchPath, columns, uses);
     }
 
     private Column column() throws FormatException {

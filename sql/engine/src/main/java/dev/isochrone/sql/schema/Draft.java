@@ -120,6 +120,11 @@ public final class Draft {
     touch(spec);
   }
 
+  /** Makes {@link #apply} store nothing. */
+  public void discard() {
+    touched.clear();
+  }
+
   private void touch(TableSpec spec) {
     touched.add(spec.id());
     schema = null;

@@ -2,7 +2,6 @@ package dev.isochrone.sql.schema;
 
 import static java.util.Objects.requireNonNull;
 
-import com.google.common.collect.Iterables;
 import dev.isochrone.model.bytes.ByteWriter;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.bytes.FormatException;
@@ -141,7 +140,7 @@ public final class EntryCodec {
   }
 
   private static Bytes rowBytes(Key entry) {
-    return ((KeyPart.Binary) Iterables.getLast(entry.parts())).value();
+    return ((KeyPart.Binary) KeyValues.last(entry)).value();
   }
 
   /**

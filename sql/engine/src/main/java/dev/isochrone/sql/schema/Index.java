@@ -8,12 +8,16 @@ import org.jspecify.annotations.Nullable;
 
 /** An index: the stored key of a table, or a hidden table of entries. Equal only to itself. */
 public final class Index implements Relation {
-  /** All kinds but {@code PLAIN} are unique; the first two are also constraints. */
+  /** All kinds but {@code PLAIN} are unique. */
   public enum Kind {
     PRIMARY,
     UNIQUE_CONSTRAINT,
     UNIQUE,
-    PLAIN
+    PLAIN;
+
+    public boolean isConstraint() {
+      return this == PRIMARY || this == UNIQUE_CONSTRAINT;
+    }
   }
 
   private final Table table;
@@ -51,7 +55,7 @@ public final class Index implements Relation {
   }
 
   public boolean isConstraint() {
-    return kind() == Kind.PRIMARY || kind() == Kind.UNIQUE_CONSTRAINT;
+    return kind().isConstraint();
   }
 
   /** Whether this is the stored key of the table. */

@@ -1,6 +1,5 @@
 package dev.isochrone.sql.schema;
 
-import com.google.common.collect.Iterables;
 import com.google.common.collect.Maps;
 import dev.isochrone.model.document.InvalidTextException;
 import dev.isochrone.model.document.ScalarText;
@@ -104,7 +103,7 @@ final class JsonValues {
       return new Value.Listing(array.elements().stream().map(JsonValues::toValue).toList());
     } else if (json instanceof Json.Struct struct) {
       return isMarked(struct.members())
-          ? fromMarked(Iterables.getOnlyElement(struct.members().entrySet()))
+          ? fromMarked(struct.members().entrySet().iterator().next())
           : toMapping(struct);
     }
     return Value.Null.NULL;

@@ -76,6 +76,10 @@ public final class KeyValues {
     return out.toBytes();
   }
 
+  public static KeyPart last(Key key) {
+    return key.parts().get(key.parts().size() - 1);
+  }
+
   /** Whether a key is short enough to be stored. */
   public static boolean fits(Key key) {
     return key.parts().stream()

@@ -38,14 +38,19 @@ public record ObjectDefinition(
    * A view.
    *
    * @param searchPath that with which its text was written
-   * @param widths the relations that it uses, with their number of columns at that time
+   * @param uses the tables and views that it names
    */
   public record Query(
-      String text,
-      List<String> searchPath,
-      List<Column> columns,
-      SortedMap<TableName, Integer> widths)
+      String text, List<String> searchPath, List<Column> columns, SortedMap<TableName, Use> uses)
       implements Body {}
+
+  /**
+   * What a view uses of a relation.
+   *
+   * @param width the number of columns that the relation had when the view was created
+   * @param columns the numbers of the columns that it names, also through a star
+   */
+  public record Use(int width, List<Integer> columns) {}
 
   /** An enum type. */
   public record Labels(List<String> labels) implements Body {}

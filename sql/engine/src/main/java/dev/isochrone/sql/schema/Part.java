@@ -49,6 +49,10 @@ public sealed interface Part {
   /** A check. Its text is as {@code pg_get_expr} prints it with the search path {@code public}. */
   record Check(int number, String name, List<Integer> columns, boolean isValid, String text)
       implements Part {
+    public Check withText(String other) {
+      return new Check(number, name, columns, isValid, other);
+    }
+
     @Override
     public Check with(String name, boolean isValid) {
       return new Check(number, name, columns, isValid, text);

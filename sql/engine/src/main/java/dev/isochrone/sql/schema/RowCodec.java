@@ -2,7 +2,6 @@ package dev.isochrone.sql.schema;
 
 import static java.util.Objects.requireNonNull;
 
-import com.google.common.collect.Iterables;
 import dev.isochrone.model.document.Document;
 import dev.isochrone.model.document.Value;
 import dev.isochrone.model.document.ValueType;
@@ -87,7 +86,7 @@ public final class RowCodec {
 
   /** Whether the key ends with a random UUID that no column shows. */
   public boolean hasHiddenKey() {
-    return Iterables.getLast(keyColumns) < 0;
+    return keyColumns.get(keyColumns.size() - 1) < 0;
   }
 
   /**

@@ -140,8 +140,9 @@ public final class Schema {
     } else if (body instanceof ObjectDefinition.Query query) {
       Map<Integer, Integer> widths = new TreeMap<>();
       query
-          .widths()
-          .forEach((name, width) -> object(name).ifPresent(used -> widths.put(used.oid(), width)));
+          .uses()
+          .forEach(
+              (name, use) -> object(name).ifPresent(used -> widths.put(used.oid(), use.width())));
       add(new View(object, query, Collections.unmodifiableMap(widths)));
     }
   }

@@ -33,11 +33,12 @@ public final class Defaults {
     return table
         .derived(Bound.class, () -> new Bound(new ConcurrentHashMap<>()))
         .defaults()
-        .computeIfAbsent(position, same -> bind(table, table.columns().get(position)))
+        .computeIfAbsent(
+            position, same -> bind(library, context, table, table.columns().get(position)))
         .evaluate(new Object[0], context);
   }
 
-  private RowExpression bind(Table table, Column column) {
+  public static RowExpression bind(Library library, Context context, Table table, Column column) {
     return Expressions.over(
         library,
         StoredContext.of(context, context.schema(), table),

@@ -2,7 +2,6 @@ package dev.isochrone.sql.write;
 
 import static java.util.Objects.requireNonNull;
 
-import com.google.common.collect.Iterables;
 import com.google.common.collect.Streams;
 import dev.isochrone.model.document.Document;
 import dev.isochrone.model.document.Value;
@@ -19,6 +18,7 @@ import dev.isochrone.sql.read.Lookup;
 import dev.isochrone.sql.read.TableReader;
 import dev.isochrone.sql.schema.Column;
 import dev.isochrone.sql.schema.Index;
+import dev.isochrone.sql.schema.KeyValues;
 import dev.isochrone.sql.schema.RowCodec;
 import dev.isochrone.sql.schema.StoredValues;
 import dev.isochrone.sql.schema.Table;
@@ -56,8 +56,7 @@ public final class DocumentWriter {
     Table table = table(spec);
     @Nullable Object[] row = toRow(table, key, document);
     RowChecks.of(library, context, table).check(null, row, context);
-    if (!RowCodec.keyOf(table.codec().withKey(row, () -> Iterables.getLast(key.parts())))
-        .equals(key)) {
+    if (!RowCodec.keyOf(table.codec().withKey(row, () -> KeyValues.last(key))).equals(key)) {
       throw SqlState.INVALID_PARAMETER_VALUE.error(
           "the key has trailing spaces or more precision than the columns of \"%s\"", table.name());
     }

@@ -1,6 +1,5 @@
 package dev.isochrone.sql.write;
 
-import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import dev.isochrone.model.document.Document;
@@ -14,6 +13,7 @@ import dev.isochrone.sql.schema.Index;
 import dev.isochrone.sql.schema.KeyValues;
 import dev.isochrone.sql.schema.Part;
 import dev.isochrone.sql.schema.RowCodec;
+import dev.isochrone.sql.schema.Schema;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.store.StoreTransaction;
 import dev.isochrone.sql.store.StoreTransaction.Guard;
@@ -47,7 +47,7 @@ public final class RowWriter {
   /** Returns the rows with their keys. */
   @CanIgnoreReturnValue
   public List<@Nullable Object[]> insert(Table table, List<@Nullable Object[]> rows) {
-    checkWritable(table);
+    checkWritable(context.schema(), table);
     List<@Nullable Object[]> keyed = rows.stream().map(row -> prepare(table, row)).toList();
     for (List<@Nullable Object[]> batch : Lists.partition(keyed, BATCH_ROWS_MAX)) {
       context.checkCancelled();
@@ -85,7 +85,7 @@ public final class RowWriter {
    */
   public Optional<@Nullable Object[]> findConflict(
       Table table, @Nullable Object[] row, List<Index> arbiters) {
-    checkWritable(table);
+    checkWritable(context.schema(), table);
     @Nullable Object[] keyed = prepare(table, row);
     StoreTransaction transaction = context.transaction();
     for (Index index : arbiters) {
@@ -121,13 +121,12 @@ public final class RowWriter {
   Change replace(Table table, @Nullable Object[] before, @Nullable Object[] after) {
     RowChecks.of(library, context, table).check(before, after, context);
     return new Change(
-        before,
-        table.codec().withKey(after, () -> Iterables.getLast(RowCodec.keyOf(before).parts())));
+        before, table.codec().withKey(after, () -> KeyValues.last(RowCodec.keyOf(before))));
   }
 
   /** Writes rows that have passed their {@link RowChecks}. */
   void apply(Table table, List<Change> changes) {
-    checkWritable(table);
+    checkWritable(context.schema(), table);
     StoreTransaction transaction = context.transaction();
     List<@Nullable Object[]> arriving = new ArrayList<>();
     for (Change change : changes) {
@@ -179,8 +178,8 @@ public final class RowWriter {
     return key;
   }
 
-  private void checkWritable(Table table) {
-    Optional<Part> lost = context.schema().lostPart(table);
+  public static void checkWritable(Schema schema, Table table) {
+    Optional<Part> lost = schema.lostPart(table);
     if (lost.isPresent()) {
       throw SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE
           .error(

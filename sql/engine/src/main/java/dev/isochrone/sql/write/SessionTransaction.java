@@ -1,6 +1,5 @@
 package dev.isochrone.sql.write;
 
-import com.google.common.base.Preconditions;
 import com.google.common.collect.Iterators;
 import com.google.common.collect.Lists;
 import com.google.common.collect.Sets;
@@ -56,7 +55,7 @@ public final class SessionTransaction implements StoreTransaction {
 
   private final Store store;
   private final Runnable checkCancelled;
-  private StoreTransaction inner;
+  private final StoreTransaction inner;
   private @Nullable TableLoad load;
 
   /** The ids of the tables that were written or locked. */
@@ -183,7 +182,6 @@ public final class SessionTransaction implements StoreTransaction {
             spec ->
                 written.put(
                     spec.id(), Lists.newArrayList(inner.scan(spec, ScanRange.ALL, Guard.NONE))));
-    inner.rollBack();
     begin(new TableLoad(store, schema.stored(), all, checkCancelled), kept, written);
     held.addAll(ids);
     return true;
@@ -198,10 +196,11 @@ public final class SessionTransaction implements StoreTransaction {
       written.forEach(
           (id, all) -> Lists.partition(all, COPIED_ROWS_MAX).forEach(part -> begun.copy(id, part)));
       isFilled = written.values().stream().anyMatch(all -> !all.isEmpty());
-      inner = beginOwn(store, WriteConcern.HOME, checkCancelled);
+
       load = begun;
     } catch (RuntimeException e) {
       begun.close();
+      inner.rollBack();
       throw e;
     }
   }
@@ -313,7 +312,7 @@ public final class SessionTransaction implements StoreTransaction {
       return;
     }
     try {
-      Preconditions.checkState(isOpen());
+
       load.commit();
     } finally {
       rollBack();
@@ -340,7 +339,7 @@ public final class SessionTransaction implements StoreTransaction {
 
   @Override
   public boolean isOpen() {
-    return inner.isOpen();
+    return load == null ? inner.isOpen() : load.isOpen();
   }
 
   @Override

@@ -2,6 +2,7 @@ package dev.isochrone.sql.write;
 
 import com.google.common.base.CharMatcher;
 import dev.isochrone.sql.error.SqlException;
+import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.plan.Context;
 import dev.isochrone.sql.schema.Relation;
 import dev.isochrone.sql.schema.Schema;
@@ -26,8 +27,15 @@ public final class StoredContext implements Context {
   private final Context session;
   private final Schema schema;
   private final List<String> searchPath;
+  private final List<String> relationPath;
 
   public StoredContext(Context session, Schema schema, List<String> searchPath) {
+    this(session, schema, searchPath, searchPath);
+  }
+
+  private StoredContext(
+      Context session, Schema schema, List<String> searchPath, List<String> relationPath) {
+    this.relationPath = relationPath;
     this.session = session;
     this.schema = schema;
     this.searchPath = searchPath;
@@ -35,7 +43,8 @@ public final class StoredContext implements Context {
 
   /** The context of the defaults and checks of a table. */
   public static StoredContext of(Context session, Schema schema, Table table) {
-    return new StoredContext(session, schema, List.of(Schema.PUBLIC, table.schema()));
+    return new StoredContext(
+        session, schema, List.of(table.schema(), Schema.PUBLIC), List.of(Schema.PUBLIC));
   }
 
   @Override
@@ -52,11 +61,14 @@ public final class StoredContext implements Context {
   public long oidOf(int regTypeOid, String name) {
     if (regTypeOid == Types.REGCLASS.oid() && !CharMatcher.inRange('0', '9').matchesAllOf(name)) {
       QualifiedName parsed = Parser.name(name);
-      for (String candidate : parsed.schema().map(List::of).orElse(searchPath)) {
+      for (String candidate : parsed.schema().map(List::of).orElse(relationPath)) {
         Optional<Relation> found = schema.relation(candidate, parsed.name());
         if (found.isPresent()) {
           return found.get().oid();
         }
+      }
+      if (!parsed.toString().startsWith("pg_")) {
+        throw SqlState.UNDEFINED_TABLE.error("relation \"%s\" does not exist", parsed);
       }
     }
     return session.oidOf(regTypeOid, name);

@@ -1,7 +1,6 @@
 package dev.isochrone.sql.write;
 
 import com.google.common.base.Preconditions;
-import com.google.common.collect.Iterables;
 import dev.isochrone.model.key.Key;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.sql.error.SqlException;
@@ -31,6 +30,7 @@ import org.jspecify.annotations.Nullable;
 public final class TableLoad implements AutoCloseable {
   private final StoreLoad load;
   private final Set<Integer> ids;
+  private boolean isOpen = true;
 
   /**
    * Closes the tables to other writers.
@@ -43,6 +43,10 @@ public final class TableLoad implements AutoCloseable {
     tables.forEach(table -> table.specs().forEach(spec -> successors.put(spec.id(), spec)));
     this.ids = successors.keySet();
     this.load = store.load(basis, successors, checkCancelled);
+  }
+
+  boolean isOpen() {
+    return isOpen;
   }
 
   boolean has(TableSpec table) {
@@ -94,7 +98,7 @@ public final class TableLoad implements AutoCloseable {
   }
 
   /** Refuses children whose parents the load lacks. */
-  public void checkParents(
+  void checkParents(
       Reference reference, List<@Nullable Object[]> children, Environment environment) {
     ReferenceReader references = new ReferenceReader(reference);
     Map<Key, @Nullable Object[]> byParent = new LinkedHashMap<>();
@@ -110,7 +114,8 @@ public final class TableLoad implements AutoCloseable {
     TableSpec parents = index.isKey() ? index.spec() : index.entries().spec();
     int missing = load.has(parents.id(), List.copyOf(byParent.keySet())).indexOf(false);
     if (missing >= 0) {
-      throw Violations.noParent(reference, Iterables.get(byParent.values(), missing), environment);
+      throw Violations.noParent(
+          reference, List.copyOf(byParent.values()).get(missing), environment);
     }
   }
 
@@ -120,6 +125,7 @@ public final class TableLoad implements AutoCloseable {
 
   @Override
   public void close() {
+    isOpen = false;
     load.close();
   }
 }

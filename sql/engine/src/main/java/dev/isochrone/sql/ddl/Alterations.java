@@ -1,0 +1,277 @@
+package dev.isochrone.sql.ddl;
+
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.sql.error.SqlException;
+import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.schema.Column;
+import dev.isochrone.sql.schema.Part;
+import dev.isochrone.sql.schema.Table;
+import dev.isochrone.sql.schema.TableDefinition;
+import dev.isochrone.sql.syntax.Alteration;
+import dev.isochrone.sql.syntax.Constraint;
+import dev.isochrone.sql.syntax.Definition;
+import dev.isochrone.sql.syntax.Definition.Kind;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+
+/**
+ * {@code ALTER}. Its actions become steps. They are one change if none needs work on rows.
+ * Otherwise they run one after the other, and a failure leaves the earlier actions in place.
+ */
+final class Alterations {
+  private final Editor editor;
+  private final Table table;
+
+  private Alterations(Editor editor, Table table) {
+    this.editor = editor;
+    this.table = table;
+  }
+
+  static void run(Editor editor, Definition.Alter alter) {
+    Edit view = editor.view();
+    boolean isRelation = alter.kind() != Kind.TYPE && alter.kind() != Kind.SCHEMA;
+    if (isRelation && alter.ifExists() && view.resolver().find(alter.name()).isEmpty()) {
+      editor
+          .context()
+          .notice(
+              SqlState.SUCCESSFUL_COMPLETION.error(
+                  "relation \"%s\" does not exist, skipping", alter.name().name()));
+    } else if (alter.actions().get(0) instanceof Alteration.Rename rename) {
+      editor.run(edit -> Renames.object(edit, alter.kind(), alter.name(), rename.newName()));
+    } else if (alter.actions().get(0) instanceof Alteration.RenameColumn rename) {
+      editor.run(edit -> Renames.column(edit, edit.resolver().relation(alter.name()), rename));
+    } else if (alter.actions().stream().allMatch(Alteration.SetOwner.class::isInstance)) {
+      checkExists(view, alter);
+      editor
+          .context()
+          .notice(
+              SqlState.SUCCESSFUL_COMPLETION.error(
+                  "objects have no owners, so OWNER TO has no effect"));
+    } else {
+      new Alterations(editor, view.table(alter.name())).runAll(alter.actions());
+    }
+  }
+
+  private static void checkExists(Edit view, Definition.Alter alter) {
+    Object unused =
+        switch (alter.kind()) {
+          case TYPE -> EnumTypes.get(view, alter.name());
+          case SCHEMA -> view.namespace(alter.name().name());
+          case TABLE, VIEW, INDEX, SEQUENCE -> view.resolver().relation(alter.name());
+        };
+  }
+
+  private void runAll(List<Alteration> written) {
+    List<Alteration> actions =
+        written.stream().sorted(Comparator.comparing(Alterations::pass)).toList();
+    if (editor.tryAtOnce(
+        actions.stream()
+            .<Consumer<Edit>>map(
+                action -> edit -> steps(edit, action).forEach(step -> step.accept(edit)))
+            .toList())) {
+      return;
+    }
+    for (int i = 0; i < actions.size(); i++) {
+      try {
+        run(actions.get(i));
+      } catch (SqlException e) {
+        throw i == 0 ? e : e.withHint("The statement's other actions may have taken effect.");
+      }
+    }
+  }
+
+  /** PostgreSQL's order: drops, changes of types, new columns, and then the rest. */
+  private static int pass(Alteration action) {
+    if (action instanceof Alteration.DropColumn
+        || action instanceof Alteration.DropConstraint
+        || (action instanceof Alteration.SetDefault set && set.value().isEmpty())
+        || (action instanceof Alteration.SetNotNull notNull && !notNull.isNotNull())) {
+      return 0;
+    }
+    return action instanceof Alteration.SetType
+        ? 1
+        : action instanceof Alteration.AddColumn ? 2 : 3;
+  }
+
+  private void run(Alteration action) {
+    Edit view = editor.view();
+    List<Consumer<Edit>> steps = steps(view, action);
+    view.notices().forEach(editor.context()::notice);
+    for (int i = 0; i < steps.size(); i++) {
+      try {
+        editor.run(steps.get(i));
+      } catch (RuntimeException e) {
+        if (i > 0 && action instanceof Alteration.AddColumn add) {
+          editor.undo(
+              e,
+              edit ->
+                  new Removal(edit, /* isCascade= */ true)
+                      .dropColumn(edit.current(table), add.column().name()));
+        }
+        throw e;
+      }
+    }
+  }
+
+  /** Each step needs at most one validation or rewrite. */
+  private List<Consumer<Edit>> steps(Edit view, Alteration action) {
+    Table now = view.current(table);
+    if (action instanceof Alteration.AddColumn add) {
+      return addColumn(view, now, add);
+    } else if (action instanceof Alteration.DropColumn drop) {
+      return dropColumn(view, now, drop);
+    } else if (action instanceof Alteration.AddConstraint add) {
+      return addConstraint(add.constraint());
+    } else if (action instanceof Alteration.DropConstraint drop) {
+      return dropConstraint(view, now, drop);
+    } else if (action instanceof Alteration.SetDefault set) {
+      return List.of(step((edit, current) -> Columns.setDefault(edit, current, set)));
+    } else if (action instanceof Alteration.SetNotNull set) {
+      return List.of(
+          set.isNotNull()
+              ? notNull(set.column())
+              : step((edit, current) -> Columns.dropNotNull(edit, current, set.column())));
+    } else if (action instanceof Alteration.SetType set) {
+      return List.of(step((edit, current) -> Columns.setType(edit, current, set)));
+    } else if (action instanceof Alteration.RenameConstraint rename) {
+      return List.of(step((edit, current) -> Renames.constraint(edit, current, rename)));
+    } else if (action instanceof Alteration.SetOptions set) {
+      TableOptions options = TableOptions.ofTable(set.options(), editor.context());
+      return List.of(
+          step((edit, current) -> relocate(edit, current, options)),
+          step((edit, current) -> setAttributes(edit, current, options)));
+    }
+    return List.of();
+  }
+
+  private Consumer<Edit> step(BiConsumer<Edit, Table> body) {
+    return edit -> body.accept(edit, edit.current(table));
+  }
+
+  private Consumer<Edit> notNull(String column) {
+    return step((edit, current) -> Columns.setNotNull(edit, current, column));
+  }
+
+  private List<Consumer<Edit>> addColumn(Edit view, Table now, Alteration.AddColumn add) {
+    String name = add.column().name();
+    if (now.column(name).isPresent()) {
+      view.skipIf(add.ifNotExists(), Columns.exists(now, name));
+      return List.of();
+    }
+    List<Consumer<Edit>> steps = new ArrayList<>();
+    steps.add(step((edit, current) -> Columns.add(edit, current, add.column())));
+    steps.add(step((edit, current) -> Columns.fill(edit, current, name)));
+    if (add.column().isNotNull()) {
+      steps.add(notNull(name));
+    }
+    // The primary key comes last, because dropping the column after a failure can't remove it.
+    add.constraints().stream()
+        .sorted(Comparator.comparing(each -> each instanceof Constraint.Key key && key.isPrimary()))
+        .forEach(constraint -> steps.addAll(addConstraint(constraint)));
+    return steps;
+  }
+
+  private List<Consumer<Edit>> addConstraint(Constraint constraint) {
+    if (constraint instanceof Constraint.Check check) {
+      return List.of(step((edit, current) -> Constraints.addCheck(edit, current, check)));
+    } else if (constraint instanceof Constraint.ForeignKey key) {
+      return List.of(step((edit, current) -> Constraints.addForeignKey(edit, current, key)));
+    }
+    Constraint.Key key = (Constraint.Key) constraint;
+    List<Consumer<Edit>> steps = new ArrayList<>();
+    for (String column : key.isPrimary() ? key.columns() : List.<String>of()) {
+      steps.add(
+          step(
+              (edit, current) -> {
+                if (!Layouts.canBeKey(current, Indexes.columnsOf(current, key))) {
+                  Columns.setNotNull(edit, current, column);
+                }
+              }));
+    }
+    steps.add(
+        step(
+            (edit, current) ->
+                Indexes.addKey(edit, current, key, 0, /* allowsPlainKeys= */ false)));
+    return steps;
+  }
+
+  private List<Consumer<Edit>> dropColumn(Edit view, Table now, Alteration.DropColumn drop) {
+    Optional<Column> column = now.column(drop.column());
+    if (column.isEmpty()) {
+      view.skipIf(drop.ifExists(), Columns.undefined(now, drop.column()));
+      return List.of();
+    }
+    List<Consumer<Edit>> steps = new ArrayList<>();
+    if (now.primary().definition().columns().contains(column.get().number())) {
+      steps.add(
+          step(
+              (edit, current) ->
+                  new Removal(edit, drop.isCascade()).dropDependents(current, drop.column())));
+      steps.add(step(Alterations::dropKey));
+    }
+    steps.add(
+        step(
+            (edit, current) ->
+                new Removal(edit, drop.isCascade()).dropColumn(current, drop.column())));
+    return steps;
+  }
+
+  private List<Consumer<Edit>> dropConstraint(
+      Edit view, Table now, Alteration.DropConstraint drop) {
+    Optional<Part> part = Constraints.find(now, drop.name());
+    if (part.isEmpty()) {
+      view.skipIf(drop.ifExists(), Constraints.undefined(now, drop.name()));
+      return List.of();
+    }
+    Consumer<Edit> remove =
+        step(
+            (edit, current) ->
+                new Removal(edit, drop.isCascade())
+                    .dropConstraint(
+                        current,
+                        Constraints.find(current, drop.name())
+                            .orElseThrow(() -> Constraints.undefined(current, drop.name()))));
+    return part.get().equals(now.primary().definition())
+        ? List.of(remove, step(Alterations::dropKey))
+        : List.of(remove);
+  }
+
+  private static void dropKey(Edit edit, Table table) {
+    Part key = table.primary().definition();
+    edit.put(
+        table.spec(), table.object().definition().withComment(-key.number(), Optional.empty()));
+    Rewrite.planKey(
+        edit, edit.current(table), table.definition().without(key), table.spec().placement(), 0);
+  }
+
+  private static void relocate(Edit edit, Table table, TableOptions options) {
+    if (options.has("residency")
+        || (options.hasPlacement() && table.spec().placement().isResidentByHome())) {
+      throw SqlException.notSupported("changing the residency of a table")
+          .withHint("Use \"isochrone table relocate\".");
+    } else if (options.hasPlacement()) {
+      Constraints.checkTransactional(table);
+      int named = options.partitionKeyColumns(table, table.primary().definition().columns());
+      int partitionKeyColumns =
+          named > 0 || options.has("home_column") ? named : table.spec().partitionKeyColumns();
+      TableDefinition definition =
+          options
+              .homeColumn(table)
+              .map(home -> table.definition().with(home.withNotNull(true)))
+              .orElse(table.definition());
+      Rewrite.planKey(edit, table, definition, options.placementOf(table), partitionKeyColumns);
+    }
+  }
+
+  private static void setAttributes(Edit edit, Table table, TableOptions options) {
+    for (TableSpec spec : options.has("history") ? table.specs() : List.<TableSpec>of()) {
+      edit.put(
+          spec.with(options.applyTo(spec.attributes())),
+          edit.schema().object(spec.name()).orElseThrow().definition());
+    }
+  }
+}

@@ -1,0 +1,312 @@
+package dev.isochrone.sql.ddl;
+
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.sql.bind.Expressions;
+import dev.isochrone.sql.bind.RowExpression;
+import dev.isochrone.sql.error.SqlException;
+import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.plan.Context;
+import dev.isochrone.sql.schema.Column;
+import dev.isochrone.sql.schema.Part;
+import dev.isochrone.sql.schema.Relation;
+import dev.isochrone.sql.schema.StoredNames;
+import dev.isochrone.sql.schema.StoredValues;
+import dev.isochrone.sql.schema.Table;
+import dev.isochrone.sql.schema.TableDefinition;
+import dev.isochrone.sql.schema.View;
+import dev.isochrone.sql.syntax.Alteration;
+import dev.isochrone.sql.syntax.Definition;
+import dev.isochrone.sql.syntax.Definition.Generation;
+import dev.isochrone.sql.syntax.Expr;
+import dev.isochrone.sql.syntax.Names;
+import dev.isochrone.sql.type.Cast;
+import dev.isochrone.sql.type.Casts;
+import dev.isochrone.sql.type.Type;
+import dev.isochrone.sql.type.Types;
+import dev.isochrone.sql.write.Defaults;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/** Adds and changes columns. */
+final class Columns {
+  /** PostgreSQL's limit, which counts dropped columns too. */
+  private static final int COLUMNS_MAX = 1_600;
+
+  private Columns() {}
+
+  static Column get(Table table, String name) {
+    return table.column(name).orElseThrow(() -> undefined(table, name));
+  }
+
+  static List<Integer> numbers(Table table, List<String> names) {
+    return names.stream().map(name -> get(table, name).number()).toList();
+  }
+
+  static SqlException undefined(Relation relation, String name) {
+    return SqlState.UNDEFINED_COLUMN.error(
+        "column \"%s\" of relation \"%s\" does not exist", name, relation.name());
+  }
+
+  static SqlException repeated(String name) {
+    return SqlState.DUPLICATE_COLUMN.error("column \"%s\" specified more than once", name);
+  }
+
+  static SqlException exists(Relation relation, String name) {
+    return SqlState.DUPLICATE_COLUMN.error(
+        "column \"%s\" of relation \"%s\" already exists", name, relation.name());
+  }
+
+  /** A further plain column. */
+  static Column next(TableDefinition table, String name, Type type, Predicate<String> isFieldUsed) {
+    if (table.lastNumber() >= COLUMNS_MAX) {
+      throw SqlState.TOO_MANY_COLUMNS.error("tables can have at most %s columns", COLUMNS_MAX);
+    }
+    checkStorable(name, type);
+    return Column.of(name, type, table.lastNumber() + 1, StoredNames.field(name, isFieldUsed));
+  }
+
+  static void checkConcrete(String column, Type type) {
+    if (type.category() == 'P' || type.category() == 'X') {
+      throw SqlState.INVALID_TABLE_DEFINITION.error(
+          "column \"%s\" has pseudo-type %s", column, type);
+    }
+  }
+
+  private static void checkStorable(String column, Type type) {
+    checkConcrete(column, type);
+    if (StoredValues.valueType(type).isEmpty()
+        || type.is(Types.INT2VECTOR)
+        || type.is(Types.OIDVECTOR)) {
+      throw SqlException.notSupported("columns of type " + type);
+    }
+  }
+
+  /** Gives a plain column its default or sequence, and in a new table also {@code NOT NULL}. */
+  static void describe(Edit edit, Table before, Definition.Column written) {
+    Table table = edit.current(before);
+    Column column = get(table, written.name());
+    if (written.generation() != Generation.NONE) {
+      String sequence = SequenceSettings.createFor(edit, table, column, written.sequence());
+      column =
+          column
+              .withDefault(
+                  Optional.of("nextval(" + StoredTexts.regclass(table.schema(), sequence) + ")"))
+              .withIdentity(
+                  switch (written.generation()) {
+                    case BY_DEFAULT -> Column.Identity.BY_DEFAULT;
+                    case ALWAYS -> Column.Identity.ALWAYS;
+                    case NONE, SERIAL -> Column.Identity.NONE;
+                  });
+    } else if (written.defaultValue().isPresent()) {
+      column =
+          column.withDefault(
+              StoredTexts.ofDefault(edit, table, column, written.defaultValue().get().expr()));
+    }
+    Column described =
+        column.withNotNull(
+            column.isNotNull() || (written.isNotNull() && edit.draft().isNew(table.spec())));
+    if (!described.equals(get(table, written.name()))) {
+      edit.change(table, each -> each.with(described));
+    }
+  }
+
+  /**
+   * Adds a column. The existing rows show its default, unless that is volatile: see {@link #fill}.
+   */
+  static void add(Edit edit, Table table, Definition.Column written) {
+    if (table.column(written.name()).isPresent()) {
+      throw exists(table, written.name());
+    } else if (table.columns().stream().anyMatch(column -> column.field().isEmpty())) {
+      throw SqlException.notSupported("adding a column to a table that stores whole documents");
+    }
+    Constraints.checkTransactional(table);
+    Type type = edit.resolver().type(written.type());
+    Column plain =
+        next(table.definition(), written.name(), type, field -> Layouts.isFieldUsed(table, field));
+    TableSpec spec = Layouts.withField(table.spec(), plain);
+    edit.put(
+        spec,
+        table
+            .object()
+            .definition()
+            .with(table.definition().with(plain).withKnownFields(spec.columns().size())));
+    describe(edit, table, written);
+    Column column = get(edit.current(table), written.name());
+    Object missing =
+        constantDefault(edit, table, column)
+            .map(each -> each.evaluate(new Object[0], edit.context()))
+            .orElse(null);
+    edit.change(
+        table,
+        each ->
+            each.with(
+                column
+                    .withMissing(StoredValues.encode(missing))
+                    .withNotNull(written.isNotNull() && missing != null)));
+  }
+
+  private static Optional<RowExpression> constantDefault(Edit edit, Table table, Column column) {
+    return column
+        .defaultText()
+        .map(text -> Defaults.bind(edit.library(), edit.context(), table, column))
+        .filter(each -> !each.isVolatile());
+  }
+
+  /** Evaluates the volatile default of a new column for each existing row. */
+  static void fill(Edit edit, Table table, String name) {
+    Column column = get(table, name);
+    if (column.defaultText().isPresent() && constantDefault(edit, table, column).isEmpty()) {
+      Context context = edit.context();
+      RowExpression value = Defaults.bind(edit.library(), context, table, column);
+      int at = table.position(column.number());
+      Rewrite.plan(
+          edit,
+          table,
+          table.definition(),
+          row -> row[at] = row[at] == null ? value.evaluate(new Object[0], context) : row[at]);
+    }
+  }
+
+  static void setDefault(Edit edit, Table table, Alteration.SetDefault set) {
+    Column column = get(table, set.column());
+    checkNoIdentity(table, column);
+    Constraints.checkTransactional(table);
+    Optional<String> text =
+        set.value().flatMap(value -> StoredTexts.ofDefault(edit, table, column, value.expr()));
+    edit.change(table, each -> each.with(column.withDefault(text)));
+  }
+
+  private static void checkNoIdentity(Table table, Column column) {
+    if (column.identity() != Column.Identity.NONE) {
+      throw SqlState.SYNTAX_ERROR.error(
+          "column \"%s\" of relation \"%s\" is an identity column", column.name(), table.name());
+    }
+  }
+
+  /** A check keeps new nulls out while the existing rows are validated. */
+  static void setNotNull(Edit edit, Table table, String name) {
+    Column column = get(table, name);
+    if (!column.isNotNull()) {
+      Constraints.checkTransactional(table);
+      Part check =
+          new Part.Check(
+              table.definition().freePartNumber(),
+              DefaultNames.ofConstraint(edit.schema(), table, List.of(name), "not_null"),
+              List.of(column.number()),
+              /* isValid= */ false,
+              "(" + Names.quote(name) + " IS NOT NULL)");
+      edit.then(
+          new Validation(edit.change(table, each -> each.with(check)), check, Optional.of(column)));
+    }
+  }
+
+  static void dropNotNull(Edit edit, Table table, String name) {
+    Column column = get(table, name);
+    checkNoIdentity(table, column);
+    if (Indexes.primaryKey(table).filter(key -> key.columns().contains(column.number())).isPresent()
+        || table.codec().keyColumns().contains(table.position(column.number()))) {
+      throw SqlState.INVALID_TABLE_DEFINITION.error("column \"%s\" is in a primary key", name);
+    }
+    edit.change(table, each -> each.with(column.withNotNull(false)));
+  }
+
+  static void setType(Edit edit, Table table, Alteration.SetType set) {
+    Column old = get(table, set.column());
+    Type type = edit.resolver().type(set.type());
+    checkStorable(old.name(), type);
+    Constraints.checkTransactional(table);
+    Optional<Cast> cast = Casts.find(old.type(), type, Casts.Use.ASSIGNMENT);
+    if (set.using().isEmpty() && cast.isEmpty()) {
+      throw SqlState.DATATYPE_MISMATCH
+          .error("column \"%s\" cannot be cast automatically to type %s", old.name(), type)
+          .withHint(
+              "You might need to specify \"USING "
+                  + Names.quote(old.name())
+                  + "::"
+                  + type.displayName()
+                  + "\".");
+    }
+    Context context = edit.context();
+    Expr source = set.using().orElse(new Expr.Name(set.type().name().at(), List.of(old.name())));
+    RowExpression value =
+        Expressions.over(
+            edit.library(),
+            context,
+            table.name(),
+            table.fields(),
+            source,
+            type,
+            "transform expressions");
+    boolean isKept =
+        isSameValue(source, old, edit, type)
+            && cast.isPresent()
+            && keepsValues(old.type(), type, cast.get());
+    checkRetypable(edit, table, old, type, isKept);
+    Column column = old.withType(type);
+    if (isKept) {
+      edit.change(table, each -> each.with(column));
+    } else {
+      int at = table.position(old.number());
+      Rewrite.plan(
+          edit,
+          table,
+          table.definition().with(column),
+          row -> row[at] = value.evaluate(row, context));
+    }
+    StoredTexts.rebind(edit, edit.current(table), column);
+  }
+
+  /** Whether {@code USING} only names the column, perhaps with a cast that cuts nothing. */
+  private static boolean isSameValue(Expr source, Column column, Edit edit, Type type) {
+    Expr operand =
+        source instanceof Expr.Cast cast && edit.resolver().type(cast.type()).equals(type)
+            ? cast.operand()
+            : source;
+    return operand instanceof Expr.Name name && name.parts().equals(List.of(column.name()));
+  }
+
+  /** Whether every stored value, key and index entry stays as it is. */
+  private static boolean keepsValues(Type from, Type to, Cast cast) {
+    boolean isLonger =
+        from.is(Types.VARCHAR)
+            && to.is(Types.VARCHAR)
+            && from.modifier() >= 0
+            && to.modifier() >= from.modifier();
+    return from.equals(to)
+        || isLonger
+        || (cast.isRelabel() && !from.is(Types.BPCHAR) && !to.is(Types.BPCHAR));
+  }
+
+  private static void checkRetypable(
+      Edit edit, Table table, Column column, Type type, boolean isKept) {
+    List<View> views = Views.using(edit, table, column);
+    if (!views.isEmpty()) {
+      throw SqlState.FEATURE_NOT_SUPPORTED
+          .error("cannot alter type of a column used by a view or rule")
+          .withDetail(
+              "rule _RETURN on view "
+                  + views.get(0).name()
+                  + " depends on column \""
+                  + column.name()
+                  + "\"");
+    }
+    int number = column.number();
+    boolean isInForeignKey =
+        table.parts(Part.ForeignKey.class).stream().anyMatch(key -> key.columns().contains(number))
+            || edit.schema().referencesTo(table).stream()
+                .anyMatch(each -> each.key().parentColumns().contains(number));
+    if (isInForeignKey && !(isKept && Constraints.canCompare(column.type(), type))) {
+      throw SqlException.notSupported("converting the values of a column in a foreign key")
+          .withHint("Drop the foreign key, change the types, and add it again.");
+    } else if (column.field().isEmpty()) {
+      throw SqlException.notSupported("changing the type of a whole document");
+    } else if (column.identity() != Column.Identity.NONE) {
+      SequenceSettings.checkType(type, "identity column");
+    }
+    if (table.parts(Part.Indexed.class).stream()
+        .anyMatch(index -> index.columns().contains(number))) {
+      Indexes.checkIndexable(type);
+    }
+  }
+}

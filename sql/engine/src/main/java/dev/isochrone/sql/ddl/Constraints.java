@@ -1,0 +1,218 @@
+package dev.isochrone.sql.ddl;
+
+import dev.isochrone.model.table.HomeRule;
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.sql.bind.RowExpression;
+import dev.isochrone.sql.error.SqlException;
+import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.schema.Column;
+import dev.isochrone.sql.schema.Part;
+import dev.isochrone.sql.schema.Reference;
+import dev.isochrone.sql.schema.Table;
+import dev.isochrone.sql.schema.TableDefinition;
+import dev.isochrone.sql.syntax.Constraint;
+import dev.isochrone.sql.type.Casts;
+import dev.isochrone.sql.type.Type;
+import dev.isochrone.sql.type.Types;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/** Adds checks and foreign keys. */
+final class Constraints {
+  private Constraints() {}
+
+  static Optional<Part> find(Table table, String name) {
+    return table.definition().parts().stream()
+        .filter(part -> part.name().equals(name))
+        .filter(part -> !(part instanceof Part.Indexed index) || index.kind().isConstraint())
+        .findFirst();
+  }
+
+  static SqlException undefined(Table table, String name) {
+    return SqlState.UNDEFINED_OBJECT.error(
+        "constraint \"%s\" of relation \"%s\" does not exist", name, table.name());
+  }
+
+  static void checkFree(Table table, String name) {
+    if (find(table, name).isPresent()) {
+      throw SqlState.DUPLICATE_OBJECT.error(
+          "constraint \"%s\" for relation \"%s\" already exists", name, table.name());
+    }
+  }
+
+  static void checkTransactional(Table table) {
+    if (!table.spec().attributes().isTransactional()) {
+      throw SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE
+          .error("table \"%s\" is not transactional", table.name())
+          .withHint("Run \"isochrone table alter " + table.spec().name() + " --transactional\".");
+    }
+  }
+
+  /** Expiry and erasure remove rows without regard to indexes and foreign keys. */
+  static void checkLinkable(Edit edit, Table table) {
+    checkTransactional(table);
+    if (!table.spec().attributes().ttl().isNone()
+        || (!edit.draft().isNew(table.spec()) && edit.store().hasSubjects(table.spec()))) {
+      throw SqlException.notSupported(
+          "indexes and foreign keys on table \""
+              + table.name()
+              + "\", which has a ttl or subjects");
+    }
+  }
+
+  static void addCheck(Edit edit, Table table, Constraint.Check check) {
+    checkTransactional(table);
+    RowExpression condition = StoredTexts.ofCheck(edit, table, check.condition().expr());
+    List<Column> columns = condition.columns().stream().map(table.columns()::get).toList();
+    List<String> named = columns.size() == 1 ? List.of(columns.get(0).name()) : List.of();
+    String name =
+        check
+            .name()
+            .orElseGet(() -> DefaultNames.ofConstraint(edit.schema(), table, named, "check"));
+    checkFree(table, name);
+    List<Integer> numbers = columns.stream().map(Column::number).toList();
+    edit.add(
+        table,
+        new Part.Check(
+            table.definition().freePartNumber(),
+            name,
+            numbers,
+            true,
+            condition.text(/* isPretty= */ false)));
+  }
+
+  static void addForeignKey(Edit edit, Table child, Constraint.ForeignKey written) {
+    Table parent = edit.table(written.parent());
+    String name =
+        written
+            .name()
+            .orElseGet(
+                () -> DefaultNames.ofConstraint(edit.schema(), child, written.columns(), "fkey"));
+    checkFree(child, name);
+    List<Integer> columns = numbers(child, written.columns());
+    List<Integer> parentColumns = parentColumns(parent, written);
+    if (columns.size() != parentColumns.size()) {
+      throw SqlState.INVALID_FOREIGN_KEY.error(
+          "number of referencing and referenced columns for foreign key disagree");
+    } else if (Set.copyOf(columns).size() < columns.size()) {
+      throw SqlException.notSupported("a foreign key that names a column twice");
+    }
+    checkLinkable(edit, child);
+    checkLinkable(edit, parent);
+    // The new revision stops transactions that would delete parents without a look at this table.
+    long parentId = edit.change(parent, TableDefinition::revised).id();
+    Part.ForeignKey key =
+        new Part.ForeignKey(
+            child.definition().freePartNumber(),
+            name,
+            columns,
+            true,
+            parentId,
+            parentColumns,
+            written.isMatchFull(),
+            written.onDelete(),
+            written.onUpdate());
+    Reference reference = new Reference(child, key, parent);
+    checkTypes(reference);
+    checkRegions(edit, reference);
+    edit.add(child, key);
+  }
+
+  private static List<Integer> numbers(Table table, List<String> names) {
+    return names.stream()
+        .map(
+            name ->
+                table
+                    .column(name)
+                    .orElseThrow(
+                        () ->
+                            SqlState.UNDEFINED_COLUMN.error(
+                                "column \"%s\" referenced in foreign key constraint does not exist",
+                                name)))
+        .map(Column::number)
+        .toList();
+  }
+
+  private static List<Integer> parentColumns(Table parent, Constraint.ForeignKey written) {
+    List<Integer> numbers =
+        written.parentColumns().isEmpty()
+            ? Indexes.primaryKey(parent)
+                .orElseThrow(
+                    () ->
+                        SqlState.UNDEFINED_OBJECT.error(
+                            "there is no primary key for referenced table \"%s\"", parent.name()))
+                .columns()
+            : numbers(parent, written.parentColumns());
+    if (Set.copyOf(numbers).size() < numbers.size() || parent.uniqueIndex(numbers).isEmpty()) {
+      throw SqlState.INVALID_FOREIGN_KEY.error(
+          "there is no unique constraint matching given keys for referenced table \"%s\"",
+          parent.name());
+    }
+    return numbers;
+  }
+
+  private static void checkTypes(Reference reference) {
+    for (int i = 0; i < reference.childColumns().size(); i++) {
+      Column child = reference.child().columns().get(reference.childColumns().get(i));
+      Column parent = reference.parent().columns().get(reference.parentColumns().get(i));
+      if (canCompare(child.type(), parent.type())) {
+        continue;
+      } else if (Casts.find(child.type(), parent.type().withoutModifier(), Casts.Use.IMPLICIT)
+          .isPresent()) {
+        throw SqlException.notSupported(
+            "a foreign key from type " + child.type() + " to type " + parent.type());
+      }
+      throw SqlState.DATATYPE_MISMATCH
+          .error("foreign key constraint \"%s\" cannot be implemented", reference.key().name())
+          .withDetail(
+              "Key columns \"%s\" and \"%s\" are of incompatible types: %s and %s."
+                  .formatted(child.name(), parent.name(), child.type(), parent.type()));
+    }
+  }
+
+  /** Whether the values of two types are compared and stored alike. */
+  static boolean canCompare(Type left, Type right) {
+    return left.is(right)
+        || Stream.of(
+                List.of(Types.INT2, Types.INT4, Types.INT8), List.of(Types.TEXT, Types.VARCHAR))
+            .anyMatch(
+                family ->
+                    family.stream().anyMatch(left::is) && family.stream().anyMatch(right::is));
+  }
+
+  /** A check sends the values of one table to the homes of the other. */
+  private static void checkRegions(Edit edit, Reference reference) {
+    TableSpec.Placement child = reference.child().spec().placement();
+    TableSpec.Placement parent = reference.parent().spec().placement();
+    boolean isSameHome = hasSameHome(reference);
+    if (!child.domains().equals(parent.domains())
+        || ((child.isResidentByHome() || parent.isResidentByHome()) && !isSameHome)) {
+      throw SqlState.INSUFFICIENT_PRIVILEGE
+          .error(
+              "foreign key \"%s\" would take values out of their residency domain",
+              reference.key().name())
+          .withHint(
+              "Give both tables the same residency. With residency by home, include the home columns.");
+    } else if (!isSameHome) {
+      edit.notice(
+          "foreign key \"%s\" refers to rows with other homes, so writes cross regions"
+              .formatted(reference.key().name()));
+    }
+  }
+
+  private static boolean hasSameHome(Reference reference) {
+    HomeRule child = reference.child().spec().placement().rule();
+    HomeRule parent = reference.parent().spec().placement().rule();
+    if (child instanceof HomeRule.ByRegionColumn from
+        && parent instanceof HomeRule.ByRegionColumn to) {
+      int at = Layouts.fields(reference.child(), reference.key().columns()).indexOf(from.column());
+      return at >= 0
+          && at
+              == Layouts.fields(reference.parent(), reference.key().parentColumns())
+                  .indexOf(to.column());
+    }
+    return child instanceof HomeRule.Pinned && child.equals(parent);
+  }
+}

@@ -1,0 +1,63 @@
+package dev.isochrone.sql.ddl;
+
+import dev.isochrone.model.bytes.Utf8;
+import dev.isochrone.sql.schema.Schema;
+import dev.isochrone.sql.schema.Table;
+import dev.isochrone.sql.syntax.Names;
+import java.util.List;
+import java.util.function.Predicate;
+
+/** The names that PostgreSQL gives to indexes, constraints and sequences. */
+final class DefaultNames {
+  private DefaultNames() {}
+
+  static String ofRelation(Schema schema, Table table, List<String> columns, String label) {
+    return choose(table, columns, label, name -> schema.relation(table.schema(), name).isPresent());
+  }
+
+  static String ofConstraint(Schema schema, Table table, List<String> columns, String label) {
+    return choose(table, columns, label, name -> isConstraint(schema, table.schema(), name));
+  }
+
+  /** For a constraint that is also an index. */
+  static String ofKey(Schema schema, Table table, List<String> columns, String label) {
+    return choose(
+        table,
+        columns,
+        label,
+        name ->
+            schema.relation(table.schema(), name).isPresent()
+                || isConstraint(schema, table.schema(), name));
+  }
+
+  private static boolean isConstraint(Schema schema, String namespace, String name) {
+    return schema.tables().stream()
+        .anyMatch(
+            table -> table.schema().equals(namespace) && Constraints.find(table, name).isPresent());
+  }
+
+  private static String choose(
+      Table table, List<String> columns, String label, Predicate<String> isUsed) {
+    String name = join(table.name(), String.join("_", columns), label);
+    for (int n = 1; isUsed.test(name); n++) {
+      name = join(table.name(), String.join("_", columns), label + n);
+    }
+    return name;
+  }
+
+  /** Shortens the longer of the first two parts until the name fits. */
+  private static String join(String table, String columns, String label) {
+    int room = Names.BYTES_MAX - label.length() - (columns.isEmpty() ? 1 : 2);
+    int tableBytes = Utf8.encode(table).length;
+    int columnBytes = Utf8.encode(columns).length;
+    while (tableBytes + columnBytes > room) {
+      if (tableBytes > columnBytes) {
+        tableBytes--;
+      } else {
+        columnBytes--;
+      }
+    }
+    String middle = columns.isEmpty() ? "" : "_" + Names.truncate(columns, columnBytes);
+    return Names.truncate(table, tableBytes) + middle + "_" + label;
+  }
+}

@@ -1,0 +1,172 @@
+package dev.isochrone.sql.ddl;
+
+import com.google.common.collect.ImmutableSet;
+import dev.isochrone.model.table.TableName;
+import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.plan.Context;
+import dev.isochrone.sql.plan.Library;
+import dev.isochrone.sql.schema.Column;
+import dev.isochrone.sql.schema.Index;
+import dev.isochrone.sql.schema.ObjectDefinition;
+import dev.isochrone.sql.schema.Reference;
+import dev.isochrone.sql.schema.Relation;
+import dev.isochrone.sql.schema.Schema;
+import dev.isochrone.sql.schema.SqlObject;
+import dev.isochrone.sql.schema.StoredNames;
+import dev.isochrone.sql.schema.Table;
+import dev.isochrone.sql.schema.View;
+import dev.isochrone.sql.syntax.Definition;
+import dev.isochrone.sql.syntax.Definition.Kind;
+import dev.isochrone.sql.write.SessionTransaction;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Runs DDL. It takes effect at once, whatever becomes of the session's transaction. */
+public final class Definitions {
+  private Definitions() {}
+
+  /** Returns the command tag. */
+  public static String run(Library library, Context context, Definition statement) {
+    Editor editor = new Editor(library, context);
+    if (statement instanceof Definition.CreateTable create) {
+      editor.run(edit -> NewTables.create(edit, create));
+      return "CREATE TABLE";
+    } else if (statement instanceof Definition.CreateTableAs create) {
+      return NewTables.createAs(editor, create);
+    } else if (statement instanceof Definition.Alter alter) {
+      Alterations.run(editor, alter);
+      return "ALTER " + alter.kind();
+    } else if (statement instanceof Definition.CreateIndex create) {
+      editor.run(edit -> Indexes.create(edit, create));
+      return "CREATE INDEX";
+    } else if (statement instanceof Definition.CreateView create) {
+      editor.run(edit -> Views.create(edit, create));
+      return "CREATE VIEW";
+    } else if (statement instanceof Definition.CreateSequence create) {
+      editor.run(edit -> SequenceSettings.create(edit, create));
+      return "CREATE SEQUENCE";
+    } else if (statement instanceof Definition.AlterSequence alter) {
+      editor.run(edit -> SequenceSettings.alter(edit, alter));
+      return "ALTER SEQUENCE";
+    } else if (statement instanceof Definition.CreateEnum create) {
+      editor.run(edit -> EnumTypes.create(edit, create));
+      return "CREATE TYPE";
+    } else if (statement instanceof Definition.AddLabel add) {
+      editor.run(edit -> EnumTypes.addLabel(edit, add));
+      return "ALTER TYPE";
+    } else if (statement instanceof Definition.CreateSchema create) {
+      editor.run(edit -> createSchema(edit, create));
+      return "CREATE SCHEMA";
+    } else if (statement instanceof Definition.Drop drop) {
+      editor.run(edit -> Removal.drop(edit, drop));
+      return "DROP " + drop.kind();
+    } else if (statement instanceof Definition.Truncate truncate) {
+      truncate(editor, truncate);
+      return "TRUNCATE TABLE";
+    }
+    editor.run(edit -> comment(edit, (Definition.Comment) statement));
+    return "COMMENT";
+  }
+
+  private static void createSchema(Edit edit, Definition.CreateSchema create) {
+    String name = create.name();
+    if (name.startsWith("pg_") || name.equals("information_schema")) {
+      throw SqlState.RESERVED_NAME.error("unacceptable schema name \"%s\"", name);
+    } else if (edit.schema().hasSchema(name)) {
+      edit.skipIf(
+          create.ifNotExists(),
+          SqlState.DUPLICATE_SCHEMA.error("schema \"%s\" already exists", name));
+      return;
+    }
+    List<String> used = edit.schema().namespaces().stream().map(Schema.Namespace::stored).toList();
+    // The cluster reserves the namespaces that begin like this.
+    String stored =
+        StoredNames.table(name.startsWith("isochrone_") ? "sql_" + name : name, used::contains);
+    edit.createWithoutRows(
+        new TableName(stored, StoredNames.SCHEMA_TABLE), name, new ObjectDefinition.Namespace());
+  }
+
+  private static void truncate(Editor editor, Definition.Truncate truncate) {
+    Context context = editor.context();
+    Edit edit = editor.view();
+    List<Table> tables =
+        new ArrayList<>(truncate.tables().stream().map(edit::table).distinct().toList());
+    for (int i = 0; i < tables.size(); i++) {
+      for (Reference reference : edit.schema().referencesTo(tables.get(i))) {
+        Table child = reference.child();
+        if (tables.contains(child)) {
+          continue;
+        } else if (!truncate.isCascade()) {
+          throw SqlState.FEATURE_NOT_SUPPORTED
+              .error("cannot truncate a table referenced in a foreign key constraint")
+              .withDetail(
+                  "Table \"" + child.name() + "\" references \"" + tables.get(i).name() + "\".")
+              .withHint(
+                  "Truncate table \""
+                      + child.name()
+                      + "\" at the same time, or use TRUNCATE ... CASCADE.");
+        }
+        context.notice(
+            SqlState.SUCCESSFUL_COMPLETION.error(
+                "truncate cascades to table \"%s\"", child.name()));
+        tables.add(child);
+      }
+    }
+    if (truncate.restartsIdentity()) {
+      editor.run(restart -> tables.forEach(table -> SequenceSettings.restartAll(restart, table)));
+    }
+    Edit after = editor.view();
+    ((SessionTransaction) context.transaction())
+        .truncate(
+            after.schema(),
+            tables.stream().map(after::current).collect(ImmutableSet.toImmutableSet()));
+  }
+
+  private static void comment(Edit edit, Definition.Comment comment) {
+    SqlObject object;
+    int subject = 0;
+    if (comment.kind() == Kind.SCHEMA) {
+      Schema.Namespace namespace = edit.namespace(comment.name().name());
+      TableName name = new TableName(namespace.stored(), StoredNames.SCHEMA_TABLE);
+      object =
+          namespace
+              .object()
+              .or(() -> edit.schema().object(name))
+              .orElseGet(
+                  () ->
+                      edit.createWithoutRows(
+                          name, namespace.name(), new ObjectDefinition.Namespace()));
+    } else if (comment.kind() == Kind.TYPE) {
+      object = EnumTypes.get(edit, comment.name()).object();
+    } else {
+      Relation relation =
+          comment.column().isPresent()
+              ? edit.resolver().relation(comment.name())
+              : edit.relation(comment.kind(), comment.name());
+      object = edit.schema().object(relation.spec().name()).orElseThrow();
+      subject = subjectOf(relation, comment);
+    }
+    edit.put(object.spec(), object.definition().withComment(subject, comment.text()));
+  }
+
+  private static int subjectOf(Relation relation, Definition.Comment comment) {
+    if (comment.column().isPresent()) {
+      List<Column> columns =
+          relation instanceof View view
+              ? view.columns()
+              : relation instanceof Table table ? table.columns() : List.of();
+      String name = comment.column().get();
+      return columns.stream()
+          .filter(column -> column.name().equals(name))
+          .findFirst()
+          .orElseThrow(() -> Columns.undefined(relation, name))
+          .number();
+    } else if (comment.constraint().isPresent() && relation instanceof Table table) {
+      String name = comment.constraint().get();
+      return -Constraints.find(table, name)
+          .orElseThrow(() -> Constraints.undefined(table, name))
+          .number();
+    }
+    return relation instanceof Index index ? -index.definition().number() : 0;
+  }
+}

@@ -1,0 +1,253 @@
+package dev.isochrone.sql.ddl;
+
+import com.google.common.base.Preconditions;
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import dev.isochrone.model.table.TableAttributes;
+import dev.isochrone.model.table.TableName;
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.sql.bind.Resolver;
+import dev.isochrone.sql.error.SqlException;
+import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.plan.Context;
+import dev.isochrone.sql.plan.Library;
+import dev.isochrone.sql.schema.Draft;
+import dev.isochrone.sql.schema.Index;
+import dev.isochrone.sql.schema.ObjectDefinition;
+import dev.isochrone.sql.schema.Part;
+import dev.isochrone.sql.schema.Relation;
+import dev.isochrone.sql.schema.Schema;
+import dev.isochrone.sql.schema.SqlObject;
+import dev.isochrone.sql.schema.StoredNames;
+import dev.isochrone.sql.schema.Table;
+import dev.isochrone.sql.schema.TableDefinition;
+import dev.isochrone.sql.schema.View;
+import dev.isochrone.sql.store.Store;
+import dev.isochrone.sql.syntax.Definition.Kind;
+import dev.isochrone.sql.syntax.QualifiedName;
+import dev.isochrone.sql.write.StoredContext;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.UnaryOperator;
+
+/**
+ * One attempt to change definitions. It finds objects by their names, and collects changes, notices
+ * and work on existing rows. Each change replaces the objects of {@link #schema}.
+ */
+final class Edit {
+  private final Editor editor;
+  private final Draft draft;
+  private final List<SqlException> notices = new ArrayList<>();
+  private Optional<Validation> validation = Optional.empty();
+  private Optional<Rewrite> rewrite = Optional.empty();
+
+  Edit(Editor editor, Draft draft) {
+    this.editor = editor;
+    this.draft = draft;
+  }
+
+  Draft draft() {
+    return draft;
+  }
+
+  Schema schema() {
+    return draft.schema();
+  }
+
+  Library library() {
+    return editor.library();
+  }
+
+  Store store() {
+    return editor.context().store();
+  }
+
+  /** The session, seeing the changes so far. */
+  Context context() {
+    return new StoredContext(editor.context(), schema(), editor.context().searchPath());
+  }
+
+  Resolver resolver() {
+    return new Resolver(library(), context());
+  }
+
+  Table table(QualifiedName name) {
+    return (Table) relation(Kind.TABLE, name);
+  }
+
+  Relation relation(Kind kind, QualifiedName name) {
+    Relation relation = resolver().relation(name);
+    if (kindOf(relation) != kind) {
+      throw SqlState.WRONG_OBJECT_TYPE.error(
+          "\"%s\" is not %s %s", relation.name(), kind == Kind.INDEX ? "an" : "a", word(kind));
+    }
+    return relation;
+  }
+
+  static Kind kindOf(Relation relation) {
+    if (relation instanceof Table) {
+      return Kind.TABLE;
+    }
+    return relation instanceof View
+        ? Kind.VIEW
+        : relation instanceof Index ? Kind.INDEX : Kind.SEQUENCE;
+  }
+
+  static String word(Kind kind) {
+    return kind.name().toLowerCase(Locale.ROOT);
+  }
+
+  /** A table with the changes so far. */
+  Table current(Table table) {
+    return (Table)
+        schema()
+            .relation(table.oid())
+            .orElseThrow(
+                () ->
+                    SqlState.UNDEFINED_TABLE.error(
+                        "table \"%s\" was dropped meanwhile", table.name()));
+  }
+
+  Schema.Namespace namespace(String name) {
+    return schema()
+        .namespace(name)
+        .orElseThrow(
+            () -> SqlState.INVALID_SCHEMA_NAME.error("schema \"%s\" does not exist", name));
+  }
+
+  /** The schema in which an object of this name is created. */
+  Schema.Namespace namespaceFor(QualifiedName name) {
+    if (name.schema().equals(Optional.of("pg_catalog"))) {
+      throw SqlState.INSUFFICIENT_PRIVILEGE.error("permission denied to create \"%s\"", name);
+    }
+    return namespace(
+        name.schema()
+            .or(
+                () ->
+                    editor.context().searchPath().stream().filter(schema()::hasSchema).findFirst())
+            .orElseThrow(
+                () ->
+                    SqlState.INVALID_SCHEMA_NAME.error(
+                        "no schema has been selected to create in")));
+  }
+
+  /** Whether a new relation can have this name. If not, it throws, unless {@code maySkip}. */
+  boolean isFree(String schema, String name, boolean maySkip) {
+    if (schema().relation(schema, name).isPresent()) {
+      skipIf(maySkip, SqlState.DUPLICATE_TABLE.error("relation \"%s\" already exists", name));
+      return false;
+    } else if (schema().type(schema, name).isPresent()) {
+      throw SqlState.DUPLICATE_OBJECT.error("type \"%s\" already exists", name);
+    }
+    return true;
+  }
+
+  void checkFree(String schema, String name) {
+    Preconditions.checkState(isFree(schema, name, /* maySkip= */ false));
+  }
+
+  /** An unused name for a stored table. */
+  TableName storedName(String schema, String wanted) {
+    String namespace = namespace(schema).stored();
+    return new TableName(
+        namespace,
+        StoredNames.table(
+            wanted,
+            name ->
+                name.equals(StoredNames.SCHEMA_TABLE)
+                    || draft.isUsed(new TableName(namespace, name))));
+  }
+
+  @CanIgnoreReturnValue
+  SqlObject create(TableSpec spec, String name, ObjectDefinition.Body body) {
+    put(spec, new ObjectDefinition(0, spec.name(), name, new TreeMap<>(), body));
+    return schema().object(spec.name()).orElseThrow();
+  }
+
+  @CanIgnoreReturnValue
+  SqlObject createWithoutRows(TableName stored, String name, ObjectDefinition.Body body) {
+    TableSpec.Placement here = Layouts.pinned(store().region());
+    return create(
+        Layouts.ofSingleRow(draft.newTableId(), stored, here, TableAttributes.DEFAULT), name, body);
+  }
+
+  /** Stores a definition. One that was only derived from its table gets an id. */
+  void put(TableSpec spec, ObjectDefinition definition) {
+    boolean isCopy = !definition.storedName().equals(spec.name());
+    long id = definition.id() == 0 || isCopy ? editor.context().random() | 1 : definition.id();
+    String name = isCopy ? spec.name().table() : definition.name();
+    ObjectDefinition.Body body = definition.body();
+    if (isCopy && body instanceof TableDefinition table) {
+      // Its indexes and foreign keys are those of the original.
+      for (Part part : table.parts()) {
+        boolean isOwn =
+            part instanceof Part.Check || (part instanceof Part.Indexed index && index.isKey());
+        body = isOwn ? body : ((TableDefinition) body).without(part);
+      }
+    }
+    draft.put(spec, new ObjectDefinition(id, spec.name(), name, definition.comments(), body));
+  }
+
+  void put(SqlObject object, ObjectDefinition.Body body) {
+    put(object.spec(), object.definition().with(body));
+  }
+
+  /** Changes the definition of a table, and returns the table as it is then. */
+  @CanIgnoreReturnValue
+  Table change(Table table, UnaryOperator<TableDefinition> change) {
+    Table current = current(table);
+    put(current.object(), change.apply(current.definition()));
+    return current(table);
+  }
+
+  /** Adds a part to a table. Unless the table is new, its rows are validated afterwards. */
+  void add(Table table, Part part) {
+
+    boolean isNew = draft.isNew(table.spec());
+    Table changed = change(table, each -> each.with(part.with(part.name(), /* isValid= */ isNew)));
+    if (!isNew) {
+      validation = Optional.of(new Validation(changed, part, Optional.empty()));
+    }
+  }
+
+  void then(Validation work) {
+    validation = Optional.of(work);
+  }
+
+  void then(Rewrite work) {
+    rewrite = Optional.of(work);
+  }
+
+  Optional<Validation> validation() {
+    return validation;
+  }
+
+  Optional<Rewrite> rewrite() {
+    return rewrite;
+  }
+
+  boolean hasWork() {
+    return validation.isPresent() || rewrite.isPresent();
+  }
+
+  /** Throws the error, or for {@code IF [NOT] EXISTS} turns it into a notice. */
+  void skipIf(boolean maySkip, SqlException error) {
+    if (!maySkip) {
+      throw error;
+    }
+    boolean isDuplicate = String.valueOf(error.getMessage()).contains("already exists");
+    notices.add(
+        (isDuplicate ? error.state() : SqlState.SUCCESSFUL_COMPLETION)
+            .error("%s, skipping", error.getMessage()));
+  }
+
+  void notice(String text) {
+    notices.add(SqlState.SUCCESSFUL_COMPLETION.error("%s", text));
+  }
+
+  List<SqlException> notices() {
+    return notices;
+  }
+}

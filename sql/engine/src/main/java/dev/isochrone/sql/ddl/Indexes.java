@@ -1,0 +1,218 @@
+package dev.isochrone.sql.ddl;
+
+import dev.isochrone.model.table.FollowUsers;
+import dev.isochrone.model.table.TableAttributes;
+import dev.isochrone.model.table.TableName;
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.model.table.TableSpec.Placement;
+import dev.isochrone.sql.error.SqlException;
+import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.schema.EntryCodec;
+import dev.isochrone.sql.schema.Index;
+import dev.isochrone.sql.schema.KeyValues;
+import dev.isochrone.sql.schema.ObjectDefinition;
+import dev.isochrone.sql.schema.Part;
+import dev.isochrone.sql.schema.SqlObject;
+import dev.isochrone.sql.schema.StoredNames;
+import dev.isochrone.sql.schema.Table;
+import dev.isochrone.sql.schema.TableDefinition;
+import dev.isochrone.sql.syntax.Constraint;
+import dev.isochrone.sql.syntax.Definition;
+import dev.isochrone.sql.syntax.Names;
+import dev.isochrone.sql.type.Type;
+import java.util.Collections;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/** Adds indexes, primary keys and unique constraints. */
+final class Indexes {
+  private static final int COLUMNS_MAX = 32;
+  private static final int DESCENDING = 1;
+  private static final int NULLS_FIRST = 2;
+
+  private Indexes() {}
+
+  static void create(Edit edit, Definition.CreateIndex create) {
+    Table table = edit.table(create.table());
+    boolean allowsPlainKeys =
+        TableOptions.ofIndex(create.options(), edit.context()).allowsPlainKeys();
+    List<String> names = create.columns().stream().map(Definition.IndexColumn::name).toList();
+    List<Integer> columns = names.stream().map(name -> number(table, name, "")).toList();
+    String name =
+        create.name().orElseGet(() -> DefaultNames.ofRelation(edit.schema(), table, names, "idx"));
+    if (edit.isFree(table.schema(), name, create.ifNotExists())) {
+      List<Integer> orders =
+          create.columns().stream()
+              .map(
+                  each ->
+                      (each.isDescending() ? DESCENDING : 0)
+                          | (each.areNullsFirst() ? NULLS_FIRST : 0))
+              .toList();
+      add(
+          edit,
+          table,
+          part(
+              table,
+              name,
+              columns,
+              create.isUnique() ? Index.Kind.UNIQUE : Index.Kind.PLAIN,
+              orders),
+          allowsPlainKeys);
+    }
+  }
+
+  static Optional<Part.Indexed> primaryKey(Table table) {
+    return table.parts(Part.Indexed.class).stream()
+        .filter(part -> part.kind() == Index.Kind.PRIMARY)
+        .findFirst();
+  }
+
+  static SqlException secondPrimaryKey(String table) {
+    return SqlState.INVALID_TABLE_DEFINITION.error(
+        "multiple primary keys for table \"%s\" are not allowed", table);
+  }
+
+  static List<Integer> columnsOf(Table table, Constraint.Key key) {
+    Set<Integer> numbers = new LinkedHashSet<>();
+    for (String name : key.columns()) {
+      if (!numbers.add(number(table, name, " named in key"))) {
+        throw SqlState.DUPLICATE_COLUMN.error(
+            "column \"%s\" appears twice in %s constraint",
+            name, key.isPrimary() ? "primary key" : "unique");
+      }
+    }
+    return List.copyOf(numbers);
+  }
+
+  private static int number(Table table, String name, String where) {
+    return table
+        .column(name)
+        .orElseThrow(
+            () -> SqlState.UNDEFINED_COLUMN.error("column \"%s\"%s does not exist", name, where))
+        .number();
+  }
+
+  /**
+   * Adds a primary key or unique constraint. In an existing table, the columns of a primary key
+   * that can't be the stored key must be {@code NOT NULL} already.
+   */
+  static void addKey(
+      Edit edit,
+      Table table,
+      Constraint.Key key,
+      int partitionKeyColumns,
+      boolean allowsPlainKeys) {
+    List<Integer> columns = columnsOf(table, key);
+    if (key.isPrimary() && primaryKey(table).isPresent()) {
+      throw secondPrimaryKey(table.name());
+    }
+    String name =
+        key.name()
+            .orElseGet(
+                () ->
+                    key.isPrimary()
+                        ? DefaultNames.ofKey(edit.schema(), table, List.of(), "pkey")
+                        : DefaultNames.ofKey(edit.schema(), table, key.columns(), "key"));
+    edit.checkFree(table.schema(), name);
+    Constraints.checkFree(table, name);
+    Index.Kind kind = key.isPrimary() ? Index.Kind.PRIMARY : Index.Kind.UNIQUE_CONSTRAINT;
+    Part.Indexed part = part(table, name, columns, kind, Collections.nCopies(columns.size(), 0));
+    TableDefinition definition = table.definition();
+    for (int at : key.isPrimary() ? table.positions(columns) : List.<Integer>of()) {
+      definition = definition.with(table.columns().get(at).withNotNull(true));
+    }
+    if (!key.isPrimary() || !Layouts.canBeKey(table, columns)) {
+      if (edit.draft().isNew(table.spec())) {
+        edit.put(table.object(), definition);
+      }
+      add(edit, edit.current(table), part, allowsPlainKeys);
+    } else if (edit.draft().isNew(table.spec())) {
+      Layouts.apply(
+          edit, table, definition.with(part), table.spec().placement(), partitionKeyColumns);
+    } else {
+      Rewrite.planKey(edit, table, definition.with(part), table.spec().placement(), 0);
+    }
+  }
+
+  private static Part.Indexed part(
+      Table table, String name, List<Integer> columns, Index.Kind kind, List<Integer> orders) {
+    if (columns.size() > COLUMNS_MAX) {
+      throw SqlState.TOO_MANY_COLUMNS.error(
+          "cannot use more than %s columns in an index", COLUMNS_MAX);
+    }
+    return new Part.Indexed(
+        table.definition().freePartNumber(), name, columns, true, kind, orders, 0);
+  }
+
+  static void checkIndexable(Type type) {
+    if (!type.isOrdered()) {
+      throw SqlState.UNDEFINED_OBJECT.error(
+          "data type %s has no default operator class for access method \"btree\"", type);
+    } else if (!KeyValues.canIndex(type)) {
+      throw SqlException.notSupported("indexes on columns of type " + type);
+    }
+  }
+
+  /** Adds an index with its hidden table. */
+  private static void add(Edit edit, Table before, Part.Indexed part, boolean allowsPlainKeys) {
+    List<Integer> positions = before.positions(part.columns());
+    positions.forEach(at -> checkIndexable(before.columns().get(at).type()));
+    Constraints.checkLinkable(edit, before);
+    boolean isAllowed =
+        allowsPlainKeys || edit.context().setting("isochrone.plain_keys").equals(Optional.of("on"));
+    if (edit.store().isEncrypted()
+        && !isAllowed
+        && !before.codec().keyColumns().containsAll(positions)) {
+      throw SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE
+          .error("index \"%s\" would store its values unencrypted", part.name())
+          .withHint("To accept that, add WITH (plain_keys) or SET isochrone.plain_keys = on.");
+    }
+    Table table = edit.change(before, same -> same);
+    TableName stored =
+        edit.storedName(
+            table.schema(),
+            Names.truncate(
+                StoredNames.INDEX_PREFIX + table.spec().name().table(), Names.BYTES_MAX));
+    TableAttributes attributes =
+        TableAttributes.DEFAULT.transactional().withHistory(table.spec().attributes().history());
+    TableSpec spec =
+        EntryCodec.newSpec(
+            edit.draft().newTableId(), stored, placement(edit, table, part), attributes);
+    SqlObject entries =
+        edit.create(
+            spec,
+            stored.table(),
+            new ObjectDefinition.Entries(table.id(), edit.draft().isNew(table.spec())));
+    edit.add(
+        table,
+        new Part.Indexed(
+            part.number(),
+            part.name(),
+            part.columns(),
+            true,
+            part.kind(),
+            part.orders(),
+            entries.definition().id()));
+  }
+
+  /**
+   * Entries share the home of their row if their values decide it. Otherwise all are in one region.
+   */
+  static Placement placement(Edit edit, Table table, Part.Indexed index) {
+    Placement rows = table.spec().placement();
+    if (Layouts.decidesHome(table, index.columns())) {
+      return rows.with(FollowUsers.OFF);
+    } else if (rows.isResidentByHome()) {
+      throw SqlState.INSUFFICIENT_PRIVILEGE
+          .error("index \"%s\" would take values out of their residency domains", index.name())
+          .withHint("Add the home column to it.");
+    }
+    Placement anchor = Layouts.anchor(rows, edit.store().region());
+    edit.notice(
+        "index \"%s\" lacks the home column, so it is kept in %s, and writes in other regions cross regions"
+            .formatted(index.name(), anchor.rule().homes().first()));
+    return anchor;
+  }
+}

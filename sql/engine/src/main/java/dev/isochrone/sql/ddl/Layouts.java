@@ -1,0 +1,188 @@
+package dev.isochrone.sql.ddl;
+
+import static java.util.Objects.requireNonNull;
+
+import dev.isochrone.model.Region;
+import dev.isochrone.model.document.Value;
+import dev.isochrone.model.table.HomeRule;
+import dev.isochrone.model.table.KeyColumn;
+import dev.isochrone.model.table.KeyType;
+import dev.isochrone.model.table.Partitioning;
+import dev.isochrone.model.table.TableAttributes;
+import dev.isochrone.model.table.TableLocality;
+import dev.isochrone.model.table.TableName;
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.model.table.TableSpec.Placement;
+import dev.isochrone.sql.error.SqlException;
+import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.schema.Column;
+import dev.isochrone.sql.schema.Part;
+import dev.isochrone.sql.schema.StoredValues;
+import dev.isochrone.sql.schema.Table;
+import dev.isochrone.sql.schema.TableDefinition;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedSet;
+
+/** Decides the keys, declared columns and placement of stored tables. */
+final class Layouts {
+  static final String HIDDEN_KEY = "sql_row_id";
+
+  private Layouts() {}
+
+  static Placement pinned(Region region) {
+    return new Placement(
+        TableLocality.REGIONAL_BY_TABLE, new HomeRule.Pinned(region), Partitioning.HASH);
+  }
+
+  /** The table of a sequence, or of an object without rows. */
+  static TableSpec ofSingleRow(
+      int id, TableName name, Placement placement, TableAttributes attributes) {
+    List<KeyColumn> key = List.of(new KeyColumn("id", KeyType.INT64));
+    return new TableSpec(
+        id, name, key, 1, List.of(), placement, TableSpec.Versions.FIRST, attributes);
+  }
+
+  /** One region of a table, for data that belongs to all its rows. */
+  static Placement anchor(Placement table, Region here) {
+    SortedSet<Region> homes = table.rule().homes();
+    Placement pinned =
+        pinned(homes.isEmpty() || homes.contains(here) ? here : homes.first()).with(table.copies());
+    return table.residency().map(pinned::withResidency).orElse(pinned);
+  }
+
+  /** Whether these columns of a table decide the home of its rows. */
+  static boolean decidesHome(Table table, List<Integer> numbers) {
+    HomeRule rule = table.spec().placement().rule();
+    List<String> fields = fields(table, numbers);
+    return !(rule instanceof HomeRule.ByHash)
+        && rule.columns().stream().allMatch(column -> fields.contains(column.name()));
+  }
+
+  static List<String> fields(Table table, List<Integer> numbers) {
+    return table.positions(numbers).stream().map(at -> table.columns().get(at).field()).toList();
+  }
+
+  /** Whether a primary key can be the stored key. Otherwise an index enforces it. */
+  static boolean canBeKey(Table table, List<Integer> numbers) {
+    return numbers.size() <= TableSpec.KEY_COLUMNS_MAX
+        && table.positions(numbers).stream()
+            .allMatch(at -> StoredValues.keyType(table.columns().get(at).type()).isPresent())
+        && (decidesHome(table, numbers) || table.spec().placement().rule().columns().isEmpty());
+  }
+
+  static boolean isFieldUsed(Table table, String field) {
+    return field.equals(HIDDEN_KEY)
+        || table.spec().key().stream().anyMatch(column -> column.name().equals(field))
+        || table.spec().columns().stream().anyMatch(column -> column.name().equals(field));
+  }
+
+  /** The same table with one more declared column. */
+  static TableSpec withField(TableSpec spec, Column column) {
+    var columns = new ArrayList<>(spec.columns());
+    columns.add(declare(column));
+    return copy(spec, spec.key(), spec.partitionKeyColumns(), columns, spec.placement());
+  }
+
+  /**
+   * Lays out a new table, or the successor of one whose rows are rewritten.
+   *
+   * @param partitionKeyColumns 0 for the first column of the key, and up to that of the home
+   */
+  static void apply(
+      Edit edit,
+      Table table,
+      TableDefinition definition,
+      Placement placement,
+      int partitionKeyColumns) {
+    Map<Integer, Column> columns = new LinkedHashMap<>();
+    definition
+        .columns()
+        .forEach(column -> columns.put(column.number(), column.withMissing(Value.Null.NULL)));
+    List<KeyColumn> key = new ArrayList<>();
+    for (Part part : definition.parts()) {
+      if (part instanceof Part.Indexed index && index.isKey()) {
+        index.columns().forEach(number -> key.add(keyColumn(requireNonNull(columns.get(number)))));
+      }
+    }
+    int partition = Math.max(1, partitionKeyColumns);
+    if (key.isEmpty()) {
+      key.addAll(placement.rule().columns());
+      key.add(new KeyColumn(HIDDEN_KEY, KeyType.UUID));
+      partition = key.size();
+    } else if (partitionKeyColumns == 0) {
+      partition =
+          placement.rule().columns().stream()
+              .mapToInt(home -> key.indexOf(home) + 1)
+              .reduce(1, Math::max);
+    }
+    List<String> keyFields = key.stream().map(KeyColumn::name).toList();
+    var declared =
+        columns.values().stream()
+            .filter(column -> !column.field().isEmpty() && !keyFields.contains(column.field()))
+            .map(column -> redeclare(table, column))
+            .toList();
+    TableDefinition laidOut =
+        new TableDefinition(
+            List.copyOf(columns.values()),
+            definition.lastNumber(),
+            declared.size(),
+            definition.parts(),
+            definition.revision());
+    edit.put(
+        copy(table.spec(), key, partition, declared, placement),
+        table.object().definition().with(laidOut));
+  }
+
+  private static KeyColumn keyColumn(Column column) {
+    return new KeyColumn(
+        column.field(),
+        StoredValues.keyType(column.type())
+            .orElseThrow(
+                () ->
+                    SqlException.notSupported(
+                            "changing a column of the primary key to type " + column.type())
+                        .withHint(
+                            "Drop the primary key, change the type, and add the key again.")));
+  }
+
+  /** A list or map that was declared outside SQL stays one. */
+  private static dev.isochrone.model.table.Column redeclare(Table table, Column column) {
+    boolean isSameType =
+        table.column(column.name()).filter(old -> old.type().equals(column.type())).isPresent();
+    return table.spec().columns().stream()
+        .filter(old -> isSameType && old.name().equals(column.field()))
+        .findFirst()
+        .orElseGet(() -> declare(column));
+  }
+
+  private static dev.isochrone.model.table.Column declare(Column column) {
+    return new dev.isochrone.model.table.Column(
+        column.field(), StoredValues.valueType(column.type()).orElseThrow());
+  }
+
+  private static TableSpec copy(
+      TableSpec spec,
+      List<KeyColumn> key,
+      int partitionKeyColumns,
+      List<dev.isochrone.model.table.Column> columns,
+      Placement placement) {
+    try {
+      return new TableSpec(
+          spec.id(),
+          spec.name(),
+          key,
+          partitionKeyColumns,
+          columns,
+          placement,
+          spec.versions(),
+          spec.attributes(),
+          spec.load(),
+          spec.dropped());
+    } catch (IllegalArgumentException e) {
+      throw SqlState.INVALID_TABLE_DEFINITION.error("%s", e.getMessage());
+    }
+  }
+}

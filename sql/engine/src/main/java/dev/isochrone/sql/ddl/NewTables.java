@@ -1,0 +1,176 @@
+package dev.isochrone.sql.ddl;
+
+import com.google.common.collect.Iterators;
+import com.google.common.collect.Lists;
+import dev.isochrone.model.table.TableAttributes;
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.sql.bind.PlannedQuery;
+import dev.isochrone.sql.bind.Queries;
+import dev.isochrone.sql.bind.Residency;
+import dev.isochrone.sql.plan.Context;
+import dev.isochrone.sql.plan.Result;
+import dev.isochrone.sql.schema.Column;
+import dev.isochrone.sql.schema.Table;
+import dev.isochrone.sql.schema.TableDefinition;
+import dev.isochrone.sql.syntax.Constraint;
+import dev.isochrone.sql.syntax.Definition;
+import dev.isochrone.sql.syntax.QualifiedName;
+import dev.isochrone.sql.type.Type;
+import dev.isochrone.sql.write.RowWriter;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/** {@code CREATE TABLE}. */
+final class NewTables {
+  private static final int BATCH_ROWS_MAX = 2_000;
+
+  private NewTables() {}
+
+  static void create(Edit edit, Definition.CreateTable create) {
+    String schema = edit.namespaceFor(create.name()).name();
+    if (!edit.isFree(schema, create.name().name(), create.ifNotExists())) {
+      return;
+    }
+    TableOptions options = TableOptions.ofTable(create.options(), edit.context());
+
+    List<Type.Field> fields =
+        create.columns().stream()
+            .map(each -> new Type.Field(each.name(), edit.resolver().type(each.type())))
+            .toList();
+    List<Constraint.Key> keys = keys(create);
+    Optional<Constraint.Key> primary = keys.stream().filter(Constraint.Key::isPrimary).findFirst();
+    Table table = begin(edit, schema, create.name().name(), fields, options);
+    List<Integer> key =
+        primary
+            .map(each -> Indexes.columnsOf(table, each))
+            .filter(each -> Layouts.canBeKey(table, each))
+            .orElse(List.of());
+    int partitionKeyColumns = options.partitionKeyColumns(table, key);
+    create.columns().forEach(column -> Columns.describe(edit, table, column));
+    for (Constraint constraint : create.constraints()) {
+      if (constraint instanceof Constraint.Check check) {
+        Constraints.addCheck(edit, edit.current(table), check);
+      }
+    }
+    keys.forEach(
+        each ->
+            Indexes.addKey(
+                edit, edit.current(table), each, partitionKeyColumns, options.allowsPlainKeys()));
+    for (Constraint constraint : create.constraints()) {
+      if (constraint instanceof Constraint.ForeignKey foreign) {
+        Constraints.addForeignKey(edit, edit.current(table), foreign);
+      }
+    }
+  }
+
+  /** The primary key and then the unique constraints. Of equal ones PostgreSQL keeps the first. */
+  private static List<Constraint.Key> keys(Definition.CreateTable create) {
+    List<Constraint.Key> all =
+        create.constraints().stream()
+            .filter(Constraint.Key.class::isInstance)
+            .map(Constraint.Key.class::cast)
+            .sorted(Comparator.comparing(key -> !key.isPrimary()))
+            .toList();
+    if (all.size() > 1 && all.get(1).isPrimary()) {
+      throw Indexes.secondPrimaryKey(create.name().name()).at(all.get(1).at());
+    }
+    Map<List<String>, Constraint.Key> distinct = new LinkedHashMap<>();
+    for (Constraint.Key key : all) {
+      distinct.merge(
+          key.columns(),
+          key,
+          (first, next) ->
+              new Constraint.Key(
+                  first.at(), first.name().or(next::name), first.isPrimary(), first.columns()));
+    }
+    return List.copyOf(distinct.values());
+  }
+
+  /** Creates a table with plain columns and a hidden key. */
+  private static Table begin(
+      Edit edit, String schema, String name, List<Type.Field> fields, TableOptions options) {
+    TableDefinition definition = TableDefinition.EMPTY;
+    Set<String> used = new HashSet<>(Set.of(Layouts.HIDDEN_KEY));
+    for (Type.Field field : fields) {
+      if (definition.columns().stream().anyMatch(each -> each.name().equals(field.name()))) {
+        throw Columns.repeated(field.name());
+      }
+      Column column = Columns.next(definition, field.name(), field.type(), used::contains);
+      used.add(column.field());
+      definition = definition.with(column);
+    }
+    TableAttributes attributes = options.applyTo(TableAttributes.DEFAULT.transactional());
+    TableSpec empty =
+        Layouts.ofSingleRow(
+            edit.draft().newTableId(),
+            edit.storedName(schema, name),
+            Layouts.pinned(edit.store().region()),
+            attributes);
+    Table table =
+        edit.schema().table(edit.create(empty, name, definition).spec().name()).orElseThrow();
+    Optional<Column> home = options.homeColumn(table);
+    Layouts.apply(
+        edit,
+        table,
+        home.isPresent() ? definition.with(home.get().withNotNull(true)) : definition,
+        options.placementOf(table),
+        0);
+    return edit.current(table);
+  }
+
+  /** The table exists at once. Its rows belong to the session's transaction. */
+  static String createAs(Editor editor, Definition.CreateTableAs create) {
+    Context session = editor.context();
+    PlannedQuery query = Queries.plan(editor.library(), session, create.query(), List.of());
+    List<Type.Field> fields =
+        Views.fields(query, create.columns(), "too many column names were specified");
+    Edit before = editor.view();
+    String schema = before.namespaceFor(create.name()).name();
+    if (!before.isFree(schema, create.name().name(), create.ifNotExists())) {
+      before.notices().forEach(session::notice);
+      return "CREATE TABLE AS";
+    }
+    editor.run(
+        edit -> {
+          edit.checkFree(schema, create.name().name());
+          TableOptions options = TableOptions.ofTable(create.options(), session);
+          Residency.requireKept(
+              query.reads(), begin(edit, schema, create.name().name(), fields, options));
+        });
+    if (!create.hasData()) {
+      return "CREATE TABLE AS";
+    }
+    Edit after = editor.view();
+    Table table =
+        after.table(
+            new QualifiedName(create.name().at(), Optional.of(schema), create.name().name()));
+    try {
+      return "SELECT "
+          + fill(
+              new RowWriter(editor.library(), after.context()),
+              table,
+              query.run(session, new Object[0]));
+    } catch (RuntimeException e) {
+      session.transaction().rollBack();
+      editor.undo(e, edit -> edit.draft().drop(edit.current(table).spec()));
+      throw e;
+    }
+  }
+
+  private static long fill(RowWriter writer, Table table, Result result) {
+    long count = 0;
+    while (result.rows().hasNext()) {
+      count +=
+          writer
+              .insert(table, Lists.newArrayList(Iterators.limit(result.rows(), BATCH_ROWS_MAX)))
+              .size();
+    }
+    writer.finish();
+    return count;
+  }
+}

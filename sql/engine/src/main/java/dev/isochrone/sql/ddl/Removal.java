@@ -1,0 +1,301 @@
+package dev.isochrone.sql.ddl;
+
+import dev.isochrone.sql.error.SqlException;
+import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.schema.Column;
+import dev.isochrone.sql.schema.Index;
+import dev.isochrone.sql.schema.Part;
+import dev.isochrone.sql.schema.Reference;
+import dev.isochrone.sql.schema.Relation;
+import dev.isochrone.sql.schema.Schema;
+import dev.isochrone.sql.schema.Sequence;
+import dev.isochrone.sql.schema.Table;
+import dev.isochrone.sql.schema.View;
+import dev.isochrone.sql.syntax.Definition;
+import dev.isochrone.sql.syntax.Definition.Kind;
+import dev.isochrone.sql.syntax.QualifiedName;
+import dev.isochrone.sql.write.StoredContext;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+
+/** Drops objects. It refuses if others depend on them, or with {@code CASCADE} drops those too. */
+final class Removal {
+  private final Edit edit;
+  private final boolean isCascade;
+
+  /** The OIDs of the objects that the statement names, or is dropping already. */
+  private final Set<Integer> doomed = new HashSet<>();
+
+  /** What the statement drops, for messages. */
+  private String subject = "";
+
+  Removal(Edit edit, boolean isCascade) {
+    this.edit = edit;
+    this.isCascade = isCascade;
+  }
+
+  static void drop(Edit edit, Definition.Drop drop) {
+    Removal removal = new Removal(edit, drop.isCascade());
+    if (drop.kind() == Kind.SCHEMA) {
+      drop.names().forEach(name -> removal.dropSchema(name.name(), drop.ifExists()));
+    } else if (drop.kind() == Kind.TYPE) {
+      drop.names().forEach(name -> removal.dropType(name, drop.ifExists()));
+    } else {
+      List<Relation> relations =
+          drop.names().stream().flatMap(name -> removal.find(drop, name).stream()).toList();
+      relations.forEach(relation -> removal.doomed.add(relation.oid()));
+      for (Relation relation : relations) {
+        removal.subject = describe(relation);
+        removal.dropRelation(relation.oid());
+      }
+    }
+    if (drop.kind() == Kind.TYPE || drop.kind() == Kind.SEQUENCE || drop.kind() == Kind.SCHEMA) {
+      StoredTexts.findBroken(edit)
+          .ifPresent(
+              user -> {
+                throw removal.blocked(user, removal.subject);
+              });
+    }
+  }
+
+  private Optional<Relation> find(Definition.Drop drop, QualifiedName name) {
+    if (name.schema().isPresent() && !edit.schema().hasSchema(name.schema().get())) {
+      edit.skipIf(
+          drop.ifExists(),
+          SqlState.INVALID_SCHEMA_NAME.error("schema \"%s\" does not exist", name.schema().get()));
+      return Optional.empty();
+    } else if (edit.resolver().find(name).isEmpty()) {
+      SqlState state =
+          drop.kind() == Kind.INDEX ? SqlState.UNDEFINED_OBJECT : SqlState.UNDEFINED_TABLE;
+      edit.skipIf(
+          drop.ifExists(),
+          state.error("%s \"%s\" does not exist", Edit.word(drop.kind()), name.name()));
+      return Optional.empty();
+    }
+    return Optional.of(edit.relation(drop.kind(), name));
+  }
+
+  private static String describe(Relation relation) {
+    return Edit.word(Edit.kindOf(relation))
+        + " "
+        + StoredContext.nameOf(relation.schema(), relation.name());
+  }
+
+  /** Allows dropping something that the statement does not name. */
+  private void cascade(String dependent, String cause) {
+    if (!isCascade) {
+      throw blocked(dependent, cause)
+          .withHint("Use DROP ... CASCADE to drop the dependent objects too.");
+    }
+    edit.notice("drop cascades to " + dependent);
+  }
+
+  private SqlException blocked(String dependent, String cause) {
+    return SqlState.DEPENDENT_OBJECTS_STILL_EXIST
+        .error("cannot drop %s because other objects depend on it", subject)
+        .withDetail(dependent + " depends on " + cause);
+  }
+
+  private void dropDependent(Relation dependent, String cause) {
+    if (doomed.add(dependent.oid())) {
+      cascade(describe(dependent), cause);
+      dropRelation(dependent.oid());
+    }
+  }
+
+  private void dropRelation(int oid) {
+    Relation relation = edit.schema().relation(oid).orElse(null);
+    if (relation instanceof Index index) {
+      if (index.isConstraint()) {
+        throw SqlState.DEPENDENT_OBJECTS_STILL_EXIST.error(
+            "cannot drop index %s because constraint %s on table %s requires it",
+            index.name(), index.name(), index.table().name());
+      }
+      dropReferencesTo(index.table(), index.definition());
+      remove(edit, edit.current(index.table()), index.definition());
+    } else if (relation != null) {
+      Views.using(edit, relation).forEach(view -> dropDependent(view, describe(relation)));
+      if (relation instanceof Table table) {
+        dropParts(table);
+      } else if (relation instanceof Sequence sequence) {
+        dropDefaults(sequence);
+      }
+      edit.draft().drop(relation.spec());
+    }
+  }
+
+  private void dropParts(Table table) {
+    for (Reference reference : edit.schema().referencesTo(edit.current(table))) {
+      if (!doomed.contains(reference.child().oid())) {
+        dropReference(reference, describe(table));
+      }
+    }
+    edit.schema().sequencesOf(table).forEach(sequence -> dropRelation(sequence.oid()));
+    table.specs().stream().skip(1).forEach(edit.draft()::drop);
+  }
+
+  private void dropReference(Reference reference, String cause) {
+    cascade("constraint " + reference.key().name() + " on " + describe(reference.child()), cause);
+    remove(edit, edit.current(reference.child()), reference.key());
+  }
+
+  private void dropReferencesTo(Table table, Part index) {
+    for (Reference reference : edit.schema().referencesTo(edit.current(table))) {
+      if (reference.parentIndex().definition().equals(index)) {
+        dropReference(reference, "index " + index.name());
+      }
+    }
+  }
+
+  private void dropDefaults(Sequence sequence) {
+    String literal = StoredTexts.regclass(sequence.schema(), sequence.name());
+    for (Table table : edit.schema().tables()) {
+      for (Column column : doomed.contains(table.oid()) ? List.<Column>of() : table.columns()) {
+        if (column.defaultText().orElse("").contains(literal)) {
+          String where = "column " + column.name() + " of " + describe(table);
+          if (column.identity() != Column.Identity.NONE) {
+            throw SqlState.DEPENDENT_OBJECTS_STILL_EXIST.error(
+                "cannot drop %s because %s requires it", describe(sequence), where);
+          }
+          cascade("default value for " + where, describe(sequence));
+          edit.change(table, each -> each.with(column.withDefault(Optional.empty())));
+        }
+      }
+    }
+  }
+
+  /** The caller removes a stored key, which needs a rewrite. */
+  void dropConstraint(Table table, Part part) {
+    subject = "constraint " + part.name() + " on " + describe(table);
+    dropReferencesTo(table, part);
+    if (!part.equals(table.primary().definition())) {
+      remove(edit, edit.current(table), part);
+    }
+  }
+
+  /** Removes a part on which nothing depends. */
+  static void remove(Edit edit, Table table, Part part) {
+    if (part instanceof Part.Indexed) {
+      table.allIndexes().stream()
+          .filter(index -> index.definition().equals(part) && !index.isLost())
+          .forEach(index -> edit.draft().drop(index.entries().spec()));
+    }
+    edit.put(
+        table.spec(),
+        table
+            .object()
+            .definition()
+            .withComment(-part.number(), Optional.empty())
+            .with(table.definition().without(part)));
+  }
+
+  /** Drops the views and the foreign keys of other columns that need a column. */
+  void dropDependents(Table table, String name) {
+    Column column = Columns.get(table, name);
+    String cause = "column " + name + " of " + describe(table);
+    subject = subject.isEmpty() ? cause : subject;
+    if (column.field().isEmpty()
+        || table.spec().placement().rule().columns().stream()
+            .anyMatch(home -> home.name().equals(column.field()))
+        || table.spec().attributes().ttl().column().equals(Optional.of(column.field()))) {
+      throw SqlException.notSupported(
+          "dropping a column that decides the home or expiry of rows, or holds their documents");
+    }
+    Constraints.checkTransactional(table);
+    Views.using(edit, table, column).forEach(view -> dropDependent(view, cause));
+    for (Reference reference : edit.schema().referencesTo(edit.current(table))) {
+      if (reference.key().parentColumns().contains(column.number())) {
+        dropReference(reference, cause);
+      }
+    }
+  }
+
+  /** The stored field stays declared, so that no later column gets its name. */
+  void dropColumn(Table before, String name) {
+    dropDependents(before, name);
+    Column column = Columns.get(before, name);
+    if (before.primary().definition().columns().contains(column.number())) {
+      throw SqlException.notSupported("dropping a column of a primary key by CASCADE")
+          .withHint("Drop the primary key first.");
+    }
+    for (Part part : edit.current(before).definition().parts()) {
+      if (part.columns().contains(column.number())) {
+        remove(edit, edit.current(before), part);
+      }
+    }
+    Table table = edit.current(before);
+    Views.narrow(edit, table, table.position(column.number()));
+    edit.put(
+        table.spec(),
+        table
+            .object()
+            .definition()
+            .withComment(column.number(), Optional.empty())
+            .with(table.definition().without(column)));
+    for (Sequence sequence : edit.schema().sequencesOf(table)) {
+      if (sequence.definition().owner().orElseThrow().column() == column.number()) {
+        dropRelation(sequence.oid());
+      }
+    }
+  }
+
+  private void dropType(QualifiedName name, boolean ifExists) {
+    if (EnumTypes.find(edit, name).isEmpty()) {
+      edit.skipIf(ifExists, EnumTypes.undefined(name));
+    } else {
+      subject = "type " + name;
+      dropType(EnumTypes.get(edit, name));
+    }
+  }
+
+  private void dropType(Schema.Enumeration dropped) {
+    String cause = "type " + dropped.type().name();
+    Predicate<Column> hasType =
+        column -> column.type().element().orElse(column.type()).is(dropped.type());
+    for (View view : edit.schema().relations(View.class)) {
+      if (view.columns().stream().anyMatch(hasType)) {
+        dropDependent(view, cause);
+      }
+    }
+    for (Table table : edit.schema().tables()) {
+      for (Column column : table.columns().stream().filter(hasType).toList()) {
+        cascade("column " + column.name() + " of " + describe(table), cause);
+        dropColumn(edit.current(table), column.name());
+      }
+    }
+    edit.draft().drop(dropped.object().spec());
+  }
+
+  /** The schema {@code public} loses its objects, but stays. */
+  private void dropSchema(String name, boolean ifExists) {
+    Schema schema = edit.schema();
+    if (!schema.hasSchema(name)) {
+      edit.skipIf(
+          ifExists, SqlState.INVALID_SCHEMA_NAME.error("schema \"%s\" does not exist", name));
+      return;
+    }
+    subject = "schema " + name;
+    List<Relation> relations =
+        schema.relations().stream()
+            .filter(each -> each.schema().equals(name) && !(each instanceof Index))
+            .toList();
+    for (Relation relation : relations) {
+      cascade(describe(relation), subject);
+      doomed.add(relation.oid());
+    }
+    relations.forEach(relation -> dropRelation(relation.oid()));
+    for (Schema.Enumeration type : schema.enumerations()) {
+      if (type.object().schema().equals(name)) {
+        cascade("type " + type.type().name(), subject);
+        dropType(type);
+      }
+    }
+    schema
+        .namespace(name)
+        .flatMap(Schema.Namespace::object)
+        .ifPresent(object -> edit.draft().drop(object.spec()));
+  }
+}

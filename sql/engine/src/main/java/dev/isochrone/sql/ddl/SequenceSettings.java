@@ -1,0 +1,191 @@
+package dev.isochrone.sql.ddl;
+
+import com.google.common.collect.Lists;
+import dev.isochrone.model.table.TableAttributes;
+import dev.isochrone.model.table.TableName;
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.schema.Column;
+import dev.isochrone.sql.schema.Sequence;
+import dev.isochrone.sql.schema.SequenceDefinition;
+import dev.isochrone.sql.schema.SequenceDefinition.Owner;
+import dev.isochrone.sql.schema.SequenceDefinition.Restart;
+import dev.isochrone.sql.schema.Table;
+import dev.isochrone.sql.syntax.Definition;
+import dev.isochrone.sql.syntax.Definition.SequenceOptions;
+import dev.isochrone.sql.syntax.QualifiedName;
+import dev.isochrone.sql.type.Type;
+import dev.isochrone.sql.type.Types;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/** Creates and changes sequences. */
+final class SequenceSettings {
+  private SequenceSettings() {}
+
+  static void create(Edit edit, Definition.CreateSequence create) {
+    String schema = edit.namespaceFor(create.name()).name();
+    if (edit.isFree(schema, create.name().name(), create.ifNotExists())) {
+      SequenceDefinition definition = define(edit, create.options(), Types.INT8, Optional.empty());
+      add(
+          edit,
+          schema,
+          create.name().name(),
+          withOwner(edit, schema, definition, create.options()),
+          Layouts.pinned(edit.store().region()));
+    }
+  }
+
+  /** Creates the sequence of a serial or identity column, and returns its name. */
+  static String createFor(Edit edit, Table table, Column column, SequenceOptions options) {
+    checkType(column.type(), "identity column");
+    String name = DefaultNames.ofRelation(edit.schema(), table, List.of(column.name()), "seq");
+    SequenceDefinition definition = define(edit, options, column.type(), Optional.empty());
+    TableSpec.Placement placement = Layouts.anchor(table.spec().placement(), edit.store().region());
+    add(
+        edit,
+        table.schema(),
+        name,
+        definition.ownedBy(Optional.of(new Owner(table.id(), column.number()))),
+        placement);
+    return name;
+  }
+
+  private static void add(
+      Edit edit,
+      String schema,
+      String name,
+      SequenceDefinition definition,
+      TableSpec.Placement placement) {
+    TableName stored = edit.storedName(schema, name);
+    edit.create(
+        Layouts.ofSingleRow(
+            edit.draft().newTableId(), stored, placement, TableAttributes.DEFAULT.transactional()),
+        name,
+        definition);
+  }
+
+  static void alter(Edit edit, Definition.AlterSequence alter) {
+    if (alter.ifExists() && edit.resolver().find(alter.name()).isEmpty()) {
+      edit.notice("relation \"" + alter.name().name() + "\" does not exist, skipping");
+      return;
+    }
+    Sequence sequence = (Sequence) edit.relation(Definition.Kind.SEQUENCE, alter.name());
+    SequenceDefinition old = sequence.definition();
+    SequenceDefinition definition = define(edit, alter.options(), old.type(), Optional.of(old));
+    edit.put(sequence.object(), withOwner(edit, sequence.schema(), definition, alter.options()));
+  }
+
+  static void restartAll(Edit edit, Table table) {
+    for (Sequence sequence : edit.schema().sequencesOf(table)) {
+      edit.put(
+          sequence.object(),
+          sequence.definition().restartedAt(sequence.definition().start(), /* isCalled= */ false));
+    }
+  }
+
+  static void checkType(Type type, String what) {
+    if (!List.of(Types.INT2, Types.INT4, Types.INT8).contains(type)) {
+      throw SqlState.INVALID_PARAMETER_VALUE.error(
+          "%s type must be smallint, integer, or bigint", what);
+    }
+  }
+
+  private static SequenceDefinition define(
+      Edit edit, SequenceOptions options, Type defaultType, Optional<SequenceDefinition> old) {
+    Type type = options.type().map(edit.resolver()::type).orElse(defaultType);
+    checkType(type, "sequence");
+    long increment =
+        options.increment().or(() -> old.map(SequenceDefinition::increment)).orElse(1L);
+    if (increment == 0) {
+      throw SqlState.INVALID_PARAMETER_VALUE.error("INCREMENT must not be zero");
+    }
+    // A limit that was that of the old type follows the new type.
+    long max =
+        limit(
+            options.max(),
+            old.map(each -> each.max() == maxOf(each.type()) ? maxOf(type) : each.max()),
+            increment > 0 ? maxOf(type) : -1);
+    long min =
+        limit(
+            options.min(),
+            old.map(each -> each.min() == ~maxOf(each.type()) ? ~maxOf(type) : each.min()),
+            increment > 0 ? 1 : ~maxOf(type));
+    if (max > maxOf(type) || min < ~maxOf(type)) {
+      throw SqlState.INVALID_PARAMETER_VALUE.error(
+          "MINVALUE or MAXVALUE is out of range for sequence data type %s", type);
+    } else if (min >= max) {
+      throw SqlState.INVALID_PARAMETER_VALUE.error(
+          "MINVALUE (%s) must be less than MAXVALUE (%s)", min, max);
+    }
+    long start =
+        within(
+            "START",
+            options
+                .start()
+                .or(() -> old.map(SequenceDefinition::start))
+                .orElse(increment > 0 ? min : max),
+            min,
+            max);
+    SequenceDefinition definition =
+        new SequenceDefinition(
+            type,
+            start,
+            increment,
+            min,
+            max,
+            options.isCycle().or(() -> old.map(SequenceDefinition::isCycle)).orElse(false),
+            old.map(SequenceDefinition::restart)
+                .orElse(new Restart(0, start, /* isCalled= */ false)),
+            old.flatMap(SequenceDefinition::owner));
+    return options
+        .restart()
+        .map(
+            value ->
+                definition.restartedAt(
+                    within("RESTART", value.orElse(start), min, max), /* isCalled= */ false))
+        .orElse(definition);
+  }
+
+  private static long maxOf(Type type) {
+    return Long.MAX_VALUE >> (Long.SIZE - Byte.SIZE * type.length());
+  }
+
+  private static long limit(Optional<OptionalLong> written, Optional<Long> old, long byDefault) {
+    return written.map(value -> value.orElse(byDefault)).or(() -> old).orElse(byDefault);
+  }
+
+  private static long within(String what, long value, long min, long max) {
+    if (value < min) {
+      throw SqlState.INVALID_PARAMETER_VALUE.error(
+          "%s value (%s) cannot be less than MINVALUE (%s)", what, value, min);
+    } else if (value > max) {
+      throw SqlState.INVALID_PARAMETER_VALUE.error(
+          "%s value (%s) cannot be greater than MAXVALUE (%s)", what, value, max);
+    }
+    return value;
+  }
+
+  private static SequenceDefinition withOwner(
+      Edit edit, String schema, SequenceDefinition definition, SequenceOptions options) {
+    List<String> parts = options.ownedBy().map(Lists::reverse).orElse(null);
+    if (parts == null || parts.isEmpty()) {
+      return parts == null ? definition : definition.ownedBy(Optional.empty());
+    } else if (parts.size() < 2) {
+      throw SqlState.SYNTAX_ERROR
+          .error("invalid OWNED BY option")
+          .withHint("Specify OWNED BY table.column or OWNED BY NONE.");
+    }
+    Table table =
+        edit.table(new QualifiedName(0, parts.stream().skip(2).findFirst(), parts.get(1)));
+    if (!table.schema().equals(schema)) {
+      throw SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE.error(
+          "sequence must be in same schema as table it is linked to");
+    }
+    Constraints.checkTransactional(table);
+    int column = Columns.get(table, parts.get(0)).number();
+    long id = table.id() == 0 ? edit.change(table, same -> same).id() : table.id();
+    return definition.ownedBy(Optional.of(new Owner(id, column)));
+  }
+}

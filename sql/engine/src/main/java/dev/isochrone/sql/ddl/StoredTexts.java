@@ -1,0 +1,214 @@
+package dev.isochrone.sql.ddl;
+
+import dev.isochrone.sql.bind.Expressions;
+import dev.isochrone.sql.bind.RowExpression;
+import dev.isochrone.sql.error.SqlException;
+import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.plan.Context;
+import dev.isochrone.sql.schema.Column;
+import dev.isochrone.sql.schema.Part;
+import dev.isochrone.sql.schema.Relation;
+import dev.isochrone.sql.schema.Schema;
+import dev.isochrone.sql.schema.Table;
+import dev.isochrone.sql.schema.TableDefinition;
+import dev.isochrone.sql.schema.View;
+import dev.isochrone.sql.syntax.Expr;
+import dev.isochrone.sql.syntax.Names;
+import dev.isochrone.sql.syntax.Parser;
+import dev.isochrone.sql.type.Type;
+import dev.isochrone.sql.type.Types;
+import dev.isochrone.sql.write.Defaults;
+import dev.isochrone.sql.write.RowChecks;
+import dev.isochrone.sql.write.StoredContext;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Keeps the texts of defaults and checks such that they bind to what their author meant. */
+final class StoredTexts {
+  /** A string, or a name with the cast before it or the parenthesis after it. */
+  private static final Pattern TOKEN =
+      Pattern.compile(
+          "'[^']*'|(?<cast>::)?(?<name>(?:\"[^\"]*\")+|[A-Za-z_][A-Za-z0-9_]*)(?<call>\\()?");
+
+  private StoredTexts() {}
+
+  /** How a stored text names a relation. */
+  static String regclass(String schema, String name) {
+    return "'" + StoredContext.nameOf(schema, name).replace("'", "''") + "'::regclass";
+  }
+
+  static Optional<String> ofDefault(Edit edit, Table table, Column column, Expr expr) {
+    if (expr instanceof Expr.Literal literal && literal.kind() == Expr.Literal.Kind.NULL) {
+      return Optional.empty();
+    }
+    try {
+      return Optional.of(
+          bind(edit, table, List.of(), expr, column.type(), "DEFAULT expressions")
+              .text(/* isPretty= */ false));
+    } catch (SqlException e) {
+      throw e.state() == SqlState.UNDEFINED_COLUMN
+          ? SqlState.FEATURE_NOT_SUPPORTED
+              .error("cannot use column reference in DEFAULT expression")
+              .at(expr.at())
+          : e;
+    }
+  }
+
+  static RowExpression ofCheck(Edit edit, Table table, Expr expr) {
+    return bind(edit, table, table.fields(), expr, Types.BOOL, "check constraints");
+  }
+
+  /**
+   * Binds with the session's search path, and makes sure that the text needs no more than the
+   * table's.
+   */
+  private static RowExpression bind(
+      Edit edit, Table table, List<Type.Field> columns, Expr expr, Type type, String clause) {
+    RowExpression bound =
+        Expressions.over(edit.library(), edit.context(), table.name(), columns, expr, type, clause);
+    Context stored = StoredContext.of(edit.context(), edit.schema(), table);
+    if (!succeeds(
+        () ->
+            Expressions.over(
+                edit.library(),
+                stored,
+                table.name(),
+                columns,
+                Parser.expression(bound.text(false)),
+                type,
+                clause))) {
+      throw SqlException.notSupported(
+              "storing this expression; its types must be in the schema public or in that of the table")
+          .at(expr.at());
+    }
+    return bound;
+  }
+
+  /** Binds the default and the checks of a column that has a new type. */
+  static void rebind(Edit edit, Table table, Column column) {
+    if (column.defaultText().isPresent()
+        && !succeeds(() -> Defaults.bind(edit.library(), edit.context(), table, column))) {
+      throw SqlState.DATATYPE_MISMATCH.error(
+          "default for column \"%s\" cannot be cast automatically to type %s",
+          column.name(), column.type());
+    }
+    for (Part.Check check : table.parts(Part.Check.class)) {
+      String text =
+          RowChecks.bind(edit.library(), edit.context(), table, check).text(/* isPretty= */ false);
+      edit.change(table, each -> each.with(check.withText(text)));
+    }
+  }
+
+  static void renameColumn(Edit edit, Table table, Column old, String newName) {
+    for (Part.Check check : table.parts(Part.Check.class)) {
+      if (check.columns().contains(old.number())) {
+        edit.change(
+            table,
+            each ->
+                each.with(
+                    check.withText(
+                        replace(check.text(), /* isType= */ false, old.name(), newName))));
+      }
+    }
+  }
+
+  static void renameType(Edit edit, Schema.Enumeration type, String newName) {
+    String name = type.type().name();
+    for (Table table : edit.schema().tables()) {
+      Schema before = edit.draft().basis();
+      if (before
+          .type(table.schema(), name)
+          .or(() -> before.type(Schema.PUBLIC, name))
+          .filter(type.type()::is)
+          .isPresent()) {
+        rewrite(edit, table, text -> replace(text, /* isType= */ true, name, newName));
+      }
+    }
+  }
+
+  static void renameRelation(Edit edit, Relation relation, String newName) {
+    String old = regclass(relation.schema(), relation.name());
+    edit.schema()
+        .tables()
+        .forEach(
+            table ->
+                rewrite(
+                    edit, table, text -> text.replace(old, regclass(relation.schema(), newName))));
+  }
+
+  private static void rewrite(Edit edit, Table table, UnaryOperator<String> change) {
+    TableDefinition definition = table.definition();
+    for (Column column : table.columns()) {
+      definition = definition.with(column.withDefault(column.defaultText().map(change)));
+    }
+    for (Part.Check check : table.parts(Part.Check.class)) {
+      definition = definition.with(check.withText(change.apply(check.text())));
+    }
+    if (!definition.equals(table.definition())) {
+      edit.put(table.object(), definition);
+    }
+  }
+
+  /**
+   * Stored texts are printed, not typed, so each name has one spelling and there are no comments.
+   */
+  private static String replace(String text, boolean isType, String name, String newName) {
+    Matcher token = TOKEN.matcher(text);
+    StringBuilder result = new StringBuilder();
+    while (token.find()) {
+      if (Names.quote(name).equals(token.group("name"))
+          && (token.group("cast") != null) == isType
+          && token.group("call") == null) {
+        token.appendReplacement(
+            result, Matcher.quoteReplacement((isType ? "::" : "") + Names.quote(newName)));
+      }
+    }
+    return token.appendTail(result).toString();
+  }
+
+  /** Describes a table or view whose texts could be bound before this edit, but can't now. */
+  static Optional<String> findBroken(Edit edit) {
+    Schema basis = edit.draft().basis();
+    return edit.schema().relations().stream()
+        .filter(relation -> !binds(edit, edit.schema(), relation))
+        .filter(
+            relation ->
+                basis.relation(relation.oid()).filter(old -> binds(edit, basis, old)).isPresent())
+        .map(
+            relation ->
+                (relation instanceof View ? "view " : "a default or check of table ")
+                    + relation.name())
+        .findFirst();
+  }
+
+  private static boolean binds(Edit edit, Schema schema, Relation relation) {
+    if (relation instanceof View view) {
+      return succeeds(() -> Views.plan(edit, schema, view));
+    } else if (relation instanceof Table table) {
+      Context context = StoredContext.of(edit.context(), schema, table);
+      return table.parts(Part.Check.class).stream()
+              .allMatch(
+                  check -> succeeds(() -> RowChecks.bind(edit.library(), context, table, check)))
+          && table.columns().stream()
+              .filter(column -> column.defaultText().isPresent())
+              .allMatch(
+                  column -> succeeds(() -> Defaults.bind(edit.library(), context, table, column)));
+    }
+    return true;
+  }
+
+  private static boolean succeeds(Supplier<?> binding) {
+    try {
+      return binding.get() != null;
+    } catch (SqlException e) {
+      if (e.state() == SqlState.QUERY_CANCELED) {
+        throw e;
+      }
+      return false;
+    }
+  }
+}

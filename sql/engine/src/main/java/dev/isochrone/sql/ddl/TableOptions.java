@@ -1,0 +1,198 @@
+package dev.isochrone.sql.ddl;
+
+import com.google.common.base.Enums;
+import com.google.common.base.Splitter;
+import dev.isochrone.model.Region;
+import dev.isochrone.model.request.Consistency;
+import dev.isochrone.model.request.ReadLevel;
+import dev.isochrone.model.table.Copies;
+import dev.isochrone.model.table.DomainName;
+import dev.isochrone.model.table.HomeRule;
+import dev.isochrone.model.table.KeyType;
+import dev.isochrone.model.table.TableAttributes;
+import dev.isochrone.model.table.TableLocality;
+import dev.isochrone.model.table.TableSpec.Placement;
+import dev.isochrone.sql.error.SqlException;
+import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.schema.Column;
+import dev.isochrone.sql.schema.StoredValues;
+import dev.isochrone.sql.schema.Table;
+import dev.isochrone.sql.syntax.Option;
+import dev.isochrone.sql.type.Environment;
+import dev.isochrone.sql.type.Interval;
+import dev.isochrone.sql.type.Types;
+import java.time.Duration;
+import java.time.temporal.ChronoUnit;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+
+/** The options in {@code WITH (...)} and {@code SET (...)}. */
+final class TableOptions {
+  private static final String PLAIN_KEYS = "plain_keys";
+
+  private static final String BY_HOME = "by-home:";
+  private static final Set<String> OF_PLACEMENT =
+      Set.of(
+          "home",
+          "home_column",
+          "partition_key",
+          "residency",
+          "copies",
+          "consistency",
+          "max_staleness");
+
+  /** PostgreSQL's options for its files, which have no effect here. */
+  private static final Pattern IGNORED =
+      Pattern.compile(
+          "fillfactor|(toast\\.)?(autovacuum|log_autovacuum|vacuum)_\\w+|toast_tuple_target|parallel_workers|deduplicate_items|user_catalog_table|oids");
+
+  private final Map<String, String> values = new HashMap<>();
+  private final Environment environment;
+
+  private TableOptions(List<Option> options, Predicate<String> isKnown, Environment environment) {
+    this.environment = environment;
+    for (Option option : options) {
+      if (option.name().equals("home_rule")) {
+        throw SqlException.notSupported("the option home_rule")
+            .withHint("Create the table with \"isochrone table create\".");
+      } else if (!isKnown.test(option.name()) && !IGNORED.matcher(option.name()).matches()) {
+        throw SqlState.INVALID_PARAMETER_VALUE.error(
+            "unrecognized parameter \"%s\"", option.name());
+      } else if (values.put(option.name(), option.value()) != null) {
+        throw SqlState.INVALID_PARAMETER_VALUE.error(
+            "parameter \"%s\" specified more than once", option.name());
+      }
+    }
+  }
+
+  static TableOptions ofTable(List<Option> options, Environment environment) {
+    return new TableOptions(
+        options,
+        name -> OF_PLACEMENT.contains(name) || name.equals("history") || name.equals(PLAIN_KEYS),
+        environment);
+  }
+
+  static TableOptions ofIndex(List<Option> options, Environment environment) {
+    return new TableOptions(options, PLAIN_KEYS::equals, environment);
+  }
+
+  boolean has(String name) {
+    return values.containsKey(name);
+  }
+
+  boolean hasPlacement() {
+    return !Collections.disjoint(values.keySet(), OF_PLACEMENT);
+  }
+
+  boolean allowsPlainKeys() {
+    return read(PLAIN_KEYS, text -> (Boolean) Types.BOOL.parse(text, environment)).orElse(false);
+  }
+
+  TableAttributes applyTo(TableAttributes attributes) {
+    return read("history", text -> attributes.withHistory(duration(text))).orElse(attributes);
+  }
+
+  Optional<Column> homeColumn(Table table) {
+    return read("home_column", name -> Columns.get(table, name));
+  }
+
+  /** The placement of the table with these options. */
+  Placement placementOf(Table table) {
+    if (has("home") && has("home_column")) {
+      throw SqlState.INVALID_PARAMETER_VALUE.error("a table has either a home or a home_column");
+    }
+    Placement old = table.spec().placement();
+    Optional<HomeRule> rule = read("home", name -> new HomeRule.Pinned(new Region(name)));
+    rule = rule.or(() -> homeColumn(table).map(TableOptions::byColumn));
+    TableLocality locality =
+        rule.map(
+                each ->
+                    each instanceof HomeRule.Pinned
+                        ? TableLocality.REGIONAL_BY_TABLE
+                        : TableLocality.REGIONAL_BY_ROW)
+            .orElse(old.locality());
+    Placement placement =
+        new Placement(
+            locality,
+            rule.orElse(old.rule()),
+            old.partitioning(),
+            old.policy(),
+            old.residency(),
+            read("copies", Copies::parse).orElse(old.copies()),
+            old.reads(),
+            old.followUsers(),
+            old.homeDomains());
+    Placement resident =
+        read("residency", text -> withResidency(placement, text)).orElse(placement);
+    return read("consistency", text -> resident.withReadLevel(level(text))).orElse(resident);
+  }
+
+  /** The number of leading columns of the primary key that the option names; 0 without it. */
+  int partitionKeyColumns(Table table, List<Integer> key) {
+    List<Integer> named =
+        read(
+                "partition_key",
+                text -> Columns.numbers(table, Splitter.on(',').trimResults().splitToList(text)))
+            .orElse(List.of());
+    if (named.size() > key.size() || !key.subList(0, named.size()).equals(named)) {
+      throw SqlState.INVALID_TABLE_DEFINITION
+          .error("partition_key must name the first columns of the primary key")
+          .withDetail(
+              "The primary key must contain the home column, and no column of a type such as numeric.");
+    }
+    return named.size();
+  }
+
+  private static HomeRule byColumn(Column column) {
+    if (!StoredValues.keyType(column.type()).equals(Optional.of(KeyType.STRING))) {
+      throw SqlState.DATATYPE_MISMATCH.error(
+          "home column \"%s\" must be of type text or an enum", column.name());
+    }
+    return new HomeRule.ByRegionColumn(column.field());
+  }
+
+  private static Placement withResidency(Placement placement, String text) {
+    return text.startsWith(BY_HOME)
+        ? placement.withResidencyByHome(
+            Splitter.on(',')
+                .trimResults()
+                .splitToStream(text.substring(BY_HOME.length()))
+                .map(DomainName::new)
+                .toList())
+        : placement.withResidency(new DomainName(text));
+  }
+
+  private ReadLevel level(String text) {
+    Consistency consistency =
+        Enums.getIfPresent(Consistency.class, text.toUpperCase(Locale.ROOT).replace('-', '_'))
+            .toJavaUtil()
+            .orElseThrow(
+                () ->
+                    new IllegalArgumentException(
+                        "use strong, leased, bounded-staleness or eventual"));
+    return new ReadLevel(consistency, read("max_staleness", this::duration));
+  }
+
+  private Duration duration(String text) {
+    Interval span = (Interval) Types.INTERVAL.parse(text, environment);
+    return Duration.ofDays(span.months() * 30L + span.days())
+        .plus(span.micros(), ChronoUnit.MICROS);
+  }
+
+  private <T> Optional<T> read(String name, Function<String, T> parser) {
+    try {
+      return Optional.ofNullable(values.get(name)).map(parser);
+    } catch (IllegalArgumentException e) {
+      throw SqlState.INVALID_PARAMETER_VALUE.error(
+          "invalid value for parameter \"%s\": %s", name, e.getMessage());
+    }
+  }
+}

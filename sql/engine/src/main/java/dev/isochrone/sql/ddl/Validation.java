@@ -1,0 +1,174 @@
+package dev.isochrone.sql.ddl;
+
+import com.google.common.collect.Lists;
+import dev.isochrone.model.key.Key;
+import dev.isochrone.model.request.WriteConcern;
+import dev.isochrone.sql.bind.RowExpression;
+import dev.isochrone.sql.error.SqlException;
+import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.plan.Context;
+import dev.isochrone.sql.read.TableReader;
+import dev.isochrone.sql.schema.Column;
+import dev.isochrone.sql.schema.Index;
+import dev.isochrone.sql.schema.ObjectDefinition;
+import dev.isochrone.sql.schema.Part;
+import dev.isochrone.sql.schema.RowCodec;
+import dev.isochrone.sql.schema.Table;
+import dev.isochrone.sql.store.StoreTransaction;
+import dev.isochrone.sql.store.StoreTransaction.Guard;
+import dev.isochrone.sql.write.IndexWriter;
+import dev.isochrone.sql.write.ReferenceReader;
+import dev.isochrone.sql.write.RowChecks;
+import dev.isochrone.sql.write.SessionTransaction;
+import dev.isochrone.sql.write.Violations;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Makes a new index or constraint valid while the table stays open. Writers obey the part already,
+ * so it is enough to check or index the rows of one later snapshot. A failure removes the part.
+ *
+ * @param notNull the column that becomes {@code NOT NULL} in place of this check
+ */
+record Validation(Table table, Part part, Optional<Column> notNull) {
+  private static final int ATTEMPTS_MAX = 10;
+
+  void run(Editor editor) {
+    try {
+      checkRows(editor);
+      editor.run(this::finish);
+    } catch (RuntimeException e) {
+      editor.undo(
+          e,
+          edit -> find(edit).ifPresent(found -> Removal.remove(edit, edit.current(table), found)));
+      throw e;
+    }
+  }
+
+  private void checkRows(Editor editor) {
+    Edit view = editor.view();
+    Context context = view.context();
+    Table current = view.current(table);
+    Part stored = get(view);
+    if (stored instanceof Part.Check check) {
+      RowExpression condition = RowChecks.bind(editor.library(), context, current, check);
+      RowBatches.forEach(
+          context,
+          current,
+          (rows, reader) -> {
+            if (rows.stream()
+                .anyMatch(row -> Boolean.FALSE.equals(condition.evaluate(row, context)))) {
+              throw notNull.isPresent()
+                  ? Violations.existingNull(current, notNull.get())
+                  : Violations.existingRow(current, check);
+            }
+          });
+    } else if (stored instanceof Part.ForeignKey key) {
+      ReferenceReader references =
+          new ReferenceReader(
+              view.schema().referencesFrom(current).stream()
+                  .filter(each -> each.key().equals(key))
+                  .findFirst()
+                  .orElseThrow(this::gone));
+      RowBatches.forEach(
+          context, current, (rows, reader) -> references.checkExisting(rows, reader, context));
+    } else {
+      Index index = index(view);
+      RowBatches.forEach(
+          context,
+          current,
+          (rows, reader) -> fill(editor, index, Lists.transform(rows, RowCodec::keyOf)));
+    }
+  }
+
+  /**
+   * Indexes the newest versions of some rows. The first attempt takes no locks on them. After a
+   * conflict, smaller batches wait for the locks.
+   */
+  private void fill(Editor editor, Index index, List<Key> keys) {
+    try {
+      fill(editor.context(), index, keys, Guard.VALIDATE);
+    } catch (SqlException e) {
+      // A duplicate may have been changed since it was read.
+      if (!isConflict(e) && e.state() != SqlState.UNIQUE_VIOLATION) {
+        throw e;
+      }
+      fillLocked(editor, keys, 1);
+    }
+  }
+
+  private void fillLocked(Editor editor, List<Key> keys, int attempt) {
+    for (List<Key> half : Lists.partition(keys, (keys.size() + 1) / 2)) {
+      try {
+        fill(editor.context(), index(editor.view()), half, Guard.LOCK);
+      } catch (SqlException e) {
+        if (!isConflict(e) || attempt == ATTEMPTS_MAX) {
+          throw e;
+        }
+        fillLocked(editor, half, attempt + 1);
+      }
+    }
+  }
+
+  /** All regions must have the entries, or a failover could leave a valid index without them. */
+  private static void fill(Context context, Index index, List<Key> keys, Guard guard) {
+    StoreTransaction transaction =
+        SessionTransaction.beginOwn(context.store(), WriteConcern.ALL, context::checkCancelled);
+    try {
+      List<@Nullable Object[]> rows =
+          new TableReader(transaction, context)
+              .get(index.table(), keys, guard).stream().flatMap(Optional::stream).toList();
+      new IndexWriter(index, transaction, context).fill(rows);
+      transaction.commit();
+    } finally {
+      transaction.rollBack();
+    }
+  }
+
+  private static boolean isConflict(SqlException e) {
+    return e.state() == SqlState.SERIALIZATION_FAILURE || e.state() == SqlState.DEADLOCK_DETECTED;
+  }
+
+  private void finish(Edit edit) {
+    Part stored = get(edit);
+    if (notNull.isPresent()) {
+      Table current = edit.current(table);
+      Column column = current.columns().get(current.position(notNull.get().number()));
+      edit.change(table, each -> each.without(stored).with(column.withNotNull(true)));
+      return;
+    }
+    edit.change(table, each -> each.with(stored.with(stored.name(), /* isValid= */ true)));
+    if (stored instanceof Part.Indexed index) {
+      // The store keeps older snapshots from reading a table that has changed.
+      edit.put(
+          edit.schema().object(index.entries()).orElseThrow(this::gone),
+          new ObjectDefinition.Entries(table.id(), /* isFilled= */ true));
+    }
+  }
+
+  private Index index(Edit edit) {
+    Part stored = get(edit);
+    return edit.current(table).allIndexes().stream()
+        .filter(index -> index.definition().equals(stored) && !index.isLost())
+        .findFirst()
+        .orElseThrow(this::gone);
+  }
+
+  private Part get(Edit edit) {
+    return find(edit).orElseThrow(this::gone);
+  }
+
+  /** Another session may have renamed or dropped the part. */
+  private Optional<Part> find(Edit edit) {
+    return edit.schema().table(table.id()).stream()
+        .flatMap(current -> current.definition().parts().stream())
+        .filter(each -> each.with(part.name(), part.isValid()).equals(part))
+        .findFirst();
+  }
+
+  private SqlException gone() {
+    return SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE.error(
+        "\"%s\" was changed or dropped while it was being validated", part.name());
+  }
+}

@@ -1,0 +1,170 @@
+package dev.isochrone.sql.ddl;
+
+import static java.util.Objects.requireNonNull;
+
+import dev.isochrone.model.table.TableName;
+import dev.isochrone.sql.bind.PlannedQuery;
+import dev.isochrone.sql.bind.Queries;
+import dev.isochrone.sql.error.SqlException;
+import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.plan.Context;
+import dev.isochrone.sql.plan.ResultColumn;
+import dev.isochrone.sql.schema.Column;
+import dev.isochrone.sql.schema.ObjectDefinition;
+import dev.isochrone.sql.schema.Relation;
+import dev.isochrone.sql.schema.Schema;
+import dev.isochrone.sql.schema.Table;
+import dev.isochrone.sql.schema.View;
+import dev.isochrone.sql.syntax.Definition;
+import dev.isochrone.sql.syntax.Names;
+import dev.isochrone.sql.syntax.Parser;
+import dev.isochrone.sql.syntax.QualifiedName;
+import dev.isochrone.sql.syntax.Query;
+import dev.isochrone.sql.type.Type;
+import dev.isochrone.sql.write.StoredContext;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+
+/** Creates views, and finds those that depend on a table or column. */
+final class Views {
+  private Views() {}
+
+  static void create(Edit edit, Definition.CreateView create) {
+    String schema = edit.namespaceFor(create.name()).name();
+    String name = create.name().name();
+    PlannedQuery query = Queries.plan(edit.library(), edit.context(), create.query(), List.of());
+    List<Column> columns = new ArrayList<>();
+    for (Type.Field field :
+        fields(query, create.columns(), "CREATE VIEW specifies more column names than columns")) {
+      if (columns.stream().anyMatch(column -> column.name().equals(field.name()))) {
+        throw Columns.repeated(field.name());
+      }
+      Columns.checkConcrete(field.name(), field.type().element().orElse(field.type()));
+      columns.add(Column.of(field.name(), field.type(), columns.size() + 1, ""));
+    }
+
+    ObjectDefinition.Query body =
+        new ObjectDefinition.Query(
+            create.text(), edit.context().searchPath(), columns, uses(edit.schema(), query));
+    if (create.orReplace() && edit.schema().relation(schema, name).isPresent()) {
+      View old =
+          (View)
+              edit.relation(
+                  Definition.Kind.VIEW,
+                  new QualifiedName(create.name().at(), Optional.of(schema), name));
+      checkReplacement(old, columns);
+      if (reaches(edit.schema(), query.widths().keySet(), old)) {
+        throw SqlState.INVALID_OBJECT_DEFINITION.error("view \"%s\" would refer to itself", name);
+      }
+      edit.put(old.object(), body);
+    } else {
+      edit.checkFree(schema, name);
+      edit.createWithoutRows(edit.storedName(schema, name), name, body);
+    }
+  }
+
+  private static SortedMap<TableName, ObjectDefinition.Use> uses(
+      Schema schema, PlannedQuery query) {
+    SortedMap<TableName, ObjectDefinition.Use> uses = new TreeMap<>();
+    query
+        .widths()
+        .forEach(
+            (oid, width) -> {
+              List<Integer> columns =
+                  query.usedColumns().getOrDefault(oid, Set.of()).stream().sorted().toList();
+              schema
+                  .relation(oid)
+                  .ifPresent(
+                      used ->
+                          uses.put(used.spec().name(), new ObjectDefinition.Use(width, columns)));
+            });
+    return uses;
+  }
+
+  /** The columns of a query, of which the first have other names. */
+  static List<Type.Field> fields(PlannedQuery query, List<String> names, String ifTooMany) {
+    List<ResultColumn> columns = query.resultColumns();
+    if (names.size() > columns.size()) {
+      throw SqlState.SYNTAX_ERROR.error("%s", ifTooMany);
+    } else if (!query.parameterTypes().isEmpty()) {
+      throw SqlException.notSupported("parameters in a definition");
+    }
+    return IntStream.range(0, columns.size())
+        .mapToObj(
+            i ->
+                new Type.Field(
+                    i < names.size() ? names.get(i) : columns.get(i).name(), columns.get(i).type()))
+        .toList();
+  }
+
+  private static void checkReplacement(View view, List<Column> columns) {
+    if (columns.size() < view.columns().size()) {
+      throw SqlState.INVALID_TABLE_DEFINITION.error("cannot drop columns from view");
+    }
+    for (Column old : view.columns()) {
+      Column next = columns.get(old.number() - 1);
+      if (!next.name().equals(old.name())) {
+        throw SqlState.INVALID_TABLE_DEFINITION.error(
+            "cannot change name of view column \"%s\" to \"%s\"", old.name(), next.name());
+      } else if (!next.type().equals(old.type())) {
+        throw SqlState.INVALID_TABLE_DEFINITION.error(
+            "cannot change data type of view column \"%s\" from %s to %s",
+            old.name(), old.type().displayName(), next.type().displayName());
+      }
+    }
+  }
+
+  private static boolean reaches(Schema schema, Set<Integer> oids, View target) {
+    return oids.contains(target.oid())
+        || oids.stream()
+            .anyMatch(
+                oid ->
+                    schema.relation(oid).orElse(null) instanceof View view
+                        && reaches(schema, view.widths().keySet(), target));
+  }
+
+  /** The views that name a relation. */
+  static List<View> using(Edit edit, Relation relation) {
+    return edit.schema().relations(View.class).stream()
+        .filter(view -> view.widths().containsKey(relation.oid()))
+        .toList();
+  }
+
+  /** The views that use a column, by its name or through a star. */
+  static List<View> using(Edit edit, Relation relation, Column column) {
+    return using(edit, relation).stream()
+        .filter(view -> useOf(view, relation).columns().contains(column.number()))
+        .toList();
+  }
+
+  private static ObjectDefinition.Use useOf(View view, Relation relation) {
+    return requireNonNull(view.definition().uses().get(relation.spec().name()));
+  }
+
+  /** Plans a query of all columns of a view. */
+  static PlannedQuery plan(Edit edit, Schema schema, View view) {
+    String text = "TABLE " + Names.quote(view.schema()) + "." + Names.quote(view.name());
+    Context context = new StoredContext(edit.context(), schema, view.searchPath());
+    return Queries.plan(edit.library(), context, (Query) Parser.parse(text).get(0), List.of());
+  }
+
+  /** Tells the views of a table that it loses a column that they don't use. */
+  static void narrow(Edit edit, Table table, int position) {
+    for (View view : using(edit, table)) {
+      ObjectDefinition.Query query = view.definition();
+      ObjectDefinition.Use use = useOf(view, table);
+      if (position < use.width()) {
+        SortedMap<TableName, ObjectDefinition.Use> uses = new TreeMap<>(query.uses());
+        uses.put(table.spec().name(), new ObjectDefinition.Use(use.width() - 1, use.columns()));
+        edit.put(
+            view.object(),
+            new ObjectDefinition.Query(query.text(), query.searchPath(), query.columns(), uses));
+      }
+    }
+  }
+}
