@@ -56,6 +56,12 @@ record Answer(List<String> lines, String message) {
     return lines.equals(List.of("ERROR 0A000"));
   }
 
+  /** The same answer with its rows sorted. */
+  Answer sorted() {
+    return new Answer(
+        Stream.concat(lines.stream().limit(1), lines.stream().skip(1).sorted()).toList(), message);
+  }
+
   @Override
   public String toString() {
     return lines.stream().limit(12).collect(joining("\n    "))

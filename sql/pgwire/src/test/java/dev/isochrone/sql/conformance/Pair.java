@@ -1,0 +1,47 @@
+package dev.isochrone.sql.conformance;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.common.base.Ascii;
+import dev.isochrone.sql.testing.Postgres;
+import java.io.IOException;
+import java.sql.Connection;
+import java.sql.SQLException;
+
+/** An empty database of ours and one of PostgreSQL, which get the same statements. */
+final class Pair implements AutoCloseable {
+  private final TestServer server;
+  private final Connection ours;
+  private final Connection theirs;
+
+  Pair(Postgres postgres) throws IOException, SQLException {
+    theirs = postgres.connect();
+    server = TestServer.start();
+    ours = server.connect();
+    require("SET TIME ZONE 'UTC'");
+  }
+
+  Answer ours(String sql) {
+    return Answer.of(ours, sql);
+  }
+
+  Answer postgres(String sql) {
+    return Answer.of(theirs, sql);
+  }
+
+  /** Runs a statement that must succeed, with the same answer from both. */
+  void require(String sql) {
+    Answer expected = postgres(sql);
+    String start = Ascii.truncate(sql, 500, "...");
+    assertThat(expected.message()).as("%s", start).isEmpty();
+    assertThat(ours(sql)).as("%s", start).isEqualTo(expected);
+  }
+
+  @Override
+  public void close() throws SQLException, IOException {
+    try (server;
+        ours) {
+      theirs.close();
+    }
+  }
+}
