@@ -36,7 +36,7 @@ final class JsonValues {
 
   static Json toJson(Value value) {
     if (value == Value.Null.NULL) {
-      return Json.NULL;
+      return new Json.Null();
     } else if (value instanceof Value.Bool bool) {
       return new Json.Bool(bool.value());
     } else if (value instanceof Value.Text text) {

@@ -142,7 +142,7 @@ final class ArrayFunctions {
     Type type = comparableElement(call);
     Object sought = call.orNull(1);
     return e ->
-        e == null || sought == null ? Objects.equals(e, sought) : type.compare(e, sought) == 0;
+        (e == null || sought == null) ? Objects.equals(e, sought) : type.compare(e, sought) == 0;
   }
 
   private static Stream<Long> positions(Call call) {

@@ -56,7 +56,7 @@ final class JsonbFunctions {
     o.add("-(jsonb, int4) jsonb", JsonbFunctions::withoutElement);
     o.add(
         "#-(jsonb, text[]) jsonb",
-        (Json json, SqlArray path) -> edit(json, path, Json.NULL, Change.DELETE));
+        (Json json, SqlArray path) -> edit(json, path, new Json.Null(), Change.DELETE));
     for (String parameters : List.of("(jsonb, text[], jsonb)", "(jsonb, text[], jsonb, bool)")) {
       o.scalar(
           "jsonb_set" + parameters + " jsonb",
@@ -153,7 +153,7 @@ final class JsonbFunctions {
     if (json instanceof Json.Struct) {
       throw SqlState.INVALID_PARAMETER_VALUE.error("cannot delete from object using integer index");
     }
-    return edit(json, SqlArray.of(List.of(index.toString())), Json.NULL, Change.DELETE);
+    return edit(json, SqlArray.of(List.of(index.toString())), new Json.Null(), Change.DELETE);
   }
 
   private static Json edit(Json json, SqlArray path, Json value, Change change) {

@@ -20,8 +20,6 @@ public sealed interface Json {
   /** The deepest nesting of arrays and objects. It bounds every recursion over a value. */
   int DEPTH_MAX = 200;
 
-  Json NULL = new Null();
-
   /** JSON's null, which is not SQL's. */
   record Null() implements Json {}
 

@@ -86,7 +86,7 @@ public final class JsonParser {
     } else if (accept("false")) {
       return new Json.Bool(false);
     }
-    return accept("null") ? Json.NULL : number();
+    return accept("null") ? new Json.Null() : number();
   }
 
   private void items(String close, int depth, Runnable item) {
@@ -122,7 +122,7 @@ public final class JsonParser {
     if (depth == 0 && goal == Goal.CHILDREN) {
       children.add(new Child(key, text.substring(start, position)));
     }
-    return goal == Goal.TREE ? value : Json.NULL;
+    return goal == Goal.TREE ? value : new Json.Null();
   }
 
   private Json number() {
@@ -131,7 +131,7 @@ public final class JsonParser {
       throw expected("JSON value");
     }
     position = number.end();
-    return goal == Goal.TREE ? new Json.Decimal(decimal(number.group())) : Json.NULL;
+    return goal == Goal.TREE ? new Json.Decimal(decimal(number.group())) : new Json.Null();
   }
 
   private static BigDecimal decimal(String digits) {
