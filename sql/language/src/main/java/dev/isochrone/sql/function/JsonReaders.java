@@ -122,9 +122,7 @@ final class JsonReaders {
         .orElse(null);
   }
 
-  /**
-   * PostgreSQL stores a scalar jsonb as an array of one element, and {@code ->} shows it.
-   */
+  /** PostgreSQL stores a scalar jsonb as an array of one element, and {@code ->} shows it. */
   private static Object asArray(Object json) {
     return json instanceof Json value && value.isScalar() ? new Json.Array(List.of(value)) : json;
   }

@@ -2,6 +2,7 @@ package dev.isochrone.sql.conformance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.isochrone.sql.pgwire.TestServer;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.util.List;

@@ -3,6 +3,7 @@ package dev.isochrone.sql.conformance;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.base.Ascii;
+import dev.isochrone.sql.pgwire.TestServer;
 import dev.isochrone.sql.testing.Postgres;
 import java.io.IOException;
 import java.sql.Connection;
