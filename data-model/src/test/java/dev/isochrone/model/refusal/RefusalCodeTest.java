@@ -95,6 +95,7 @@ class RefusalCodeTest {
               NOT_PERMITTED,
               SUBJECT_ERASED,
               TRANSACTION_ENDED,
+              CONSTRAINT_VIOLATED,
               HISTORY_GONE ->
               false;
           case CONDITION_FAILED,
