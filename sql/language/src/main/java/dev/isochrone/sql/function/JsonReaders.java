@@ -60,7 +60,7 @@ final class JsonReaders {
             form.apply(
                 follow(call.get(0), IntStream.range(1, call.size()).mapToObj(call::orNull))));
     o.generator(
-        type + "_array_elements" + function + ") (value " + result + ")",
+        type + "_array_elements" + function + ") " + result,
         call -> elements(call.get(0)).stream().map(form).iterator());
     o.generator(
         type + "_each" + function + ") (key text, value " + result + ")",
@@ -134,7 +134,7 @@ final class JsonReaders {
   }
 
   private static @Nullable Object follow(Object json, Stream<@Nullable Object> path) {
-    Object part = json instanceof String text ? text.strip() : json;
+    Object part = json instanceof String text ? trim(text) : json;
     for (Object step : path.toList()) {
       if (part == null || !(step instanceof String key)) {
         return null;
@@ -143,6 +143,11 @@ final class JsonReaders {
       part = index == null ? member(part, key) : element(part, index);
     }
     return part;
+  }
+
+  /** PostgreSQL keeps the space before an outermost scalar. */
+  private static String trim(String json) {
+    return List.of("array", "object").contains(typeOf(json)) ? json.strip() : json.stripTrailing();
   }
 
   private static @Nullable String asText(Object json) {

@@ -39,8 +39,6 @@ final class RegexTranslator {
   private static final Pattern MISPLACED = Pattern.compile("[*+?]|\\{\\d");
   private static final Pattern ANCHOR = Pattern.compile("[$^]|\\\\[AZyYmM]");
   private static final Pattern WORD_NEXT = Pattern.compile("(?:\\w|\\\\[wd])(?![*?{\\s])");
-  private static final Pattern WORD_BEFORE =
-      Pattern.compile("(?<=(?:(?<!\\\\\\w{0,8})\\w|(?<!\\\\)\\\\[wd])\\+?)");
   private static final Pattern SHORTHAND = Pattern.compile("\\\\([dswDSW])");
   private static final Pattern NAMED_CLASS = Pattern.compile("\\[:(\\w*):]");
   private static final Pattern COLLATING = Pattern.compile("\\[[.=]");
@@ -62,6 +60,9 @@ final class RegexTranslator {
   private String options;
   private int groups;
   private boolean hasLazy;
+
+  /** Where the last piece ends that certainly matches a word character. */
+  private int wordEnd = -1;
 
   /** Whether there is a greedy quantifier, a quantified group or an alternative. */
   private boolean hasGreedy;
@@ -162,6 +163,10 @@ final class RegexTranslator {
       areGroupsExact &= depth == 0 && groups > groupsBefore && isAtMostOnce;
       hasGreedy = true;
     }
+    if (WORD_NEXT.matcher(atom).matches()
+        && quantifier.stream().allMatch(q -> q.group().equals("+"))) {
+      wordEnd = position;
+    }
     return size * quantifier.map(this::quantifier).orElse(1) + 1;
   }
 
@@ -198,7 +203,7 @@ final class RegexTranslator {
   }
 
   private boolean anchor() {
-    boolean isAfterWord = accept(WORD_BEFORE).isPresent();
+
     Optional<String> anchor = accept(ANCHOR).map(MatchResult::group);
     if (anchor.isEmpty()) {
       return false;
@@ -212,7 +217,7 @@ final class RegexTranslator {
           case "\\y" -> "\\b";
           case "\\Y" -> "\\B";
           default -> {
-            if (!(anchor.get().equals("\\m") ? isBeforeWord : isAfterWord)) {
+            if (!(anchor.get().equals("\\m") ? isBeforeWord : wordEnd == position - 2)) {
               throw unsupported("\\m and \\M that are not next to a letter or digit");
             }
             yield "\\b";
