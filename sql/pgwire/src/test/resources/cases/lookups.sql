@@ -58,3 +58,7 @@ SELECT t.a, t.b, u.a FROM t JOIN t u ON u.n = t.a;
 SELECT a, b FROM t WHERE a IN (SELECT n::int FROM t WHERE n > 1);
 --> a int4 | b text
 --> 2 | a
+SELECT a, b FROM t WHERE (a, b) IN ((1, 'b'), (2, 'a'));
+SELECT a, b FROM t WHERE a = 2 OR n = 2;
+SELECT * FROM (SELECT a, count(*) FROM t GROUP BY a) q WHERE a = 1 AND count > 1;
+SELECT * FROM (SELECT a FROM t UNION ALL SELECT n FROM t) q WHERE a = 2;

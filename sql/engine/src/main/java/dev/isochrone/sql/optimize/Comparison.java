@@ -19,7 +19,10 @@ record Comparison(Scalar own, String symbol, Scalar other, boolean isAny) {
   private static final Map<String, String> MIRRORS =
       Map.of("=", "=", "<", ">", "<=", ">=", ">", "<", ">=", "<=");
 
-  static Optional<Comparison> of(Scalar condition, Collection<Slot> slots) {
+  /** A lookup reads all combinations of its lists, so long ones cost more than they save. */
+private static final int ALTERNATIVES_MAX = 30;
+
+static Optional<Comparison> of(Scalar condition, Collection<Slot> slots) {
     boolean isAny =
         condition instanceof Quantified each && !each.isAll() && each.operator().name().equals("=");
     String symbol =
@@ -40,7 +43,20 @@ record Comparison(Scalar own, String symbol, Scalar other, boolean isAny) {
             : new Comparison(right, mirror, left, isAny));
   }
 
-  boolean isEquality() {
+  /** The condition itself, or for {@code OR} the lists that it amounts to: {@code a IN (1, 2)} for {@code a = 1 OR (a = 2 AND b > 0)}. */
+static Stream<Comparison> impliedBy(Scalar condition, Collection<Slot> slots) {
+if (!(condition instanceof Scalar.Special or) || or.form() != Form.OR || or.operands().size() > ALTERNATIVES_MAX) { return of(condition, slots).stream(); }
+Map<Scalar, List<Scalar>> values = new LinkedHashMap<>();
+for (Scalar alternative : or.operands()) {
+Map<Scalar, Scalar> equal = new LinkedHashMap<>();
+Scalars.conjuncts(alternative).forEach(part -> of(part, slots).filter(Comparison::isEquality).ifPresent(found -> equal.put(found.own, found.other)));
+equal.forEach((own, other) -> values.computeIfAbsent(own, any -> new ArrayList<>()).add(other));
+}
+return values.entrySet().stream().filter(each -> each.getValue().size() == or.operands().size() && each.getKey().type().arrayOid() != 0)
+.map(each -> new Comparison(each.getKey(), "=", Form.ARRAY.of(each.getKey().type().array(), each.getValue()), /* isAny= */ true));
+}
+
+boolean isEquality() {
     return symbol.equals("=") && !isAny;
   }
 

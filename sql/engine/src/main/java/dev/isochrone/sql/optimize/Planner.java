@@ -68,8 +68,30 @@ public final class Planner {
     } else if (node instanceof Scan scan) {
       return leaf(scan.through(indexes.choose(scan, conditions)), conditions, isRepeated);
     }
-    return leaf(planInputs(node), conditions, isRepeated);
-  }
+    List<Scalar> rest = new ArrayList<>(conditions);
+return leaf(planInputs(narrow(node, rest)), rest, isRepeated);
+}
+
+/** Moves conditions on the columns by which rows are grouped below the grouping, and conditions on a union into its parts. */
+private static Node narrow(Node node, List<Scalar> conditions) {
+if (node instanceof Aggregate aggregate && !aggregate.keys().isEmpty()) {
+return aggregate.withInput(Filter.of(aggregate.input(), take(conditions, condition -> isPlainOver(aggregate.keys(), condition))));
+} else if (node instanceof Union union) {
+List<Scalar> moved = take(conditions, condition -> isPlainOver(union.outputs(), condition));
+return union.withInputs(union.inputs().stream().map(part -> Filter.of(part, moved.stream().map(condition -> Scalars.replace(condition, pair(union.outputs(), part.outputs()))).toList())).toList());
+}
+return node;
+}
+
+private static boolean isPlainOver(List<? extends Scalar> slots, Scalar condition) {
+return slots.containsAll(Scalars.slots(condition)) && Scalars.parts(condition).noneMatch(Subquery.class::isInstance);
+}
+
+private static Map<Slot, Scalar> pair(List<Slot> slots, List<? extends Scalar> values) {
+Map<Slot, Scalar> pairs = new HashMap<>();
+for (int i = 0; i < slots.size(); i++) { pairs.put(slots.get(i), values.get(i)); }
+return pairs;
+}
 
   /** Plans below a node that no condition can pass. */
   private Node planInputs(Node node) {
@@ -135,10 +157,7 @@ public final class Planner {
   }
 
   private Node project(Project project, List<Scalar> conditions, boolean isRepeated) {
-    Map<Slot, Scalar> definitions = new HashMap<>();
-    for (int i = 0; i < project.outputs().size(); i++) {
-      definitions.put(project.outputs().get(i), project.scalars().get(i));
-    }
+    Map<Slot, Scalar> definitions = pair(project.outputs(), project.scalars());
     List<Scalar> below = new ArrayList<>();
     List<Scalar> above = new ArrayList<>();
     for (Scalar condition : conditions) {
