@@ -1,13 +1,18 @@
 package dev.isochrone.sql.optimize;
 
+import dev.isochrone.sql.plan.Form;
 import dev.isochrone.sql.plan.Quantified;
 import dev.isochrone.sql.plan.Scalar;
 import dev.isochrone.sql.plan.Scalars;
 import dev.isochrone.sql.plan.Slot;
 import dev.isochrone.sql.type.Types;
+import java.util.ArrayList;
 import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * A condition that compares a value of one node with a value that does not depend on that node.
@@ -20,9 +25,9 @@ record Comparison(Scalar own, String symbol, Scalar other, boolean isAny) {
       Map.of("=", "=", "<", ">", "<=", ">=", ">", "<", ">=", "<=");
 
   /** A lookup reads all combinations of its lists, so long ones cost more than they save. */
-private static final int ALTERNATIVES_MAX = 30;
+  private static final int ALTERNATIVES_MAX = 30;
 
-static Optional<Comparison> of(Scalar condition, Collection<Slot> slots) {
+  static Optional<Comparison> of(Scalar condition, Collection<Slot> slots) {
     boolean isAny =
         condition instanceof Quantified each && !each.isAll() && each.operator().name().equals("=");
     String symbol =
@@ -43,20 +48,43 @@ static Optional<Comparison> of(Scalar condition, Collection<Slot> slots) {
             : new Comparison(right, mirror, left, isAny));
   }
 
-  /** The condition itself, or for {@code OR} the lists that it amounts to: {@code a IN (1, 2)} for {@code a = 1 OR (a = 2 AND b > 0)}. */
-static Stream<Comparison> impliedBy(Scalar condition, Collection<Slot> slots) {
-if (!(condition instanceof Scalar.Special or) || or.form() != Form.OR || or.operands().size() > ALTERNATIVES_MAX) { return of(condition, slots).stream(); }
-Map<Scalar, List<Scalar>> values = new LinkedHashMap<>();
-for (Scalar alternative : or.operands()) {
-Map<Scalar, Scalar> equal = new LinkedHashMap<>();
-Scalars.conjuncts(alternative).forEach(part -> of(part, slots).filter(Comparison::isEquality).ifPresent(found -> equal.put(found.own, found.other)));
-equal.forEach((own, other) -> values.computeIfAbsent(own, any -> new ArrayList<>()).add(other));
-}
-return values.entrySet().stream().filter(each -> each.getValue().size() == or.operands().size() && each.getKey().type().arrayOid() != 0)
-.map(each -> new Comparison(each.getKey(), "=", Form.ARRAY.of(each.getKey().type().array(), each.getValue()), /* isAny= */ true));
-}
+  /**
+   * The condition itself, or for {@code OR} the lists that it amounts to: {@code a IN (1, 2)} for
+   * {@code a = 1 OR (a = 2 AND b > 0)}.
+   */
+  static Stream<Comparison> impliedBy(Scalar condition, Collection<Slot> slots) {
+    if (!(condition instanceof Scalar.Special or)
+        || or.form() != Form.OR
+        || or.operands().size() > ALTERNATIVES_MAX) {
+      return of(condition, slots).stream();
+    }
+    Map<Scalar, List<Scalar>> values = new LinkedHashMap<>();
+    for (Scalar alternative : or.operands()) {
+      Map<Scalar, Scalar> equal = new LinkedHashMap<>();
+      Scalars.conjuncts(alternative)
+          .forEach(
+              part ->
+                  of(part, slots)
+                      .filter(Comparison::isEquality)
+                      .ifPresent(found -> equal.put(found.own, found.other)));
+      equal.forEach(
+          (own, other) -> values.computeIfAbsent(own, any -> new ArrayList<>()).add(other));
+    }
+    return values.entrySet().stream()
+        .filter(
+            each ->
+                each.getValue().size() == or.operands().size()
+                    && each.getKey().type().arrayOid() != 0)
+        .map(
+            each ->
+                new Comparison(
+                    each.getKey(),
+                    "=",
+                    Form.ARRAY.of(each.getKey().type().array(), each.getValue()),
+                    /* isAny= */ true));
+  }
 
-boolean isEquality() {
+  boolean isEquality() {
     return symbol.equals("=") && !isAny;
   }
 

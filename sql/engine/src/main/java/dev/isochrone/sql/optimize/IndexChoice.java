@@ -37,7 +37,9 @@ final class IndexChoice {
   Optional<IndexPath> choose(Scan scan, List<Scalar> conditions) {
     List<Comparison> usable = new ArrayList<>();
     for (Scalar condition : conditions) {
-      Comparison.impliedBy(condition, scan.outputs()).filter(found -> maySend(scan.table(), found.other())).forEach(usable::add);
+      Comparison.impliedBy(condition, scan.outputs())
+          .filter(found -> maySend(scan.table(), found.other()))
+          .forEach(usable::add);
     }
     Comparator<IndexPath> worth =
         Comparator.<IndexPath, Reach>comparing(path -> reach(scan.table(), path))

@@ -2,6 +2,7 @@ package dev.isochrone.sql.optimize;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.isochrone.sql.operator.Aggregate;
 import dev.isochrone.sql.operator.CommonTable;
 import dev.isochrone.sql.operator.Filter;
 import dev.isochrone.sql.operator.FullJoin;
@@ -10,10 +11,12 @@ import dev.isochrone.sql.operator.Lock;
 import dev.isochrone.sql.operator.Probe;
 import dev.isochrone.sql.operator.Project;
 import dev.isochrone.sql.operator.Scan;
+import dev.isochrone.sql.operator.Union;
 import dev.isochrone.sql.plan.Node;
 import dev.isochrone.sql.plan.Scalar;
 import dev.isochrone.sql.plan.Scalars;
 import dev.isochrone.sql.plan.Slot;
+import dev.isochrone.sql.plan.Subquery;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -69,29 +72,50 @@ public final class Planner {
       return leaf(scan.through(indexes.choose(scan, conditions)), conditions, isRepeated);
     }
     List<Scalar> rest = new ArrayList<>(conditions);
-return leaf(planInputs(narrow(node, rest)), rest, isRepeated);
-}
+    return leaf(planInputs(narrow(node, rest)), rest, isRepeated);
+  }
 
-/** Moves conditions on the columns by which rows are grouped below the grouping, and conditions on a union into its parts. */
-private static Node narrow(Node node, List<Scalar> conditions) {
-if (node instanceof Aggregate aggregate && !aggregate.keys().isEmpty()) {
-return aggregate.withInput(Filter.of(aggregate.input(), take(conditions, condition -> isPlainOver(aggregate.keys(), condition))));
-} else if (node instanceof Union union) {
-List<Scalar> moved = take(conditions, condition -> isPlainOver(union.outputs(), condition));
-return union.withInputs(union.inputs().stream().map(part -> Filter.of(part, moved.stream().map(condition -> Scalars.replace(condition, pair(union.outputs(), part.outputs()))).toList())).toList());
-}
-return node;
-}
+  /**
+   * Moves conditions on the columns by which rows are grouped below the grouping, and conditions on
+   * a union into its parts.
+   */
+  private static Node narrow(Node node, List<Scalar> conditions) {
+    if (node instanceof Aggregate aggregate && !aggregate.keys().isEmpty()) {
+      return aggregate.withInput(
+          Filter.of(
+              aggregate.input(),
+              take(conditions, condition -> isPlainOver(aggregate.keys(), condition))));
+    } else if (node instanceof Union union) {
+      List<Scalar> moved = take(conditions, condition -> isPlainOver(union.outputs(), condition));
+      return union.withInputs(
+          union.inputs().stream()
+              .map(
+                  part ->
+                      Filter.of(
+                          part,
+                          moved.stream()
+                              .map(
+                                  condition ->
+                                      Scalars.replace(
+                                          condition, pair(union.outputs(), part.outputs())))
+                              .toList()))
+              .toList());
+    }
+    return node;
+  }
 
-private static boolean isPlainOver(List<? extends Scalar> slots, Scalar condition) {
-return slots.containsAll(Scalars.slots(condition)) && Scalars.parts(condition).noneMatch(Subquery.class::isInstance);
-}
+  private static boolean isPlainOver(List<? extends Scalar> slots, Scalar condition) {
+    return slots.containsAll(Scalars.slots(condition))
+        && Scalars.parts(condition).noneMatch(Subquery.class::isInstance);
+  }
 
-private static Map<Slot, Scalar> pair(List<Slot> slots, List<? extends Scalar> values) {
-Map<Slot, Scalar> pairs = new HashMap<>();
-for (int i = 0; i < slots.size(); i++) { pairs.put(slots.get(i), values.get(i)); }
-return pairs;
-}
+  private static Map<Slot, Scalar> pair(List<Slot> slots, List<? extends Scalar> values) {
+    Map<Slot, Scalar> pairs = new HashMap<>();
+    for (int i = 0; i < slots.size(); i++) {
+      pairs.put(slots.get(i), values.get(i));
+    }
+    return pairs;
+  }
 
   /** Plans below a node that no condition can pass. */
   private Node planInputs(Node node) {
