@@ -3,6 +3,7 @@ package dev.isochrone.sql.session;
 import com.google.common.base.Ascii;
 import dev.isochrone.sql.bind.Expressions;
 import dev.isochrone.sql.bind.Resolver;
+import dev.isochrone.sql.ddl.Definitions;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.plan.Command;
@@ -71,9 +72,7 @@ record Runner(
       checkAlone("CREATE INDEX CONCURRENTLY");
     }
     long version = context.store().tables().version();
-    String tag =
-        Optional.<String>empty()
-            .orElseThrow(() -> SqlException.notSupported("DDL")); // D: Definitions.run
+    String tag = Definitions.run(context.library(), context, definition);
     if (!(definition instanceof Definition.Truncate)
         && context.store().tables().version() != version) {
       transactions.onDefinition(tag);
