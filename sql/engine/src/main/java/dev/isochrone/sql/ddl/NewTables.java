@@ -111,8 +111,8 @@ final class NewTables {
             edit.storedName(schema, name),
             Layouts.pinned(edit.store().region()),
             attributes);
-    Table table =
-        edit.schema().table(edit.create(empty, name, definition).spec().name()).orElseThrow();
+    edit.create(empty, name, definition);
+    Table table = edit.schema().table(empty.name()).orElseThrow();
     Optional<Column> home = options.homeColumn(table);
     Layouts.apply(
         edit,
