@@ -3,6 +3,8 @@ package dev.isochrone.client;
 import dev.isochrone.api.v1.BackupsGrpc;
 import dev.isochrone.api.v1.ReadCatalogRequest;
 import dev.isochrone.api.v1.RestoreUserRequest;
+import dev.isochrone.api.v1.SetAttributesRequest;
+import dev.isochrone.api.v1.TablesGrpc;
 import dev.isochrone.model.access.AccessChange;
 import dev.isochrone.model.access.AccessCodec;
 import dev.isochrone.model.access.PasswordKey;
@@ -17,12 +19,14 @@ import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.scan.ScanRange;
 import dev.isochrone.model.scan.ScannedRow;
+import dev.isochrone.model.table.Links;
 import dev.isochrone.model.table.TableAttributes;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.wire.ProtoBytes;
 import dev.isochrone.wire.backup.Catalog;
 import dev.isochrone.wire.backup.CatalogWire;
+import dev.isochrone.wire.cluster.TableAttributesWire;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -74,7 +78,29 @@ public final class Backups {
             .schema()
             .createTable(table, TableAttributes.Change.to(table.attributes()), subjectsOf);
     client.awaitDirectory(directory -> directory.lastTableId() >= created.id());
+    if (!table.attributes().links().equals(Links.NONE)) {
+      define(created.name(), table.attributes()); // Its owner's grants apply from the start.
+    }
     return created;
+  }
+
+  /**
+   * Gives a restored table the definition and the links of SQL. Nothing may write it meanwhile.
+   * Idempotent.
+   */
+  public void define(TableName table, TableAttributes saved) throws RefusedException {
+    var attributes =
+        TableAttributesWire.toProto(
+            TableAttributes.NONE.withDefinition(saved.definition()).with(saved.links()));
+    var unused =
+        client.askAnyNode(
+            TablesGrpc.getSetAttributesMethod(),
+            SetAttributesRequest.newBuilder()
+                .setTable(table.toString())
+                .setTableId(client.findTable(table).id())
+                .setAttributes(attributes)
+                .build(),
+            Outcome::done);
   }
 
   /** Creates a user with a password of a catalog. Idempotent. */

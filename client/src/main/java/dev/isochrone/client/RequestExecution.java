@@ -152,12 +152,17 @@ final class RequestExecution<V> implements WriteSessionManager.Waiter {
 
   private void start() {
     Optional<WriteSessionManager> sessions =
-        request.isWrite() ? dispatcher.sessions() : Optional.empty();
+        usesSession() ? dispatcher.sessions() : Optional.empty();
     if (sessions.isPresent()) {
       sessions.get().acquire(this);
     } else {
       perform(new RetryStep.Send(endpoint));
     }
+  }
+
+  /** A write to a table of SQL is a transaction, which no partition remembers. */
+  private boolean usesSession() {
+    return request.isWrite() && !plan.route().table().attributes().hasDefinition();
   }
 
   @Override
@@ -418,7 +423,9 @@ final class RequestExecution<V> implements WriteSessionManager.Waiter {
       plan = done.value();
       RetryStep next = retryState().restart(plan.candidates());
       AssignedSequence assigned = assignedSequence;
-      if (assigned != null && !isSamePartition) {
+      if (assigned != null && !usesSession()) {
+        leaveSession(assigned, reason);
+      } else if (assigned != null && !isSamePartition) {
         renewSequence(assigned);
       } else {
         perform(next);
@@ -438,6 +445,17 @@ final class RequestExecution<V> implements WriteSessionManager.Waiter {
     sessions.release(expired);
     endpoint = plan.candidates().get(0);
     sessions.acquire(this);
+  }
+
+  /** SQL has defined the table since the first attempt. */
+  private void leaveSession(AssignedSequence assigned, Refusal reason) {
+    if (isUnknown()) {
+      giveUp(reason);
+    } else {
+      dispatcher.sessions().orElseThrow().release(assigned);
+      endpoint = plan.candidates().get(0);
+      onAcquired(null);
+    }
   }
 
   private void renewSession(RetryStep.RenewSession renew) {

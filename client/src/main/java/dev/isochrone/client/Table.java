@@ -27,6 +27,7 @@ import dev.isochrone.model.request.WriteConcern;
 import dev.isochrone.model.request.WriteRequest;
 import dev.isochrone.model.row.Settlement;
 import dev.isochrone.model.scan.ScanRange;
+import dev.isochrone.model.scan.ScannedRow;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.Directory;
@@ -528,6 +529,14 @@ public final class Table {
             range,
             complete,
             inOne -> client.scan(scanned, inOne)));
+  }
+
+  /**
+   * Reads rows by an index of SQL, in a transaction of its own: see {@link
+   * Transaction#lookUp(Table, String, Key, int)}.
+   */
+  public List<ScannedRow> lookUp(String index, Key values, int limit) throws RefusedException {
+    return client.transactAndGet(transaction -> transaction.lookUp(this, index, values, limit));
   }
 
   private Optional<TableSpec> findIfSeveralPartitionKeys(ScanRange range) {

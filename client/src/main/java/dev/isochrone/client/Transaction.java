@@ -28,6 +28,7 @@ import dev.isochrone.wire.DocumentWire;
 import dev.isochrone.wire.KeyWire;
 import dev.isochrone.wire.ProtoBytes;
 import dev.isochrone.wire.RefusalWire;
+import dev.isochrone.wire.ScanWire;
 import dev.isochrone.wire.TransactionWire;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -249,6 +250,43 @@ public final class Transaction implements AutoCloseable {
   /** Reads all rows of a range into memory; see {@link #scan(Table, ScanRange)}. */
   public <T> List<T> list(TypedTable<T> table, ScanRange range) throws RefusedException {
     return table.toRows(scan(table.untyped(), range));
+  }
+
+  /**
+   * Reads the rows that have these values in the leading columns of an index of SQL, in no order. A
+   * string is read like a literal of the column's type.
+   *
+   * @param limit the maximum number of rows; 0 for all
+   * @throws RefusedException {@code TOO_LARGE} beyond 4,096 rows or 2 MiB
+   */
+  public List<ScannedRow> lookUp(Table table, String index, Key values, int limit)
+      throws RefusedException {
+    gateway.route(table.name(), ScanRange.ALL);
+    requireResident(table);
+    Statement.Lookup.Builder lookup =
+        Statement.Lookup.newBuilder()
+            .setTable(table.name().toString())
+            .setIndex(index)
+            .setValues(ScanWire.components(values))
+            .setLimit(limit);
+    List<ScannedRow> rows =
+        TransactionWire.page(send(Statement.newBuilder().setLookup(lookup).build()), UNCOMMITTED)
+            .rows();
+    table
+        .session()
+        .ifPresent(
+            session ->
+                rows.stream()
+                    .map(ScannedRow::version)
+                    .filter(version -> !version.equals(UNCOMMITTED))
+                    .forEach(session::observe));
+    return rows;
+  }
+
+  public <T> List<T> lookUp(TypedTable<T> table, String index, Key values) throws RefusedException {
+    return lookUp(table.untyped(), index, values, /* limit= */ 0).stream()
+        .map(row -> table.toRow(row.key(), row.document().orElseThrow()))
+        .toList();
   }
 
   /** Replaces the whole row. */

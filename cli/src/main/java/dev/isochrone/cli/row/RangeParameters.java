@@ -47,6 +47,14 @@ final class RangeParameters {
       description = "Maximum number of rows (default: all).")
   private long limit;
 
+  Optional<String> prefix() {
+    return Optional.ofNullable(prefix);
+  }
+
+  boolean hasBounds() {
+    return from != null || to != null;
+  }
+
   String table() {
     return table;
   }

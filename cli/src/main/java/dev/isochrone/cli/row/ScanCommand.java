@@ -1,8 +1,10 @@
 package dev.isochrone.cli.row;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.primitives.Ints;
 import dev.isochrone.cli.command.ClientCommand;
 import dev.isochrone.cli.command.ExitCode;
+import dev.isochrone.cli.command.InputException;
 import dev.isochrone.cli.command.TokenFormat;
 import dev.isochrone.cli.output.CommandOutput;
 import dev.isochrone.cli.output.DocumentJson;
@@ -13,14 +15,18 @@ import dev.isochrone.client.Session;
 import dev.isochrone.client.Table;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.model.key.Key;
 import dev.isochrone.model.key.KeyText;
 import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.model.request.Consistency;
 import dev.isochrone.model.request.ReadLevel;
 import dev.isochrone.model.scan.ScanHeader;
 import dev.isochrone.model.scan.ScanRange;
 import dev.isochrone.model.scan.ScannedRow;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.RangePlacement;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -41,6 +47,7 @@ import picocli.CommandLine.Option;
       "  isochrone scan cities FR --from 2996944 --to 3000000",
       "  isochrone scan cities --region ap-south -o json",
       "  isochrone scan cities --count",
+      "  isochrone scan users --index users_email_key ada@example.org",
       "  isochrone scan cities --as-of -10m",
       "  isochrone scan cities --region ap-south --max-staleness 5s"
     })
@@ -59,6 +66,15 @@ public final class ScanCommand extends ClientCommand {
       description = "Continue where an earlier scan of the same range stopped.")
   private String resume = "";
 
+  @Option(
+      names = "--index",
+      arity = "2..17",
+      paramLabel = "NAME VALUE",
+      hideParamSyntax = true,
+      description =
+          "Print the rows that have these values in the leading columns of an index of SQL.")
+  private List<String> index = new ArrayList<>();
+
   @Mixin private DomainOption domain = new DomainOption();
   @Mixin private LevelOption level = new LevelOption();
   @Mixin private SessionOption session = new SessionOption();
@@ -72,6 +88,10 @@ public final class ScanCommand extends ClientCommand {
     Optional<ReadLevel> readLevel = level.readLevel(openSession);
     Table source = SessionOption.table(client, openSession, rows.table());
     TableSpec spec = client.directory().table(source.name()).orElseThrow();
+    if (!index.isEmpty()) {
+      lookUp(source, new HomeCounter(client.directory(), spec), readLevel);
+      return ExitCode.DONE;
+    }
     ScanRange range = rows.in(spec);
     RowPrinter.ReadDetails readDetails =
         new RowPrinter.ReadDetails(
@@ -82,6 +102,30 @@ public final class ScanCommand extends ClientCommand {
       print(scan, new HomeCounter(client.directory(), spec), readDetails);
     }
     return ExitCode.DONE;
+  }
+
+  private void lookUp(Table source, HomeCounter homes, Optional<ReadLevel> readLevel)
+      throws InputException, RefusedException {
+    boolean isStrong = readLevel.stream().allMatch(ReadLevel.of(Consistency.STRONG)::equals);
+    if (rows.prefix().isPresent()
+        || rows.hasBounds()
+        || !resume.isEmpty()
+        || !isStrong
+        || index.size() > 1 + TableSpec.KEY_COLUMNS_MAX) {
+      throw new InputException(
+          "--index reads the present, and takes up to 16 values; leave out PREFIX, --from, --to, --resume and the consistency");
+    }
+    Key values = Key.of(index.subList(1, index.size()).toArray());
+    for (ScannedRow row : source.lookUp(index.get(0), values, Ints.saturatedCast(rows.limit()))) {
+      homes.add(row);
+      if (!count) {
+        print(row);
+      }
+    }
+    output.print(
+        new CommandOutput()
+            .line(homes.rows() == 1 ? "1 row" : homes.rows() + " rows")
+            .json("rows", homes.rows()));
   }
 
   /** Returns the default read level for this table and range. */

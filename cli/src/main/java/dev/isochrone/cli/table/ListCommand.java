@@ -37,11 +37,21 @@ final class ListCommand extends ClientCommand {
       description = "List the dropped tables that can be undropped instead.")
   private boolean listsDropped;
 
+  @Option(
+      names = "--all",
+      description = "Also list the tables that hold SQL's indexes, sequences, views and types.")
+  private boolean listsAll;
+
   @Override
   protected ExitCode run() throws Exception {
     IsochroneClient client = connect();
     if (listsDropped) {
-      output.print(new CommandOutput().table("tables", DROPPED, client.schema().droppedTables()));
+      output.print(
+          new CommandOutput()
+              .table(
+                  "tables",
+                  DROPPED,
+                  client.schema().droppedTables().stream().filter(this::isListed).toList()));
       return ExitCode.DONE;
     }
     RowCounts live = RowCounts.of(StatusResponses.requestIfPermitted(client));
@@ -50,10 +60,12 @@ final class ListCommand extends ClientCommand {
             .table(
                 "tables",
                 columns(live),
-                client.directory().tables().values().stream()
-                    .filter(table -> !table.isHidden())
-                    .toList()));
+                client.directory().tables().values().stream().filter(this::isListed).toList()));
     return ExitCode.DONE;
+  }
+
+  private boolean isListed(TableSpec table) {
+    return !table.isHidden() && (listsAll || !table.attributes().links().isInternal());
   }
 
   private static TableColumns<TableSpec> columns(RowCounts live) {

@@ -144,7 +144,10 @@ public record Manifest(
         TreeRangeSet.create(List.of(Range.closedOpen(floor, readAt.max(floor).next())));
     wanted.forEach(table -> moments.removeAll(table.holes()));
     for (List<SavedTable> namesakes :
-        wanted.stream().collect(Collectors.groupingBy(table -> table.spec().name())).values()) {
+        wanted.stream()
+            .filter(table -> !table.spec().attributes().hasDefinition())
+            .collect(Collectors.groupingBy(table -> table.spec().name()))
+            .values()) {
       for (int later = 1; later < namesakes.size(); later++) {
         for (SavedTable earlier : namesakes.subList(0, later)) {
           earlier.ambiguityWith(namesakes.get(later)).ifPresent(moments::remove);

@@ -4,6 +4,7 @@ import com.google.common.collect.Lists;
 import dev.isochrone.backup.archive.BackupException;
 import dev.isochrone.backup.archive.Manifest;
 import dev.isochrone.model.Region;
+import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.key.Key;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.table.DomainName;
@@ -28,7 +29,10 @@ import java.util.stream.Collectors;
  * @param directory has just these, and the regions of the cluster
  */
 record Destination(Directory directory, TableSpec table) {
-  /** A domain that the cluster has already keeps its regions. The table gets its ttl at the end. */
+  /**
+   * A domain that the cluster has already keeps its regions. The table gets its ttl and its
+   * definition at the end.
+   */
   static Destination of(Selection.Part part, RegionMap regions, Directory cluster)
       throws IOException {
     TableSpec old = part.table().spec();
@@ -55,7 +59,7 @@ record Destination(Directory directory, TableSpec table) {
             old.columns(),
             placement(old.placement(), regions, allowed),
             TableSpec.Versions.FIRST,
-            old.attributes().with(Ttl.NONE));
+            part.attributes().with(Ttl.NONE).withDefinition(Bytes.EMPTY));
     try {
       return new Destination(
           new Directory(

@@ -1,5 +1,6 @@
 package dev.isochrone.backup.restore;
 
+import com.google.common.collect.SetMultimap;
 import dev.isochrone.backup.archive.Backup;
 import dev.isochrone.backup.archive.Chain;
 import dev.isochrone.backup.archive.SavedRows;
@@ -22,7 +23,6 @@ import dev.isochrone.model.scan.ScanRange;
 import dev.isochrone.model.scan.ScannedRow;
 import dev.isochrone.model.table.TableName;
 import java.io.IOException;
-import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -36,13 +36,15 @@ import java.util.stream.Collectors;
  * 200 bytes for each erasure of a restored table. Not thread-safe.
  */
 final class ErasedRows {
+  private final SetMultimap<TableName, TableName> names;
   private final Set<String> tables;
   private final Map<String, Set<Long>> prefixLengths = new HashMap<>();
   private final Map<Bytes, Long> times = new HashMap<>();
 
-  /** Knows no erasures yet, and will keep those of these tables. */
-  ErasedRows(Collection<TableName> tables) {
-    this.tables = tables.stream().map(TableName::toString).collect(Collectors.toSet());
+  /** Knows no erasures yet, and will keep those of these tables, under any of their names. */
+  ErasedRows(SetMultimap<TableName, TableName> names) {
+    this.names = names;
+    this.tables = names.values().stream().map(TableName::toString).collect(Collectors.toSet());
   }
 
   void addAll(Backup backup) throws IOException, FormatException {
@@ -86,6 +88,11 @@ final class ErasedRows {
 
   /** Whether this version of a row was erased. */
   boolean contains(TableName table, Key key, HlcTimestamp time) {
+    return !times.isEmpty()
+        && names.get(table).stream().anyMatch(name -> isErasedAs(name, key, time));
+  }
+
+  private boolean isErasedAs(TableName table, Key key, HlcTimestamp time) {
     for (long length : prefixLengths.getOrDefault(table.toString(), Set.of())) {
       if (length <= key.parts().size()
           && time.packed()

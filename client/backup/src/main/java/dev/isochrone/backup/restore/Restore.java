@@ -1,5 +1,7 @@
 package dev.isochrone.backup.restore;
 
+import com.google.common.collect.HashMultimap;
+import com.google.common.collect.SetMultimap;
 import dev.isochrone.backup.archive.Backup;
 import dev.isochrone.backup.archive.BackupException;
 import dev.isochrone.backup.archive.Manifest;
@@ -88,7 +90,7 @@ public final class Restore {
       RestoreOrder order,
       SubjectCipher cipher,
       Listener listener)
-      throws RefusedException, BackupException {
+      throws RefusedException, IOException {
     this.client = client;
     this.backups = backups;
     this.order = order;
@@ -103,9 +105,37 @@ public final class Restore {
             .orElseThrow();
     this.subjects =
         new SavedSubjects(newest.subjects(), cluster.subjects(), order.erasedSubjects());
-    this.erasedRows =
-        new ErasedRows(selection.parts().stream().map(part -> part.table().spec().name()).toList());
+    this.erasedRows = new ErasedRows(allNames());
     this.reader = new PartReader(selection.moment(), erasedRows, subjects, cipher);
+  }
+
+  /** SQL may have renamed a table before or after an erasure. */
+  private SetMultimap<TableName, TableName> allNames() throws IOException {
+    SetMultimap<TableName, TableName> names = HashMultimap.create();
+    for (Backup backup : backups) {
+      List<TableSpec> tables =
+          selection.parts().stream()
+              .filter(part -> part.backup().equals(backup))
+              .map(part -> part.table().spec())
+              .toList();
+      SetMultimap<Integer, TableName> known =
+          tables.stream().anyMatch(table -> table.versions().schema() > 1)
+              ? SavedDefinitions.names(backup)
+              : HashMultimap.create();
+      if (isSameCluster()) {
+        cluster
+            .directory()
+            .sqlTables()
+            .inUse()
+            .filter(table -> table.attributes().hasDefinition())
+            .forEach(table -> known.put(table.firstId(), table.name()));
+      }
+      for (TableSpec table : tables) {
+        names.put(table.name(), table.name());
+        names.putAll(table.name(), known.get(table.firstId()));
+      }
+    }
+    return names;
   }
 
   public HlcTimestamp moment() {
@@ -164,6 +194,11 @@ public final class Restore {
     Optional<TableSpec> present = cluster.directory().table(part.name());
     if (present.isPresent()) {
       marks.requireOwn(present.get(), part.mark(moment()));
+      if (present.get().attributes().hasDefinition() && marks.find(part.mark(moment())).isEmpty()) {
+        throw new BackupException(
+            "the table %s has its constraints already, so it takes no further domain; drop it, and restore all its domains in one run"
+                .formatted(part.name()));
+      }
     }
     Destination destination =
         Destination.of(selection.definitionOf(part), order.regions(), cluster.directory());
@@ -301,6 +336,7 @@ public final class Restore {
   /** A copy under another name is for looking at the past, so its rows don't expire. */
   private List<Restored> finish(List<Job> jobs, Catalog then)
       throws RefusedException, InterruptedException {
+    define(jobs);
     List<Restored> restored = new ArrayList<>();
     for (Job job : jobs) {
       TableSpec old = job.part.table().spec();
@@ -320,6 +356,18 @@ public final class Restore {
               job.erased));
     }
     return restored;
+  }
+
+  /** Indexes come first, because their table takes no writes without them. */
+  private void define(List<Job> jobs) throws RefusedException {
+    for (Job job :
+        jobs.stream()
+            .sorted(Comparator.comparing(job -> !job.part.attributes().links().isInternal()))
+            .toList()) {
+      if (job.part.attributes().hasDefinition() && !markOf(job).isDone()) {
+        client.backups().define(job.part.name(), job.part.attributes());
+      }
+    }
   }
 
   private RestoreMark markOf(Job job) {

@@ -12,11 +12,15 @@ import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.backup.BackupTables;
 import dev.isochrone.model.backup.RestoreMark;
 import dev.isochrone.model.table.DomainName;
+import dev.isochrone.model.table.Links;
+import dev.isochrone.model.table.TableAttributes;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.wire.backup.Catalog;
+import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -24,8 +28,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
-/** The moment of a restore, and the chains that have its tables. Pure. */
+/** The moment of a restore, and the chains that have its tables. */
 record Selection(HlcTimestamp moment, List<Part> parts) {
   /**
    * The rows of one table in one backup.
@@ -35,6 +40,18 @@ record Selection(HlcTimestamp moment, List<Part> parts) {
   record Part(Backup backup, SavedTable table, Chain chain, TableName name) {
     Optional<DomainName> domain() {
       return backup.manifest().source().domain();
+    }
+
+    boolean isCopy() {
+      return !name.equals(table.spec().name());
+    }
+
+    /**
+     * Those of the new table. A copy under another name has no part in indexes and foreign keys.
+     */
+    TableAttributes attributes() {
+      TableAttributes saved = table.spec().attributes();
+      return isCopy() ? saved.with(Links.NONE) : saved;
     }
 
     /** A mark without progress. */
@@ -58,7 +75,7 @@ record Selection(HlcTimestamp moment, List<Part> parts) {
    * @param marks of earlier restores in the cluster; an unfinished one gives its moment
    */
   static Selection of(List<Backup> backups, RestoreOrder order, List<RestoreMark> marks)
-      throws BackupException {
+      throws IOException {
     requireOneCluster(backups);
     Optional<HlcTimestamp> given = order.moment().or(() -> unfinished(backups, order, marks));
     RangeSet<HlcTimestamp> moments = moments(backups, order);
@@ -73,22 +90,53 @@ record Selection(HlcTimestamp moment, List<Part> parts) {
     }
     List<Part> parts = new ArrayList<>();
     for (Backup backup : backups) {
-      // The last writes of a dropped table can be later than the start of its successor.
-      Map<TableName, SavedTable> byName = new TreeMap<>();
-      wanted(backup, order).stream()
-          .filter(table -> table.life().contains(moment))
-          .sorted(Comparator.comparing(SavedTable::until))
-          .forEach(table -> byName.putIfAbsent(table.spec().name(), table));
-      byName.forEach(
-          (name, table) ->
-              parts.add(
-                  new Part(
-                      backup,
-                      table,
-                      table.chainAt(moment).orElseThrow(),
-                      order.tables().getOrDefault(name, name))));
+      parts.addAll(partsOf(backup, order, moment));
     }
+    requireParents(parts, order);
     return new Selection(moment, parts);
+  }
+
+  private static Collection<Part> partsOf(Backup backup, RestoreOrder order, HlcTimestamp moment)
+      throws IOException {
+    SavedDefinitions definitions = SavedDefinitions.at(backup, moment);
+    // The last writes of a dropped table can be later than the start of its successor.
+    Map<TableName, Part> byName = new TreeMap<>();
+    for (SavedTable saved :
+        wanted(backup, order).stream()
+            .filter(table -> table.life().contains(moment))
+            .sorted(Comparator.comparing(SavedTable::until))
+            .toList()) {
+      definitions
+          .of(saved)
+          .ifPresent(
+              table -> {
+                TableName given =
+                    order.tables().getOrDefault(saved.spec().name(), saved.spec().name());
+                TableName name = given.equals(saved.spec().name()) ? table.spec().name() : given;
+                byName.putIfAbsent(
+                    table.spec().name(),
+                    new Part(backup, table, table.chainAt(moment).orElseThrow(), name));
+              });
+    }
+    return byName.values();
+  }
+
+  /** The rows of a foreign key agree only with its parent's rows of the same moment. */
+  private static void requireParents(List<Part> parts, RestoreOrder order) throws BackupException {
+    Set<TableName> names =
+        parts.stream().filter(part -> !part.isCopy()).map(Part::name).collect(Collectors.toSet());
+    for (Part part : parts) {
+      Links links = part.attributes().links();
+      Optional<TableName> missing =
+          Stream.concat(links.owner().stream(), links.parents().stream())
+              .filter(name -> !names.contains(name))
+              .findFirst();
+      if (missing.isPresent() && !order.isWhole()) {
+        throw new BackupException(
+            "%s depends on %s; restore both, or a copy without indexes and constraints with --as"
+                .formatted(part.name(), missing.get()));
+      }
+    }
   }
 
   /** The part with the latest definition of a table that several domains share. */
@@ -160,8 +208,14 @@ record Selection(HlcTimestamp moment, List<Part> parts) {
 
   private static List<SavedTable> wanted(Backup backup, RestoreOrder order) {
     return backup.manifest().tablesOfUsers().stream()
-        .filter(table -> order.isWhole() || order.tables().containsKey(table.spec().name()))
+        .filter(table -> order.isWhole() || isNamed(table.spec(), order))
         .toList();
+  }
+
+  /** A table that keeps its name brings its indexes and sequences. */
+  private static boolean isNamed(TableSpec table, RestoreOrder order) {
+    return order.tables().containsKey(table.name())
+        || table.visibleName().equals(order.tables().get(table.visibleName()));
   }
 
   private static Optional<HlcTimestamp> unfinished(

@@ -98,7 +98,10 @@ final class NodeFeatures {
     var scanContext = new ScanManager.Context(localNode, gateway, replicas, node.ticker());
     ScanManager scans = new ScanManager(scanContext, ScanLimits.DEFAULT);
     long scanBytes = node.config().memory().scanBytes();
-    DataFeature data = new DataFeature(node, gateway, scans);
+    var transactions = new TransactionsFeature(node, localNode, gateway, replicas);
+    var stores =
+        new StoreFeature(node, gateway, transactions.transactions(), scans, security.audit());
+    DataFeature data = new DataFeature(node, gateway, scans, stores.definedTables());
     Supplier<String> requestIds = data.requestIds();
     LinksFeature links = new LinksFeature(node, localNode, gateway, replicas);
     ConflictSettler conflicts = conflictSettler(localNode, gateway, replicas);
@@ -113,21 +116,19 @@ final class NodeFeatures {
             monitors(replicas, watchdog, comparisons.rounds()));
     this.metrics =
         new NodeMetrics(view::status, node.directory(), node.stats(), counts(links, replicas));
-    var transactions = new TransactionsFeature(node, localNode, gateway, replicas);
     TransactionMeters.bind(metrics.registry(), transactions.transactions());
     this.historyUpkeep = new HistoryUpkeep(node, replicas, gateway::directory);
     var expiry = new ExpiryFeature(localNode, gateway, node.clock(), replicas::all);
     expiry.bind(metrics.registry());
     var feeds = new FeedsFeature(node, localNode, gateway, replicas, historyReads, requestIds);
     feeds.bind(metrics.registry());
-    var stores =
-        new StoreFeature(node, gateway, transactions.transactions(), scans, security.audit());
     this.features =
         List.of(
             security,
             data,
             transactions,
-            new TransactionsService(node, gateway, transactions.transactions()),
+            new TransactionsService(
+                node, gateway, transactions.transactions(), stores.definedTables()),
             stores,
             new ClocksFeature(node),
             new ReplicasFeature(node, replicas),

@@ -1,6 +1,7 @@
 package dev.isochrone.zone.sql;
 
 import com.google.common.collect.Streams;
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import dev.isochrone.model.document.Document;
 import dev.isochrone.model.key.Key;
 import dev.isochrone.model.refusal.Outcome;
@@ -54,9 +55,11 @@ final class NodeTransaction implements StoreTransaction {
     this.plain = new PlainRows(context, waiter, seen);
   }
 
-  /** Continues a transaction that a caller of gRPC has begun. */
-  void join(Transaction transaction) {
+  /** Continues a transaction that a caller of gRPC has begun. Returns the view of its reads. */
+  @CanIgnoreReturnValue
+  Transaction.View join(Transaction transaction) {
     begun = new TransactionRows(context, waiter, transaction, options.isReadCommitted());
+    return begun.view();
   }
 
   private TransactionRows rows() {

@@ -29,13 +29,14 @@ import java.util.stream.Collectors;
  * suffices, and they leave no record.
  *
  * @param admitted a table for which the caller's request of gRPC has been checked already
+ * @param detail for the audit log
  */
-public record TableGrants(StoreContext context, Caller caller, Optional<TableName> admitted) {
-  private static final String DETAIL = "sql";
+record TableGrants(
+    StoreContext context, Caller caller, Optional<TableName> admitted, String detail) {
 
   /** Grants for a connection of SQL. */
-  public TableGrants(StoreContext context, Caller caller) {
-    this(context, caller, Optional.empty());
+  TableGrants(StoreContext context, Caller caller) {
+    this(context, caller, Optional.empty(), "sql");
   }
 
   boolean canSee(TableSpec table) {
@@ -61,7 +62,7 @@ public record TableGrants(StoreContext context, Caller caller, Optional<TableNam
           "Data/Scan",
           at(
               level,
-              new Demand(Set.of(Action.READ), target, AuditLevel.ALL, max -> List.of(), DETAIL)));
+              new Demand(Set.of(Action.READ), target, AuditLevel.ALL, max -> List.of(), detail)));
     }
   }
 
@@ -101,7 +102,7 @@ public record TableGrants(StoreContext context, Caller caller, Optional<TableNam
         target(table, () -> homes(table, keys)),
         level,
         max -> audited.stream().limit(max).map(KeyTuple::encode).toList(),
-        DETAIL);
+        detail);
   }
 
   private Set<Region> homes(TableSpec table, List<Key> keys) {
@@ -142,7 +143,7 @@ public record TableGrants(StoreContext context, Caller caller, Optional<TableNam
     SqlErrors.require(caller.admit(call, demand));
   }
 
-  public RowDemands demands() {
+  RowDemands demands() {
     return new RowDemands(context.directory(), caller.clock());
   }
 }

@@ -39,6 +39,10 @@ final class TransactionRows {
     this.ofStatement = transaction.newView();
   }
 
+  Transaction.View view() {
+    return ofStatement;
+  }
+
   Transaction transaction() {
     return transaction;
   }
@@ -129,7 +133,7 @@ final class TransactionRows {
     return outcome instanceof Outcome.Refused<?> refused && refused.refusal().code() == code;
   }
 
-  private static Transaction.RowName name(TableSpec table, Key key) {
+  static Transaction.RowName name(TableSpec table, Key key) {
     return new Transaction.RowName(table.name(), new KeyForm.Typed(key));
   }
 }

@@ -296,6 +296,10 @@ public final class Transaction {
     writes.schemas().add(table);
   }
 
+  public Region callerRegion() {
+    return statements.caller();
+  }
+
   public boolean isReadCommitted() {
     return isReadCommitted;
   }

@@ -14,6 +14,8 @@ import dev.isochrone.zone.health.stats.RequestIdGenerator;
 import dev.isochrone.zone.health.stats.SlowRequestLog;
 import dev.isochrone.zone.scan.ScanManager;
 import dev.isochrone.zone.scan.grpc.ScanForwarder;
+import dev.isochrone.zone.sql.DefinedTables;
+import java.util.Optional;
 import java.util.function.Supplier;
 
 /** The requests for rows: those of clients, and those that other gateways forward. */
@@ -23,7 +25,7 @@ public final class DataFeature implements NodeFeature {
   private final ScanManager scans;
   private final ScanForwarder scanForwarder;
 
-  public DataFeature(NodeParts node, Gateway gateway, ScanManager scans) {
+  public DataFeature(NodeParts node, Gateway gateway, ScanManager scans, DefinedTables defined) {
     String name = node.self().id().name();
     this.context =
         new OperationStreams.Context(
@@ -32,7 +34,8 @@ public final class DataFeature implements NodeFeature {
             node.replicaContext().responseBatch(),
             node.ticker(),
             node.stats(),
-            new SlowRequestLog(name, node.config().observability().slowRequest(), node.ticker()));
+            new SlowRequestLog(name, node.config().observability().slowRequest(), node.ticker()),
+            new ClientWrites(gateway, Optional.of(defined)));
     this.streams = new OperationStreams(context);
     this.scans = scans;
     var self = new ForwardingGateway(node.cluster(), node.self().id(), gateway.localRegion());

@@ -77,7 +77,7 @@ public final class DataService extends DataGrpc.DataImplBase {
     String id = requestId(request.getHeader());
     Outcome<WriteRequest> put = RequestWire.fromProto(request, () -> id);
     UnaryResponses.send(
-        write(RequestClassifier.ofPut(request.getCondition()), id, put, gateway::write),
+        write(RequestClassifier.ofPut(request.getCondition()), id, put, this::write),
         observer,
         id,
         answer -> AnswerWire.toPut(answer, sessionToken(put.map(WriteRequest::header))));
@@ -88,7 +88,7 @@ public final class DataService extends DataGrpc.DataImplBase {
     String id = requestId(request.getHeader());
     Outcome<WriteRequest> merge = RequestWire.fromProto(request, () -> id);
     UnaryResponses.send(
-        write(RequestKind.MERGE, id, merge, gateway::merge),
+        write(RequestKind.MERGE, id, merge, this::merge),
         observer,
         id,
         answer -> AnswerWire.toPut(answer, sessionToken(merge.map(WriteRequest::header))));
@@ -99,7 +99,7 @@ public final class DataService extends DataGrpc.DataImplBase {
     String id = requestId(request.getHeader());
     Outcome<WriteRequest> patch = RequestWire.fromProto(request, () -> id);
     UnaryResponses.send(
-        write(RequestKind.PATCH, id, patch, gateway::write),
+        write(RequestKind.PATCH, id, patch, this::write),
         observer,
         id,
         answer -> AnswerWire.toPut(answer, sessionToken(patch.map(WriteRequest::header))));
@@ -110,7 +110,7 @@ public final class DataService extends DataGrpc.DataImplBase {
     String id = requestId(request.getHeader());
     Outcome<WriteRequest> delete = RequestWire.fromProto(request, () -> id);
     UnaryResponses.send(
-        write(RequestClassifier.ofDelete(request.getCondition()), id, delete, gateway::write),
+        write(RequestClassifier.ofDelete(request.getCondition()), id, delete, this::write),
         observer,
         id,
         answer -> AnswerWire.toDelete(answer, sessionToken(delete.map(WriteRequest::header))));
@@ -123,7 +123,7 @@ public final class DataService extends DataGrpc.DataImplBase {
     String id = requestId(request.getHeader());
     Outcome<WriteRequest> batch = RequestWire.fromProto(request, () -> id);
     UnaryResponses.send(
-        write(RequestKind.BATCH, id, batch, gateway::write),
+        write(RequestKind.BATCH, id, batch, this::write),
         observer,
         id,
         answer -> AnswerWire.toWrite(answer, sessionToken(batch.map(WriteRequest::header))));
@@ -224,6 +224,14 @@ public final class DataService extends DataGrpc.DataImplBase {
                                 .apply(write, CallDeadlines.of(gateway.ticker()))
                                 .thenApply(outcome -> gateway.redirects().complete(outcome, write)),
                         refusal -> CompletableFuture.completedFuture(Outcome.refused(refusal)))));
+  }
+
+  private CompletableFuture<Outcome<WriteAnswer>> write(WriteRequest request, TimeLimit deadline) {
+    return streams.context().writes().write(AccessInterceptor.CALLER.get(), request, deadline);
+  }
+
+  private CompletableFuture<Outcome<WriteAnswer>> merge(WriteRequest request, TimeLimit deadline) {
+    return streams.context().writes().merge(AccessInterceptor.CALLER.get(), request, deadline);
   }
 
   /** What the session had seen before a request that was answered, and so is valid. */

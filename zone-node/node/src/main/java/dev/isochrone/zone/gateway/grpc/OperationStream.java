@@ -242,8 +242,11 @@ final class OperationStream {
         parsed.withHeader(OperationWire.withStreamHeader(header, parsed.header(), idOf(operation)));
     CompletableFuture<Outcome<WriteAnswer>> unused =
         context
-            .gateway()
-            .write(write, deadline(operation, arrivalNanos))
+            .writes()
+            .write(
+                guard.map(OperationGuard::caller).orElse(null),
+                write,
+                deadline(operation, arrivalNanos))
             .whenComplete(
                 (outcome, failure) -> {
                   if (failure == null) {

@@ -45,7 +45,26 @@ public final class OperationStreams implements AutoCloseable {
       ResponseBatch responseBatch,
       Ticker ticker,
       NodeStats stats,
-      SlowRequestLog slowRequestLog) {}
+      SlowRequestLog slowRequestLog,
+      ClientWrites writes) {
+    /** For a gateway without SQL. */
+    public Context(
+        Gateway gateway,
+        Supplier<String> requestIds,
+        ResponseBatch responseBatch,
+        Ticker ticker,
+        NodeStats stats,
+        SlowRequestLog slowRequestLog) {
+      this(
+          gateway,
+          requestIds,
+          responseBatch,
+          ticker,
+          stats,
+          slowRequestLog,
+          new ClientWrites(gateway, Optional.empty()));
+    }
+  }
 
   public OperationStreams(Context context) {
     this.context = context;

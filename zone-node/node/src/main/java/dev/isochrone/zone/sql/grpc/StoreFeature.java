@@ -3,6 +3,7 @@ package dev.isochrone.zone.sql.grpc;
 import dev.isochrone.server.Services;
 import dev.isochrone.server.access.Caller;
 import dev.isochrone.server.audit.AuditTrail;
+import dev.isochrone.sql.session.Engine;
 import dev.isochrone.sql.store.Store;
 import dev.isochrone.wire.cluster.ForwardingGateway;
 import dev.isochrone.zone.feature.NodeFeature;
@@ -12,13 +13,14 @@ import dev.isochrone.zone.gateway.Gateway;
 import dev.isochrone.zone.scan.ScanManager;
 import dev.isochrone.zone.scan.grpc.ScanChunk;
 import dev.isochrone.zone.scan.grpc.ScanForwarder;
+import dev.isochrone.zone.sql.DefinedTables;
 import dev.isochrone.zone.sql.NodeStores;
 import dev.isochrone.zone.sql.StoreContext;
 import dev.isochrone.zone.transaction.Transactions;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Gives each SQL connection its store. */
+/** What SQL needs of a node: the engine, and the store of each connection. */
 public final class StoreFeature implements NodeFeature {
   private static final Duration LOAD_RENEWAL = Duration.ofSeconds(10);
 
@@ -26,6 +28,8 @@ public final class StoreFeature implements NodeFeature {
   private final DirectorySpread spread;
   private final GrpcDirectoryChanges changes;
   private final NodeStores stores;
+  private final Engine engine;
+  private final DefinedTables defined;
 
   public StoreFeature(
       NodeParts node,
@@ -47,6 +51,16 @@ public final class StoreFeature implements NodeFeature {
             request -> ScanChunk.read(scans, scanForwarder, node.stats().clients(), request),
             () -> "sql-" + requests.incrementAndGet());
     this.stores = new NodeStores(context, changes, audit);
+    this.engine = new Engine(node.physicalClock(), node.ticker(), node.random());
+    this.defined = new DefinedTables(stores, engine);
+  }
+
+  public Engine engine() {
+    return engine;
+  }
+
+  public DefinedTables definedTables() {
+    return defined;
   }
 
   /** The store of one connection. */
@@ -67,5 +81,15 @@ public final class StoreFeature implements NodeFeature {
   @Override
   public void closeStreams() {
     scanForwarder.close();
+  }
+
+  @Override
+  public void close() {
+    defined.close();
+  }
+
+  @Override
+  public void kill() {
+    defined.close();
   }
 }

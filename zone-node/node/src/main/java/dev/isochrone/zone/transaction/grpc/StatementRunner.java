@@ -20,6 +20,7 @@ import dev.isochrone.model.request.KeyForm;
 import dev.isochrone.model.request.SessionToken;
 import dev.isochrone.model.scan.ScanRequest;
 import dev.isochrone.model.table.TableName;
+import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.server.access.Caller;
 import dev.isochrone.server.access.Demand;
 import dev.isochrone.wire.DocumentWire;
@@ -34,6 +35,8 @@ import dev.isochrone.wire.TransactionWire;
 import dev.isochrone.zone.feature.NodeParts;
 import dev.isochrone.zone.gateway.Gateway;
 import dev.isochrone.zone.grpc.RowDemands;
+import dev.isochrone.zone.routing.TableLookup;
+import dev.isochrone.zone.sql.DefinedTables;
 import dev.isochrone.zone.transaction.Transaction;
 import dev.isochrone.zone.transaction.Transaction.RowName;
 import dev.isochrone.zone.transaction.Transactions;
@@ -64,6 +67,7 @@ final class StatementRunner {
   private final NodeParts node;
   private final Gateway gateway;
   private final Transactions transactions;
+  private final DefinedTables defined;
   private final Caller caller;
 
   /** The stream's last transaction, which may have ended. */
@@ -71,10 +75,16 @@ final class StatementRunner {
 
   private volatile String transactionId = "";
 
-  StatementRunner(NodeParts node, Gateway gateway, Transactions transactions, Caller caller) {
+  StatementRunner(
+      NodeParts node,
+      Gateway gateway,
+      Transactions transactions,
+      DefinedTables defined,
+      Caller caller) {
     this.node = node;
     this.gateway = gateway;
     this.transactions = transactions;
+    this.defined = defined;
     this.caller = caller;
   }
 
@@ -171,6 +181,7 @@ final class StatementRunner {
           case BEGIN -> begin(statement.getBegin());
           case GET -> get(statement.getGet());
           case SCAN -> scan(statement.getScan());
+          case LOOKUP -> lookUp(statement.getLookup());
           case PUT -> put(statement.getPut());
           case DELETE -> delete(statement.getDelete());
           case SAVEPOINT -> done(begun().savepoint(statement.getSavepoint()));
@@ -199,6 +210,7 @@ final class StatementRunner {
             admit("Data/Scan", rows.scan(TransactionWire.toPlainScan(statement.getScan())));
         case PUT -> admit("Data/Put", rows.put(statement.getPut()));
         case DELETE -> admit("Data/Delete", rows.delete(statement.getDelete()));
+        case LOOKUP -> admit("Data/Scan", rows.toSee(statement.getLookup().getTable()));
         case ROLLBACK -> Optional.empty();
         case BEGIN, SAVEPOINT, ROLLBACK_TO, RELEASE, COMMIT, STATEMENT_NOT_SET ->
             caller.authenticate("Transactions/Run");
@@ -278,9 +290,38 @@ final class StatementRunner {
     private CompletableFuture<Outcome<StatementResult>> write(
         String table, dev.isochrone.api.v1.Key key, Optional<Document> document)
         throws RefusedException {
-      return begun()
-          .write(row(RequestWire.table(table), KeyWire.read(key, KEY)), document, deadline)
+      RowName row = row(RequestWire.table(table), KeyWire.read(key, KEY));
+      Transaction open = begun();
+      TableSpec spec = find(row.table());
+      if (spec.attributes().isTransactional() && !spec.isHidden()) {
+        open.dependOn(spec); // It may get a definition before the write looks it up again.
+      }
+      return (spec.attributes().hasDefinition()
+              ? defined.write(caller, open, spec, row.key(), document, deadline)
+              : open.write(row, document, deadline))
           .thenApply(outcome -> outcome.map(this::toResult));
+    }
+
+    private CompletableFuture<Outcome<StatementResult>> lookUp(Statement.Lookup lookup)
+        throws RefusedException {
+      FieldPath path = FieldPath.of("values");
+      Key values =
+          ScanWire.bound(lookup.getValues(), path)
+              .orElseThrow(() -> path.refused(RefusalCode.INVALID_REQUEST, "are required"));
+      var wanted =
+          new DefinedTables.Lookup(
+              find(RequestWire.table(lookup.getTable())),
+              lookup.getIndex(),
+              values,
+              lookup.getLimit());
+      return defined
+          .lookUp(caller, begun(), wanted, deadline)
+          .thenApply(outcome -> outcome.map(rows -> toResult(rows).build()));
+    }
+
+    private TableSpec find(TableName table) throws RefusedException {
+      return TableLookup.find(gateway.directory(), gateway.localRegion(), table, Optional.empty())
+          .orThrow();
     }
 
     private CompletableFuture<Outcome<StatementResult>> commit(Statement.Commit commit)

@@ -18,6 +18,7 @@ import dev.isochrone.zone.gateway.Gateway;
 import dev.isochrone.zone.grpc.Permission;
 import dev.isochrone.zone.grpc.Permissions;
 import dev.isochrone.zone.security.grpc.AccessInterceptor;
+import dev.isochrone.zone.sql.DefinedTables;
 import dev.isochrone.zone.transaction.OpenTransaction;
 import dev.isochrone.zone.transaction.Transactions;
 import io.grpc.stub.ServerCallStreamObserver;
@@ -33,10 +34,13 @@ public final class TransactionsService extends TransactionsGrpc.TransactionsImpl
   private final NodeParts node;
   private final Gateway gateway;
   private final Transactions transactions;
+  private final DefinedTables defined;
   private final LoopTurns turns;
   private final Set<StatementStream> streams = ConcurrentHashMap.newKeySet();
 
-  public TransactionsService(NodeParts node, Gateway gateway, Transactions transactions) {
+  public TransactionsService(
+      NodeParts node, Gateway gateway, Transactions transactions, DefinedTables defined) {
+    this.defined = defined;
     this.node = node;
     this.gateway = gateway;
     this.transactions = transactions;
@@ -59,7 +63,7 @@ public final class TransactionsService extends TransactionsGrpc.TransactionsImpl
     Caller caller = Objects.requireNonNull(AccessInterceptor.CALLER.get());
     StatementStream stream =
         new StatementStream(
-            new StatementRunner(node, gateway, transactions, caller),
+            new StatementRunner(node, gateway, transactions, defined, caller),
             turns,
             (ServerCallStreamObserver<TransactionAnswer>) answers,
             streams::remove);
