@@ -42,6 +42,11 @@
       <artifactId>isochrone-sql-language</artifactId>
       <type>test-jar</type>
     </dependency>
+    <dependency>
+      <groupId>org.awaitility</groupId>
+      <artifactId>awaitility</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>

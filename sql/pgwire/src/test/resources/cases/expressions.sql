@@ -43,6 +43,7 @@ SELECT ARRAY[];
 SELECT ARRAY[[1], [2]];
 --> array _int4
 --> {{1},{2}}
+--! ERROR 0A000
 SELECT 1 WHERE 1;
 --> ERROR 42804
 SELECT 1 WHERE 'x';

@@ -59,6 +59,17 @@ SELECT a, b FROM t WHERE a IN (SELECT n::int FROM t WHERE n > 1);
 --> a int4 | b text
 --> 2 | a
 SELECT a, b FROM t WHERE (a, b) IN ((1, 'b'), (2, 'a'));
+--> a int4 | b text
+--> 1 | b
+--> 2 | a
 SELECT a, b FROM t WHERE a = 2 OR n = 2;
+--> a int4 | b text
+--> 1 | b
+--> 2 | a
 SELECT * FROM (SELECT a, count(*) FROM t GROUP BY a) q WHERE a = 1 AND count > 1;
+--> a int4 | count int8
+--> 1 | 3
 SELECT * FROM (SELECT a FROM t UNION ALL SELECT n FROM t) q WHERE a = 2;
+--> a numeric
+--> 2
+--> 2.0

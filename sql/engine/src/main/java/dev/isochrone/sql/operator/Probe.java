@@ -52,7 +52,7 @@ public record Probe(Node input, List<Scalar> keys, List<Scalar> values) implemen
             .computeIfAbsent(
                 key,
                 any -> {
-                  memory.add(BUCKET_BYTES);
+                  memory.add(BUCKET_BYTES + Memory.sizeOf(key));
                   return new ArrayList<>(1);
                 })
             .add(row);

@@ -30,7 +30,7 @@ public record Windowing(Node input, List<WindowCall> calls, List<Slot> results) 
   /**
    * Gives each row a further column for the result, and after it the keys by which it is sorted.
    */
-  private static void add(
+  private void add(
       WindowCall call,
       int column,
       List<@Nullable Object[]> rows,
@@ -41,11 +41,14 @@ public record Windowing(Node input, List<WindowCall> calls, List<Slot> results) 
         call.partitionBy().stream().map(value -> new SortKey(value, false, false)).toList();
     List<SortKey> keys = Cursors.concat(partitionKeys, call.order());
     List<Scalar> keyValues = SortKey.values(keys);
+    Memory.Account keyMemory = run.memory().open(results);
     rows.replaceAll(
         row -> {
           run.load(slots, row);
           return ObjectArrays.concat(
-              Arrays.copyOf(row, column + 1), run.evaluate(keyValues), Object.class);
+              Arrays.copyOf(row, column + 1),
+              keyMemory.hold(run.evaluate(keyValues)),
+              Object.class);
         });
     Comparator<@Nullable Object[]> order = SortKey.order(keys, column + 1, run);
     Comparator<@Nullable Object[]> byPartition = SortKey.order(partitionKeys, column + 1, run);
