@@ -46,6 +46,10 @@
       <artifactId>picocli</artifactId>
     </dependency>
     <dependency>
+      <groupId>org.postgresql</groupId>
+      <artifactId>postgresql</artifactId>
+    </dependency>
+    <dependency>
       <groupId>org.apache.kafka</groupId>
       <artifactId>kafka-clients</artifactId>
     </dependency>
@@ -287,7 +291,7 @@
                   <LANG>C.UTF-8</LANG>
                   <PATH>/opt/isochrone:/opt/isochrone/runtime/bin:/bin</PATH>
                 </environment>
-                <ports>7400-7403</ports>
+                <ports>7400-7404</ports>
                 <user>65532:65532</user>
                 <workingDirectory>/var/lib/isochrone</workingDirectory>
                 <!-- With other times of the jars, the JVM would ignore its ahead-of-time cache. -->

@@ -33,6 +33,8 @@ disk: # usage limits of the data directory's disk
 #   client-ca: client-ca.crt
 http:
   listen: 127.0.0.1:7403
+sql: # for psql and PostgreSQL's drivers
+  listen: 127.0.0.1:7404
 log:
   format: text # or json: one object per line
   level: warn # error, warn, info, debug, trace; `isochrone log level` changes it while the node runs

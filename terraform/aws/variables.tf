@@ -17,7 +17,7 @@ variable "regions" {
     zones: letters of availability zones. Addresses depend on their order, so add new zones at the end.
     instance_type, volume: instance type (x86_64) and data volume of nodes.
     heap: Java heap of a node, in the format of -Xmx; see docs/operating/sizing.md.
-    clients: networks that may call nodes (7400), none by default. Include clients in other regions: they call a row's home directly.
+    clients: networks that may call nodes (7400, and 7404 for SQL), none by default. Include clients in other regions: they call a row's home directly.
     monitors: networks that may read metrics (7403), none by default.
   EOT
   type = map(object({

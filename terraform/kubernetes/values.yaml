@@ -58,7 +58,7 @@ pod_annotations: {}
 
 # Allowed callers in addition to the servers of this namespace, each list in the format of `from` in a NetworkPolicy. Empty: none.
 access:
-  clients: [] # port 7400; all pods of this namespace: [{podSelector: {}}]
+  clients: [] # ports 7400 and 7404 (SQL); all pods of this namespace: [{podSelector: {}}]
   servers: [] # ports 7401 and 7402, in both directions; the pod addresses of other regions: [{ipBlock: {cidr: 10.2.0.0/16}}]
   metrics: [] # port 7403; a namespace: [{namespaceSelector: {matchLabels: {kubernetes.io/metadata.name: monitoring}}}]
   services: [] # what servers and backups may call, on any port: S3, Vault, AWS KMS and STS, an OpenID provider: [{ipBlock: {cidr: 10.9.0.7/32}}]

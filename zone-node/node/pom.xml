@@ -28,6 +28,10 @@
     </dependency>
     <dependency>
       <groupId>dev.isochrone</groupId>
+      <artifactId>isochrone-sql-pgwire</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.isochrone</groupId>
       <artifactId>isochrone-zone-storage</artifactId>
       <type>test-jar</type>
     </dependency>

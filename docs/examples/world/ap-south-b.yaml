@@ -7,3 +7,5 @@ join:
 listen: {client: 127.0.3.2:7400, internal: 127.0.3.2:7401, raft: 127.0.3.2:7402}
 http:
   listen: 127.0.3.2:7403
+sql:
+  listen: 127.0.3.2:7404

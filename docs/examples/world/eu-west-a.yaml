@@ -7,3 +7,5 @@ join:
 listen: {client: 127.0.1.1:7400, internal: 127.0.1.1:7401, raft: 127.0.1.1:7402}
 http:
   listen: 127.0.1.1:7403
+sql:
+  listen: 127.0.1.1:7404

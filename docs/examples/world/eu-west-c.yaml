@@ -7,3 +7,5 @@ join:
 listen: {client: 127.0.1.3:7400, internal: 127.0.1.3:7401, raft: 127.0.1.3:7402}
 http:
   listen: 127.0.1.3:7403
+sql:
+  listen: 127.0.1.3:7404

@@ -39,6 +39,7 @@ locals {
   outer = merge(
     { for cidr in var.callers.clients : "clients ${cidr} to the balancer" => ["balancer", cidr, var.ports.client] },
     { for cidr in var.callers.clients : "clients ${cidr} to nodes" => ["servers", cidr, var.ports.client] },
+    { for cidr in var.callers.clients : "SQL clients ${cidr} to nodes" => ["servers", cidr, var.ports.sql] },
     { for cidr in var.callers.monitors : "monitors ${cidr}" => ["servers", cidr, var.ports.http] },
   )
 }

@@ -25,7 +25,7 @@ variable "callers" {
 
 variable "ports" {
   description = "Ports by purpose: output 'ports' of module 'topology'."
-  type        = object({ client = number, internal = number, raft = number, http = number })
+  type        = object({ client = number, internal = number, raft = number, http = number, sql = number })
 }
 
 variable "servers" {

@@ -42,6 +42,7 @@ data:
         - {{ . }}:7401
         {{- end }}
     listen: { client: "0.0.0.0:7400", internal: "0.0.0.0:7401", raft: "0.0.0.0:7402" }
+    sql: { listen: "0.0.0.0:7404" }
     advertise: { client: "{{ $node.host }}:7400", internal: "{{ $node.host }}:7401", raft: "{{ $node.host }}:7402" }
     {{- include "isochrone.shared" $ | nindent 4 }}
     {{- with $.Values.node_settings }}

@@ -16,6 +16,7 @@ spec:
     - { name: internal, port: 7401 }
     - { name: raft, port: 7402 }
     - { name: http, port: 7403 }
+    - { name: sql, port: 7404 }
 ---
 # Allows connections between servers, DNS queries, and the callers listed in `access`.
 apiVersion: networking.k8s.io/v1
@@ -32,7 +33,7 @@ spec:
       ports: [{ port: 7401 }, { port: 7402 }]
     {{- with .Values.access.clients }}
     - from: {{- toYaml . | nindent 8 }}
-      ports: [{ port: 7400 }]
+      ports: [{ port: 7400 }, { port: 7404 }]
     {{- end }}
     {{- with .Values.access.metrics }}
     - from: {{- toYaml . | nindent 8 }}

@@ -76,6 +76,7 @@ spec:
           ports:
             {{- if eq $set.kind "node" }}
             - { name: client, containerPort: 7400 }
+            - { name: sql, containerPort: 7404 }
             {{- end }}
             - { name: internal, containerPort: 7401 }
             - { name: raft, containerPort: 7402 }

@@ -1,5 +1,5 @@
 locals {
-  ports = { client = 7400, internal = 7401, raft = 7402, http = 7403 }
+  ports = { client = 7400, internal = 7401, raft = 7402, http = 7403, sql = 7404 }
 
   # The first addresses of each zone's block are left to the network's operator. The controller and the nodes follow.
   zone_bits       = 3 # divide a region's block into 8 zones, the maximum
@@ -70,6 +70,7 @@ locals {
         zone        = server.zone
       }
       listen    = local.listen[name]
+      sql       = { listen = "${coalesce(server.address, "0.0.0.0")}:${local.ports.sql}" }
       advertise = { for port in keys(local.listen[name]) : port => "${server.host}:${local.ports[port]}" }
     }) if server.kind == "node"
   }

@@ -25,6 +25,7 @@ run "two_regions_and_a_witness" {
       listen    = { client = "127.20.2.41:7400", internal = "127.20.2.41:7401", raft = "127.20.2.41:7402" }
       advertise = { client = "127.20.2.41:7400", internal = "127.20.2.41:7401", raft = "127.20.2.41:7402" }
       http      = { listen = "127.20.2.41:7403" }
+      sql       = { listen = "127.20.2.41:7404" }
       log       = { format = "json" }
       store     = { memtable = "16MiB" }
     }

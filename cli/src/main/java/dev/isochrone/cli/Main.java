@@ -55,6 +55,7 @@ import dev.isochrone.cli.server.DirectoryCommand;
 import dev.isochrone.cli.server.InitCommand;
 import dev.isochrone.cli.server.NodeCommand;
 import dev.isochrone.cli.shell.ShellCommand;
+import dev.isochrone.cli.sql.SqlCommand;
 import dev.isochrone.cli.status.StatusCommand;
 import dev.isochrone.cli.status.TransactionsCommand;
 import dev.isochrone.cli.subject.SubjectCommand;
@@ -148,6 +149,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
       BenchCommand.class,
       TrainCommand.class,
       ChaosCommand.class,
+      SqlCommand.class,
       ShellCommand.class,
       CompletionCommand.class,
       CommandLine.HelpCommand.class

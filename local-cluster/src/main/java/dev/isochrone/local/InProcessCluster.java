@@ -3,6 +3,7 @@ package dev.isochrone.local;
 import dev.isochrone.hlc.PhysicalClock;
 import dev.isochrone.hlc.Ticker;
 import dev.isochrone.model.ClusterId;
+import dev.isochrone.model.Endpoint;
 import dev.isochrone.model.NodeId;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.Zone;
@@ -10,11 +11,13 @@ import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.NodeEntry;
 import dev.isochrone.placement.RegionEntry;
+import dev.isochrone.wire.grpc.Address;
 import dev.isochrone.wire.tls.Credentials;
 import dev.isochrone.wire.tls.TlsConfig;
 import dev.isochrone.zone.boot.ClusterMembership;
 import dev.isochrone.zone.boot.NodeContext;
 import dev.isochrone.zone.boot.ZoneNode;
+import dev.isochrone.zone.config.NodeFile;
 import dev.isochrone.zone.config.ZoneNodeConfig;
 import dev.isochrone.zone.disk.DataDirectory;
 import java.io.IOException;
@@ -188,6 +191,12 @@ public final class InProcessCluster implements AutoCloseable {
         .toList();
   }
 
+  /** Returns the address of a node for PostgreSQL's clients. */
+  public Address sqlAddress(NodeId id) {
+    Endpoint client = entryOf(id).client();
+    return NodeFile.Sql.beside(new Address(client.host(), client.port())).listen();
+  }
+
   /** Returns the certificates; empty if the cluster does not use TLS. */
   public Optional<LocalCertificates> certificates() {
     return certificates;
@@ -258,6 +267,7 @@ public final class InProcessCluster implements AutoCloseable {
                       draft.engine = ENGINE;
                       draft.observability = OBSERVABILITY;
                       draft.tls = tlsOf(id);
+                      draft.sql = Optional.of(sqlAddress(id));
                     }));
     ZoneNode.Clocks clocks =
         new ZoneNode.Clocks(overrides.wallClock(id, PhysicalClock.system()), Ticker.system());
@@ -273,7 +283,7 @@ public final class InProcessCluster implements AutoCloseable {
   private NodeContext join(NodeId id, ZoneNodeConfig node, Consumer<Throwable> onFault)
       throws IOException, InterruptedException, RefusedException {
     Region region = regionOf(id);
-    NodeEntry self = Objects.requireNonNull(directory.region(region).orElseThrow().nodes().get(id));
+    NodeEntry self = entryOf(id);
     DataDirectory data = DataDirectory.open(node.dataDir(), id, region);
     ClusterMembership membership =
         ClusterMembership.open(
@@ -447,6 +457,10 @@ public final class InProcessCluster implements AutoCloseable {
 
   private Collection<NodeId> nodesOf(Region region) {
     return directory.region(region).orElseThrow().nodes().keySet();
+  }
+
+  private NodeEntry entryOf(NodeId id) {
+    return Objects.requireNonNull(directory.region(regionOf(id)).orElseThrow().nodes().get(id));
   }
 
   private Region regionOf(NodeId id) {

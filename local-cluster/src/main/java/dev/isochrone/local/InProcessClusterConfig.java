@@ -19,7 +19,7 @@ import java.util.TreeMap;
  * @param dir contains the cluster's id and a directory for each node; a later start continues with
  *     the existing data
  * @param portBase node i, in the order of regions and zones, listens on port {@code portBase + 10
- *     i} for clients, and on the following ports for servers, for Raft and, as a process, for HTTP
+ *     i} for clients, and on the following ports for servers, Raft, HTTP (as a process) and SQL
  * @param regions zones by region, with one node per zone
  * @param tables the tables of the directory
  * @param regionSettings partitions, residency domains and coordinates of the regions
@@ -38,8 +38,8 @@ public record InProcessClusterConfig(
   /** Difference between the ports of one node and the next. */
   static final int PORT_STRIDE = 10;
 
-  /** Number of ports that a node uses: for clients, servers, Raft and HTTP. */
-  static final int PORTS = 4;
+  /** Number of ports that a node uses: for clients, servers, Raft, HTTP and SQL. */
+  static final int PORTS = 5;
 
   /**
    * Partitions, residency domains and coordinates of regions.

@@ -23,7 +23,7 @@ import java.util.stream.Stream;
  */
 public final class LocalCertificates {
   private static final Duration VALID = Duration.ofDays(365);
-  private static final String CLIENT = "local";
+  public static final String CLIENT = "local";
   private static final String CERTIFICATE = ".crt";
   private static final String KEY = ".key";
 

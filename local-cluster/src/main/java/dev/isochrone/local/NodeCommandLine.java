@@ -17,13 +17,15 @@ import java.util.Optional;
  * @param jvmOptions options that override those every node needs (ADR 0004); {@code {node}} is
  *     replaced by the node's name
  * @param engine storage engine section of the node's configuration file
+ * @param isThisRelease false if the program may be older, and so refuse newer settings
  */
 public record NodeCommandLine(
     String mainClass,
     String classPath,
     Optional<Path> archive,
     List<String> jvmOptions,
-    NodeFile.Engine engine) {
+    NodeFile.Engine engine,
+    boolean isThisRelease) {
   /** The launchers add this where the system has huge pages. Servers get it if this JVM has it. */
   public static final String HUGE_PAGES = "-XX:+UseTransparentHugePages";
 
@@ -46,16 +48,27 @@ public record NodeCommandLine(
     jvmOptions = List.copyOf(jvmOptions);
   }
 
+  /** A command line of this release. */
+  public NodeCommandLine(
+      String mainClass,
+      String classPath,
+      Optional<Path> archive,
+      List<String> jvmOptions,
+      NodeFile.Engine engine) {
+    this(mainClass, classPath, archive, jvmOptions, engine, /* isThisRelease= */ true);
+  }
+
   /** Returns the command line with another JVM option, which overrides the previous ones. */
   public NodeCommandLine with(String jvmOption) {
     List<String> more = new ArrayList<>(jvmOptions);
     more.add(jvmOption);
-    return new NodeCommandLine(mainClass, classPath, archive, more, engine);
+    return new NodeCommandLine(mainClass, classPath, archive, more, engine, isThisRelease);
   }
 
   /** Returns the command line of another build. */
   public NodeCommandLine withClassPath(String other) {
-    return new NodeCommandLine(mainClass, other, Optional.empty(), jvmOptions, engine);
+    return new NodeCommandLine(
+        mainClass, other, Optional.empty(), jvmOptions, engine, /* isThisRelease= */ false);
   }
 
   /**

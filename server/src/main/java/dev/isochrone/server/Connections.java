@@ -5,8 +5,8 @@ import io.micrometer.core.instrument.MeterRegistry;
 import java.lang.management.ManagementFactory;
 
 /**
- * Divides a server's file descriptors among its ports. All ports together get half of them; the
- * other half is for files, and for calls to other servers.
+ * Divides a server's file descriptors among its ports. All ports together get nine sixteenths; the
+ * rest is for files, and for calls to other servers.
  */
 public record Connections(ConnectionLimit client, ConnectionLimit internal, ConnectionLimit raft) {
   /** Connections take heap, too, so descriptors count only up to one for this much heap. */
@@ -23,6 +23,11 @@ public record Connections(ConnectionLimit client, ConnectionLimit internal, Conn
 
   /** The limit of the HTTP port. */
   public static int httpMax() {
+    return descriptors() / 16;
+  }
+
+  /** The limit of the SQL port. */
+  public static int sqlMax() {
     return descriptors() / 16;
   }
 

@@ -7,6 +7,7 @@ import dev.isochrone.model.Zone;
 import dev.isochrone.model.request.AnswerHeader;
 import dev.isochrone.model.request.WriteAnswer;
 import dev.isochrone.placement.Directory;
+import dev.isochrone.zone.config.NodeFile;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.List;
@@ -86,6 +87,8 @@ final class DemoOutput {
     line("./isochrone where cities FR/2996944" + endpoints);
     line("./isochrone home move cities FR --to us-east" + endpoints);
     line("./isochrone status" + endpoints);
+    line("./isochrone sql 'SELECT count(*) FROM cities'" + endpoints);
+    line("psql -h 127.0.0.1 -p " + (port + NodeFile.Sql.PORT_OFFSET) + " isochrone");
     out.println();
     out.println("Ctrl-C ends the demo.");
     out.flush();

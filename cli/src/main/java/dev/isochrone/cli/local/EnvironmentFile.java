@@ -1,5 +1,6 @@
 package dev.isochrone.cli.local;
 
+import dev.isochrone.local.LocalCertificates;
 import dev.isochrone.local.deployment.LocalDeployment;
 import dev.isochrone.wire.file.FileReplacement;
 import dev.isochrone.wire.grpc.Address;
@@ -13,7 +14,7 @@ import java.util.stream.Collectors;
 
 /**
  * The file {@code env} of a local cluster: shell commands that export the connection settings of
- * the client.
+ * this program and of PostgreSQL's clients.
  */
 final class EnvironmentFile {
   private static final String NAME = "env";
@@ -24,13 +25,23 @@ final class EnvironmentFile {
   static Path write(Path dir, LocalDeployment deployment) throws IOException {
     List<String> lines = new ArrayList<>();
     lines.add(export("ISOCHRONE_ENDPOINTS", endpoints(deployment)));
+    List<Address> sql = deployment.file().sqlAddresses();
+    lines.add(export("PGHOST", sql.get(0).host()));
+    lines.add(export("PGPORT", Integer.toString(sql.get(0).port())));
+    lines.add(export("PGUSER", LocalCertificates.CLIENT));
+    lines.add(export("PGDATABASE", "isochrone"));
     if (deployment.clientTls().isPresent()) {
       TlsConfig files = deployment.clientTls().get();
       lines.add(export("ISOCHRONE_TLS_CA", files.ca().toString()));
       lines.add(export("ISOCHRONE_TLS_CERT", files.cert().toString()));
       lines.add(export("ISOCHRONE_TLS_KEY", files.key().toString()));
+      lines.add(export("PGSSLMODE", "verify-full"));
+      lines.add(export("PGSSLROOTCERT", files.ca().toString()));
+      lines.add(export("PGSSLCERT", files.cert().toString()));
+      lines.add(export("PGSSLKEY", files.key().toString()));
     } else {
       lines.add("unset ISOCHRONE_TLS_CA ISOCHRONE_TLS_CERT ISOCHRONE_TLS_KEY");
+      lines.add("unset PGSSLMODE PGSSLROOTCERT PGSSLCERT PGSSLKEY");
     }
     Path file = dir.resolve(NAME);
     FileReplacement.write(file, (String.join("\n", lines) + "\n").getBytes(StandardCharsets.UTF_8));

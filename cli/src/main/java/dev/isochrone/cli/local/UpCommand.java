@@ -15,6 +15,7 @@ import dev.isochrone.model.Zone;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.server.encryption.WrappingKeyUri;
 import dev.isochrone.server.encryption.WrappingKeys;
+import dev.isochrone.wire.grpc.Address;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -133,6 +134,8 @@ final class UpCommand extends PrintingCommand {
             + EnvironmentFile.quote(environment.toString())
             + "   # tells commands where the cluster is");
     err.println("  isochrone status");
+    Address sql = deployment.file().sqlAddresses().get(0);
+    err.println("  psql -h %s -p %s   # or: isochrone sql".formatted(sql.host(), sql.port()));
     return all ? ExitCode.DONE : ExitCode.LATER;
   }
 

@@ -153,6 +153,7 @@ public final class NodeCommand extends Subcommand {
             + settings.config().region()
             + " serves clients at "
             + clients
+            + settings.config().sql().map(address -> ", SQL at " + address).orElse("")
             + pages.describe(settings.http()));
   }
 }

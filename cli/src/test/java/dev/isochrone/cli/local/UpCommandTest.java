@@ -55,7 +55,11 @@ class UpCommandTest {
 
     assertThat(EnvironmentFile.write(dir, deployment))
         .content()
-        .contains("='127.9.1.1:7400,127.9.1.2:7400,127.9.2.1:7400,127.9.2.2:7400'");
+        .contains(
+            "='127.9.1.1:7400,127.9.1.2:7400,127.9.2.1:7400,127.9.2.2:7400'",
+            "PGHOST='127.9.1.1'",
+            "PGPORT='7404'",
+            "PGUSER='local'");
   }
 
   private static List<String> differing(LocalDeploymentFile file, String options)

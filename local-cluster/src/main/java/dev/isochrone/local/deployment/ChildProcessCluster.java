@@ -225,8 +225,9 @@ public final class ChildProcessCluster implements AutoCloseable {
     Region region = regionOf(id).region();
     Endpoint client = clientEndpoint(id);
     NodeFile.Http http = new NodeFile.Http(new Address(client.host(), client.port() + 3));
+    NodeFile.Sql sql = NodeFile.Sql.beside(new Address(client.host(), client.port()));
     NodeFile settings =
-        NodeFile.fixed(id, region, "data", "../cluster.yaml", commandLine.engine(), http);
+        NodeFile.fixed(id, region, "data", "../cluster.yaml", commandLine.engine(), http, sql);
     Path file = Files.createDirectories(process(id).dir()).resolve("node.yaml");
     String keys = keysName(region);
     YamlFile.write(

@@ -311,7 +311,7 @@ public final class LocalDeployment {
           process.launch(
               commandLine(server.name())
                   .command(server.name(), List.of(command, "--config", config.toString())),
-              ServerVariables.of(server.kind(), clock(server.name()), baseCommandLine));
+              ServerVariables.of(server, clock(server.name()), baseCommandLine));
         }
       }
     }

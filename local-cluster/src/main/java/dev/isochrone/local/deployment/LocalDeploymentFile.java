@@ -11,6 +11,7 @@ import dev.isochrone.region.config.FoundingFile;
 import dev.isochrone.server.config.ConfigException;
 import dev.isochrone.server.config.YamlFile;
 import dev.isochrone.wire.grpc.Address;
+import dev.isochrone.zone.config.NodeFile;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -466,6 +467,13 @@ public record LocalDeploymentFile(
   /** Returns the addresses of the controllers, without those of regions that have left. */
   List<Address> controllerAddresses() {
     return servers().stream().filter(server -> !server.isNode()).map(Server::address).toList();
+  }
+
+  /**
+   * Returns the addresses for PostgreSQL's clients, in the same order as {@link #clientAddresses}.
+   */
+  public List<Address> sqlAddresses() {
+    return clientAddresses().stream().map(client -> NodeFile.Sql.beside(client).listen()).toList();
   }
 
   /** Returns the client addresses of the nodes, in the order of regions and nodes. */

@@ -20,11 +20,19 @@ final class ServerVariables {
 
   private ServerVariables() {}
 
-  /** Returns the variables that configure all servers of a kind alike, and those of a clock. */
+  /**
+   * Returns the variables that configure all servers of a kind alike, the SQL port, and those of a
+   * clock.
+   */
   static Map<String, String> of(
-      LocalDeployment.Kind kind, ServerClock clock, NodeCommandLine program) throws IOException {
+      LocalDeployment.Server server, ServerClock clock, NodeCommandLine program)
+      throws IOException {
     Map<String, String> variables = new HashMap<>(clock.variables());
-    boolean isNode = kind == LocalDeployment.Kind.NODE;
+    boolean isNode = server.isNode();
+    if (isNode && program.isThisRelease()) { // The node's file must suit older releases, too.
+      variables.put(
+          "ISOCHRONE_SQL_LISTEN", NodeFile.Sql.beside(server.address()).listen().toString());
+    }
     if (!isNode && Boolean.TRUE.equals(program.engine().allowRamDisk())) {
       variables.put(ALLOW_RAM_DISK, "true"); // The files of nodes contain it.
     }

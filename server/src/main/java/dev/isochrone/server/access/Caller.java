@@ -17,6 +17,7 @@ import dev.isochrone.server.audit.AuditTrail;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,6 +44,9 @@ public final class Caller {
       Refusal.of(
           RefusalCode.NOT_AUTHENTICATED, "this cluster requires a token or a client certificate");
 
+  private static final Refusal PASSWORD_CHANGED =
+      Refusal.of(
+          RefusalCode.NOT_AUTHENTICATED, "the user was dropped, or has another password now");
   private static final Refusal NO_CERTIFICATE =
       Refusal.of(
           RefusalCode.NOT_TRUSTED,
@@ -57,6 +61,7 @@ public final class Caller {
   private final AccessControl control;
   private final Connection connection;
   private String token;
+  private Optional<Proof> password = Optional.empty();
   private volatile @Nullable Standing standing;
 
   /** The last session that proved to be this caller's, to spare each write of a stream the hash. */
@@ -100,6 +105,25 @@ public final class Caller {
     Caller copy = new Caller(control, connection, token);
     copy.standing = standing;
     return copy;
+  }
+
+  /**
+   * Continues as the user with this password, for as long as the user keeps it. Completes with the
+   * refusal, if there is one.
+   */
+  public CompletableFuture<Optional<Refusal>> logIn(String user, String text) {
+    return control
+        .logins()
+        .prove(user, text, address())
+        .thenApply(
+            outcome ->
+                outcome.fold(
+                    proof -> {
+                      password = Optional.of(proof);
+                      standing = null;
+                      return Optional.empty();
+                    },
+                    Optional::of));
   }
 
   /** The clock by which the node checks its callers. */
@@ -211,11 +235,20 @@ public final class Caller {
     if (last == null
         || last.policy() != policy
         || (!token.isEmpty() && control.nowMillis() >= last.untilMillis())) {
-      last = token.isEmpty() ? byCertificate(policy, Long.MAX_VALUE) : byToken(policy);
+      last = token.isEmpty() ? withoutToken(policy) : byToken(policy);
       standing = last;
       ownSession = 0;
     }
     return last;
+  }
+
+  private Standing withoutToken(AccessPolicy policy) {
+    if (password.isEmpty() || !policy.isEnabled()) {
+      return byCertificate(policy, Long.MAX_VALUE);
+    }
+    return password.get().isCurrentIn(policy)
+        ? standingOf(policy, Long.MAX_VALUE, Optional.of(withRegion(password.get().identity())))
+        : refused(policy, Long.MAX_VALUE, PASSWORD_CHANGED);
   }
 
   private Standing byToken(AccessPolicy policy) {

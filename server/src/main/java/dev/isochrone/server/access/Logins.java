@@ -2,7 +2,11 @@ package dev.isochrone.server.access;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
+import com.google.common.hash.HashCode;
+import com.google.common.hash.HashFunction;
+import com.google.common.hash.Hashing;
 import com.google.crypto.tink.subtle.Ed25519Sign;
+import com.google.crypto.tink.subtle.Random;
 import dev.isochrone.model.access.AccessChange;
 import dev.isochrone.model.access.Identity;
 import dev.isochrone.model.access.PasswordKey;
@@ -22,7 +26,6 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiFunction;
-import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -45,6 +48,8 @@ public final class Logins implements AutoCloseable {
 
   private static final int FAILURES_PER_ADDRESS_MAX = 30;
   private static final int COUNTERS_MAX = 100_000;
+  private static final int REMEMBERED_MAX = 10_000;
+  private static final Duration REMEMBERED_FOR = Duration.ofMinutes(5);
 
   private static final Refusal WRONG =
       Refusal.of(RefusalCode.NOT_AUTHENTICATED, "the user or the password is wrong");
@@ -69,6 +74,8 @@ public final class Logins implements AutoCloseable {
   private final UserTokens tokens;
   private final AccessControl.Context context;
   private final Cache<Guesser, AtomicInteger> failures;
+  private final Cache<Attempt, CompletableFuture<Outcome<Proof>>> attempts;
+  private final HashFunction keyedHash = Hashing.hmacSha256(Random.randBytes(32));
   private final ExecutorService thread = Threads.worker("logins", WAITING_MAX);
 
   /**
@@ -77,6 +84,9 @@ public final class Logins implements AutoCloseable {
    * @param user empty for all users
    */
   private record Guesser(String address, Optional<Principal> user) {}
+
+  /** A login of a connection. A new password changes the key, and so ends what was remembered. */
+  private record Attempt(String user, String address, PasswordKey key, HashCode password) {}
 
   Logins(UserTokens tokens, AccessControl.Context context) {
     this.tokens = tokens;
@@ -88,37 +98,91 @@ public final class Logins implements AutoCloseable {
             .ticker(context.ticker()::nanos)
             .executor(Runnable::run)
             .build();
+    this.attempts =
+        Caffeine.newBuilder()
+            .maximumSize(REMEMBERED_MAX)
+            .expireAfterWrite(REMEMBERED_FOR)
+            .ticker(context.ticker()::nanos)
+            .executor(Runnable::run)
+            .build();
   }
 
   /** Exchanges a password for a token, and records the attempt in the audit log. */
   public CompletableFuture<Outcome<IssuedToken>> login(
       String user, String password, String address) {
+    return recordLogin(
+        user,
+        address,
+        withPassword(
+            user,
+            password,
+            address,
+            (key, pair) ->
+                new IssuedToken(
+                    tokens.issue(user, pair, context.clock().millis()), UserTokens.LIFETIME)));
+  }
+
+  /**
+   * Checks the password of a connection, and records the attempt in the audit log. A pool opens
+   * many connections at once, so equal attempts share one check, and a success counts for five
+   * minutes.
+   */
+  CompletableFuture<Outcome<Proof>> prove(String user, String password, String address) {
+    Attempt attempt =
+        new Attempt(
+            user,
+            address,
+            context.policy().get().users().getOrDefault(user, Passwords.NONE),
+            keyedHash.hashUnencodedChars(password));
+    Guesser guesser = new Guesser(address, Principal.ifValid(Principal.Kind.LOCAL, user));
+    if (isBlocked(guesser)) {
+      return recordLogin(user, address, refused(TOO_MANY_FAILURES));
+    }
+    CompletableFuture<Outcome<Proof>> check =
+        attempts.get(
+            attempt,
+            first ->
+                withPassword(
+                    user,
+                    password,
+                    address,
+                    (key, pair) ->
+                        new Proof(
+                            Identity.of(Principal.local(user)), Long.MAX_VALUE, Optional.of(key))));
+    return recordLogin(
+        user,
+        address,
+        check.whenComplete(
+            (outcome, fault) -> {
+              boolean isForgotten =
+                  !(outcome instanceof Outcome.Done) && attempts.asMap().remove(attempt, check);
+              if (isForgotten && Outcome.refused(BUSY).equals(outcome)) {
+                countFailure(
+                    guesser); // The guesser has learned that it is not a remembered password.
+              }
+            }));
+  }
+
+  private <T> CompletableFuture<Outcome<T>> recordLogin(
+      String user, String address, CompletableFuture<Outcome<T>> login) {
     // An unknown name may be a password that was typed into the wrong field.
     String recordedName = context.policy().get().users().containsKey(user) ? user : "";
     AuditEvent event =
         new AuditEvent(
             recordedName, address, LOGIN, Optional.empty(), List.of(), "", AuditEvent.DONE);
-    return withPassword(
-            user,
-            password,
-            address,
-            (key, pair) -> tokens.issue(user, pair, context.clock().millis()))
-        .thenCompose(
-            outcome ->
-                outcome.fold(
-                    token ->
-                        context
-                            .audit()
-                            .appendDurably(event)
-                            .thenApply(
-                                isRecorded ->
-                                    isRecorded
-                                        ? Outcome.done(new IssuedToken(token, UserTokens.LIFETIME))
-                                        : Outcome.<IssuedToken>refused(NOT_RECORDED)),
-                    refusal -> {
-                      context.audit().appendRefusal(event.withResult(refusal.code().name()));
-                      return refused(refusal);
-                    }));
+    return login.thenCompose(
+        outcome ->
+            outcome.fold(
+                value ->
+                    context
+                        .audit()
+                        .appendDurably(event)
+                        .thenApply(
+                            isRecorded -> isRecorded ? outcome : Outcome.<T>refused(NOT_RECORDED)),
+                refusal -> {
+                  context.audit().appendRefusal(event.withResult(refusal.code().name()));
+                  return refused(refusal);
+                }));
   }
 
   /** Returns the key of a new password. */
@@ -204,16 +268,12 @@ public final class Logins implements AutoCloseable {
     }
     Guesser ofUser = new Guesser(address, name);
     Guesser ofAddress = new Guesser(address, Optional.empty());
-    BooleanSupplier isBlocked =
-        () ->
-            failures(ofUser) >= FAILURES_PER_USER_MAX
-                || failures(ofAddress) >= FAILURES_PER_ADDRESS_MAX;
-    if (isBlocked.getAsBoolean()) {
+    if (isBlocked(ofUser)) {
       return refused(TOO_MANY_FAILURES);
     }
     return compute(
         () -> {
-          if (isBlocked.getAsBoolean()) { // Attempts that were ahead in the queue have failed.
+          if (isBlocked(ofUser)) { // Attempts that were ahead in the queue have failed.
             return Outcome.refused(TOO_MANY_FAILURES);
           }
           PasswordKey key = context.policy().get().users().getOrDefault(user, Passwords.NONE);
@@ -225,6 +285,11 @@ public final class Logins implements AutoCloseable {
           }
           return Outcome.done(then.apply(key, pair.get()));
         });
+  }
+
+  private boolean isBlocked(Guesser ofUser) {
+    return (ofUser.user().isPresent() && failures(ofUser) >= FAILURES_PER_USER_MAX)
+        || failures(new Guesser(ofUser.address(), Optional.empty())) >= FAILURES_PER_ADDRESS_MAX;
   }
 
   private int failures(Guesser guesser) {

@@ -8,7 +8,7 @@ import dev.isochrone.model.refusal.RefusalCode;
 import java.util.Optional;
 
 /**
- * An identity that a token has proven.
+ * An identity that a token or a password has proven.
  *
  * @param expiresMillis the token's end, in milliseconds since 1970
  * @param key the password key that verified it; empty for tokens of a provider

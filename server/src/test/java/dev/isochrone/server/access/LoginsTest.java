@@ -12,8 +12,10 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.text.Normalizer;
 import java.util.HexFormat;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -63,6 +65,40 @@ class LoginsTest {
     assertThat(login("alice", PASSWORD, "b")).isEqualTo("token");
     node.millis.addAndGet(61_000);
     assertThat(login("alice", PASSWORD, "a")).isEqualTo("token");
+  }
+
+  @Test
+  void logIn_ofAPoolLargerThanTheQueue_admitsAndRecordsEveryConnection() {
+    var logins =
+        Stream.generate(() -> node.caller("").logIn("alice", PASSWORD)).limit(200).toList();
+
+    assertThat(logins).allSatisfy(login -> assertThat(login.join()).isEmpty());
+    assertThat(node.durableEvents).hasSize(200);
+  }
+
+  @Test
+  void logIn_outlastsATokensLifetime_butNotANewPassword() {
+    Caller caller = node.caller("");
+    assertThat(caller.logIn("alice", PASSWORD).join()).isEmpty();
+    node.millis.addAndGet(2 * UserTokens.LIFETIME.toMillis());
+    assertThat(caller.authenticate("call")).isEmpty();
+    assertThat(node.caller("").logIn("alice", PASSWORD).join()).isEmpty();
+
+    node.policy = AccessFixture.policy(Map.of("alice", Passwords.newKey(PASSWORD + "!")));
+
+    assertThat(caller.authenticate("call")).isPresent();
+    assertThat(node.caller("").logIn("alice", PASSWORD).join()).isPresent();
+  }
+
+  @Test
+  void logIn_afterFiveWrongPasswords_refusesTheRememberedOne() {
+    assertThat(node.caller("").logIn("alice", PASSWORD).join()).isEmpty();
+    for (int i = 0; i < 5; i++) {
+      assertThat(node.caller("").logIn("alice", "wrong password!").join()).isPresent();
+    }
+
+    assertThat(node.caller("").logIn("alice", PASSWORD).join().orElseThrow().message())
+        .contains("wait a minute");
   }
 
   @Test

@@ -85,6 +85,7 @@ record Setting(String name, String initial, UnaryOperator<String> normalize) {
               fixed("is_superuser", "off"),
               choice(CONSISTENCY, "strong", "bounded-staleness", "snapshot", "eventual"),
               new Setting(MAX_STALENESS, "10s", SettingValues::staleness),
+              flag("isochrone.plain_keys", "off"),
               new Setting(WRITE_CONCERN, "home", value -> WriteConcern.parse(value).toString()),
               only("jit", "off"),
               fixed("lc_collate", "C"),

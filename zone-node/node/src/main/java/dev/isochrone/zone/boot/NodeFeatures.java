@@ -61,6 +61,7 @@ import dev.isochrone.zone.scan.ScanLimits;
 import dev.isochrone.zone.scan.ScanManager;
 import dev.isochrone.zone.security.grpc.AccessInterceptor;
 import dev.isochrone.zone.security.grpc.SecurityFeature;
+import dev.isochrone.zone.sql.grpc.SqlFeature;
 import dev.isochrone.zone.sql.grpc.StoreFeature;
 import dev.isochrone.zone.transaction.TransactionMeters;
 import dev.isochrone.zone.transaction.grpc.TransactionsFeature;
@@ -84,6 +85,7 @@ final class NodeFeatures {
   private final ClusterView view;
   private final NodeMetrics metrics;
   private final HistoryUpkeep historyUpkeep;
+  private final SqlFeature sql;
 
   /** The port for clients comes first. */
   private final Deque<RpcServer> ports = new ArrayDeque<>();
@@ -122,6 +124,7 @@ final class NodeFeatures {
     expiry.bind(metrics.registry());
     var feeds = new FeedsFeature(node, localNode, gateway, replicas, historyReads, requestIds);
     feeds.bind(metrics.registry());
+    this.sql = new SqlFeature(node, security.access(), stores);
     this.features =
         List.of(
             security,
@@ -156,7 +159,8 @@ final class NodeFeatures {
             new FailoverFeature(node, gateway, replicas, view, comparisons.threads()),
             new EncryptionFeature(node, localNode::region, security.subjects()::subjects),
             new TrafficFeature(gateway, replicas),
-            new DiagnosticsFeature(node, view, metrics));
+            new DiagnosticsFeature(node, view, metrics),
+            sql);
   }
 
   private static LocalNode localNode(NodeParts node, SubjectKeys subjects) {
@@ -216,7 +220,7 @@ final class NodeFeatures {
         replicas::removed);
   }
 
-  /** Opens both ports. Requests that arrive before the node has started are refused. */
+  /** Opens the ports. Requests that arrive before the node has started are refused. */
   void listen(ListenAddresses addresses, Connections connections) throws IOException {
     node.tls().ifPresent(tls -> CertificateMeter.bind(metrics.registry(), tls));
     connections.bind(metrics.registry());
@@ -238,6 +242,7 @@ final class NodeFeatures {
             clients.all(),
             Optional.of(new AccessInterceptor(security.access(), permissions, node.directory())),
             connections.client()));
+    sql.listen(metrics.registry());
   }
 
   /** Starts the periodic tasks, and announces that the node serves. */
@@ -258,6 +263,7 @@ final class NodeFeatures {
   /** Stops the ports, the replicas and the features as a crash would. */
   void kill(Runnable killReplicas) {
     ports.forEach(RpcServer::cancelAll);
+    sql.cancelAll();
     inReverse(NodeFeature::closeReaders);
     killReplicas.run();
     inReverse(NodeFeature::kill);

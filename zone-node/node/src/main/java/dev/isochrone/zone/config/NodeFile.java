@@ -63,6 +63,7 @@ public record NodeFile(
     @Nullable Disk disk,
     @Nullable Retention retention,
     @Nullable Http http,
+    @Nullable Sql sql,
     @Nullable LogPart log,
     @Nullable Duration slowRequest,
     @Nullable TlsPart tls,
@@ -233,6 +234,24 @@ public record NodeFile(
     }
   }
 
+  /**
+   * The address for PostgreSQL's clients. It has no default, because any port may be that of
+   * another node on the machine.
+   */
+  public record Sql(Address listen) {
+    /** By convention, the port is this far above the one for clients: 7404 for 7400. */
+    public static final int PORT_OFFSET = 4;
+
+    public Sql {
+      required(listen, "listen");
+    }
+
+    /** The conventional address for a node that serves clients at this one. */
+    public static Sql beside(Address client) {
+      return new Sql(new Address(client.host(), client.port() + PORT_OFFSET));
+    }
+  }
+
   /** How a node gets the cluster directory. */
   public sealed interface DirectoryMode {
     /** From a file, read once at startup. */
@@ -279,13 +298,19 @@ public record NodeFile(
   /** The file of a node that joins a cluster with controllers. */
   public static NodeFile joining(
       NodeId node, Region region, String dataDir, Join join, Engine engine, Http http) {
-    return of(node, region, dataDir, null, join, engine, http);
+    return of(node, region, dataDir, null, join, engine, http, null);
   }
 
   /** The file of a node in a cluster without controllers. */
   public static NodeFile fixed(
-      NodeId node, Region region, String dataDir, String cluster, Engine engine, Http http) {
-    return of(node, region, dataDir, cluster, null, engine, http);
+      NodeId node,
+      Region region,
+      String dataDir,
+      String cluster,
+      Engine engine,
+      Http http,
+      Sql sql) {
+    return of(node, region, dataDir, cluster, null, engine, http, sql);
   }
 
   private static NodeFile of(
@@ -295,7 +320,8 @@ public record NodeFile(
       @Nullable String cluster,
       @Nullable Join join,
       Engine engine,
-      Http http) {
+      Http http,
+      @Nullable Sql sql) {
     return new NodeFile(
         node.name(),
         region.name(),
@@ -311,6 +337,7 @@ public record NodeFile(
         null,
         null,
         http,
+        sql,
         null,
         null,
         null,
@@ -339,6 +366,7 @@ public record NodeFile(
         disk,
         retention,
         http,
+        sql,
         logPart,
         slowRequest,
         tls,
@@ -366,6 +394,7 @@ public record NodeFile(
         disk,
         retention,
         http,
+        sql,
         log,
         slowRequest,
         tlsPart.orElse(null),
@@ -394,7 +423,7 @@ public record NodeFile(
               : nodeFile.join.directoryMode(
                   config.node(), Ports.advertised(nodeFile.advertise, listenAt));
       Optional<Address> http = Optional.ofNullable(nodeFile.http).map(Http::listen);
-      Optional<TlsConfig> tls = TlsPart.of(file, nodeFile.tls, hosts(listenAt, http));
+      Optional<TlsConfig> tls = TlsPart.of(file, nodeFile.tls, hosts(listenAt, http, config.sql()));
       return new Settings(
           config.with(draft -> draft.tls = tls),
           directoryMode,
@@ -448,13 +477,16 @@ public record NodeFile(
                 store == null ? null : store.compareEvery,
                 ZoneNodeConfig.Observability.DEFAULT.compareEvery()),
             ProcessDiagnostics.GUEST),
-        Security.config(security, file));
+        Security.config(security, file),
+        Optional.ofNullable(sql).map(Sql::listen));
   }
 
   /** The hosts that the node binds. */
-  private static List<String> hosts(ListenAddresses listenAt, Optional<Address> http) {
+  private static List<String> hosts(
+      ListenAddresses listenAt, Optional<Address> http, Optional<Address> sql) {
     List<String> hosts = new ArrayList<>();
     http.ifPresent(address -> hosts.add(address.host()));
+    sql.ifPresent(address -> hosts.add(address.host()));
     hosts.add(listenAt.client().host());
     hosts.add(listenAt.internal().host());
     hosts.add(listenAt.raft().host());

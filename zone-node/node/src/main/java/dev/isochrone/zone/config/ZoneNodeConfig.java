@@ -6,6 +6,7 @@ import dev.isochrone.model.NodeId;
 import dev.isochrone.model.Region;
 import dev.isochrone.server.diagnostics.ProcessDiagnostics;
 import dev.isochrone.server.disk.RamDisk;
+import dev.isochrone.wire.grpc.Address;
 import dev.isochrone.wire.tls.TlsConfig;
 import dev.isochrone.zone.budget.MemoryBudget;
 import dev.isochrone.zone.disk.DiskWatermarks;
@@ -21,12 +22,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The configuration of a zone node. The addresses it binds are in {@code NodeContext}.
+ * The configuration of a zone node. The addresses of its other ports are in {@code NodeContext}.
  *
  * @param dataDir used by this node only; contains its identity, clock bound, logs and stores
  * @param offsetMax the maximum clock offset between servers
  * @param tls for all ports and calls; if empty, the node uses plaintext and binds loopback only
  * @param observability settings for slow-request logging and diagnostics
+ * @param sql the address for PostgreSQL's clients; if empty, the node has no such port
  */
 public record ZoneNodeConfig(
     NodeId node,
@@ -41,7 +43,8 @@ public record ZoneNodeConfig(
     RetentionConfig retention,
     Optional<TlsConfig> tls,
     Observability observability,
-    SecurityConfig security) {
+    SecurityConfig security,
+    Optional<Address> sql) {
   private static final Logger LOG = LoggerFactory.getLogger(ZoneNodeConfig.class);
 
   /**
@@ -104,7 +107,8 @@ public record ZoneNodeConfig(
         RetentionConfig.DEFAULT,
         Optional.empty(),
         Observability.DEFAULT,
-        SecurityConfig.DEFAULT);
+        SecurityConfig.DEFAULT,
+        Optional.empty());
   }
 
   public ZoneNodeConfig {
@@ -171,7 +175,8 @@ public record ZoneNodeConfig(
         retention,
         draft.tls,
         draft.observability,
-        draft.security);
+        draft.security,
+        draft.sql);
   }
 
   /** The settings that {@link #with} can change. */
@@ -184,6 +189,7 @@ public record ZoneNodeConfig(
     public Optional<TlsConfig> tls = tls();
     public Observability observability = observability();
     public SecurityConfig security = security();
+    public Optional<Address> sql = sql();
 
     private Draft() {}
   }

@@ -1,0 +1,183 @@
+package dev.isochrone.cli.sql;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.isochrone.cli.command.EndpointOptions;
+import dev.isochrone.cli.command.ExitCode;
+import dev.isochrone.cli.command.InputException;
+import dev.isochrone.cli.command.PrintingCommand;
+import dev.isochrone.client.ClientConfig;
+import dev.isochrone.client.SignIn;
+import dev.isochrone.wire.grpc.Address;
+import dev.isochrone.wire.tls.TlsConfig;
+import dev.isochrone.zone.config.NodeFile;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.io.Reader;
+import java.io.StringReader;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.sql.SQLWarning;
+import java.sql.Statement;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Properties;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.postgresql.PGConnection;
+import org.postgresql.copy.CopyIn;
+import org.postgresql.copy.CopyManager;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code isochrone sql}. */
+@Command(
+    name = "sql",
+    description = {
+      "Runs SQL statements from the arguments, a file or standard input, and stops at the first error.",
+      "Each statement commits by itself, unless it follows BEGIN. The data of COPY FROM STDIN follows its statement, or comes from standard input if the statement is an argument."
+    },
+    footerHeading = "%nExamples:%n",
+    footer = {
+      "  isochrone sql 'SELECT count(*) FROM cities'",
+      "  isochrone sql --file schema.sql -o json"
+    })
+public final class SqlCommand extends PrintingCommand {
+  private static final Pattern COPY =
+      Pattern.compile("(?is)copy\\b.*\\b(?:(from)\\s+stdin|to\\s+stdout)\\b.*");
+
+  @Mixin private EndpointOptions endpoints = new EndpointOptions();
+
+  @Option(
+      names = "--port",
+      paramLabel = "PORT",
+      description = "The nodes' port for SQL (default: 4 above that of each endpoint).")
+  private Optional<Integer> port = Optional.empty();
+
+  @Option(
+      names = {"-f", "--file"},
+      paramLabel = "FILE",
+      description = "A file with statements, in UTF-8.")
+  private Optional<Path> file = Optional.empty();
+
+  @Parameters(paramLabel = "STATEMENTS", description = "Statements, separated by semicolons.")
+  private List<String> arguments = List.of();
+
+  @Override
+  protected ExitCode run() throws IOException, InputException {
+    if (file.isPresent() && !arguments.isEmpty()) {
+      throw new InputException("give either statements or --file");
+    }
+    try (Connection connection = connect(endpoints.clientConfig())) {
+      Script input = new Script(new InputStreamReader(System.in, UTF_8.newDecoder()));
+      if (file.isPresent()) {
+        try (Reader reader = Files.newBufferedReader(file.get())) {
+          Script script = new Script(reader);
+          runAll(connection, script, script);
+        }
+      } else if (arguments.isEmpty()) {
+        runAll(connection, input, input);
+      }
+      for (String argument : arguments) {
+        runAll(connection, new Script(new StringReader(argument)), input);
+      }
+      return ExitCode.DONE;
+    } catch (SQLException e) {
+      String state = Objects.requireNonNullElse(e.getSQLState(), "XX000");
+      err().println(e.getMessage());
+      err().println("  SQLSTATE: " + state);
+      return exitCode(state);
+    }
+  }
+
+  private Connection connect(ClientConfig config) throws SQLException {
+    Properties properties = new Properties();
+    properties.setProperty("ApplicationName", "isochrone sql");
+    properties.setProperty("preferQueryMode", "simple");
+    properties.setProperty("gssEncMode", "disable");
+    properties.setProperty("sslmode", "disable");
+    properties.setProperty("user", config.tls().isPresent() ? "cert:" : "isochrone");
+    properties.setProperty("password", "-"); // The driver must not look for one in ~/.pgpass.
+    config
+        .tls()
+        .map(TlsConfig::ca)
+        .or(config::authority)
+        .ifPresent(authority -> PemSockets.configure(properties, authority, config.tls()));
+    if (config.signIn().orElse(null) instanceof SignIn.Token token) {
+      properties.setProperty("user", "isochrone");
+      properties.setProperty("password", token.current().get());
+    }
+    String hosts =
+        config.endpoints().stream()
+            .map(
+                node ->
+                    new Address(node.host(), port.orElse(node.port() + NodeFile.Sql.PORT_OFFSET))
+                        .toString())
+            .collect(Collectors.joining(","));
+    Connection connection =
+        DriverManager.getConnection("jdbc:postgresql://" + hosts + "/isochrone", properties);
+    try (Statement statement = connection.createStatement()) {
+      statement.execute("SET TIME ZONE 'UTC'"); // The driver has sent the machine's.
+    }
+    return connection;
+  }
+
+  private void runAll(Connection connection, Script script, Script data)
+      throws IOException, SQLException {
+    CopyManager copies = connection.unwrap(PGConnection.class).getCopyAPI();
+    for (Optional<String> next = script.next(); next.isPresent(); next = script.next()) {
+      Matcher copy = COPY.matcher(next.get());
+      if (!copy.matches()) {
+        runOne(connection, next.get());
+      } else if (copy.group(1) == null) {
+        copies.copyOut(next.get(), out());
+      } else {
+        output.print(ResultOutput.of(copyIn(copies.copyIn(next.get()), data)));
+      }
+      out().flush();
+    }
+  }
+
+  private void runOne(Connection connection, String text) throws SQLException {
+    try (Statement statement = connection.createStatement()) {
+      statement.setEscapeProcessing(false);
+      boolean hasRows = statement.execute(text);
+      for (SQLWarning notice = statement.getWarnings();
+          notice != null;
+          notice = notice.getNextWarning()) {
+        err().println(notice.getMessage());
+      }
+      output.print(
+          hasRows
+              ? ResultOutput.of(statement.getResultSet())
+              : ResultOutput.of(statement.getLargeUpdateCount()));
+    }
+  }
+
+  private static long copyIn(CopyIn copy, Script data) throws IOException, SQLException {
+    for (Optional<String> line = data.nextDataLine();
+        line.isPresent();
+        line = data.nextDataLine()) {
+      byte[] bytes = line.get().getBytes(UTF_8);
+      copy.writeToCopy(bytes, 0, bytes.length);
+    }
+    return copy.endCopy();
+  }
+
+  private static ExitCode exitCode(String state) {
+    return switch (state.substring(0, 2)) {
+      case "08" -> state.equals("08006") ? ExitCode.UNKNOWN : ExitCode.LATER;
+      case "40" -> state.equals("40003") ? ExitCode.UNKNOWN : ExitCode.LATER;
+      case "53", "57", "58" -> ExitCode.LATER;
+      case "XX" -> ExitCode.DEFECT;
+      default -> ExitCode.INPUT;
+    };
+  }
+}
