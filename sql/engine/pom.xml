@@ -27,6 +27,11 @@
       <artifactId>isochrone-hlc</artifactId>
       <type>test-jar</type>
     </dependency>
+    <dependency>
+      <groupId>dev.isochrone</groupId>
+      <artifactId>isochrone-data-model</artifactId>
+      <type>test-jar</type>
+    </dependency>
   </dependencies>
 
   <build>

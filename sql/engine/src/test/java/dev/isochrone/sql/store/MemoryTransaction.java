@@ -233,7 +233,7 @@ final class MemoryTransaction implements StoreTransaction {
   }
 
   @Override
-  public void commit() {
+  public void commit() { store.onStep();
     synchronized (store) {
       Preconditions.checkState(isOpen, "the transaction has ended");
       try {

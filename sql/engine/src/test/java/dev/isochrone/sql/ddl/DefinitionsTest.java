@@ -1,0 +1,156 @@
+package dev.isochrone.sql.ddl;
+
+import dev.isochrone.sql.session.Engine;
+import dev.isochrone.sql.write.TestSession;
+
+/** What PostgreSQL can't be the oracle of. The case files have the rest. */
+class DefinitionsTest {
+  private final MemoryStore store = new MemoryStore();
+  private final Engine engine = TestSession.node(1);
+  private final TestSession session = new TestSession(store, engine);
+
+  @Test
+  void createTable_withLocality_placesRowsAndIndexes() {
+    session.run(
+        """
+        CREATE TABLE t (id int, region text, at int, mail text UNIQUE, PRIMARY KEY (id, region, at), UNIQUE (region, mail))
+        WITH (home_column = region, residency = 'eu', copies = 1, history = '2h', consistency = eventual)
+        """);
+
+    List<TableSpec> specs = table("t").specs();
+    assertThat(specs).map(spec -> spec.placement().rule())
+        .containsExactly(new HomeRule.ByRegionColumn("region"), new HomeRule.Pinned(store.region()), new HomeRule.ByRegionColumn("region"));
+    assertThat(specs).allMatch(spec -> spec.placement().domains().equals(Set.of(new DomainName("eu"))));
+    assertThat(specs).allMatch(spec -> spec.attributes().history().equals(Duration.ofHours(2)));
+    assertThat(specs.get(0).partitionKeyColumns()).isEqualTo(2);
+    assertThat(specs.get(0).placement().reads()).isEqualTo(ReadLevel.EVENTUAL);
+    assertThat(specs.get(1).attributes().links()).isEqualTo(Links.index(TableName.parse("t")));
+    assertThat(session.notices()).singleElement().asString().contains("t_mail_key", "cross regions");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '`',
+      textBlock =
+          """
+          (r text, a int UNIQUE) WITH (home_column = r, residency = 'by-home:eu,us')  | 42501
+          (a int REFERENCES open) WITH (residency = eu)                                | 42501
+          (r text, a int) WITH (home_column = r, home = 'eu-west')                     | 22023
+          (r text, a int) WITH (home_column = a)                                       | 42804
+          (a int) WITH (home = 'Not a region')                                         | 22023
+          (a int) WITH (history = '1m')                                                | 22023
+          (a int) WITH (consistency = session)                                         | 22023
+          (a int) WITH (residency = 'by-home:eu', copies = many)                       | 22023
+          (a int, b int, PRIMARY KEY (a, b)) WITH (partition_key = b)                  | 42P16
+          (a int, r text, PRIMARY KEY (a, r)) WITH (home_column = r, partition_key = a) | 42P16
+          """)
+  void createTable_impossibleLocality_isRefused(String definition, String state) {
+    session.run("CREATE TABLE open (id int PRIMARY KEY)");
+
+    assertThat(session.stateOf("CREATE TABLE t " + definition)).isEqualTo(state);
+    assertThat(store.tables().all()).hasSize(1);
+  }
+
+  @Test
+  void alterTable_otherHome_movesRowsAndEntries() {
+    session.run("CREATE TABLE t (id int PRIMARY KEY, a int UNIQUE); INSERT INTO t VALUES (1, 2)");
+    int oid = table("t").oid();
+
+    session.run("ALTER TABLE t SET (home = 'us-east')");
+
+    assertThat(table("t").specs()).allMatch(spec -> spec.placement().rule().equals(new HomeRule.Pinned(new Region("us-east"))));
+    assertThat(table("t").oid()).isEqualTo(oid);
+    assertThat(session.run("SELECT * FROM t WHERE a = 2")).containsExactly("1|2");
+  }
+
+  @Test
+  void alterTable_columnsAddedDroppedAndRenamed_keepsTheStoredTable() {
+    session.run("CREATE TABLE \"T\" (a int, b varchar(3))");
+    int id = table("T").spec().id();
+
+    session.run("ALTER TABLE \"T\" DROP a, ADD a text DEFAULT 'x', ALTER b TYPE varchar(9); ALTER TABLE \"T\" RENAME b TO c");
+
+    assertThat(table("T").spec().id()).isEqualTo(id);
+    assertThat(table("T").spec().name().table()).matches("t_[0-9a-f]{8}");
+    assertThat(table("T").columns()).map(Column::field).containsExactly("b", "a_2");
+  }
+
+  @Test
+  void createIndex_cancelledWhileItIsFilled_leavesNothing() {
+    session.run("CREATE TABLE t (a int); INSERT INTO t VALUES (1)");
+    TestSession other = new TestSession(store, engine);
+    List<String> seen = new ArrayList<>();
+    store.interleave(
+        () -> {
+          seen.addAll(other.run("SELECT indisvalid FROM pg_index WHERE indrelid = 't'::regclass"));
+          if (!seen.isEmpty()) {
+            session.cancel();
+          }
+        });
+
+    assertThat(session.stateOf("CREATE INDEX ON t (a)")).isEqualTo("57014");
+    assertThat(seen).containsOnly("f");
+    assertThat(store.tables().all()).hasSize(1);
+  }
+
+  @Test
+  void createIndex_droppedWhileItIsFilled_fails() {
+    session.run("CREATE TABLE t (a int); INSERT INTO t VALUES (1)");
+    TestSession other = new TestSession(store, engine);
+    store.interleave(() -> other.run("DROP INDEX IF EXISTS i"));
+
+    assertThat(session.stateOf("CREATE INDEX i ON t (a)")).isEqualTo("55000");
+    assertThat(store.tables().all()).hasSize(1);
+  }
+
+  @Test
+  void insert_hiddenTableIsGone_isRefusedUntilTheIndexIsDropped() {
+    session.run("CREATE TABLE t (a int UNIQUE); INSERT INTO t VALUES (1)");
+    store.change(new TableChange(store.tables(), List.of(), List.of(), table("t").specs().subList(1, 2)), () -> {});
+
+    assertThat(session.run("SELECT a FROM t WHERE a = 1")).containsExactly("1");
+    assertThat(session.stateOf("INSERT INTO t VALUES (1)")).isEqualTo("55000");
+    assertThat(session.stateOf("ALTER TABLE t DROP CONSTRAINT t_a_key; INSERT INTO t VALUES (1)")).isEqualTo("00000");
+  }
+
+  @Test
+  void insert_copyUnderAnotherName_leavesTheIndexOfTheOriginal() {
+    session.run("CREATE TABLE t (a int UNIQUE)");
+    create(table("t").spec().as(1, TableName.parse("copy"), LoadState.NONE));
+
+    assertThat(session.stateOf("INSERT INTO copy VALUES (1)")).isEqualTo("55000");
+    session.run("ALTER TABLE copy DROP CONSTRAINT t_a_key; INSERT INTO copy VALUES (1); INSERT INTO t VALUES (1)");
+    assertThat(table("t").indexes()).hasSize(1);
+  }
+
+  @Test
+  void update_tableWithoutColumns_keepsTheTypesOfItsFields() {
+    create(Layouts.ofSingleRow(1, TableName.parse("app.docs"), Layouts.pinned(store.region()), TableAttributes.DEFAULT));
+    String document = "{\"d\": {\"$decimal\": \"1.50\"}, \"f\": 2.0, \"m\": {\"$map\": {\"$uuid\": [null]}}, \"n\": 1}";
+
+    session.run("INSERT INTO app.docs VALUES (1, '" + document + "'); UPDATE app.docs SET doc = doc || '{\"n\": 2}'");
+
+    assertThat(session.run("TABLE app.docs")).containsExactly("1|" + document.replace("1}", "2}"));
+    assertThat(session.stateOf("INSERT INTO app.docs VALUES (2, '[]')")).isEqualTo("22023");
+    assertThat(session.stateOf("ALTER TABLE app.docs ADD CHECK (id > 0)")).isEqualTo("55000");
+  }
+
+  @Test
+  void createIndex_tableDeclaredOutsideSql_indexesIt() {
+    TableSpec empty = Layouts.ofSingleRow(1, TableName.parse("t"), Layouts.pinned(store.region()), TableAttributes.DEFAULT.transactional());
+    create(Layouts.withField(empty, Column.of("Name", Types.TEXT, 2, "Name")));
+    session.run("INSERT INTO t VALUES (1, 'a'); CREATE UNIQUE INDEX ON t (\"Name\"); CREATE TABLE c (t int REFERENCES t)");
+
+    assertThat(session.stateOf("INSERT INTO t VALUES (2, 'a')")).isEqualTo("23505");
+    assertThat(session.stateOf("INSERT INTO c VALUES (2)")).isEqualTo("23503");
+  }
+
+  private void create(TableSpec spec) {
+    store.change(new TableChange(store.tables(), List.of(spec), List.of(), List.of()), () -> {});
+  }
+
+  private Table table(String name) {
+    return (Table) Schema.of(store.tables()).relation("public", name).orElseThrow();
+  }
+}

@@ -1,0 +1,60 @@
+package dev.isochrone.sql.schema;
+
+import dev.isochrone.sql.syntax.Constraint.Action;
+import dev.isochrone.model.GoldenFile;
+
+class DefinitionCodecTest {
+  private static final Type MOOD = Types.enumeration(20_000, 20_001, "mood", List.of("ok"));
+  private static final Column ID =
+      new Column("id", Types.INT4, 1, true, Optional.of("1"), Column.Identity.ALWAYS, "id", Value.Null.NULL);
+  private static final List<ObjectDefinition> ALL =
+      Stream.of(
+              new TableDefinition(
+                  List.of(ID, Column.of("M", MOOD.array(), 3, "m").withMissing(new Value.Listing(List.of()))),
+                  3,
+                  2,
+                  List.of(
+                      new Part.Indexed(1, "i", List.of(1), true, Index.Kind.UNIQUE, List.of(3), 9),
+                      new Part.Check(2, "c", List.of(1), false, "true"),
+                      new Part.ForeignKey(3, "f", List.of(1), true, 8, List.of(2), true, Action.CASCADE, Action.SET_DEFAULT)),
+                  4),
+              new ObjectDefinition.Entries(8, true),
+              new SequenceDefinition(
+                  Types.INT2, 1, -2, -3, 4, true, new SequenceDefinition.Restart(5, 6, false), Optional.of(new SequenceDefinition.Owner(8, 1))),
+              new ObjectDefinition.Query(
+                  "TABLE t", List.of("public"), List.of(Column.of("id", Types.INT4, 1, "")),
+                  new TreeMap<>(Map.of(TableName.parse("a.t"), new ObjectDefinition.Use(2, List.of(1))))),
+              new ObjectDefinition.Labels(List.of("ok")),
+              new ObjectDefinition.Namespace())
+          .map(body -> new ObjectDefinition(7, TableName.parse("a.b"), "B", new TreeMap<>(Map.of(-1, "x")), body))
+          .toList();
+
+  @Test
+  void codec_eachKind_matchesTheGoldenFile() throws FormatException {
+    ByteReader golden = new ByteReader(GoldenFile.named("sql-definitions.hex").content());
+    for (ObjectDefinition definition : ALL) {
+      Bytes bytes = golden.bytes();
+      assertThat(DefinitionCodec.encode(definition, type -> 6).toHex()).isEqualTo(bytes.toHex());
+      assertThat(DefinitionCodec.decode(bytes, id -> MOOD)).isEqualTo(definition);
+    }
+    golden.checkEnd("golden file");
+  }
+
+  @Test
+  void schema_anyByteDamaged_neverFails() {
+    TableSpec.Placement placement =
+        new TableSpec.Placement(TableLocality.REGIONAL_BY_TABLE, new HomeRule.Pinned(new Region("eu-west")), Partitioning.HASH);
+    TableSpec spec = EntryCodec.newSpec(1, TableName.parse("a.b"), placement, TableAttributes.DEFAULT);
+    for (ObjectDefinition definition : ALL) {
+      Bytes intact = DefinitionCodec.encode(definition, type -> 6);
+      for (int at = 0; at < intact.length(); at++) {
+        for (int flipped : List.of(1, 2, 0xFF)) {
+          byte[] damaged = intact.toArray();
+          damaged[at] ^= (byte) flipped;
+          TableSpec stored = spec.with(spec.attributes().withDefinition(Bytes.wrap(damaged)));
+          assertThat(Schema.of(new StoredTables(1, List.of(stored))).hasSchema("public")).isTrue();
+        }
+      }
+    }
+  }
+}

@@ -1,0 +1,54 @@
+package dev.isochrone.sql.schema;
+
+import dev.isochrone.sql.type.Interval;
+
+class KeyValuesTest {
+  private static final List<Type> TYPES =
+      List.of(Types.INT8, Types.FLOAT4, Types.FLOAT8, Types.NUMERIC, Types.TEXT, Types.BPCHAR, Types.UUID, Types.DATE, Types.TIME, Types.TIMESTAMP, Types.TIMESTAMPTZ, Types.INTERVAL);
+
+  @ForSeeds(20)
+  void encode_randomValues_sortLikeTheirType(long seed) {
+    Random random = new Random(seed);
+    for (Type type : TYPES) {
+      List<Object> values = Stream.generate(() -> value(type, random)).limit(25).toList();
+      for (List<Object> pair : Lists.cartesianProduct(values, values)) {
+        assertThat(Integer.signum(bytes(type, pair.get(0)).compareTo(bytes(type, pair.get(1)))))
+            .as("%s %s", type, pair)
+            .isEqualTo(Integer.signum(type.compare(pair.get(0), pair.get(1))));
+      }
+      values.forEach(value -> assertThat(StoredValues.decode(type, StoredValues.encode(value))).isEqualTo(value));
+    }
+  }
+
+  private static Bytes bytes(Type type, Object value) {
+    return KeyTuple.encode(Key.of(KeyValues.encode(type, value)));
+  }
+
+  private static Object value(Type type, Random random) {
+    long number = random.nextBoolean() ? random.nextInt(5) - 2 : random.nextLong() >> random.nextInt(64);
+    Instant at = Instant.EPOCH.plus(number >> 8, ChronoUnit.MICROS);
+    return switch (type.name()) {
+      case "int8" -> number;
+      case "float4" -> (float) floating(random, number);
+      case "float8" -> floating(random, number);
+      case "numeric" -> BigDecimal.valueOf(number, random.nextInt(4)).setScale(4 + random.nextInt(3));
+      case "uuid" -> new UUID(number, random.nextLong());
+      case "date" -> oneOf(random, LocalDate.MIN, LocalDate.MAX, LocalDate.ofEpochDay(number % 2_000_000));
+      case "time" -> oneOf(random, LocalTime.MIN, LocalTime.MAX, LocalTime.ofInstant(at, ZoneOffset.UTC));
+      case "timestamp" -> oneOf(random, LocalDateTime.MIN, LocalDateTime.MAX, LocalDateTime.ofInstant(at, ZoneOffset.UTC));
+      case "timestamptz" -> oneOf(random, Instant.MIN, Instant.MAX, at);
+      case "interval" -> new Interval(random.nextInt(3) - 1, 30 * (random.nextInt(3) - 1), number);
+      default ->
+          Stream.generate(() -> oneOf(random, " ", "\t", "a", "\uFFFD", "\uD83D\uDE00")).limit(random.nextInt(4)).collect(Collectors.joining());
+    };
+  }
+
+  private static double floating(Random random, long number) {
+    return oneOf(random, Double.NaN, -0.0, 0.0, number / 0.0, number / 7.0, number * Double.MIN_VALUE);
+  }
+
+  @SafeVarargs
+  private static <T> T oneOf(Random random, T... choices) {
+    return choices[random.nextInt(choices.length)];
+  }
+}

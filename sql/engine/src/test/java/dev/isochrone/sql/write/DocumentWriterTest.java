@@ -1,0 +1,69 @@
+package dev.isochrone.sql.write;
+
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
+import dev.isochrone.sql.session.Engine;
+
+class DocumentWriterTest {
+  private final MemoryStore store = new MemoryStore();
+  private final Engine engine = TestSession.node(1);
+  private final TestSession session = new TestSession(store, engine);
+
+  @BeforeEach
+  void createTables() {
+    session.run(
+        """
+        CREATE TABLE t (id smallint PRIMARY KEY, name varchar(3) UNIQUE, n numeric(4,1) DEFAULT 2 CHECK (n > 0), j jsonb, a int[]);
+        CREATE TABLE c (t int REFERENCES t ON DELETE CASCADE);
+        INSERT INTO t VALUES (1, 'a'); INSERT INTO c VALUES (1)
+        """);
+  }
+
+  static Stream<Arguments> invalid() {
+    return Stream.of(
+        Arguments.of(2, Map.of("name", "a"), "23505"),
+        Arguments.of(2, Map.of("name", "long"), "22001"),
+        Arguments.of(2, Map.of("name", "\0"), "22021"),
+        Arguments.of(40_000, Map.of(), "22003"),
+        Arguments.of(2, Map.of("n", BigDecimal.ZERO), "23514"),
+        Arguments.of(2, Map.of("n", "1"), "42804"),
+        Arguments.of(2, Map.of("j", "{"), "22P02"),
+        Arguments.of(2, Map.of("a", List.of("x")), "42804"),
+        Arguments.of(2, Map.of("a", List.of(1L << 40)), "22003"));
+  }
+
+  @ParameterizedTest
+  @MethodSource("invalid")
+  void put_invalidRow_isRefused(int id, Map<String, ?> fields, String state) {
+    SqlException error = catchThrowableOfType(SqlException.class, () -> run(writer -> writer.put(spec(), Key.of(id), Document.of(fields))));
+
+    assertThat(error.state().code()).isEqualTo(state);
+  }
+
+  @Test
+  void put_validRows_getDefaultsAndEntries() {
+    run(writer -> writer.put(spec(), Key.of(1), Document.of(Map.of("name", "b", "n", new BigDecimal("1.25")))));
+    run(writer -> writer.put(spec(), Key.of(2), Document.of(Map.of("name", "a"))));
+
+    assertThat(session.run("SELECT id, name, n FROM t ORDER BY id")).containsExactly("1|b|1.3", "2|a|2.0");
+    run(writer -> assertThat(writer.lookup(spec(), "t_name_key", List.of(KeyPart.of("a")))).toIterable().map(StoreTransaction.Row::key).containsExactly(Key.of(2)));
+  }
+
+  @Test
+  void delete_parent_cascades() {
+    run(writer -> writer.delete(spec(), Key.of(1)));
+
+    assertThat(session.run("TABLE c")).isEmpty();
+  }
+
+  private TableSpec spec() {
+    return Schema.of(store.tables()).relation("public", "t").orElseThrow().spec();
+  }
+
+  private void run(Consumer<DocumentWriter> request) {
+    StoreTransaction transaction = SessionTransaction.beginOwn(store, WriteConcern.HOME, () -> {});
+    DocumentWriter writer = new DocumentWriter(engine.library(), engine.context(store, transaction));
+    request.accept(writer);
+    writer.finish();
+    transaction.commit();
+  }
+}

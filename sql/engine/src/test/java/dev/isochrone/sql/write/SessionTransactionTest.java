@@ -1,0 +1,52 @@
+package dev.isochrone.sql.write;
+
+import dev.isochrone.sql.session.Engine;
+
+class SessionTransactionTest {
+  /** With its index entries, a table of so many rows is too large for a transaction. */
+  private static final String FILL = "INSERT INTO t SELECT n, n, n FROM generate_series(1, 45000) n";
+
+  private final MemoryStore store = new MemoryStore();
+  private final Engine engine = TestSession.node(1);
+  private final TestSession session = new TestSession(store, engine);
+  private final TestSession other = new TestSession(store, engine);
+
+  @BeforeEach
+  void createTables() {
+    session.run("CREATE TABLE t (id int PRIMARY KEY, a int UNIQUE, up int REFERENCES t); CREATE INDEX ON t (up)");
+    session.run("CREATE TABLE log (n int)");
+  }
+
+  @Test
+  void commit_truncatedTableFilledBeyondTheLimit_replacesItsRowsAtOnce() {
+    session.run("INSERT INTO t VALUES (0, 0, 0); BEGIN; TRUNCATE t; " + FILL);
+    assertThat(other.run("SELECT id FROM t")).containsExactly("0");
+    session.run("COMMIT");
+    assertThat(other.run("SELECT count(*), min(id) FROM t")).containsExactly("45000|1");
+    assertThat(other.run("SELECT id FROM t WHERE a = 7 UNION ALL SELECT id FROM t WHERE up = 44000")).containsExactly("7", "44000");
+
+    for (String refused : List.of("INSERT INTO log VALUES (1)", "INSERT INTO t VALUES (1); TABLE t", "SAVEPOINT s; ROLLBACK TO s")) {
+      assertThat(session.stateOf("BEGIN; TRUNCATE t; " + refused)).isEqualTo("0A000");
+      session.run("ROLLBACK");
+    }
+    assertThat(session.stateOf("BEGIN; TRUNCATE t; INSERT INTO t VALUES (1, 1), (2, 1)")).isEqualTo("23505");
+    assertThat(session.stateOf("ROLLBACK; BEGIN; TRUNCATE t; INSERT INTO t VALUES (1, 1, 2)")).isEqualTo("23503");
+    assertThat(session.run("ROLLBACK; SELECT count(*) FROM t")).containsExactly("45000");
+    assertThat(session.run("TRUNCATE t; SELECT count(*) FROM t")).containsExactly("0");
+  }
+
+  @Test
+  @Tag("full")
+  void insert_beyondTheLimitIntoAnEmptyTable_becomesALoad() {
+    assertThat(session.run(FILL + "; SELECT count(*) FROM t")).containsExactly("45000");
+  }
+
+  @Test
+  @Tag("full")
+  void insert_beyondTheLimitAfterATruncateWasRolledBack_keepsTheOldRows() {
+    session.run("INSERT INTO t VALUES (0, 0, 0); BEGIN; SAVEPOINT s; TRUNCATE t; ROLLBACK TO s");
+
+    assertThat(session.stateOf(FILL)).isEqualTo("54000");
+    assertThat(session.run("ROLLBACK; SELECT id FROM t")).containsExactly("0");
+  }
+}

@@ -1,0 +1,89 @@
+package dev.isochrone.sql.write;
+
+import dev.isochrone.sql.session.Client;
+import dev.isochrone.sql.session.Engine;
+import dev.isochrone.sql.session.Formats;
+import dev.isochrone.sql.session.Session;
+import com.google.common.base.Ticker;
+
+/** A session without a connection. It returns each row as its values, joined by bars. */
+public final class TestSession implements Client {
+  private final Session session;
+  private final List<String> rows = new ArrayList<>();
+  private final List<String> notices = new ArrayList<>();
+
+  public TestSession(Store store, Engine engine) {
+    session = new Session(store, engine, "test", Map.of(), this);
+  }
+
+  /** What the sessions of one node share. */
+  public static Engine node(long seed) {
+    return new Engine(() -> 0, Ticker.systemTicker(), new Random(seed)::nextLong);
+  }
+
+  /** Runs each statement by itself, and returns the rows of the last one. */
+  @CanIgnoreReturnValue
+  public List<String> run(String text) {
+    for (Statement statement : Parser.parse(text)) {
+      rows.clear();
+      session.beginRequest();
+      try {
+        session.execute(session.open(statement, text), Long.MAX_VALUE, /* isLast= */ true);
+      } catch (SqlException e) {
+        session.fail();
+        session.sync();
+        throw e;
+      }
+    }
+    return List.copyOf(rows);
+  }
+
+  /** The SQLSTATE of the first statement that fails, or 00000. */
+  public String stateOf(String text) {
+    try {
+      run(text);
+      return SqlState.SUCCESSFUL_COMPLETION.code();
+    } catch (SqlException e) {
+      return e.state().code();
+    }
+  }
+
+  public List<String> notices() {
+    return notices;
+  }
+
+  public void cancel() {
+    session.interrupt(SqlState.QUERY_CANCELED.error("cancelled"));
+  }
+
+  @Override
+  public void row(@Nullable Object[] row, List<ResultColumn> columns, Formats formats, Environment environment) {
+    StringJoiner text = new StringJoiner("|");
+    for (int i = 0; i < columns.size(); i++) {
+      text.add(row[i] == null ? "NULL" : columns.get(i).type().format(row[i], environment));
+    }
+    rows.add(text.toString());
+  }
+
+  @Override
+  public void notice(SqlException notice, boolean isWarning) {
+    notices.add(notice.getMessage());
+  }
+
+  @Override
+  public void beginCopyIn(boolean isBinary, int columns) {}
+
+  @Override
+  public Optional<byte[]> readCopyData() {
+    return Optional.empty();
+  }
+
+  @Override
+  public void beginCopyOut(boolean isBinary, int columns) {}
+
+  @Override
+  public void writeCopyData(byte[] data) {}
+
+  @Override
+  public void endCopyOut() {}
+}
