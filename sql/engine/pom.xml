@@ -32,6 +32,11 @@
       <artifactId>isochrone-data-model</artifactId>
       <type>test-jar</type>
     </dependency>
+    <dependency>
+      <groupId>org.awaitility</groupId>
+      <artifactId>awaitility</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>

@@ -276,13 +276,15 @@ COMMENT ON TABLE t IS 'table';
 --> COMMENT
 COMMENT ON COLUMN seen.k IS 'column';
 --> COMMENT
-COMMENT ON INDEX "My App".t_pkey IS 'index';
+CREATE INDEX ON "My App".t (k);
+--> CREATE INDEX
+COMMENT ON INDEX "My App".t_k_idx IS 'index';
 --> COMMENT
 COMMENT ON SCHEMA "default" IS 'schema';
 --> COMMENT
 COMMENT ON COLUMN t.none IS 'x';
 --> ERROR 42703
-SELECT obj_description('t'::regclass, 'pg_class'), col_description('seen'::regclass, 2), obj_description('"My App".t_pkey'::regclass, 'pg_class');
+SELECT obj_description('t'::regclass, 'pg_class'), col_description('seen'::regclass, 2), obj_description('"My App".t_k_idx'::regclass, 'pg_class');
 --> obj_description text | col_description text | obj_description text
 --> table | column | index
 DROP SCHEMA "My App";

@@ -254,7 +254,7 @@ final class Alterations {
       throw SqlException.notSupported("changing the residency of a table")
           .withHint("Use \"isochrone table relocate\".");
     } else if (options.hasPlacement()) {
-      Constraints.checkTransactional(table);
+      Edit.checkTransactional(table.spec());
       int named = options.partitionKeyColumns(table, table.primary().definition().columns());
       int partitionKeyColumns =
           named > 0 || options.has("home_column") ? named : table.spec().partitionKeyColumns();

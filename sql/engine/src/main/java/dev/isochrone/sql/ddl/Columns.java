@@ -120,7 +120,6 @@ final class Columns {
     } else if (table.columns().stream().anyMatch(column -> column.field().isEmpty())) {
       throw SqlException.notSupported("adding a column to a table that stores whole documents");
     }
-    Constraints.checkTransactional(table);
     Type type = edit.resolver().type(written.type());
     Column plain =
         next(table.definition(), written.name(), type, field -> Layouts.isFieldUsed(table, field));
@@ -171,7 +170,6 @@ final class Columns {
   static void setDefault(Edit edit, Table table, Alteration.SetDefault set) {
     Column column = get(table, set.column());
     checkNoIdentity(table, column);
-    Constraints.checkTransactional(table);
     Optional<String> text =
         set.value().flatMap(value -> StoredTexts.ofDefault(edit, table, column, value.expr()));
     edit.change(table, each -> each.with(column.withDefault(text)));
@@ -188,7 +186,6 @@ final class Columns {
   static void setNotNull(Edit edit, Table table, String name) {
     Column column = get(table, name);
     if (!column.isNotNull()) {
-      Constraints.checkTransactional(table);
       Part check =
           new Part.Check(
               table.definition().freePartNumber(),
@@ -215,7 +212,6 @@ final class Columns {
     Column old = get(table, set.column());
     Type type = edit.resolver().type(set.type());
     checkStorable(old.name(), type);
-    Constraints.checkTransactional(table);
     Optional<Cast> cast = Casts.find(old.type(), type, Casts.Use.ASSIGNMENT);
     if (set.using().isEmpty() && cast.isEmpty()) {
       throw SqlState.DATATYPE_MISMATCH

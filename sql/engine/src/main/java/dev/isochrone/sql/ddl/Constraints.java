@@ -42,17 +42,8 @@ final class Constraints {
     }
   }
 
-  static void checkTransactional(Table table) {
-    if (!table.spec().attributes().isTransactional()) {
-      throw SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE
-          .error("table \"%s\" is not transactional", table.name())
-          .withHint("Run \"isochrone table alter " + table.spec().name() + " --transactional\".");
-    }
-  }
-
   /** Expiry and erasure remove rows without regard to indexes and foreign keys. */
   static void checkLinkable(Edit edit, Table table) {
-    checkTransactional(table);
     if (!table.spec().attributes().ttl().isNone()
         || (!edit.draft().isNew(table.spec()) && edit.store().hasSubjects(table.spec()))) {
       throw SqlException.notSupported(
@@ -63,7 +54,6 @@ final class Constraints {
   }
 
   static void addCheck(Edit edit, Table table, Constraint.Check check) {
-    checkTransactional(table);
     RowExpression condition = StoredTexts.ofCheck(edit, table, check.condition().expr());
     List<Column> columns = condition.columns().stream().map(table.columns()::get).toList();
     List<String> named = columns.size() == 1 ? List.of(columns.get(0).name()) : List.of();

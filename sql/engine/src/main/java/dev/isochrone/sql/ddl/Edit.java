@@ -173,21 +173,45 @@ final class Edit {
         Layouts.ofSingleRow(draft.newTableId(), stored, here, TableAttributes.DEFAULT), name, body);
   }
 
-  /** Stores a definition. One that was only derived from its table gets an id. */
+  /** Stores a definition. It gets an id of its own if it was derived from its table, or copied. */
   void put(TableSpec spec, ObjectDefinition definition) {
     boolean isCopy = !definition.storedName().equals(spec.name());
     long id = definition.id() == 0 || isCopy ? editor.context().random() | 1 : definition.id();
     String name = isCopy ? spec.name().table() : definition.name();
     ObjectDefinition.Body body = definition.body();
-    if (isCopy && body instanceof TableDefinition table) {
-      // Its indexes and foreign keys are those of the original.
-      for (Part part : table.parts()) {
-        boolean isOwn =
-            part instanceof Part.Check || (part instanceof Part.Indexed index && index.isKey());
-        body = isOwn ? body : ((TableDefinition) body).without(part);
-      }
+    if (body instanceof TableDefinition table) {
+      checkTransactional(spec);
+      body = isCopy ? withoutLinks(table) : table;
     }
     draft.put(spec, new ObjectDefinition(id, spec.name(), name, definition.comments(), body));
+  }
+
+  /** The indexes and foreign keys in a copied definition belong to the original. */
+  private static TableDefinition withoutLinks(TableDefinition copied) {
+    TableDefinition own = copied;
+    for (Part part : copied.parts()) {
+      if (part instanceof Part.ForeignKey
+          || (part instanceof Part.Indexed index && !index.isKey())) {
+        own = own.without(part);
+      }
+    }
+    return own;
+  }
+
+  static void checkTransactional(TableSpec table) {
+    if (!table.attributes().isTransactional()) {
+      throw SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE
+          .error("SQL can't change the definition of %s, which is not transactional", table.name())
+          .withHint("Run \"isochrone table alter " + table.name() + " --transactional\".");
+    }
+  }
+
+  /** Makes sure that a table has an id by which other definitions can refer to it. */
+  Table adopt(Table table) {
+    return schema()
+        .table(table.id())
+        .filter(found -> found.oid() == table.oid())
+        .orElseGet(() -> change(table, same -> same));
   }
 
   void put(SqlObject object, ObjectDefinition.Body body) {

@@ -169,7 +169,7 @@ final class Indexes {
           .error("index \"%s\" would store its values unencrypted", part.name())
           .withHint("To accept that, add WITH (plain_keys) or SET isochrone.plain_keys = on.");
     }
-    Table table = edit.change(before, same -> same);
+    Table table = edit.adopt(before);
     TableName stored =
         edit.storedName(
             table.schema(),

@@ -204,7 +204,6 @@ final class Removal {
       throw SqlException.notSupported(
           "dropping a column that decides the home or expiry of rows, or holds their documents");
     }
-    Constraints.checkTransactional(table);
     Views.using(edit, table, column).forEach(view -> dropDependent(view, cause));
     for (Reference reference : edit.schema().referencesTo(edit.current(table))) {
       if (reference.key().parentColumns().contains(column.number())) {

@@ -55,9 +55,7 @@ final class Renames {
   private static void rename(Edit edit, SqlObject object, String newName, String wanted) {
     TableSpec old = object.spec();
     TableSpec spec = old.as(old.id(), edit.storedName(object.schema(), wanted), old.load());
-    if (object.definition().id() == 0 && !old.attributes().isTransactional()) {
-      throw SqlException.notSupported("renaming a table that is not transactional");
-    }
+
     edit.put(old, object.definition());
     edit.put(
         spec,
@@ -91,7 +89,6 @@ final class Renames {
           view.object(),
           new ObjectDefinition.Query(query.text(), query.searchPath(), changed, query.uses()));
     } else if (relation instanceof Table table) {
-      Constraints.checkTransactional(table);
       StoredTexts.renameColumn(
           edit, edit.change(table, each -> each.with(renamed)), column, rename.newName());
     }
@@ -114,7 +111,6 @@ final class Renames {
   }
 
   private static void part(Edit edit, Table table, Part part, String newName) {
-    Constraints.checkTransactional(table);
     Constraints.checkFree(table, newName);
     edit.change(table, each -> each.with(part.with(newName, part.isValid())));
   }

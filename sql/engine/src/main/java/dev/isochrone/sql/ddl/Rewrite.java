@@ -47,7 +47,6 @@ record Rewrite(Table before, Consumer<@Nullable Object[]> conversion) {
       TableDefinition definition,
       Placement placement,
       int partitionKeyColumns) {
-    Constraints.checkTransactional(table);
     if (edit.store().hasSubjects(table.spec())) {
       throw SqlException.notSupported("rewriting a table that has subjects");
     }

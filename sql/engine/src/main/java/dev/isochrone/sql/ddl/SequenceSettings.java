@@ -183,9 +183,7 @@ final class SequenceSettings {
       throw SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE.error(
           "sequence must be in same schema as table it is linked to");
     }
-    Constraints.checkTransactional(table);
     int column = Columns.get(table, parts.get(0)).number();
-    long id = table.id() == 0 ? edit.change(table, same -> same).id() : table.id();
-    return definition.ownedBy(Optional.of(new Owner(id, column)));
+    return definition.ownedBy(Optional.of(new Owner(edit.adopt(table).id(), column)));
   }
 }

@@ -199,8 +199,8 @@ final class DefinitionCodec {
       TableDefinition table =
           new TableDefinition(
               in.list(1, same -> column()),
-              in.u32(),
-              in.u32(),
+              in.nonNegativeInt("last number"),
+              in.nonNegativeInt("known fields"),
               in.list(1, same -> part()),
               in.u32());
       List<Integer> numbers = table.columns().stream().map(Column::number).toList();

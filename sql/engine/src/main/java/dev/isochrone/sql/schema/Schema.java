@@ -287,7 +287,7 @@ public final class Schema {
   }
 
   /** The bytes of a definition whose enum types are in this schema. */
-  public Bytes encode(ObjectDefinition definition) {
+  Bytes encode(ObjectDefinition definition) {
     Map<Integer, Long> ids = new HashMap<>();
     enumerations.forEach(each -> ids.put(each.type().oid(), each.object().definition().id()));
     return DefinitionCodec.encode(definition, type -> requireNonNull(ids.get(type.oid())));

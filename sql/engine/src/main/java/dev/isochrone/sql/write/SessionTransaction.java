@@ -45,7 +45,7 @@ import org.jspecify.annotations.Nullable;
 public final class SessionTransaction implements StoreTransaction {
   // Somewhat below the limits of a transaction: docs/transactions.md.
   private static final int ROWS_MAX = 120_000;
-  private static final long BYTES_MAX = 24 << 20;
+  private static final long BYTES_MAX = 28 << 20;
   private static final int KEY_BYTES_ESTIMATE = 64;
 
   /** A deleted row counts twice: it is also validated. */
@@ -67,6 +67,7 @@ public final class SessionTransaction implements StoreTransaction {
   /** Whether the load has rows. Until then, its tables can be read. */
   private boolean isFilled;
 
+  private boolean hasTriedLoad;
   private long rows;
   private long bytes;
 
@@ -110,7 +111,8 @@ public final class SessionTransaction implements StoreTransaction {
     List<TableSpec> specs = tables.stream().flatMap(table -> table.specs().stream()).toList();
     boolean canDelete = specs.stream().allMatch(spec -> spec.attributes().isTransactional());
     if (!canDelete || hasMoreRowsThan(specs, TRUNCATED_ROWS_MAX)) {
-      if (tryLoad(schema, tables)) {
+      load = beginLoad(schema, tables);
+      if (load != null) {
         return;
       } else if (!canDelete) {
         throw SqlException.notSupported(
@@ -140,14 +142,13 @@ public final class SessionTransaction implements StoreTransaction {
    * Returns the load that takes so many new rows of a table, if they don't go to the transaction.
    */
   Optional<TableLoad> loadFor(Schema schema, Table table, int count) {
-    if (load == null
-        && (rows + (long) count * table.specs().size() > ROWS_MAX || bytes > BYTES_MAX)) {
+    long rowsAfter = rows + (long) count * table.specs().size();
+    if (!hasTriedLoad
+        && (rowsAfter > ROWS_MAX || bytes / Math.max(1, rows) * rowsAfter > BYTES_MAX)) {
       held.add(table.spec().id());
-      if (!tryLoad(schema, Set.of())) {
-        // The store refuses the transaction when it reaches the limit.
-        rows = Long.MIN_VALUE;
-        bytes = Long.MIN_VALUE;
-      }
+      // Without a load, the store refuses the transaction when it reaches the limit.
+      hasTriedLoad = true;
+      load = load == null ? beginLoad(schema, Set.of()) : load;
     }
     if (load != null && !load.has(table.spec())) {
       throw refusal("writing table \"" + table.name() + "\"");
@@ -156,8 +157,8 @@ public final class SessionTransaction implements StoreTransaction {
     return Optional.ofNullable(load);
   }
 
-  /** Turns the transaction into a load, if that is atomic. */
-  private boolean tryLoad(Schema schema, Set<Table> emptied) {
+  /** Moves the rows so far into a load; null if its commit would not be that of the transaction. */
+  private @Nullable TableLoad beginLoad(Schema schema, Set<Table> emptied) {
     List<Table> kept =
         schema.tables().stream()
             .filter(table -> held.contains(table.spec().id()) && !emptied.contains(table))
@@ -173,7 +174,7 @@ public final class SessionTransaction implements StoreTransaction {
             .flatMap(table -> schema.referencesFrom(table).stream())
             .anyMatch(each -> !all.contains(each.parent()));
     if (!ids.containsAll(held) || hasOutsideParent || !areEmpty(kept)) {
-      return false;
+      return null;
     }
     Map<Integer, List<Row>> written = new HashMap<>();
     kept.stream()
@@ -182,12 +183,13 @@ public final class SessionTransaction implements StoreTransaction {
             spec ->
                 written.put(
                     spec.id(), Lists.newArrayList(inner.scan(spec, ScanRange.ALL, Guard.NONE))));
-    begin(new TableLoad(store, schema.stored(), all, checkCancelled), kept, written);
+    TableLoad begun = new TableLoad(store, schema.stored(), all, checkCancelled);
+    fill(begun, kept, written);
     held.addAll(ids);
-    return true;
+    return begun;
   }
 
-  private void begin(TableLoad begun, List<Table> kept, Map<Integer, List<Row>> written) {
+  private void fill(TableLoad begun, List<Table> kept, Map<Integer, List<Row>> written) {
     try {
       if (!areEmpty(kept)) {
         throw SqlState.SERIALIZATION_FAILURE.error(
@@ -197,7 +199,6 @@ public final class SessionTransaction implements StoreTransaction {
           (id, all) -> Lists.partition(all, COPIED_ROWS_MAX).forEach(part -> begun.copy(id, part)));
       isFilled = written.values().stream().anyMatch(all -> !all.isEmpty());
 
-      load = begun;
     } catch (RuntimeException e) {
       begun.close();
       inner.rollBack();

@@ -1,7 +1,31 @@
 package dev.isochrone.sql.ddl;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.isochrone.model.Region;
+import dev.isochrone.model.request.ReadLevel;
+import dev.isochrone.model.table.DomainName;
+import dev.isochrone.model.table.HomeRule;
+import dev.isochrone.model.table.Links;
+import dev.isochrone.model.table.LoadState;
+import dev.isochrone.model.table.TableAttributes;
+import dev.isochrone.model.table.TableName;
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.sql.schema.Column;
+import dev.isochrone.sql.schema.Schema;
+import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.session.Engine;
+import dev.isochrone.sql.store.MemoryStore;
+import dev.isochrone.sql.store.TableChange;
+import dev.isochrone.sql.type.Types;
 import dev.isochrone.sql.write.TestSession;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** What PostgreSQL can't be the oracle of. The case files have the rest. */
 class DefinitionsTest {
@@ -18,14 +42,22 @@ class DefinitionsTest {
         """);
 
     List<TableSpec> specs = table("t").specs();
-    assertThat(specs).map(spec -> spec.placement().rule())
-        .containsExactly(new HomeRule.ByRegionColumn("region"), new HomeRule.Pinned(store.region()), new HomeRule.ByRegionColumn("region"));
-    assertThat(specs).allMatch(spec -> spec.placement().domains().equals(Set.of(new DomainName("eu"))));
+    assertThat(specs)
+        .map(spec -> spec.placement().rule())
+        .containsExactly(
+            new HomeRule.ByRegionColumn("region"),
+            new HomeRule.Pinned(store.region()),
+            new HomeRule.ByRegionColumn("region"));
+    assertThat(specs)
+        .allMatch(spec -> spec.placement().domains().equals(Set.of(new DomainName("eu"))));
     assertThat(specs).allMatch(spec -> spec.attributes().history().equals(Duration.ofHours(2)));
     assertThat(specs.get(0).partitionKeyColumns()).isEqualTo(2);
     assertThat(specs.get(0).placement().reads()).isEqualTo(ReadLevel.EVENTUAL);
     assertThat(specs.get(1).attributes().links()).isEqualTo(Links.index(TableName.parse("t")));
-    assertThat(session.notices()).singleElement().asString().contains("t_mail_key", "cross regions");
+    assertThat(session.notices())
+        .singleElement()
+        .asString()
+        .contains("t_mail_key", "cross regions");
   }
 
   @ParameterizedTest
@@ -59,7 +91,9 @@ class DefinitionsTest {
 
     session.run("ALTER TABLE t SET (home = 'us-east')");
 
-    assertThat(table("t").specs()).allMatch(spec -> spec.placement().rule().equals(new HomeRule.Pinned(new Region("us-east"))));
+    assertThat(table("t").specs())
+        .allMatch(
+            spec -> spec.placement().rule().equals(new HomeRule.Pinned(new Region("us-east"))));
     assertThat(table("t").oid()).isEqualTo(oid);
     assertThat(session.run("SELECT * FROM t WHERE a = 2")).containsExactly("1|2");
   }
@@ -69,7 +103,8 @@ class DefinitionsTest {
     session.run("CREATE TABLE \"T\" (a int, b varchar(3))");
     int id = table("T").spec().id();
 
-    session.run("ALTER TABLE \"T\" DROP a, ADD a text DEFAULT 'x', ALTER b TYPE varchar(9); ALTER TABLE \"T\" RENAME b TO c");
+    session.run(
+        "ALTER TABLE \"T\" DROP a, ADD a text DEFAULT 'x', ALTER b TYPE varchar(9); ALTER TABLE \"T\" RENAME b TO c");
 
     assertThat(table("T").spec().id()).isEqualTo(id);
     assertThat(table("T").spec().name().table()).matches("t_[0-9a-f]{8}");
@@ -107,11 +142,14 @@ class DefinitionsTest {
   @Test
   void insert_hiddenTableIsGone_isRefusedUntilTheIndexIsDropped() {
     session.run("CREATE TABLE t (a int UNIQUE); INSERT INTO t VALUES (1)");
-    store.change(new TableChange(store.tables(), List.of(), List.of(), table("t").specs().subList(1, 2)), () -> {});
+    store.change(
+        new TableChange(store.tables(), List.of(), List.of(), table("t").specs().subList(1, 2)),
+        () -> {});
 
     assertThat(session.run("SELECT a FROM t WHERE a = 1")).containsExactly("1");
     assertThat(session.stateOf("INSERT INTO t VALUES (1)")).isEqualTo("55000");
-    assertThat(session.stateOf("ALTER TABLE t DROP CONSTRAINT t_a_key; INSERT INTO t VALUES (1)")).isEqualTo("00000");
+    assertThat(session.stateOf("ALTER TABLE t DROP CONSTRAINT t_a_key; INSERT INTO t VALUES (1)"))
+        .isEqualTo("00000");
   }
 
   @Test
@@ -120,16 +158,26 @@ class DefinitionsTest {
     create(table("t").spec().as(1, TableName.parse("copy"), LoadState.NONE));
 
     assertThat(session.stateOf("INSERT INTO copy VALUES (1)")).isEqualTo("55000");
-    session.run("ALTER TABLE copy DROP CONSTRAINT t_a_key; INSERT INTO copy VALUES (1); INSERT INTO t VALUES (1)");
+    session.run(
+        "ALTER TABLE copy DROP CONSTRAINT t_a_key; INSERT INTO copy VALUES (1); INSERT INTO t VALUES (1)");
     assertThat(table("t").indexes()).hasSize(1);
   }
 
   @Test
   void update_tableWithoutColumns_keepsTheTypesOfItsFields() {
-    create(Layouts.ofSingleRow(1, TableName.parse("app.docs"), Layouts.pinned(store.region()), TableAttributes.DEFAULT));
-    String document = "{\"d\": {\"$decimal\": \"1.50\"}, \"f\": 2.0, \"m\": {\"$map\": {\"$uuid\": [null]}}, \"n\": 1}";
+    create(
+        Layouts.ofSingleRow(
+            1,
+            TableName.parse("app.docs"),
+            Layouts.pinned(store.region()),
+            TableAttributes.DEFAULT));
+    String document =
+        "{\"d\": {\"$decimal\": \"1.50\"}, \"f\": 2.0, \"m\": {\"$map\": {\"$uuid\": [null]}}, \"n\": 1}";
 
-    session.run("INSERT INTO app.docs VALUES (1, '" + document + "'); UPDATE app.docs SET doc = doc || '{\"n\": 2}'");
+    session.run(
+        "INSERT INTO app.docs VALUES (1, '"
+            + document
+            + "'); UPDATE app.docs SET doc = doc || '{\"n\": 2}'");
 
     assertThat(session.run("TABLE app.docs")).containsExactly("1|" + document.replace("1}", "2}"));
     assertThat(session.stateOf("INSERT INTO app.docs VALUES (2, '[]')")).isEqualTo("22023");
@@ -138,9 +186,15 @@ class DefinitionsTest {
 
   @Test
   void createIndex_tableDeclaredOutsideSql_indexesIt() {
-    TableSpec empty = Layouts.ofSingleRow(1, TableName.parse("t"), Layouts.pinned(store.region()), TableAttributes.DEFAULT.transactional());
+    TableSpec empty =
+        Layouts.ofSingleRow(
+            1,
+            TableName.parse("t"),
+            Layouts.pinned(store.region()),
+            TableAttributes.DEFAULT.transactional());
     create(Layouts.withField(empty, Column.of("Name", Types.TEXT, 2, "Name")));
-    session.run("INSERT INTO t VALUES (1, 'a'); CREATE UNIQUE INDEX ON t (\"Name\"); CREATE TABLE c (t int REFERENCES t)");
+    session.run(
+        "INSERT INTO t VALUES (1, 'a'); CREATE UNIQUE INDEX ON t (\"Name\"); CREATE TABLE c (t int REFERENCES t)");
 
     assertThat(session.stateOf("INSERT INTO t VALUES (2, 'a')")).isEqualTo("23505");
     assertThat(session.stateOf("INSERT INTO c VALUES (2)")).isEqualTo("23503");

@@ -1,32 +1,87 @@
 package dev.isochrone.sql.schema;
 
-import dev.isochrone.sql.syntax.Constraint.Action;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.isochrone.model.GoldenFile;
+import dev.isochrone.model.Region;
+import dev.isochrone.model.bytes.ByteReader;
+import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.model.bytes.FormatException;
+import dev.isochrone.model.document.Value;
+import dev.isochrone.model.table.HomeRule;
+import dev.isochrone.model.table.Partitioning;
+import dev.isochrone.model.table.TableAttributes;
+import dev.isochrone.model.table.TableLocality;
+import dev.isochrone.model.table.TableName;
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.sql.store.StoredTables;
+import dev.isochrone.sql.syntax.Constraint.Action;
+import dev.isochrone.sql.type.Type;
+import dev.isochrone.sql.type.Types;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 
 class DefinitionCodecTest {
   private static final Type MOOD = Types.enumeration(20_000, 20_001, "mood", List.of("ok"));
   private static final Column ID =
-      new Column("id", Types.INT4, 1, true, Optional.of("1"), Column.Identity.ALWAYS, "id", Value.Null.NULL);
+      new Column(
+          "id",
+          Types.INT4,
+          1,
+          true,
+          Optional.of("1"),
+          Column.Identity.ALWAYS,
+          "id",
+          Value.Null.NULL);
   private static final List<ObjectDefinition> ALL =
       Stream.of(
               new TableDefinition(
-                  List.of(ID, Column.of("M", MOOD.array(), 3, "m").withMissing(new Value.Listing(List.of()))),
+                  List.of(
+                      ID,
+                      Column.of("M", MOOD.array(), 3, "m")
+                          .withMissing(new Value.Listing(List.of()))),
                   3,
                   2,
                   List.of(
                       new Part.Indexed(1, "i", List.of(1), true, Index.Kind.UNIQUE, List.of(3), 9),
                       new Part.Check(2, "c", List.of(1), false, "true"),
-                      new Part.ForeignKey(3, "f", List.of(1), true, 8, List.of(2), true, Action.CASCADE, Action.SET_DEFAULT)),
+                      new Part.ForeignKey(
+                          3,
+                          "f",
+                          List.of(1),
+                          true,
+                          8,
+                          List.of(2),
+                          true,
+                          Action.CASCADE,
+                          Action.SET_DEFAULT)),
                   4),
               new ObjectDefinition.Entries(8, true),
               new SequenceDefinition(
-                  Types.INT2, 1, -2, -3, 4, true, new SequenceDefinition.Restart(5, 6, false), Optional.of(new SequenceDefinition.Owner(8, 1))),
+                  Types.INT2,
+                  1,
+                  -2,
+                  -3,
+                  4,
+                  true,
+                  new SequenceDefinition.Restart(5, 6, false),
+                  Optional.of(new SequenceDefinition.Owner(8, 1))),
               new ObjectDefinition.Query(
-                  "TABLE t", List.of("public"), List.of(Column.of("id", Types.INT4, 1, "")),
-                  new TreeMap<>(Map.of(TableName.parse("a.t"), new ObjectDefinition.Use(2, List.of(1))))),
+                  "TABLE t",
+                  List.of("public"),
+                  List.of(Column.of("id", Types.INT4, 1, "")),
+                  new TreeMap<>(
+                      Map.of(TableName.parse("a.t"), new ObjectDefinition.Use(2, List.of(1))))),
               new ObjectDefinition.Labels(List.of("ok")),
               new ObjectDefinition.Namespace())
-          .map(body -> new ObjectDefinition(7, TableName.parse("a.b"), "B", new TreeMap<>(Map.of(-1, "x")), body))
+          .map(
+              body ->
+                  new ObjectDefinition(
+                      7, TableName.parse("a.b"), "B", new TreeMap<>(Map.of(-1, "x")), body))
           .toList();
 
   @Test
@@ -43,8 +98,12 @@ class DefinitionCodecTest {
   @Test
   void schema_anyByteDamaged_neverFails() {
     TableSpec.Placement placement =
-        new TableSpec.Placement(TableLocality.REGIONAL_BY_TABLE, new HomeRule.Pinned(new Region("eu-west")), Partitioning.HASH);
-    TableSpec spec = EntryCodec.newSpec(1, TableName.parse("a.b"), placement, TableAttributes.DEFAULT);
+        new TableSpec.Placement(
+            TableLocality.REGIONAL_BY_TABLE,
+            new HomeRule.Pinned(new Region("eu-west")),
+            Partitioning.HASH);
+    TableSpec spec =
+        EntryCodec.newSpec(1, TableName.parse("a.b"), placement, TableAttributes.DEFAULT);
     for (ObjectDefinition definition : ALL) {
       Bytes intact = DefinitionCodec.encode(definition, type -> 6);
       for (int at = 0; at < intact.length(); at++) {

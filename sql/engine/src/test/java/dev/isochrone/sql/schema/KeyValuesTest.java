@@ -1,10 +1,43 @@
 package dev.isochrone.sql.schema;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.common.collect.Lists;
+import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.model.key.Key;
+import dev.isochrone.model.key.KeyTuple;
 import dev.isochrone.sql.type.Interval;
+import dev.isochrone.sql.type.Type;
+import dev.isochrone.sql.type.Types;
+import dev.isochrone.testing.ForSeeds;
+import java.math.BigDecimal;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.LocalDateTime;
+import java.time.LocalTime;
+import java.time.ZoneOffset;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Random;
+import java.util.UUID;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 class KeyValuesTest {
   private static final List<Type> TYPES =
-      List.of(Types.INT8, Types.FLOAT4, Types.FLOAT8, Types.NUMERIC, Types.TEXT, Types.BPCHAR, Types.UUID, Types.DATE, Types.TIME, Types.TIMESTAMP, Types.TIMESTAMPTZ, Types.INTERVAL);
+      List.of(
+          Types.INT8,
+          Types.FLOAT4,
+          Types.FLOAT8,
+          Types.NUMERIC,
+          Types.TEXT,
+          Types.BPCHAR,
+          Types.UUID,
+          Types.DATE,
+          Types.TIME,
+          Types.TIMESTAMP,
+          Types.TIMESTAMPTZ,
+          Types.INTERVAL);
 
   @ForSeeds(20)
   void encode_randomValues_sortLikeTheirType(long seed) {
@@ -16,7 +49,9 @@ class KeyValuesTest {
             .as("%s %s", type, pair)
             .isEqualTo(Integer.signum(type.compare(pair.get(0), pair.get(1))));
       }
-      values.forEach(value -> assertThat(StoredValues.decode(type, StoredValues.encode(value))).isEqualTo(value));
+      values.forEach(
+          value ->
+              assertThat(StoredValues.decode(type, StoredValues.encode(value))).isEqualTo(value));
     }
   }
 
@@ -25,26 +60,38 @@ class KeyValuesTest {
   }
 
   private static Object value(Type type, Random random) {
-    long number = random.nextBoolean() ? random.nextInt(5) - 2 : random.nextLong() >> random.nextInt(64);
+    long number =
+        random.nextBoolean() ? random.nextInt(5) - 2 : random.nextLong() >> random.nextInt(64);
     Instant at = Instant.EPOCH.plus(number >> 8, ChronoUnit.MICROS);
     return switch (type.name()) {
       case "int8" -> number;
       case "float4" -> (float) floating(random, number);
       case "float8" -> floating(random, number);
-      case "numeric" -> BigDecimal.valueOf(number, random.nextInt(4)).setScale(4 + random.nextInt(3));
+      case "numeric" ->
+          BigDecimal.valueOf(number, random.nextInt(4)).setScale(4 + random.nextInt(3));
       case "uuid" -> new UUID(number, random.nextLong());
-      case "date" -> oneOf(random, LocalDate.MIN, LocalDate.MAX, LocalDate.ofEpochDay(number % 2_000_000));
-      case "time" -> oneOf(random, LocalTime.MIN, LocalTime.MAX, LocalTime.ofInstant(at, ZoneOffset.UTC));
-      case "timestamp" -> oneOf(random, LocalDateTime.MIN, LocalDateTime.MAX, LocalDateTime.ofInstant(at, ZoneOffset.UTC));
+      case "date" ->
+          oneOf(random, LocalDate.MIN, LocalDate.MAX, LocalDate.ofEpochDay(number % 2_000_000));
+      case "time" ->
+          oneOf(random, LocalTime.MIN, LocalTime.MAX, LocalTime.ofInstant(at, ZoneOffset.UTC));
+      case "timestamp" ->
+          oneOf(
+              random,
+              LocalDateTime.MIN,
+              LocalDateTime.MAX,
+              LocalDateTime.ofInstant(at, ZoneOffset.UTC));
       case "timestamptz" -> oneOf(random, Instant.MIN, Instant.MAX, at);
       case "interval" -> new Interval(random.nextInt(3) - 1, 30 * (random.nextInt(3) - 1), number);
       default ->
-          Stream.generate(() -> oneOf(random, " ", "\t", "a", "\uFFFD", "\uD83D\uDE00")).limit(random.nextInt(4)).collect(Collectors.joining());
+          Stream.generate(() -> oneOf(random, " ", "\t", "a", "\uFFFD", "\uD83D\uDE00"))
+              .limit(random.nextInt(4))
+              .collect(Collectors.joining());
     };
   }
 
   private static double floating(Random random, long number) {
-    return oneOf(random, Double.NaN, -0.0, 0.0, number / 0.0, number / 7.0, number * Double.MIN_VALUE);
+    return oneOf(
+        random, Double.NaN, -0.0, 0.0, number / 0.0, number / 7.0, number * Double.MIN_VALUE);
   }
 
   @SafeVarargs

@@ -62,7 +62,7 @@ public final class MemoryStore implements Store {
   private volatile StoredTables tables = new StoredTables(1, List.of());
   private int lastId;
   private int waiting;
- private volatile Runnable interleaved = () -> {};
+  private volatile Runnable interleaved = () -> {};
 
   /** A cluster of the regions eu-west, which has this node, and us-east. */
   public MemoryStore() {
@@ -87,7 +87,7 @@ public final class MemoryStore implements Store {
   @Override
   public StoreTransaction begin(StoreTransaction.Options options, Runnable checkCancelled) {
     onStep();
- return new MemoryTransaction(this, options, checkCancelled);
+    return new MemoryTransaction(this, options, checkCancelled);
   }
 
   @Override
@@ -156,19 +156,26 @@ public final class MemoryStore implements Store {
   }
 
   /**
- * Runs an action before each begin and commit, unless a row is locked. So one thread can write in the middle of another session's statement.
- */
-public void interleave(Runnable action) { interleaved = action; }
+   * Runs an action before each begin and commit, unless a row is locked. So one thread can write in
+   * the middle of another session's statement.
+   */
+  public void interleave(Runnable action) {
+    interleaved = action;
+  }
 
-synchronized void onStep() {
-Runnable action = interleaved;
-if (locks.isEmpty()) {
-interleaved = () -> {};
-try { action.run(); } finally { interleaved = action; }
-}
-}
+  synchronized void onStep() {
+    Runnable action = interleaved;
+    if (locks.isEmpty()) {
+      interleaved = () -> {};
+      try {
+        action.run();
+      } finally {
+        interleaved = action;
+      }
+    }
+  }
 
-/** The number of transactions that wait for a lock or a load. */
+  /** The number of transactions that wait for a lock or a load. */
   public synchronized int waiting() {
     return waiting;
   }

@@ -233,7 +233,8 @@ final class MemoryTransaction implements StoreTransaction {
   }
 
   @Override
-  public void commit() { store.onStep();
+  public void commit() {
+    store.onStep();
     synchronized (store) {
       Preconditions.checkState(isOpen, "the transaction has ended");
       try {

@@ -1,7 +1,28 @@
 package dev.isochrone.sql.write;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
+
+import dev.isochrone.model.document.Document;
+import dev.isochrone.model.key.Key;
+import dev.isochrone.model.key.KeyPart;
+import dev.isochrone.model.request.WriteConcern;
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.sql.error.SqlException;
+import dev.isochrone.sql.schema.Schema;
 import dev.isochrone.sql.session.Engine;
+import dev.isochrone.sql.store.MemoryStore;
+import dev.isochrone.sql.store.StoreTransaction;
+import java.math.BigDecimal;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
 
 class DocumentWriterTest {
   private final MemoryStore store = new MemoryStore();
@@ -34,18 +55,30 @@ class DocumentWriterTest {
   @ParameterizedTest
   @MethodSource("invalid")
   void put_invalidRow_isRefused(int id, Map<String, ?> fields, String state) {
-    SqlException error = catchThrowableOfType(SqlException.class, () -> run(writer -> writer.put(spec(), Key.of(id), Document.of(fields))));
+    SqlException error =
+        catchThrowableOfType(
+            SqlException.class,
+            () -> run(writer -> writer.put(spec(), Key.of(id), Document.of(fields))));
 
     assertThat(error.state().code()).isEqualTo(state);
   }
 
   @Test
   void put_validRows_getDefaultsAndEntries() {
-    run(writer -> writer.put(spec(), Key.of(1), Document.of(Map.of("name", "b", "n", new BigDecimal("1.25")))));
+    run(
+        writer ->
+            writer.put(
+                spec(), Key.of(1), Document.of(Map.of("name", "b", "n", new BigDecimal("1.25")))));
     run(writer -> writer.put(spec(), Key.of(2), Document.of(Map.of("name", "a"))));
 
-    assertThat(session.run("SELECT id, name, n FROM t ORDER BY id")).containsExactly("1|b|1.3", "2|a|2.0");
-    run(writer -> assertThat(writer.lookup(spec(), "t_name_key", List.of(KeyPart.of("a")))).toIterable().map(StoreTransaction.Row::key).containsExactly(Key.of(2)));
+    assertThat(session.run("SELECT id, name, n FROM t ORDER BY id"))
+        .containsExactly("1|b|1.3", "2|a|2.0");
+    run(
+        writer ->
+            assertThat(writer.lookup(spec(), "t_name_key", List.of(KeyPart.of("a"))))
+                .toIterable()
+                .map(StoreTransaction.Row::key)
+                .containsExactly(Key.of(2)));
   }
 
   @Test
@@ -61,7 +94,8 @@ class DocumentWriterTest {
 
   private void run(Consumer<DocumentWriter> request) {
     StoreTransaction transaction = SessionTransaction.beginOwn(store, WriteConcern.HOME, () -> {});
-    DocumentWriter writer = new DocumentWriter(engine.library(), engine.context(store, transaction));
+    DocumentWriter writer =
+        new DocumentWriter(engine.library(), engine.context(store, transaction));
     request.accept(writer);
     writer.finish();
     transaction.commit();

@@ -1,9 +1,18 @@
 package dev.isochrone.sql.write;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import static org.awaitility.Awaitility.await;
-import dev.isochrone.sql.session.Engine;
+
+import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlException.Field;
+import dev.isochrone.sql.session.Engine;
+import dev.isochrone.sql.store.MemoryStore;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Races between two sessions. The case files have the behavior of one. */
@@ -15,10 +24,13 @@ class RowWriterTest {
 
   @ParameterizedTest
   @CsvSource({"1, b, COMMIT, 23505", "2, a, COMMIT, 23505", "2, a, ROLLBACK, 00000"})
-  void insert_valueOfAnOpenTransaction_waitsForItsEnd(int id, String name, String end, String state) {
-    first.run("CREATE TABLE t (id int PRIMARY KEY, name text UNIQUE); BEGIN; INSERT INTO t VALUES (1, 'a')");
+  void insert_valueOfAnOpenTransaction_waitsForItsEnd(
+      int id, String name, String end, String state) {
+    first.run(
+        "CREATE TABLE t (id int PRIMARY KEY, name text UNIQUE); BEGIN; INSERT INTO t VALUES (1, 'a')");
     // The second session's snapshot is older than the first one's row.
-    String insert = "INSERT INTO t SELECT %s, '%s' WHERE NOT EXISTS (SELECT FROM t)".formatted(id, name);
+    String insert =
+        "INSERT INTO t SELECT %s, '%s' WHERE NOT EXISTS (SELECT FROM t)".formatted(id, name);
     CompletableFuture<String> result = CompletableFuture.supplyAsync(() -> second.stateOf(insert));
     await().until(() -> store.waiting() == 1);
     first.run(end);
@@ -29,8 +41,10 @@ class RowWriterTest {
 
   @ParameterizedTest
   @CsvSource({"true, true", "true, false", "false, true", "false, false"})
-  void commit_childRacesTheDeletionOfItsParent_onlyTheFirstWins(boolean hasIndex, boolean isChildFirst) {
-    first.run("CREATE TABLE p (id int PRIMARY KEY); CREATE TABLE c (p int REFERENCES p); INSERT INTO p VALUES (1)");
+  void commit_childRacesTheDeletionOfItsParent_onlyTheFirstWins(
+      boolean hasIndex, boolean isChildFirst) {
+    first.run(
+        "CREATE TABLE p (id int PRIMARY KEY); CREATE TABLE c (p int REFERENCES p); INSERT INTO p VALUES (1)");
     first.run(hasIndex ? "CREATE INDEX ON c (p)" : "");
     first.run("BEGIN; INSERT INTO c VALUES (1)");
     second.run("BEGIN; DELETE FROM p");
@@ -41,9 +55,15 @@ class RowWriterTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"CREATE INDEX ON c (p)", "ALTER TABLE c ADD CHECK (p > 1)", "ALTER TABLE c ADD FOREIGN KEY (p) REFERENCES p"})
+  @ValueSource(
+      strings = {
+        "CREATE INDEX ON c (p)",
+        "ALTER TABLE c ADD CHECK (p > 1)",
+        "ALTER TABLE c ADD FOREIGN KEY (p) REFERENCES p"
+      })
   void commit_writeFromBeforeAConstraint_fails(String definition) {
-    first.run("CREATE TABLE p (id int PRIMARY KEY); CREATE TABLE c (p int); BEGIN; INSERT INTO c VALUES (1)");
+    first.run(
+        "CREATE TABLE p (id int PRIMARY KEY); CREATE TABLE c (p int); BEGIN; INSERT INTO c VALUES (1)");
     second.run(definition);
 
     assertThat(first.stateOf("COMMIT")).isEqualTo("40001");
@@ -51,7 +71,8 @@ class RowWriterTest {
 
   @Test
   void commit_deletionFromBeforeAForeignKey_fails() {
-    first.run("CREATE TABLE p (id int PRIMARY KEY); INSERT INTO p VALUES (1); BEGIN; DELETE FROM p");
+    first.run(
+        "CREATE TABLE p (id int PRIMARY KEY); INSERT INTO p VALUES (1); BEGIN; DELETE FROM p");
     second.run("CREATE TABLE c (p int REFERENCES p); INSERT INTO c VALUES (1)");
 
     assertThat(first.stateOf("COMMIT")).isEqualTo("40001");
@@ -59,18 +80,30 @@ class RowWriterTest {
 
   @Test
   void insert_duplicate_namesTheConstraintAndTheValues() {
-    first.run("CREATE TABLE t (\"A\" int, b text, UNIQUE (\"A\", b)); INSERT INTO t VALUES (1, 'x')");
+    first.run(
+        "CREATE TABLE t (\"A\" int, b text, UNIQUE (\"A\", b)); INSERT INTO t VALUES (1, 'x')");
 
-    SqlException error = catchThrowableOfType(SqlException.class, () -> first.run("INSERT INTO t TABLE t"));
+    SqlException error =
+        catchThrowableOfType(SqlException.class, () -> first.run("INSERT INTO t TABLE t"));
 
     assertThat(error).hasMessage("duplicate key value violates unique constraint \"t_A_b_key\"");
     assertThat(error.fields())
-        .isEqualTo(Map.of(Field.DETAIL, "Key (\"A\", b)=(1, x) already exists.", Field.SCHEMA, "public", Field.TABLE, "t", Field.CONSTRAINT, "t_A_b_key"));
+        .isEqualTo(
+            Map.of(
+                Field.DETAIL,
+                "Key (\"A\", b)=(1, x) already exists.",
+                Field.SCHEMA,
+                "public",
+                Field.TABLE,
+                "t",
+                Field.CONSTRAINT,
+                "t_A_b_key"));
   }
 
   @Test
   void insert_valueTooLargeForAnIndex_isRefusedButCanBeLookedUp() {
-    first.run("CREATE TABLE t (k text PRIMARY KEY, v text); CREATE INDEX ON t (v); INSERT INTO t VALUES ('k', 'y')");
+    first.run(
+        "CREATE TABLE t (k text PRIMARY KEY, v text); CREATE INDEX ON t (v); INSERT INTO t VALUES ('k', 'y')");
 
     assertThat(first.stateOf("INSERT INTO t VALUES ('a', repeat('x', 5000))")).isEqualTo("54000");
     assertThat(first.stateOf("INSERT INTO t VALUES (repeat('x', 5000), 'a')")).isEqualTo("54000");

@@ -1,10 +1,18 @@
 package dev.isochrone.sql.write;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.isochrone.sql.session.Engine;
+import dev.isochrone.sql.store.MemoryStore;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 
 class SessionTransactionTest {
   /** With its index entries, a table of so many rows is too large for a transaction. */
-  private static final String FILL = "INSERT INTO t SELECT n, n, n FROM generate_series(1, 45000) n";
+  private static final String FILL =
+      "INSERT INTO t SELECT n, n, n FROM generate_series(1, 45000) n";
 
   private final MemoryStore store = new MemoryStore();
   private final Engine engine = TestSession.node(1);
@@ -13,7 +21,8 @@ class SessionTransactionTest {
 
   @BeforeEach
   void createTables() {
-    session.run("CREATE TABLE t (id int PRIMARY KEY, a int UNIQUE, up int REFERENCES t); CREATE INDEX ON t (up)");
+    session.run(
+        "CREATE TABLE t (id int PRIMARY KEY, a int UNIQUE, up int REFERENCES t); CREATE INDEX ON t (up)");
     session.run("CREATE TABLE log (n int)");
   }
 
@@ -23,14 +32,22 @@ class SessionTransactionTest {
     assertThat(other.run("SELECT id FROM t")).containsExactly("0");
     session.run("COMMIT");
     assertThat(other.run("SELECT count(*), min(id) FROM t")).containsExactly("45000|1");
-    assertThat(other.run("SELECT id FROM t WHERE a = 7 UNION ALL SELECT id FROM t WHERE up = 44000")).containsExactly("7", "44000");
+    assertThat(
+            other.run("SELECT id FROM t WHERE a = 7 UNION ALL SELECT id FROM t WHERE up = 44000"))
+        .containsExactly("7", "44000");
 
-    for (String refused : List.of("INSERT INTO log VALUES (1)", "INSERT INTO t VALUES (1); TABLE t", "SAVEPOINT s; ROLLBACK TO s")) {
+    for (String refused :
+        List.of(
+            "INSERT INTO log VALUES (1)",
+            "INSERT INTO t VALUES (1); TABLE t",
+            "SAVEPOINT s; ROLLBACK TO s")) {
       assertThat(session.stateOf("BEGIN; TRUNCATE t; " + refused)).isEqualTo("0A000");
       session.run("ROLLBACK");
     }
-    assertThat(session.stateOf("BEGIN; TRUNCATE t; INSERT INTO t VALUES (1, 1), (2, 1)")).isEqualTo("23505");
-    assertThat(session.stateOf("ROLLBACK; BEGIN; TRUNCATE t; INSERT INTO t VALUES (1, 1, 2)")).isEqualTo("23503");
+    assertThat(session.stateOf("BEGIN; TRUNCATE t; INSERT INTO t VALUES (1, 1), (2, 1)"))
+        .isEqualTo("23505");
+    assertThat(session.stateOf("ROLLBACK; BEGIN; TRUNCATE t; INSERT INTO t VALUES (1, 1, 2)"))
+        .isEqualTo("23503");
     assertThat(session.run("ROLLBACK; SELECT count(*) FROM t")).containsExactly("45000");
     assertThat(session.run("TRUNCATE t; SELECT count(*) FROM t")).containsExactly("0");
   }

@@ -1,10 +1,25 @@
 package dev.isochrone.sql.write;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import dev.isochrone.hlc.Ticker;
+import dev.isochrone.sql.error.SqlException;
+import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.plan.ResultColumn;
 import dev.isochrone.sql.session.Client;
 import dev.isochrone.sql.session.Engine;
 import dev.isochrone.sql.session.Formats;
 import dev.isochrone.sql.session.Session;
-import com.google.common.base.Ticker;
+import dev.isochrone.sql.store.Store;
+import dev.isochrone.sql.syntax.Parser;
+import dev.isochrone.sql.syntax.Statement;
+import dev.isochrone.sql.type.Environment;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.StringJoiner;
+import org.jspecify.annotations.Nullable;
 
 /** A session without a connection. It returns each row as its values, joined by bars. */
 public final class TestSession implements Client {
@@ -18,7 +33,7 @@ public final class TestSession implements Client {
 
   /** What the sessions of one node share. */
   public static Engine node(long seed) {
-    return new Engine(() -> 0, Ticker.systemTicker(), new Random(seed)::nextLong);
+    return new Engine(() -> 0, Ticker.system(), new Random(seed)::nextLong);
   }
 
   /** Runs each statement by itself, and returns the rows of the last one. */
@@ -57,7 +72,11 @@ public final class TestSession implements Client {
   }
 
   @Override
-  public void row(@Nullable Object[] row, List<ResultColumn> columns, Formats formats, Environment environment) {
+  public void row(
+      @Nullable Object[] row,
+      List<ResultColumn> columns,
+      Formats formats,
+      Environment environment) {
     StringJoiner text = new StringJoiner("|");
     for (int i = 0; i < columns.size(); i++) {
       text.add(row[i] == null ? "NULL" : columns.get(i).type().format(row[i], environment));
