@@ -2,6 +2,7 @@ package dev.isochrone.sql.catalog;
 
 import static java.util.stream.Collectors.joining;
 
+import com.google.common.base.Ascii;
 import com.google.common.base.Joiner;
 import dev.isochrone.model.table.HomeRule;
 import dev.isochrone.model.table.KeyColumn;
@@ -23,12 +24,23 @@ final class PlacementOptions {
       options.add("partition_key=" + names(table, spec.partitionKey()));
     }
     if (!placement.domains().isEmpty()) {
-      options.add("residency=" + Joiner.on(',').join(placement.domains()));
+      String prefix = placement.isResidentByHome() ? "residency=by-home:" : "residency=";
+      options.add(prefix + Joiner.on(',').join(placement.domains()));
     }
     if (!placement.copies().isAll()) {
       options.add("copies=" + placement.copies());
     }
-    placement.chosenReads().ifPresent(level -> options.add("consistency=" + level.label()));
+    placement
+        .chosenReads()
+        .ifPresent(
+            level ->
+                options.add(
+                    "consistency="
+                        + Ascii.toLowerCase(level.consistency().name()).replace('_', '-')));
+    placement
+        .reads()
+        .stalenessMax()
+        .ifPresent(age -> options.add("max_staleness=" + age.toMillis() + "ms"));
     return options;
   }
 

@@ -72,7 +72,8 @@ public final class Clients {
   }
 
   public String nodePostgres() throws IOException, InterruptedException {
-    return run(resource("node-postgres.js"), Map.of("NODE_PATH", installed("node_modules")), "node");
+    return run(
+        resource("node-postgres.js"), Map.of("NODE_PATH", installed("node_modules")), "node");
   }
 
   public String pgx() throws IOException, InterruptedException {

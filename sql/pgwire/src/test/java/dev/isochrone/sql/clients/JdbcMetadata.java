@@ -1,5 +1,6 @@
 package dev.isochrone.sql.clients;
 
+import com.google.common.base.Joiner;
 import java.sql.DatabaseMetaData;
 import java.sql.ResultSet;
 import java.sql.ResultSetMetaData;
@@ -8,7 +9,6 @@ import java.sql.Statement;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
-import com.google.common.base.Joiner;
 import java.util.StringJoiner;
 
 /** Prints what pgJDBC's metadata says about the tables of {@code shop.sql}. */
