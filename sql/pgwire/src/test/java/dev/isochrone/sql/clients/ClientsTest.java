@@ -56,8 +56,11 @@ class ClientsTest {
 
   @Test
   @Tag("ci")
-  void jdbcMetadata_ofTables_isAsWithPostgres() throws Exception {
-    assertSameOutput(Clients::jdbcMetadata);
+  void jdbcMetadata_ofPostgres_isAsRecorded() throws Exception {
+    try (Postgres postgres = Postgres.start()) {
+      assertThat(Clients.of(postgres.newDatabase(), directory).jdbcMetadata())
+          .isEqualTo(Clients.resource("jdbc-metadata.txt"));
+    }
   }
 
   @Test
