@@ -34,7 +34,6 @@ final class JdbcMetadata {
     }
     printer.add("functions", data.getFunctions(null, "public", "%"));
     printer.add("procedures", data.getProcedures(null, "public", "%"));
-    printer.add("types", data.getUDTs(null, "public", "%", null));
     printer.line("limits", data.getMaxColumnNameLength(), data.getMaxColumnsInIndex());
     printer.line("session", data.getConnection().getSchema(), data.getDatabaseMajorVersion());
     try (Statement statement = data.getConnection().createStatement();
