@@ -249,6 +249,7 @@ SELECT set_config('app.tenant', '7', false);
 SELECT set_config('app.tenant', NULL, false);
 --> set_config text
 --> ''
+--! ERROR 0A000
 SELECT current_setting('none');
 --> ERROR 42704
 SELECT setting FROM pg_settings WHERE name = 'application_name';
@@ -257,3 +258,11 @@ SELECT setting FROM pg_settings WHERE name = 'application_name';
 SELECT current_user = session_user, user = (SELECT rolname FROM pg_roles WHERE rolname = current_user), current_catalog = current_database();
 --> ?column? bool | ?column? bool | ?column? bool
 --> t | t | t
+-- A default keeps its type, whichever schemas have one of that name.
+CREATE TYPE size AS ENUM ('xl');
+--> CREATE TYPE
+CREATE TABLE shirts (id int, size other.size DEFAULT 's' CHECK (size <> 'l'));
+--> CREATE TABLE
+INSERT INTO shirts (id) VALUES (1) RETURNING size::text;
+--> size text
+--> s

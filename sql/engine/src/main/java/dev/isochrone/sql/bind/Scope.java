@@ -1,5 +1,6 @@
 package dev.isochrone.sql.bind;
 
+import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.operator.Scan;
 import dev.isochrone.sql.schema.View;
@@ -46,16 +47,19 @@ public record Scope(
     String name = parts.get(parts.size() - 1);
     if (parts.size() > 1) {
       Range range = range(parts.subList(0, parts.size() - 1));
-      return range
-          .column(name)
-          .orElseThrow(
-              () ->
-                  SqlState.UNDEFINED_COLUMN.error(
-                      "column %s.%s does not exist", range.name(), name));
+      return range.column(name).orElseThrow(() -> noColumn(name, range.name() + "." + name));
     }
     return innermost(scope -> scope.ownColumn(name))
         .or(() -> findRange(name).map(range -> new NamedValue(name, range.wholeRow())))
-        .orElseThrow(() -> SqlState.UNDEFINED_COLUMN.error("column \"%s\" does not exist", name));
+        .orElseThrow(() -> noColumn(name, '"' + name + '"'));
+  }
+
+  private static SqlException noColumn(String name, String written) {
+    return switch (name) {
+      case "ctid", "tableoid", "xmin", "xmax", "cmin", "cmax" ->
+          SqlException.notSupported("the system column " + name);
+      default -> SqlState.UNDEFINED_COLUMN.error("column %s does not exist", written);
+    };
   }
 
   /** A column of this scope, not of an outer one. */

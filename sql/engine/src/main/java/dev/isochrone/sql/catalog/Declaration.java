@@ -75,7 +75,9 @@ record Declaration(
     Map<String, Integer> positions = new HashMap<>();
     List<@Nullable Object> defaults = new ArrayList<>();
     for (Definition.Column column : table.columns()) {
-      Type element = Types.named(column.type().name().name()).orElseThrow();
+      Type element =
+          Types.withModifiers(
+              Types.named(column.type().name().name()).orElseThrow(), column.type().modifiers());
       Type type = column.type().isArray() ? element.array() : element;
       positions.put(column.name(), columns.size());
       columns.add(

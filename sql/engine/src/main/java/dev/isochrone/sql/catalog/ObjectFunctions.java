@@ -1,6 +1,5 @@
 package dev.isochrone.sql.catalog;
 
-
 import com.google.common.collect.ImmutableList;
 import com.google.common.math.LongMath;
 import dev.isochrone.sql.error.SqlException;
@@ -29,6 +28,9 @@ final class ObjectFunctions {
           "pg_get_function_arguments(oid) text",
           "pg_get_function_identity_arguments(oid) text",
           "pg_get_function_result(oid) text",
+          "pg_get_function_sqlbody(oid) text",
+          "pg_statistics_obj_is_visible(oid) bool",
+          "pg_tablespace_location(oid) text",
           "pg_get_functiondef(oid) text",
           "pg_function_is_visible(oid) bool",
           "pg_get_partkeydef(oid) text",

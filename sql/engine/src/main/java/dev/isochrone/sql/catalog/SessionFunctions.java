@@ -1,6 +1,7 @@
 package dev.isochrone.sql.catalog;
 
-
+import com.google.common.base.Ascii;
+import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.function.Call;
 import dev.isochrone.sql.function.Overloads;
@@ -37,13 +38,16 @@ final class SessionFunctions {
             call.<Boolean>get(1)
                 ? context(call).setting(call.text(0)).orElse(null)
                 : setting(call, call.text(0)));
-    functions.scalar("set_config(text, text, bool) text volatile", SessionFunctions::set);
+    functions.scalar("set_config(text, text, bool) text nonstrict volatile", SessionFunctions::set);
     functions.scalar("pg_is_in_recovery() bool", call -> false);
     functions.scalar("pg_my_temp_schema() oid", call -> 0L);
     functions.add("pg_is_other_temp_schema(oid) bool", (Long schema) -> false);
     functions.scalar("getdatabaseencoding() name", call -> "UTF8");
     functions.scalar("pg_client_encoding() name", call -> setting(call, "client_encoding"));
     functions.add("pg_encoding_to_char(int4) name", (Long code) -> code == UTF8 ? "UTF8" : "");
+    functions.add(
+        "pg_char_to_encoding(name) int4",
+        (String name) -> Ascii.equalsIgnoreCase(name, "UTF8") ? UTF8 : -1);
     functions.scalar(
         "pg_get_userbyid(oid) name",
         call ->
@@ -73,7 +77,10 @@ final class SessionFunctions {
   }
 
   private static String set(Call call) {
-    context(call).set(call.text(0), call.text(1), call.get(2));
+    if (call.orNull(0) == null || call.orNull(1) == null) {
+      throw SqlException.notSupported("set_config with NULL").withHint("Use RESET.");
+    }
+    context(call).set(call.text(0), call.text(1), Boolean.TRUE.equals(call.orNull(2)));
     return setting(call, call.text(0));
   }
 

@@ -102,7 +102,7 @@ public record ScalarText(Environment environment, boolean isPretty, boolean isQu
       return text;
     }
     return (value == null ? "NULL" : Names.literal(text))
-        + (type.equals(Types.UNKNOWN) ? "" : "::" + type.displayName());
+        + (type.equals(Types.UNKNOWN) ? "" : "::" + typeName(type));
   }
 
   /** PostgreSQL has operators for mixed integers, so it shows no casts between them. */
@@ -114,7 +114,7 @@ public record ScalarText(Environment environment, boolean isPretty, boolean isQu
       return print(operand, around);
     }
     String text = print(operand, Level.ATOM);
-    return (isPretty ? text : "(" + text + ")") + "::" + conversion.type().displayName();
+    return (isPretty ? text : "(" + text + ")") + "::" + typeName(conversion.type());
   }
 
   private String call(String name, List<Scalar> operands, Level around) {
@@ -156,7 +156,7 @@ public record ScalarText(Environment environment, boolean isPretty, boolean isQu
           "ARRAY["
               + of(operands, ", ")
               + "]"
-              + (operands.isEmpty() ? "::" + special.type().displayName() : "");
+              + (operands.isEmpty() ? "::" + typeName(special.type()) : "");
       case FIELD ->
           "("
               + print(operands.get(0), Level.OR)
@@ -185,5 +185,12 @@ public record ScalarText(Environment environment, boolean isPretty, boolean isQu
         .append(print(operands.get(operands.size() - 1), Level.OR))
         .append(" END")
         .toString();
+  }
+
+  /** An enum may need its schema. */
+  private String typeName(Type type) {
+    return type.element().orElse(type).category() == 'E'
+        ? environment.nameOf(Types.REGTYPE.oid(), type.oid())
+        : type.displayName();
   }
 }

@@ -21,7 +21,7 @@ import java.util.Optional;
 
 /**
  * A session with another schema and search path, for binding texts that definitions store. It
- * prints the names of relations so that they mean the same to every session.
+ * prints the names of relations and types so that they mean the same to every session.
  */
 public final class StoredContext implements Context {
   private final Context session;
@@ -76,6 +76,12 @@ public final class StoredContext implements Context {
 
   @Override
   public String nameOf(int regTypeOid, long oid) {
+    for (Schema.Enumeration each : schema.enumerations()) {
+      boolean isArray = oid == each.type().arrayOid();
+      if (regTypeOid == Types.REGTYPE.oid() && (isArray || oid == each.type().oid())) {
+        return nameOf(each.object().schema(), each.type().name()) + (isArray ? "[]" : "");
+      }
+    }
     return schema
         .relation((int) oid)
         .filter(relation -> regTypeOid == Types.REGCLASS.oid())

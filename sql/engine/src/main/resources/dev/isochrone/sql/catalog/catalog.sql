@@ -172,45 +172,46 @@ CREATE TABLE information_schema.schemata (
 CREATE TABLE information_schema.tables (
   table_catalog name DEFAULT 'isochrone', table_schema name, table_name name, table_type varchar,
   self_referencing_column_name name, reference_generation varchar, user_defined_type_catalog name,
-  user_defined_type_schema name, user_defined_type_name name, is_insertable_into varchar,
-  is_typed varchar DEFAULT 'NO', commit_action varchar
+  user_defined_type_schema name, user_defined_type_name name, is_insertable_into varchar(3),
+  is_typed varchar(3) DEFAULT 'NO', commit_action varchar
 ) WITH (oid = 13425, view);
 
 CREATE TABLE information_schema.columns (
   table_catalog name DEFAULT 'isochrone', table_schema name, table_name name, column_name name,
-  ordinal_position int4, column_default varchar, is_nullable varchar, data_type varchar,
+  ordinal_position int4, column_default varchar, is_nullable varchar(3), data_type varchar,
   character_maximum_length int4, character_octet_length int4, numeric_precision int4,
   numeric_precision_radix int4, numeric_scale int4, datetime_precision int4, interval_type varchar,
   interval_precision int4, character_set_catalog name, character_set_schema name,
   character_set_name name, collation_catalog name, collation_schema name, collation_name name,
   domain_catalog name, domain_schema name, domain_name name, udt_catalog name DEFAULT 'isochrone',
   udt_schema name, udt_name name, scope_catalog name, scope_schema name, scope_name name,
-  maximum_cardinality int4, dtd_identifier name, is_self_referencing varchar DEFAULT 'NO',
-  is_identity varchar, identity_generation varchar, identity_start varchar,
+  maximum_cardinality int4, dtd_identifier name, is_self_referencing varchar(3) DEFAULT 'NO',
+  is_identity varchar(3), identity_generation varchar, identity_start varchar,
   identity_increment varchar, identity_maximum varchar, identity_minimum varchar,
-  identity_cycle varchar, is_generated varchar DEFAULT 'NEVER', generation_expression varchar,
-  is_updatable varchar
+  identity_cycle varchar(3), is_generated varchar DEFAULT 'NEVER', generation_expression varchar,
+  is_updatable varchar(3)
 ) WITH (oid = 13295, view);
 
 CREATE TABLE information_schema.views (
   table_catalog name DEFAULT 'isochrone', table_schema name, table_name name,
-  view_definition varchar, check_option varchar DEFAULT 'NONE', is_updatable varchar,
-  is_insertable_into varchar, is_trigger_updatable varchar DEFAULT 'NO',
-  is_trigger_deletable varchar DEFAULT 'NO', is_trigger_insertable_into varchar DEFAULT 'NO'
+  view_definition varchar, check_option varchar DEFAULT 'NONE', is_updatable varchar(3),
+  is_insertable_into varchar(3), is_trigger_updatable varchar(3) DEFAULT 'NO',
+  is_trigger_deletable varchar(3) DEFAULT 'NO', is_trigger_insertable_into varchar(3) DEFAULT 'NO'
 ) WITH (oid = 13483, view);
 
 CREATE TABLE information_schema.sequences (
   sequence_catalog name DEFAULT 'isochrone', sequence_schema name, sequence_name name,
   data_type varchar, numeric_precision int4, numeric_precision_radix int4, numeric_scale int4,
   start_value varchar, minimum_value varchar, maximum_value varchar, increment varchar,
-  cycle_option varchar
+  cycle_option varchar(3)
 ) WITH (oid = 13386, view);
 
 CREATE TABLE information_schema.table_constraints (
   constraint_catalog name DEFAULT 'isochrone', constraint_schema name, constraint_name name,
   table_catalog name DEFAULT 'isochrone', table_schema name, table_name name,
-  constraint_type varchar, is_deferrable varchar DEFAULT 'NO',
-  initially_deferred varchar DEFAULT 'NO', enforced varchar DEFAULT 'YES', nulls_distinct varchar
+  constraint_type varchar, is_deferrable varchar(3) DEFAULT 'NO',
+  initially_deferred varchar(3) DEFAULT 'NO', enforced varchar(3) DEFAULT 'YES',
+  nulls_distinct varchar(3)
 ) WITH (oid = 13411, view);
 
 CREATE TABLE information_schema.key_column_usage (
