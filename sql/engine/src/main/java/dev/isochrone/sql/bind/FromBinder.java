@@ -214,7 +214,10 @@ public record FromBinder(Binding binding, Scope outer) {
     if (function.hasOrdinality()) {
       columns.add(new NamedValue("ordinality", ordinality));
     }
-    return derived(
-        new Rows(new Expand(Values.oneRow(), calls, results, ordinality), columns), alias);
+    Source source =
+        derived(new Rows(new Expand(Values.oneRow(), calls, results, ordinality), columns), alias);
+    return columns.size() == 1
+        ? new Source(source.node(), List.of(source.ranges().get(0).asScalar()))
+        : source;
   }
 }

@@ -34,8 +34,16 @@ public record Range(
     return found.stream().findFirst();
   }
 
+  /** The same column as the result of a function, whose whole row is that value and no record. */
+  Range asScalar() {
+    return new Range(name, columns, columns.get(0).value(), scan, isOpen);
+  }
+
   /** All its columns as one value. */
   Scalar wholeRow() {
+    if (NamedValue.values(columns).equals(List.of(presence))) {
+      return presence;
+    }
     Type type =
         Types.record(
             columns.stream()

@@ -27,21 +27,27 @@ final class Tally {
     }
   }
 
-  int total() {
+  private int total() {
     return same + refusals.size() + differences.size();
   }
 
-  /** Prints the counts. Fails on any difference, and if more than the given share was refused. */
+  /**
+   * Prints the counts and refusals. Fails on any difference, and if more than the given share was
+   * refused.
+   */
   void check(double refusedShareMax) {
-    String counts =
-        "%s statements: %s alike (%s of them errors), %s refused, %s different"
-            .formatted(total(), same, sameErrors, refusals.size(), differences.size());
-    System.out.println(counts);
+    System.out.println(this + shortest(refusals));
     assertThat(same).isPositive();
-    assertThat(differences).withFailMessage(() -> counts + shortest(differences)).isEmpty();
+    assertThat(differences).withFailMessage(() -> this + shortest(differences)).isEmpty();
     assertThat(refusals)
-        .withFailMessage(() -> counts + shortest(refusals))
+        .withFailMessage(() -> this + shortest(refusals))
         .hasSizeLessThanOrEqualTo((int) (refusedShareMax * total()));
+  }
+
+  @Override
+  public String toString() {
+    return "%s statements: %s alike (%s of them errors), %s refused, %s different"
+        .formatted(total(), same, sameErrors, refusals.size(), differences.size());
   }
 
   private static String shortest(List<String> examples) {
