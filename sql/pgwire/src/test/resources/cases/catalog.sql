@@ -266,3 +266,6 @@ CREATE TABLE shirts (id int, size other.size DEFAULT 's' CHECK (size <> 'l'));
 INSERT INTO shirts (id) VALUES (1) RETURNING size::text;
 --> size text
 --> s
+COMMENT ON INDEX parent_pkey IS 'index';
+--> COMMENT
+--! ERROR 0A000

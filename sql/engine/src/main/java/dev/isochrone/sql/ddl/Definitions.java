@@ -2,6 +2,7 @@ package dev.isochrone.sql.ddl;
 
 import com.google.common.collect.ImmutableSet;
 import dev.isochrone.model.table.TableName;
+import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.plan.Context;
 import dev.isochrone.sql.plan.Library;
@@ -166,6 +167,10 @@ public final class Definitions {
       return -Constraints.find(table, name)
           .orElseThrow(() -> Constraints.undefined(table, name))
           .number();
+    }
+    if (relation instanceof Index index && index.isConstraint()) {
+      throw SqlException.notSupported("a comment on the index of a constraint")
+          .withHint("Use COMMENT ON CONSTRAINT.");
     }
     return relation instanceof Index index ? -index.definition().number() : 0;
   }
