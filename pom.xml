@@ -764,12 +764,10 @@
       </build>
     </profile>
     <profile>
-      <!-- More seeds of the simulator, and tests with the tag ci. -->
+      <!-- Also the tests with the tag ci. -->
       <id>ci</id>
       <properties>
         <tests.excluded>full</tests.excluded>
-        <sim.seeds>100</sim.seeds>
-        <operator.seeds>20</operator.seeds>
         <tests.processes.phase>test</tests.processes.phase>
         <tests.chaos.tier>4</tests.chaos.tier>
         <isochrone.archive.skip>false</isochrone.archive.skip>

@@ -142,6 +142,7 @@ class FirstStartTest {
 
   /** Only the voters of the other regions remember them. They must not begin anew. */
   @Test
+  @Tag("full")
   void regionThatLostAllDisks_hasNoDirectory() throws IOException {
     try (Controllers controllers =
         new Controllers(
@@ -187,6 +188,7 @@ class FirstStartTest {
 
   /** The released version noted neither its acceptance nor the disks of the others. */
   @Test
+  @Tag("full")
   void disksOfOlderRelease_start_andTakeEmptyDiskForANewOne() throws IOException {
     try (Controllers controllers = threeRegions().startAll()) {
       createCluster(controllers);

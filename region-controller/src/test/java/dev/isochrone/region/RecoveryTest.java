@@ -118,6 +118,7 @@ class RecoveryTest {
   }
 
   @Test
+  @Tag("full")
   void controllerAwayForLong_fetchesDirectory()
       throws IOException, ExecutionException, InterruptedException {
     try (Controllers controllers = threeControllers().keepEntries(1).startAll()) {

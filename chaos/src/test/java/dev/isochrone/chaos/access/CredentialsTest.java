@@ -267,6 +267,7 @@ class CredentialsTest {
    */
   @Test
   @Order(Integer.MAX_VALUE)
+  @Tag("full")
   void regionThatIsCutOff_checksPasswordsTokensAndGrants_afterARestart() throws Exception {
     String token = providerToken("valid");
     await().atMost(DEADLINE).until(() -> describes(Optional.empty(), token));

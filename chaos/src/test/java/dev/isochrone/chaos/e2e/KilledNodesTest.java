@@ -72,6 +72,7 @@ class KilledNodesTest {
   }
 
   @Test
+  @Tag("full")
   void kill_allNodesOfRegion_losesNothingAndOthersCatchUp() throws Exception {
     Table table = cluster.client(AP_SOUTH).table("cities");
     SortedMap<Integer, Document> acknowledged = putAll(table, 0, 500);

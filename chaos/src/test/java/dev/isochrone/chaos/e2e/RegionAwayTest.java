@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A region is away for longer than the others keep changes for it. */
-@Tag("ci")
+@Tag("full")
 class RegionAwayTest {
   private static final int ROWS = 400;
   private static final int ROW_BYTES = 2_000;

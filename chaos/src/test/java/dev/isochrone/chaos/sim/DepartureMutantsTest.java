@@ -24,7 +24,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests that the simulator detects deliberate bugs in the departure of regions. */
-@Tag("ci")
+@Tag("full")
 class DepartureMutantsTest {
   private static final int SEEDS = 200;
 

@@ -13,7 +13,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests that the simulator detects deliberate bugs in moves and failovers. */
-@Tag("ci")
+@Tag("full")
 class HomeMutantsTest {
   private static final int SEEDS = 600;
 

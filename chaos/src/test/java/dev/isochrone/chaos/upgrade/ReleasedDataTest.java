@@ -4,6 +4,7 @@ import static dev.isochrone.chaos.upgrade.ReleasedApiClient.HOMED;
 import static dev.isochrone.chaos.upgrade.ReleasedApiClient.MULTI_MASTER;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.Iterables;
 import dev.isochrone.server.encryption.WrappingKeys;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,6 +14,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
@@ -29,13 +31,28 @@ class ReleasedDataTest {
   @TempDir(cleanup = CleanupMode.ON_SUCCESS)
   private Path dir;
 
+  @Test
+  void start_afterStopAndKillOfLatestRelease_hasAllRowsWithTheirVersions() throws Exception {
+    startAfterStopAndKill(Iterables.getLast(Release.versions()));
+  }
+
+  @Tag("full")
+  @ParameterizedTest
+  @MethodSource("olderVersions")
+  void start_afterStopAndKillOfOlderRelease_hasAllRowsWithTheirVersions(String version)
+      throws Exception {
+    startAfterStopAndKill(version);
+  }
+
+  static List<String> olderVersions() throws Exception {
+    List<String> versions = Release.versions();
+    return versions.subList(0, versions.size() - 1);
+  }
+
   /**
    * The stop puts the first rows into the store. After the kill, the others are only in the log.
    */
-  @ParameterizedTest
-  @MethodSource("dev.isochrone.chaos.upgrade.Release#versions")
-  void start_afterStopAndKillOfRelease_hasAllRowsWithTheirVersions(String version)
-      throws Exception {
+  private void startAfterStopAndKill(String version) throws Exception {
     try (ReleasedCluster cluster =
         ReleasedCluster.create(
             Release.build(version), dir.resolve("cluster"), Map.of("eu-west", List.of("a")))) {

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
  * docs/operating/upgrade.md describes. Meanwhile the clients of all releases and of this build put
  * and get rows. Every request must be answered, and the answers must agree with all writes.
  */
-@Tag("ci")
+@Tag("full")
 @Tag("processes")
 @Timeout(1_800)
 class RollingUpgradeTest {
@@ -89,7 +89,6 @@ class RollingUpgradeTest {
     }
   }
 
-  @Tag("full")
   @Test
   void upgrade_ofAllServersAndBack_answersAllRequestsAndKeepsAllRows() throws Exception {
     try (ReleasedCluster cluster = createCluster(Release.latest())) {
@@ -103,7 +102,6 @@ class RollingUpgradeTest {
   }
 
   /** This upgrade raises the format level at its end. */
-  @Tag("full")
   @Test
   void upgrade_fromFirstReleaseAndBackAndToItsEnd_answersAllRequestsAndKeepsAllRows()
       throws Exception {

@@ -38,7 +38,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Regions of real controllers and nodes fail, while a client of the failed one stays open. */
-@Tag("ci")
+@Tag("full")
 class RegionFailoverTest {
   private static final List<String> REGIONS = List.of("ap-south", "eu-west", "us-east");
 

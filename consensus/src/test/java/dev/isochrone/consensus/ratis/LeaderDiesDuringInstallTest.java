@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * <p>Ratis only ends an install when the leader asks about it again. The next leader does not ask
  * if its own log has all that the member needs, and Ratis refused its entries for ever.
  */
-@Tag("ci")
+@Tag("full")
 class LeaderDiesDuringInstallTest {
   /** Enough to fill several segments. */
   private static final int ENTRIES = 1_300;
@@ -96,7 +96,6 @@ class LeaderDiesDuringInstallTest {
   }
 
   /** What the watchdog sees and does while the only other member fetches a state. */
-  @Tag("full")
   @Test
   void leaderResigns_duringInstall_commitsAfterIt(@TempDir Path directory) throws Exception {
     try (RatisNodes nodes =
