@@ -28,8 +28,8 @@ public final class Draft {
   private static final int ATTEMPTS_MAX = 50;
 
   private final Schema basis;
-  private final SortedMap<Integer, TableSpec> specs = new TreeMap<>();
-  private final SortedSet<Integer> touched = new TreeSet<>();
+  private final Map<Integer, TableSpec> specs = new TreeMap<>();
+  private final Set<Integer> touched = new TreeSet<>();
   private final int firstNewId;
   private int nextId;
   private @Nullable Schema schema;

@@ -58,7 +58,7 @@ public final class MemoryStore implements Store {
 
   private final List<Region> regions;
   private final Map<Integer, NavigableMap<Bytes, Version>> rows = new HashMap<>();
-  private final SortedMap<Integer, TableSpec> specs = new TreeMap<>();
+  private final Map<Integer, TableSpec> specs = new TreeMap<>();
   private volatile StoredTables tables = new StoredTables(1, List.of());
   private int lastId;
   private int waiting;
@@ -180,7 +180,8 @@ public final class MemoryStore implements Store {
     return waiting;
   }
 
-  synchronized void await(Runnable checkCancelled) {
+  @SuppressWarnings("WaitNotInLoop") // The callers loop.
+ synchronized void await(Runnable checkCancelled) {
     checkCancelled.run();
     waiting++;
     try {
