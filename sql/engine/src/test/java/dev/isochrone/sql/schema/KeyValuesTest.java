@@ -5,8 +5,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.common.collect.Lists;
 import com.google.common.hash.Hashing;
 import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.model.document.Document;
 import dev.isochrone.model.key.Key;
+import dev.isochrone.model.key.KeyPart;
 import dev.isochrone.model.key.KeyTuple;
+import dev.isochrone.model.table.HomeRule;
+import dev.isochrone.model.table.Partitioning;
+import dev.isochrone.model.table.TableAttributes;
+import dev.isochrone.model.table.TableLocality;
+import dev.isochrone.model.table.TableName;
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.sql.store.StoreTransaction;
 import dev.isochrone.sql.type.Interval;
 import dev.isochrone.sql.type.Type;
 import dev.isochrone.sql.type.Types;
@@ -18,11 +27,14 @@ import java.time.LocalDateTime;
 import java.time.LocalTime;
 import java.time.ZoneOffset;
 import java.time.temporal.ChronoUnit;
+import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Random;
 import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 
 class KeyValuesTest {
   private static final List<Type> TYPES =
@@ -57,22 +69,42 @@ class KeyValuesTest {
   }
 
   @Test
-void entry_knownValues_hasTheDocumentedKey() {
-TableSpec.Placement placement = new TableSpec.Placement(TableLocality.REGIONAL_BY_ROW, new HomeRule.ByRegionColumn("r"), Partitioning.HASH);
-TableSpec spec = EntryCodec.newSpec(1, TableName.parse("i"), placement, TableAttributes.DEFAULT);
-List<Column> columns = List.of(Column.of("r", Types.TEXT, 1, "r"), Column.of("n", Types.NUMERIC, 2, "n"), Column.of("f", Types.FLOAT8, 3, "f"), Column.of("x", Types.INT4, 4, "x"));
-String number = "01" + "01" + "7ffffffe" + "ceca" + "fe" + "0001";
-String values = "01" + "0265750001" + "01" + number + "01" + "1c3ff0000000000000" + "02";
-int bucket = Hashing.murmur3_128().hashBytes(hex(number).shared()).asBytes()[15] & 15;
+  void entry_knownValues_hasTheDocumentedKey() {
+    TableSpec.Placement placement =
+        new TableSpec.Placement(
+            TableLocality.REGIONAL_BY_ROW, new HomeRule.ByRegionColumn("r"), Partitioning.HASH);
+    TableSpec spec =
+        EntryCodec.newSpec(1, TableName.parse("i"), placement, TableAttributes.DEFAULT);
+    List<Column> columns =
+        List.of(
+            Column.of("r", Types.TEXT, 1, "r"),
+            Column.of("n", Types.NUMERIC, 2, "n"),
+            Column.of("f", Types.FLOAT8, 3, "f"),
+            Column.of("x", Types.INT4, 4, "x"));
+    String number = "01" + "01" + "7ffffffe" + "ceca" + "fe" + "0001";
+    String values = "01" + "0265750001" + "01" + number + "01" + "1c3ff0000000000000" + "02";
+    int bucket = Hashing.murmur3_128().hashBytes(hex(number).shared()).asBytes()[15] & 15;
 
-var entry = new EntryCodec(spec, columns, /* isUnique= */ true).entry(Arrays.asList("eu", new BigDecimal("-1.50"), 1.0, null), Key.of(7));
+    var entry =
+        new EntryCodec(spec, columns, /* isUnique= */ true)
+            .entry(Arrays.asList("eu", new BigDecimal("-1.50"), 1.0, null), Key.of(7));
 
-assertThat(entry).contains(new StoreTransaction.Row(Key.of(KeyPart.of("eu"), KeyPart.of(bucket), new KeyPart.Binary(hex(values)), new KeyPart.Binary(hex("1507"))), Document.EMPTY));
-}
+    assertThat(entry)
+        .contains(
+            new StoreTransaction.Row(
+                Key.of(
+                    KeyPart.of("eu"),
+                    KeyPart.of(bucket),
+                    new KeyPart.Binary(hex(values)),
+                    new KeyPart.Binary(hex("1507"))),
+                Document.EMPTY));
+  }
 
-private static Bytes hex(String digits) { return Bytes.wrap(HexFormat.of().parseHex(digits)); }
+  private static Bytes hex(String digits) {
+    return Bytes.wrap(HexFormat.of().parseHex(digits));
+  }
 
-private static Bytes bytes(Type type, Object value) {
+  private static Bytes bytes(Type type, Object value) {
     return KeyTuple.encode(Key.of(KeyValues.encode(type, value)));
   }
 

@@ -25,7 +25,6 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -181,7 +180,7 @@ public final class MemoryStore implements Store {
   }
 
   @SuppressWarnings("WaitNotInLoop") // The callers loop.
- synchronized void await(Runnable checkCancelled) {
+  synchronized void await(Runnable checkCancelled) {
     checkCancelled.run();
     waiting++;
     try {
