@@ -1,0 +1,77 @@
+#!/usr/bin/env bash
+# Runs pgbench against a local region of three nodes, and against PostgreSQL with two synchronous standbys (docs/performance.md).
+# In both, a commit waits until two of three servers have synced it.
+#
+#   measure-sql.sh DIR SCALE WARM_SECONDS SECONDS   DIR must not exist; as root, the user nobody must be able to reach it
+#
+#   ISOCHRONE     the command to measure; by default that of this checkout
+#   LOOKUP_ROWS   sizes of a table in which to measure lookups by an index, such as "100000 1000000"
+set -euo pipefail
+usage='usage: measure-sql.sh DIR SCALE WARM_SECONDS SECONDS'
+dir=${1:?$usage} scale=${2:?$usage} warm=${3:?$usage} seconds=${4:?$usage}
+chaos=$(cd "$(dirname "$0")" && pwd)
+isochrone=${ISOCHRONE:-$chaos/../isochrone}
+PATH=$(dirname "$(readlink -f "$("$chaos/install-postgres.sh")")"):$PATH
+mkdir -p "$(dirname "$dir")"
+mkdir "$dir" "$dir/postgres"
+cd "$dir"
+
+owner=()
+if [ "$(id -u)" = 0 ]; then # PostgreSQL refuses to run as root.
+  owner=(setpriv --reuid=nobody --regid=nogroup --clear-groups)
+  chown nobody postgres
+fi
+stop() {
+  "$isochrone" local down --dir cluster >>log || true
+  for data in postgres/?; do
+    "${owner[@]}" pg_ctl -D "$data" -m immediate stop >>log || true
+  done
+}
+trap stop EXIT
+
+"${owner[@]}" initdb -D postgres/1 -U postgres -A trust -E UTF8 --locale=C >log
+printf '%s\n' "listen_addresses = '127.0.0.1'" "unix_socket_directories = ''" 'shared_buffers = 512MB' 'max_wal_size = 4GB' \
+  "synchronous_standby_names = 'ANY 1 (*)'" >>postgres/1/postgresql.conf
+for i in 1 2 3; do
+  [ $i = 1 ] || "${owner[@]}" pg_basebackup -h 127.0.0.1 -p 15431 -U postgres -D postgres/$i -R -c fast
+  "${owner[@]}" pg_ctl -D postgres/$i -l postgres/$i.log -o "-p 1543$i" start >>log
+done
+
+# The servers of a local cluster have small heaps and no optimizing compiler, unless this variable overrides that.
+_JAVA_OPTIONS='-XX:TieredStopAtLevel=4 -Xmx1g -Xmn256m' "$isochrone" local up --dir cluster --regions eu-west --zones 3 >>log 2>&1
+# shellcheck source=/dev/null
+. cluster/env
+declare -A ports=([postgres]=15431 [isochrone]=$PGPORT)
+
+# bench SERVER OPTION...
+bench() {
+  pgbench -h 127.0.0.1 -p "${ports[$1]}" -U postgres "${@:2}" postgres 2>&1 | tee -a log
+}
+rate() {
+  bench "$@" -n -M prepared -j 2 | awk '/^tps/ { tps = $3 } /^number of failed/ { failed = $5 } END { printf "%.0f/s, %s failed", tps, failed }'
+}
+
+for server in postgres isochrone; do
+  begun=$SECONDS
+  bench $server -i -q -s "$scale" >/dev/null
+  echo "load of scale $scale, $server: $((SECONDS - begun)) s"
+done
+for script in select-only simple-update tpcb-like; do
+  rate postgres -b $script -c 16 -T 3 >/dev/null
+  rate isochrone -b $script -c 16 -T "$warm" >/dev/null
+  for clients in 16 64; do
+    echo "$script, $clients clients: postgres $(rate postgres -b $script -c $clients -T "$seconds");" \
+      "isochrone $(rate isochrone -b $script -c $clients -T "$seconds")"
+  done
+done
+
+run() {
+  psql -X -q -v ON_ERROR_STOP=1 -c "$1" >>log 2>&1
+}
+echo 'SELECT id FROM lookups WHERE value = (SELECT (random() * 99999)::int + 1)' >lookup.sql
+for rows in ${LOOKUP_ROWS:-}; do
+  run 'DROP TABLE IF EXISTS lookups; CREATE TABLE lookups (id int PRIMARY KEY, value int); CREATE INDEX ON lookups (value)'
+  run "INSERT INTO lookups SELECT g, g FROM generate_series(1, $rows) g"
+  rate isochrone -f lookup.sql -c 16 -T "$warm" >/dev/null
+  echo "lookups by index in $rows rows, 16 clients: $(rate isochrone -f lookup.sql -c 16 -T "$seconds")"
+done
