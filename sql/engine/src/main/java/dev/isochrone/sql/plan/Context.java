@@ -34,6 +34,6 @@ public interface Context extends Environment {
   /** The last value that the session got from each sequence, by its OID. */
   Map<Integer, Long> currentValues();
 
-  /** The memory that one statement may hold rows in. */
-  long bytesMax();
+  /** The memory of the statement that is starting. */
+  Memory memory();
 }

@@ -1,5 +1,6 @@
 package dev.isochrone.sql.plan;
 
+import dev.isochrone.model.bytes.Bytes;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.function.Supplier;
@@ -17,7 +18,7 @@ public final class Execution {
     this.context = context;
     this.parameters = parameters;
     this.slots = new Object[slotCount];
-    this.memory = new Memory(context.bytesMax());
+    this.memory = context.memory();
   }
 
   public Context context() {
@@ -53,8 +54,13 @@ public final class Execution {
 
   public @Nullable Object[] evaluate(List<? extends Scalar> scalars) {
     Object[] row = new Object[scalars.size()];
+    long bytes = 0;
     for (int i = 0; i < row.length; i++) {
       row[i] = scalars.get(i).evaluate(this);
+      bytes += (row[i] instanceof String || row[i] instanceof Bytes) ? Memory.sizeOf(row[i]) : 0;
+      if (bytes > Memory.BYTES_MAX) {
+        throw Memory.tooMuch("compute one row");
+      }
     }
     return row;
   }

@@ -2,6 +2,7 @@ package dev.isochrone.sql.plan;
 
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.key.Key;
+import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.type.Json;
 import dev.isochrone.sql.type.SqlArray;
@@ -9,22 +10,58 @@ import java.math.BigDecimal;
 import java.util.Arrays;
 import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.concurrent.Semaphore;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Estimates the memory that the parts of a running plan hold, and fails the statement above its
- * limit.
+ * Estimates the memory that the parts of one statement hold. It fails the statement above its
+ * limit, or if the node has no more.
  */
 public final class Memory {
+  public static final long BYTES_MAX = 32 << 20;
+
+  /** A statement takes memory from its node in blocks. Its first is free. */
+  public static final int BLOCK_BYTES = 64 << 10;
+
   private static final int REFERENCE_BYTES = 8;
   private static final int OBJECT_BYTES = 24;
 
-  private final long bytesMax;
+  private final Semaphore blocks;
   private final IdentityHashMap<Object, Account> accounts = new IdentityHashMap<>(2);
   private long total;
+  private int taken;
 
-  Memory(long bytesMax) {
-    this.bytesMax = bytesMax;
+  /** Takes its blocks from those of a node. */
+  public Memory(Semaphore blocks) {
+    this.blocks = blocks;
+  }
+
+  /** Returns all blocks to the node, when the statement has ended. */
+  public void release() {
+    if (taken > 0) {
+      blocks.release(taken);
+    }
+    accounts.clear();
+    taken = 0;
+    total = 0;
+  }
+
+  private void grow() {
+    int more = (int) (total / BLOCK_BYTES) - taken;
+    if (total > BYTES_MAX) {
+      throw tooMuch("sort, group or join its rows")
+          .withHint("Read fewer rows or columns, add a LIMIT, or index the columns of the join.");
+    } else if (!blocks.tryAcquire(more)) {
+      throw SqlState.OUT_OF_MEMORY
+          .error("the statements at this node have used up its memory for rows")
+          .withHint("Try again, use another node, or give the node a larger heap.");
+    }
+    taken += more;
+  }
+
+  static SqlException tooMuch(String purpose) {
+    return SqlState.OUT_OF_MEMORY.error(
+        "the statement needs more than %s MiB to %s", BYTES_MAX >> 20, purpose);
   }
 
   /** The share of one part of the plan. */
@@ -34,12 +71,8 @@ public final class Memory {
     public void add(long more) {
       bytes += more;
       total += more;
-      if (total > bytesMax) {
-        throw SqlState.OUT_OF_MEMORY
-            .error(
-                "the statement needs more than %s MiB to sort, group or join its rows",
-                bytesMax >> 20)
-            .withHint("Read fewer rows or columns, add a LIMIT, or index the columns of the join.");
+      if (total / BLOCK_BYTES > taken) {
+        grow();
       }
     }
 

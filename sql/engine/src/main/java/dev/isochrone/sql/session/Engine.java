@@ -6,6 +6,7 @@ import dev.isochrone.sql.catalog.Catalog;
 import dev.isochrone.sql.function.Routines;
 import dev.isochrone.sql.plan.Context;
 import dev.isochrone.sql.plan.Library;
+import dev.isochrone.sql.plan.Memory;
 import dev.isochrone.sql.schema.Schema;
 import dev.isochrone.sql.store.Store;
 import dev.isochrone.sql.store.StoreTransaction;
@@ -13,6 +14,7 @@ import dev.isochrone.sql.store.StoredTables;
 import dev.isochrone.sql.write.Sequences;
 import java.time.Instant;
 import java.util.Map;
+import java.util.concurrent.Semaphore;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -22,6 +24,14 @@ public final class Engine {
   private final Ticker ticker;
   private final LongSupplier random;
   private final Library library = Catalog.library(Routines.BUILT_IN.with(new Sequences()::define));
+
+  /** An eighth of the heap, but enough for one statement. */
+  private final Semaphore memoryBlocks =
+      new Semaphore(
+          (int)
+              (Math.max(Runtime.getRuntime().maxMemory() / 8, Memory.BYTES_MAX)
+                  / Memory.BLOCK_BYTES));
+
   private volatile @Nullable Schema schema;
 
   /**
@@ -51,6 +61,10 @@ public final class Engine {
   public Context context(Store store, StoreTransaction transaction) {
     return new SessionContext(
         store, this, new Settings("", Map.of()), () -> transaction, (notice, isWarning) -> {});
+  }
+
+  Memory newMemory() {
+    return new Memory(memoryBlocks);
   }
 
   Instant now() {

@@ -14,6 +14,7 @@ import java.util.Deque;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** A statement with its parameters, from which a client takes rows. A cursor is a portal, too. */
@@ -23,6 +24,7 @@ public final class Portal {
   private final Formats formats;
   private final Optional<List<ResultColumn>> columns;
   private @Nullable Output output;
+  private @Nullable Memory memory;
 
   /** Rows that were read ahead. After them comes the failure, or the rest of the output. */
   private final Deque<@Nullable Object[]> ahead = new ArrayDeque<>(1);
@@ -74,8 +76,22 @@ public final class Portal {
     return output != null;
   }
 
-  void start(Output started) {
-    output = started;
+  /** Runs the statement up to its first row. The portal has the memory until it is closed. */
+  void start(Memory own, Supplier<Output> statement) {
+    memory = own;
+    try {
+      output = statement.get();
+    } finally {
+      if (output == null) {
+        close();
+      }
+    }
+  }
+
+  void close() {
+    if (memory != null) {
+      memory.release();
+    }
   }
 
   String tag(long returned) {
@@ -91,7 +107,11 @@ public final class Portal {
     } else if (failure != null) {
       throw failure;
     }
-    return pull();
+    @Nullable Object[] row = pull();
+    if (row == null) {
+      close();
+    }
+    return row;
   }
 
   private @Nullable Object @Nullable [] pull() {
@@ -124,6 +144,8 @@ public final class Portal {
       while (bytesAhead <= bytesMax) {
         @Nullable Object[] row = pull();
         if (row == null) {
+          close(); // Its plan has ended, and its rows take the plan's place.
+          requireNonNull(memory).open(this).add(bytesAhead);
           return true;
         }
         ahead.add(row);

@@ -3,6 +3,8 @@ package dev.isochrone.sql.session;
 import dev.isochrone.sql.error.SqlState;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
 
 /** The portals and cursors of a session. The unnamed portal has the name "". */
 final class Portals {
@@ -50,20 +52,26 @@ final class Portals {
             .withHint("CLOSE those that are no longer needed.");
       }
     }
+    close(name);
     byName.put(name, open);
   }
 
   void close(String name) {
-    byName.remove(name);
+    Optional.ofNullable(byName.remove(name)).ifPresent(open -> open.portal().close());
   }
 
   void closeSince(long mark) {
-    byName.values().removeIf(open -> open.mark() >= mark);
+    closeIf(open -> open.mark() >= mark);
+  }
+
+  private void closeIf(Predicate<Open> test) {
+    byName.values().stream().filter(test).forEach(open -> open.portal().close());
+    byName.values().removeIf(test);
   }
 
   /** Prepares for a commit. */
   void keepHeld() {
-    byName.values().removeIf(open -> !open.isHeld());
+    closeIf(open -> !open.isHeld());
     drain();
   }
 

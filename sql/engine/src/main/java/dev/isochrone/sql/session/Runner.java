@@ -241,7 +241,7 @@ record Runner(
     Formats formats = declare.isBinary() ? Formats.BINARY : Formats.TEXT;
     Portal cursor = new Portal(prepared, parameters, formats, prepared.command().columns());
     long bytes = prepared.text().length() + Memory.sizeOf(Arrays.asList(parameters));
-    cursor.start(Output.of(run(prepared, parameters)));
+    cursor.start(context.renewMemory(), () -> Output.of(run(prepared, parameters)));
     var unused = cursor.readAhead(0); // The first row fixes the snapshot.
     portals.add(
         declare.name(), new Portals.Open(cursor, transactions.mark(), declare.isWithHold(), bytes));

@@ -2,6 +2,7 @@ package dev.isochrone.sql.session;
 
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.plan.Memory;
 import dev.isochrone.sql.store.Store;
 import dev.isochrone.sql.store.StoreTransaction;
 import dev.isochrone.sql.syntax.Control;
@@ -50,7 +51,7 @@ public final class Session implements AutoCloseable {
     this.settings = new Settings(user, parameters);
     this.context =
         new SessionContext(store, engine, settings, this::storeTransaction, client::notice);
-    this.portals = new Portals(context.bytesMax());
+    this.portals = new Portals(Memory.BYTES_MAX);
     this.transactions = new Transactions(context, settings, portals);
     this.statements = new PreparedStatements(context, portals);
     this.runner = new Runner(context, client, settings, transactions, statements, portals);
@@ -147,7 +148,9 @@ public final class Session implements AutoCloseable {
         statement instanceof Control.Fetch fetch
             ? portals.get(fetch.cursor()).formats()
             : Formats.TEXT;
-    return new Portal(prepared, new Object[0], formats, prepared.columns());
+    Portal portal = new Portal(prepared, new Object[0], formats, prepared.columns());
+    portals.add("", new Portals.Open(portal, transactions.mark(), /* isHeld= */ false, 0));
+    return portal;
   }
 
   public Portal portal(String name) {
@@ -171,7 +174,8 @@ public final class Session implements AutoCloseable {
     transactions.onStatement(isLast);
     isRepeatable &= !portal.isStarted() && isUndoneByRollback(statement.orElseThrow());
     if (!portal.isStarted()) {
-      portal.start(runner.start(portal.prepared(), portal.parameters()));
+      portal.start(
+          context.renewMemory(), () -> runner.start(portal.prepared(), portal.parameters()));
     } else if (portal.columns().isEmpty()) {
       throw SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE.error(
           "the portal has ended, and cannot be run");
@@ -268,6 +272,7 @@ public final class Session implements AutoCloseable {
 
   @Override
   public void close() {
+    portals.closeSince(0);
     transactions.rollBack();
   }
 }

@@ -5,6 +5,7 @@ import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.plan.Context;
 import dev.isochrone.sql.plan.Library;
+import dev.isochrone.sql.plan.Memory;
 import dev.isochrone.sql.schema.Schema;
 import dev.isochrone.sql.store.Store;
 import dev.isochrone.sql.store.StoreTransaction;
@@ -23,7 +24,6 @@ import org.jspecify.annotations.Nullable;
 
 /** A session as its statements see it. Only {@link #interrupt} may come from another thread. */
 final class SessionContext implements Context {
-  private static final long BYTES_MAX = 32 << 20;
 
   private final Store store;
   private final Engine engine;
@@ -32,6 +32,7 @@ final class SessionContext implements Context {
   private final BiConsumer<SqlException, Boolean> notices;
   private final Map<Integer, Long> currentValues = new HashMap<>();
   private final AtomicReference<@Nullable SqlException> interruption = new AtomicReference<>();
+  private Memory memory;
   private Instant statementStart;
   private Instant transactionStart;
   private OptionalLong deadlineNanos = OptionalLong.empty();
@@ -52,6 +53,7 @@ final class SessionContext implements Context {
     this.settings = settings;
     this.transaction = transaction;
     this.notices = notices;
+    this.memory = engine.newMemory();
     this.statementStart = engine.now();
     this.transactionStart = statementStart;
   }
@@ -168,8 +170,14 @@ final class SessionContext implements Context {
   }
 
   @Override
-  public long bytesMax() {
-    return BYTES_MAX;
+  public Memory memory() {
+    return memory;
+  }
+
+  /** Gives a statement that starts its own memory. */
+  Memory renewMemory() {
+    memory = engine.newMemory();
+    return memory;
   }
 
   @Override

@@ -4,6 +4,7 @@ import com.google.common.base.CharMatcher;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.plan.Context;
+import dev.isochrone.sql.plan.Memory;
 import dev.isochrone.sql.schema.Relation;
 import dev.isochrone.sql.schema.Schema;
 import dev.isochrone.sql.schema.Table;
@@ -135,8 +136,8 @@ public final class StoredContext implements Context {
   }
 
   @Override
-  public long bytesMax() {
-    return session.bytesMax();
+  public Memory memory() {
+    return session.memory();
   }
 
   @Override

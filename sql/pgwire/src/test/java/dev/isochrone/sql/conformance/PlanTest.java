@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import dev.isochrone.sql.pgwire.TestServer;
+import dev.isochrone.sql.plan.Memory;
 import dev.isochrone.sql.store.MemoryStore;
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -13,6 +14,8 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.StringJoiner;
 import java.util.concurrent.FutureTask;
+import java.util.stream.Collectors;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -117,6 +120,27 @@ Round trips between regions: 0, and 1 for each row""");
         query.formatted(
             "(SELECT repeat('x', 100000) || g AS s FROM generate_series(1, 1000) g LIMIT ALL) q"),
         "53200");
+  }
+
+  @Test
+  void rowBeyondTheMemoryLimit_isRefused() {
+    assertFails(
+        "SELECT repeat('x', 16000000), repeat('y', 16000000), repeat('z', 16000000)", "53200");
+  }
+
+  @Test
+  void cursors_shareTheMemoryOfTheirNode() throws SQLException {
+    String cursor =
+        "DECLARE c%s CURSOR FOR SELECT g FROM generate_series(1, 30) g ORDER BY repeat('x', 1000000)";
+    long fitting = Math.max(Runtime.getRuntime().maxMemory() / 8, Memory.BYTES_MAX) / 30_000_000;
+    String all =
+        LongStream.rangeClosed(0, fitting)
+            .mapToObj(cursor::formatted)
+            .collect(Collectors.joining(";"));
+
+    assertFails("BEGIN ISOLATION LEVEL SERIALIZABLE;" + all, "53200");
+    run("ROLLBACK; BEGIN;" + cursor.formatted(0));
+    assertThat(run("FETCH c0")).isEqualTo("1");
   }
 
   @Test
