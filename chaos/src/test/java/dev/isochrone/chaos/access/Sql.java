@@ -1,0 +1,66 @@
+package dev.isochrone.chaos.access;
+
+import dev.isochrone.wire.grpc.Address;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.StringJoiner;
+import java.util.concurrent.CompletableFuture;
+
+/** A connection of pgJDBC, with results as text. */
+record Sql(Connection connection) implements AutoCloseable {
+  static Sql connect(Address node, String parameters) throws SQLException {
+    return new Sql(
+        DriverManager.getConnection(
+            "jdbc:postgresql://" + node + "/isochrone?socketTimeout=90&" + parameters));
+  }
+
+  /** Runs statements one by one. */
+  void run(String... statements) throws SQLException {
+    for (String text : statements) {
+      try (Statement statement = connection.createStatement()) {
+        statement.execute(text);
+      }
+    }
+  }
+
+  /** The rows of a query, with blanks between their values. */
+  List<String> rows(String query) throws SQLException {
+    List<String> rows = new ArrayList<>();
+    try (Statement statement = connection.createStatement();
+        ResultSet result = statement.executeQuery(query)) {
+      while (result.next()) {
+        StringJoiner row = new StringJoiner(" ");
+        for (int i = 1; i <= result.getMetaData().getColumnCount(); i++) {
+          row.add(result.getString(i));
+        }
+        rows.add(row.toString());
+      }
+    }
+    return rows;
+  }
+
+  /** The SQLSTATE with which a statement ends. */
+  String state(String statement) {
+    try {
+      run(statement);
+      return "00000";
+    } catch (SQLException e) {
+      return e.getSQLState();
+    }
+  }
+
+  /** The same on a thread of its own. */
+  CompletableFuture<String> start(String statement) {
+    return CompletableFuture.supplyAsync(() -> state(statement), task -> new Thread(task).start());
+  }
+
+  @Override
+  public void close() throws SQLException {
+    connection.close();
+  }
+}

@@ -1,0 +1,258 @@
+package dev.isochrone.region.tables;
+
+import static dev.isochrone.model.refusal.RefusalCode.CONDITION_FAILED;
+import static dev.isochrone.model.refusal.RefusalCode.INVALID_REQUEST;
+import static dev.isochrone.model.refusal.RefusalCode.LOCKED;
+import static dev.isochrone.model.refusal.RefusalCode.NOT_SUPPORTED;
+import static dev.isochrone.model.refusal.RefusalCode.NO_SUCH_TABLE;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.model.document.ValueType;
+import dev.isochrone.model.home.HomeScope;
+import dev.isochrone.model.refusal.Refusal;
+import dev.isochrone.model.table.Column;
+import dev.isochrone.model.table.Dropped;
+import dev.isochrone.model.table.KeyColumn;
+import dev.isochrone.model.table.KeyType;
+import dev.isochrone.model.table.Links;
+import dev.isochrone.model.table.TableAttributes;
+import dev.isochrone.model.table.TableName;
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.model.table.Ttl;
+import dev.isochrone.region.directory.GlobalDirectoryCommand;
+import dev.isochrone.region.directory.Places;
+import dev.isochrone.region.homes.HomeFixture;
+import dev.isochrone.region.relocation.RelocationCommand;
+import dev.isochrone.wire.relocation.RelocationOrder;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** The DDL of SQL in the global directory. The fixture repeats and encodes each command. */
+class DefinitionsTest {
+  private static final TableName USERS = TableName.parse("users");
+  private static final TableName EMAILS = TableName.parse("emails");
+  private static final Ttl DAY = new Ttl(Duration.ofDays(1), Optional.empty());
+
+  private final HomeFixture directory = new HomeFixture();
+  private int requests;
+
+  DefinitionsTest() {
+    DefinitionCommand create =
+        create(table("users", Links.NONE), table("emails", Links.index(USERS)));
+    assertThat(create.checkSupported(directory.state)).map(Refusal::code).contains(NOT_SUPPORTED);
+    directory.apply(new GlobalDirectoryCommand.RaiseFormatLevel(3));
+    directory.apply(create);
+  }
+
+  @Test
+  void change_ofATableWithRows_raisesItsSchemaVersionAndTheHomeVersion() {
+    directory.apply(create(table("view", Links.NO_ROWS)));
+    directory.apply(change(directory.table("view")));
+    assertThat(homeVersion()).isZero();
+
+    directory.apply(change(directory.table("users")));
+
+    assertThat(directory.table("users").versions().schema()).isEqualTo(2);
+    assertThat(homeVersion()).isPositive();
+  }
+
+  @Test
+  void change_onAnOutdatedBasis_isRefused_butARepetitionIsNot() {
+    DefinitionCommand first = create(table("first", Links.NONE));
+    DefinitionCommand second = change(directory.table("users"));
+    directory.apply(first);
+    directory.assertRefused(second, CONDITION_FAILED, "meanwhile");
+    directory.apply(drop("first"));
+
+    directory.apply(first);
+
+    assertThat(directory.state.sqlTables().inUse()).hasSize(2);
+  }
+
+  @Test
+  void change_thatIsInvalidInOnePart_changesNothing() {
+    TableSpec users = directory.table("users");
+    directory.assertRefused(
+        create(table("new", Links.NONE), table("users", Links.NONE)), INVALID_REQUEST, "exists");
+    directory.assertRefused(
+        change(users.redefined(EMAILS, users.columns(), users.attributes())),
+        INVALID_REQUEST,
+        "exists");
+    directory.assertRefused(
+        change(users.redefined(USERS, List.of(), users.attributes())),
+        INVALID_REQUEST,
+        "only a load");
+    directory.assertRefused(drop("users"), INVALID_REQUEST, "needs the table");
+  }
+
+  @Test
+  void rename_takesLinksAndMovedHomesAlong() {
+    directory.apply(create(table("orders", Links.table(List.of(USERS)))));
+    directory.apply(directory.move("users", HomeScope.value("NL"), Places.EU));
+    TableSpec users = directory.table("users");
+    TableName people = TableName.parse("people");
+
+    directory.apply(change(users.redefined(people, users.columns(), users.attributes())));
+
+    assertThat(directory.table("emails").visibleName()).isEqualTo(people);
+    assertThat(directory.table("orders").attributes().links().parents()).containsExactly(people);
+    assertThat(directory.state.homes().of(people)).hasSize(1);
+  }
+
+  @Test
+  void undrop_bringsBackTheIndexesOfThatDrop_andAPurgeTakesThem() {
+    int first = directory.table("users").id();
+    directory.apply(drop("users", "emails"));
+    directory.apply(create(table("users", Links.NONE), table("others", Links.index(USERS))));
+    int second = directory.table("users").id();
+    directory.apply(drop("users", "others"));
+
+    directory.apply(new TableCommand.UndropTable(USERS, first));
+    directory.apply(new TableCommand.DropTable(Dropped.keptName(second), second));
+
+    assertThat(directory.state.tables()).containsOnlyKeys(USERS, EMAILS);
+  }
+
+  @Test
+  void drop_ofATableWithAForeignKey_keepsNothing() {
+    directory.apply(create(table("orders", Links.table(List.of(USERS)))));
+    int id = directory.table("users").id();
+
+    directory.apply(drop("users", "emails", "orders"));
+
+    assertThat(directory.state.tables()).isEmpty();
+    directory.assertRefused(new TableCommand.UndropTable(USERS, id), NO_SUCH_TABLE, "backup");
+  }
+
+  @Test
+  void drop_manyTimes_keepsOnlyTheLastTablesWithTheirIndexes() {
+    for (int i = 0; i < Dropped.TABLES_MAX; i++) {
+      directory.apply(drop("users", "emails"));
+      directory.apply(create(table("users", Links.NONE), table("emails", Links.index(USERS))));
+    }
+
+    assertThat(directory.state.tables()).hasSize(Dropped.TABLES_MAX + 2);
+    assertThat(directory.state.tables().values())
+        .filteredOn(table -> table.attributes().links().isInternal())
+        .hasSize(Dropped.TABLES_MAX / 2 + 1);
+  }
+
+  @Test
+  void commandsOutsideSql_thatWouldBypassADefinition_areRefused() {
+    TableSpec users = directory.table("users");
+    int id = users.id();
+    directory.assertRefused(new TableCommand.DropTable(USERS, id), NOT_SUPPORTED, "use DROP");
+    directory.assertRefused(
+        new TableCommand.KeepDropped(USERS, id, HlcTimestamp.MIN), NOT_SUPPORTED, "use DROP");
+    directory.assertRefused(
+        new TableCommand.AddColumn(USERS, id, new Column("more", ValueType.STRING)),
+        NOT_SUPPORTED,
+        "ALTER TABLE");
+    directory.assertRefused(
+        new TableCommand.SetAttributes(USERS, id, users.attributes().withDefinition(Bytes.EMPTY)),
+        NOT_SUPPORTED,
+        "ALTER TABLE");
+    directory.assertRefused(
+        new TableCommand.SetAttributes(USERS, id, users.attributes().with(DAY)),
+        NOT_SUPPORTED,
+        "a ttl");
+    directory.assertRefused(
+        new LoadCommand(
+            LoadCommand.Step.BEGIN, "load", List.of(new LoadCommand.OldTable(id, USERS))),
+        NOT_SUPPORTED,
+        "TRUNCATE");
+    directory.assertRefused(
+        new RelocationCommand.Begin(
+            new RelocationOrder.OfTable(
+                USERS,
+                new TreeMap<>(Map.of("DE", Places.EU)),
+                Optional.empty(),
+                Optional.empty(),
+                false)),
+        NOT_SUPPORTED,
+        "relocation");
+  }
+
+  @Test
+  void create_ofALinkToRowsThatExpire_isRefused() {
+    TableSpec visits = table("visits", Links.NONE);
+    directory.apply(
+        create(
+            visits.with(visits.attributes().with(DAY)),
+            table("ids", Links.sequence(Optional.of(visits.name())))));
+
+    directory.assertRefused(
+        create(table("by_page", Links.index(visits.name()))), NOT_SUPPORTED, "a ttl");
+    directory.assertRefused(
+        create(table("clicks", Links.table(List.of(visits.name())))), NOT_SUPPORTED, "a ttl");
+  }
+
+  @Test
+  void load_withASuccessor_replacesTheDefinition_andBlocksOtherDdl() {
+    TableSpec users = directory.table("users");
+    TableSpec next =
+        users.redefined(USERS, List.of(new Column("age", ValueType.INT64)), users.attributes());
+    directory.assertRefused(
+        new LoadCommand("load", new LoadCommand.Successors(basis() + 1, List.of(next))),
+        CONDITION_FAILED,
+        "meanwhile");
+    LoadCommand begin = new LoadCommand("load", new LoadCommand.Successors(basis(), List.of(next)));
+
+    directory.apply(begin);
+    directory.assertRefused(change(users), LOCKED, "a load");
+    directory.apply(new LoadCommand(LoadCommand.Step.PREPARE, "load", begin.tables()));
+    directory.apply(new LoadCommand(LoadCommand.Step.COMMIT, "load", begin.tables()));
+
+    assertThat(directory.table("users").columns()).isEqualTo(next.columns());
+    assertThat(directory.table("users").firstId()).isEqualTo(users.id());
+  }
+
+  private static TableSpec table(String name, Links links) {
+    return new TableSpec(
+        1,
+        TableName.parse(name),
+        List.of(new KeyColumn("place", KeyType.STRING)),
+        1,
+        List.of(new Column("name", ValueType.STRING)),
+        HomeFixture.byCountry(),
+        TableSpec.Versions.FIRST,
+        TableAttributes.DEFAULT
+            .transactional()
+            .withDefinition(Bytes.wrap(new byte[] {1}))
+            .with(links));
+  }
+
+  private DefinitionCommand create(TableSpec... tables) {
+    return command(List.of(tables), List.of(), List.of());
+  }
+
+  private DefinitionCommand change(TableSpec table) {
+    return command(List.of(), List.of(table), List.of());
+  }
+
+  private DefinitionCommand drop(String... names) {
+    return command(
+        List.of(), List.of(), Stream.of(names).map(name -> directory.table(name).id()).toList());
+  }
+
+  private DefinitionCommand command(
+      List<TableSpec> created, List<TableSpec> changed, List<Integer> dropped) {
+    return new DefinitionCommand(
+        "ddl-" + requests++, basis(), created, changed, dropped, HlcTimestamp.of(1_000, 0));
+  }
+
+  private long basis() {
+    return directory.state.sqlTables().digest();
+  }
+
+  private int homeVersion() {
+    return directory.state.homes().versions().current();
+  }
+}
