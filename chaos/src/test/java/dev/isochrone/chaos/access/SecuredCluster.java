@@ -22,6 +22,7 @@ import dev.isochrone.placement.NodeEntry;
 import dev.isochrone.server.certificate.Authority;
 import dev.isochrone.server.certificate.CertificateFiles;
 import dev.isochrone.server.certificate.Subject;
+import dev.isochrone.wire.grpc.Address;
 import dev.isochrone.wire.grpc.ChannelConfig;
 import dev.isochrone.wire.grpc.Channels;
 import dev.isochrone.wire.grpc.GrpcRefusals;
@@ -47,6 +48,7 @@ import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.UnaryOperator;
+import org.postgresql.util.PSQLException;
 
 /** Two regions with one node and one controller each, in this process, with TLS on every port. */
 public final class SecuredCluster implements AutoCloseable {
@@ -164,6 +166,18 @@ public final class SecuredCluster implements AutoCloseable {
 
   IsochroneClient connect(String certificate) throws RefusedException {
     return IsochroneClient.connect(config(EU).withTls(certificate(certificate)));
+  }
+
+  /** Connects with pgJDBC, once the node knows the user. */
+  Sql connectSql(Region region, String user, String password) {
+    Address node = servers.sqlAddress(node(region).id());
+    return await()
+        .atMost(DEADLINE)
+        .pollDelay(Duration.ZERO)
+        .ignoreException(PSQLException.class)
+        .until(
+            () -> Sql.connect(node, "sslmode=require&user=" + user + "&password=" + password),
+            any -> true);
   }
 
   /** Channels for calls without the client. */

@@ -26,7 +26,6 @@ import dev.isochrone.model.scan.ScanRange;
 import dev.isochrone.model.scan.ScannedRow;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
-import dev.isochrone.wire.grpc.Address;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
@@ -40,7 +39,6 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
-import org.postgresql.util.PSQLException;
 
 /** SQL over pgJDBC in two regions, under access control. Each test has tables of its own. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -77,16 +75,8 @@ class SqlClusterTest {
     cluster.close();
   }
 
-  /** Waits until the node knows the user. */
   private Sql connect(Region region, String user) {
-    Address node = cluster.servers().sqlAddress(cluster.node(region).id());
-    return await()
-        .atMost(DEADLINE)
-        .pollDelay(Duration.ZERO)
-        .ignoreException(PSQLException.class)
-        .until(
-            () -> Sql.connect(node, "sslmode=require&user=" + user + "&password=" + PASSWORD),
-            any -> true);
+    return cluster.connectSql(region, user, PASSWORD);
   }
 
   @Test

@@ -1,8 +1,14 @@
 package dev.isochrone.chaos.architecture;
 
+import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.refusal.RefusalKind;
+import dev.isochrone.zone.sql.SqlErrors;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /** Generates {@code docs/errors.md} from the refusal codes. */
@@ -21,7 +27,34 @@ final class ErrorsPage {
         """
         + Arrays.stream(RefusalKind.values())
             .map(ErrorsPage::section)
-            .collect(Collectors.joining("\n"));
+            .collect(Collectors.joining("\n"))
+        + inSql();
+  }
+
+  private static String inSql() {
+    SortedMap<String, List<String>> byState = new TreeMap<>();
+    for (RefusalCode code : RefusalCode.values()) {
+      byState
+          .computeIfAbsent(
+              SqlErrors.of(Refusal.of(code, "")).state().code(), any -> new ArrayList<>())
+          .add("`" + code + "`");
+    }
+    return
+"""
+
+## In SQL
+
+A refusal becomes an error whose detail has the code, and whose hint says what to do. A node first repeats for ten seconds what may
+succeed later.
+
+| SQLSTATE | codes |
+|---|---|
+"""
+        + byState.entrySet().stream()
+            .map(
+                each ->
+                    "| `%s` | %s |\n".formatted(each.getKey(), String.join(", ", each.getValue())))
+            .collect(Collectors.joining());
   }
 
   private static String section(RefusalKind kind) {
