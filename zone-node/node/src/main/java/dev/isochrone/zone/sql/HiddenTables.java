@@ -79,7 +79,7 @@ record HiddenTables(
                 .transactions()
                 .load(
                     Maps.transformValues(byKey, StoreTransaction.Row::document),
-                    waiter.deadline()));
+                    waiter.deadline(rows.size())));
     if (written instanceof Outcome.Refused<?> refused
         && refused.refusal().kind() == RefusalKind.UNKNOWN) {
       throw lost();

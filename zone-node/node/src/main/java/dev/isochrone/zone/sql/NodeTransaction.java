@@ -210,7 +210,7 @@ final class NodeTransaction implements StoreTransaction {
         Waiter toEnd = waiter.uncancellable();
         Transaction.Committed committed =
             SqlErrors.valueOf(
-                toEnd.await(begun.transaction().commit(options.concern(), toEnd.deadline())));
+                toEnd.await(begun.transaction().commit(options.concern(), toEnd.deadline(begun.transaction().rowCount()))));
         committed.versions().forEach(version -> seen.updateAndGet(token -> token.with(version)));
       }
     } finally {

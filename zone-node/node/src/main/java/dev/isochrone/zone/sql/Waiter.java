@@ -23,7 +23,9 @@ public record Waiter(Ticker ticker, Runnable checkCancelled) {
   /** How long a request is repeated while its servers elect a leader or can't be reached. */
   private static final Duration ATTEMPTS_MAX = Duration.ofSeconds(10);
 
-  private static final long POLL_MILLIS = 20;
+  private static final Duration PER_ROW = Duration.ofMillis(2);
+
+private static final long POLL_MILLIS = 20;
 
   /** One attempt of a request. */
   @FunctionalInterface
@@ -40,7 +42,12 @@ public record Waiter(Ticker ticker, Runnable checkCancelled) {
     return TimeLimit.in(ATTEMPTS_MAX, ticker);
   }
 
-  public <T> T await(CompletableFuture<T> future) {
+  /** The same for a request that writes so many rows. */
+TimeLimit deadline(long rows) {
+return TimeLimit.in(ATTEMPTS_MAX.plus(PER_ROW.multipliedBy(rows)), ticker);
+}
+
+public <T> T await(CompletableFuture<T> future) {
     while (!isDoneSoon(future)) {
       checkCancelled.run();
     }

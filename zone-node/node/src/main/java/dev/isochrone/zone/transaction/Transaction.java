@@ -296,7 +296,12 @@ public final class Transaction {
     writes.schemas().add(table);
   }
 
-  public Region callerRegion() {
+  /** The rows that its commit must write or validate. */
+public long rowCount() {
+return Math.max(writes.all().size(), isReadOnly() ? 0 : reads.count());
+}
+
+public Region callerRegion() {
     return statements.caller();
   }
 
