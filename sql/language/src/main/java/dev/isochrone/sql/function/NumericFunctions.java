@@ -46,7 +46,10 @@ final class NumericFunctions {
     overloads.add("trunc(numeric, int4) numeric", (BigDecimal x, Long scale) -> round(x, scale, RoundingMode.DOWN));
     overloads.add("scale(numeric) int4", (BigDecimal x) -> (long) x.scale());
     overloads.add("min_scale(numeric) int4", (BigDecimal x) -> (long) Numerics.trim(x).scale());
-    overloads.add("factorial(int8) numeric", (Long n) -> factorial(n));
+    overloads.lacking("gcd(numeric, numeric)");
+overloads.lacking("lcm(numeric, numeric)");
+overloads.lacking("width_bucket(anycompatible, anycompatiblearray)");
+overloads.add("factorial(int8) numeric", (Long n) -> factorial(n));
     overloads.scalar("width_bucket(numeric, numeric, numeric, int4) int4", call -> widthBucket(call.get(0), call.get(1), call.get(2), call.integer(3)));
   }
 

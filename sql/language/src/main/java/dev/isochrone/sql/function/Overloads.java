@@ -1,5 +1,7 @@
 package dev.isochrone.sql.function;
 
+import dev.isochrone.sql.error.SqlException;
+
 import dev.isochrone.sql.type.Environment;
 import dev.isochrone.sql.type.Type;
 import java.util.ArrayList;
@@ -81,6 +83,11 @@ public final class Overloads {
         signature,
         Overload.Kind.AGGREGATE,
         types -> (Routine.Aggregate) environment -> body.apply(types, environment));
+  }
+
+  /** Declares an overload that only PostgreSQL has, of a name that we have too. */
+  public void lacking(String signature) {
+    define(signature + " void", Overload.Kind.SCALAR, types -> { throw SqlException.notSupported("the function " + signature); });
   }
 
   List<Overload> all() {

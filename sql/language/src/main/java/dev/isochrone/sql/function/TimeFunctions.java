@@ -31,6 +31,7 @@ final class TimeFunctions {
     overloads.add("isfinite(timestamp) bool", (LocalDateTime local) -> Times.isFinite(local));
     overloads.add("isfinite(timestamptz) bool", (Instant instant) -> Times.isFinite(instant));
     for (String type : List.of("text", "interval")) {
+overloads.lacking("timezone(" + type + ", time)");
       overloads.add("timezone(" + type + ", timestamp) timestamptz", (Object zone, LocalDateTime local) -> Times.toInstant(local, zone(zone)));
       overloads.add("timezone(" + type + ", timestamptz) timestamp", (Object zone, Instant instant) -> Times.check(Times.toLocal(instant, zone(zone))));
     }

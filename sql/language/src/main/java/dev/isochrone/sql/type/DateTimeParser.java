@@ -52,7 +52,7 @@ final class DateTimeParser {
           | (?<date>\\d+(?<mark>[-/])(?:\\d+|[a-z]+)\\k<mark>\\d+ | \\d+\\.\\d+\\.\\d+
               | [a-z]{3,9}[-/]\\d+[-/]\\d+ | \\d{4}[-.]\\d{3}\\b)
           | (?<sign>[+-])\\s*(?<offset>\\d+(?::\\d+){0,2})
-          | t?(?<number>\\d+)(?<decimals>\\.\\d*)?
+          | (?<number>t?\\d+)(?<decimals>\\.\\d*)?
           | j(?<julian>\\d{1,9})
           | (?<word>[+-]?[a-z]+(?:[/_+\\-\\d][\\w/+:-]*)?)\\.?
           """,
@@ -144,7 +144,8 @@ final class DateTimeParser {
   }
 
   /** Reads a part of the date, or a whole date or time without separators. */
-  private void readDigits(String digits, @Nullable String fraction) {
+  private void readDigits(String token, @Nullable String fraction) {
+String digits = token.replace("t", "");
     int length = digits.length();
     if (hasDate() || type.equals("time")) {
       require(length == 4 || length == 6);
@@ -152,7 +153,7 @@ final class DateTimeParser {
       setClock(clock / 10_000, clock / 100 % 100, clock % 100, fraction);
       return;
     }
-    require(fraction == null);
+    require(fraction == null && digits.equals(token));
     if (length >= 6 && !has(Field.MONTH)) {
       setYear(digits.substring(0, length - 4));
       set(Field.MONTH, number(digits.substring(length - 4, length - 2)));
@@ -200,7 +201,7 @@ final class DateTimeParser {
       }
       case "am", "pm" -> set(Field.HALF_DAY_HOURS, word.equals("am") ? 0 : 12);
       case "bc", "ad" -> set(Field.ERA, word.equals("bc") ? -1 : 1);
-      case "at", "on", "t" -> {}
+      case "at", "on" -> {}
       default -> readName(word);
     }
   }

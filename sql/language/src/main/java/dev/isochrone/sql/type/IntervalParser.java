@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 final class IntervalParser {
   private static final int LENGTH_MAX = 256;
   private static final Pattern TOKEN =
-      Pattern.compile("[\\s,@]*+([a-z]+|[+-]?\\s*[\\d.][\\d.:]*(?:-\\d+)?)[\\s,]*+");
+      Pattern.compile("[\\s,@]*+([a-z]+|[+-]?\\s*[\\d.][\\d.:]*+(?:-\\d++(?!-))?+)[\\s,]*+");
   private static final Pattern CLOCK =
       Pattern.compile("([+-]?)(\\d+):(\\d+)(?::(\\d+))?(\\.\\d*)?");
   private static final Pattern YEARS_MONTHS = Pattern.compile("([+-]?)(\\d+)-(\\d+)");
