@@ -1,14 +1,14 @@
 package dev.isochrone.sql.function;
 
-import java.math.RoundingMode;
-import java.math.BigDecimal;
-import java.util.function.UnaryOperator;
-import java.util.function.BinaryOperator;
 import com.google.common.math.BigIntegerMath;
 import com.google.common.primitives.Ints;
 import dev.isochrone.sql.error.SqlState;
-import dev.isochrone.sql.type.Types;
 import dev.isochrone.sql.type.Numerics;
+import dev.isochrone.sql.type.Types;
+import java.math.BigDecimal;
+import java.math.RoundingMode;
+import java.util.function.BinaryOperator;
+import java.util.function.UnaryOperator;
 
 /** Arithmetic and rounding of {@code numeric}, with PostgreSQL's result scales. */
 final class NumericFunctions {
@@ -23,7 +23,10 @@ final class NumericFunctions {
   static void define(Overloads overloads) {
     binary(overloads, BigDecimal::add, "+");
     binary(overloads, BigDecimal::subtract, "-");
-    binary(overloads, (a, b) -> round(a.multiply(b), a.scale() + b.scale(), RoundingMode.HALF_UP), "*");
+    binary(
+        overloads,
+        (a, b) -> round(a.multiply(b), a.scale() + b.scale(), RoundingMode.HALF_UP),
+        "*");
     binary(overloads, NumericFunctions::divide, "/");
     binary(overloads, (a, b) -> a.subtract(b.multiply(quotient(a, b))), "%", "mod");
     binary(overloads, NumericFunctions::quotient, "div");
@@ -42,26 +45,36 @@ final class NumericFunctions {
     unary(overloads, x -> x.setScale(0, RoundingMode.CEILING), "ceil", "ceiling");
     unary(overloads, x -> x.setScale(0, RoundingMode.FLOOR), "floor");
     unary(overloads, Numerics::trim, "trim_scale");
-    overloads.add("round(numeric, int4) numeric", (BigDecimal x, Long scale) -> round(x, scale, RoundingMode.HALF_UP));
-    overloads.add("trunc(numeric, int4) numeric", (BigDecimal x, Long scale) -> round(x, scale, RoundingMode.DOWN));
+    overloads.add(
+        "round(numeric, int4) numeric",
+        (BigDecimal x, Long scale) -> round(x, scale, RoundingMode.HALF_UP));
+    overloads.add(
+        "trunc(numeric, int4) numeric",
+        (BigDecimal x, Long scale) -> round(x, scale, RoundingMode.DOWN));
     overloads.add("scale(numeric) int4", (BigDecimal x) -> (long) x.scale());
     overloads.add("min_scale(numeric) int4", (BigDecimal x) -> (long) Numerics.trim(x).scale());
     overloads.lacking("gcd(numeric, numeric)");
-overloads.lacking("lcm(numeric, numeric)");
-overloads.lacking("width_bucket(anycompatible, anycompatiblearray)");
-overloads.add("factorial(int8) numeric", (Long n) -> factorial(n));
-    overloads.scalar("width_bucket(numeric, numeric, numeric, int4) int4", call -> widthBucket(call.get(0), call.get(1), call.get(2), call.integer(3)));
+    overloads.lacking("lcm(numeric, numeric)");
+    overloads.lacking("width_bucket(anycompatible, anycompatiblearray)");
+    overloads.add("factorial(int8) numeric", (Long n) -> factorial(n));
+    overloads.scalar(
+        "width_bucket(numeric, numeric, numeric, int4) int4",
+        call -> widthBucket(call.get(0), call.get(1), call.get(2), call.integer(3)));
   }
 
-  private static void unary(Overloads overloads, UnaryOperator<BigDecimal> function, String... names) {
+  private static void unary(
+      Overloads overloads, UnaryOperator<BigDecimal> function, String... names) {
     for (String name : names) {
       overloads.add(name + "(numeric) numeric", (BigDecimal x) -> Numerics.of(function.apply(x)));
     }
   }
 
-  private static void binary(Overloads overloads, BinaryOperator<BigDecimal> function, String... names) {
+  private static void binary(
+      Overloads overloads, BinaryOperator<BigDecimal> function, String... names) {
     for (String name : names) {
-      overloads.add(name + "(numeric, numeric) numeric", (BigDecimal a, BigDecimal b) -> Numerics.of(function.apply(a, b)));
+      overloads.add(
+          name + "(numeric, numeric) numeric",
+          (BigDecimal a, BigDecimal b) -> Numerics.of(function.apply(a, b)));
     }
   }
 
@@ -101,12 +114,14 @@ overloads.add("factorial(int8) numeric", (Long n) -> factorial(n));
 
   private static BigDecimal round(BigDecimal x, long scale, RoundingMode mode) {
     int least = -Numerics.INTEGER_DIGITS_MAX - 1;
-    return Numerics.of(x.setScale(Ints.constrainToRange((int) scale, least, Numerics.SCALE_MAX), mode));
+    return Numerics.of(
+        x.setScale(Ints.constrainToRange((int) scale, least, Numerics.SCALE_MAX), mode));
   }
 
   private static BigDecimal factorial(long n) {
     if (n < 0) {
-      throw SqlState.NUMERIC_VALUE_OUT_OF_RANGE.error("factorial of a negative number is undefined");
+      throw SqlState.NUMERIC_VALUE_OUT_OF_RANGE.error(
+          "factorial of a negative number is undefined");
     } else if (n > FACTORIAL_MAX) {
       throw Numerics.overflow();
     }
@@ -116,7 +131,8 @@ overloads.add("factorial(int8) numeric", (Long n) -> factorial(n));
   private static long widthBucket(BigDecimal x, BigDecimal from, BigDecimal to, long count) {
     MathErrors.checkBuckets(count, from.compareTo(to) != 0);
     BigDecimal buckets = BigDecimal.valueOf(count);
-    BigDecimal below = x.subtract(from).multiply(buckets).divide(to.subtract(from), 0, RoundingMode.FLOOR);
+    BigDecimal below =
+        x.subtract(from).multiply(buckets).divide(to.subtract(from), 0, RoundingMode.FLOOR);
     return Numerics.round(Types.INT4, below.min(buckets).add(BigDecimal.ONE).max(BigDecimal.ZERO));
   }
 }

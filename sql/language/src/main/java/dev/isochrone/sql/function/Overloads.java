@@ -1,7 +1,6 @@
 package dev.isochrone.sql.function;
 
 import dev.isochrone.sql.error.SqlException;
-
 import dev.isochrone.sql.type.Environment;
 import dev.isochrone.sql.type.Type;
 import java.util.ArrayList;
@@ -87,7 +86,12 @@ public final class Overloads {
 
   /** Declares an overload that only PostgreSQL has, of a name that we have too. */
   public void lacking(String signature) {
-    define(signature + " void", Overload.Kind.SCALAR, types -> { throw SqlException.notSupported("the function " + signature); });
+    define(
+        signature + " void",
+        Overload.Kind.SCALAR,
+        types -> {
+          throw SqlException.notSupported("the function " + signature);
+        });
   }
 
   List<Overload> all() {

@@ -1,18 +1,18 @@
 package dev.isochrone.sql.function;
 
-import java.time.DateTimeException;
-import java.time.ZonedDateTime;
-import java.time.LocalDate;
-import java.time.LocalDateTime;
-import java.time.Instant;
-import java.time.ZoneId;
-import java.time.ZoneOffset;
-import java.time.temporal.ChronoUnit;
-import java.util.List;
 import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.type.Interval;
 import dev.isochrone.sql.type.Times;
 import dev.isochrone.sql.type.Zones;
-import dev.isochrone.sql.type.Interval;
+import java.time.DateTimeException;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.LocalDateTime;
+import java.time.ZoneId;
+import java.time.ZoneOffset;
+import java.time.ZonedDateTime;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
 
 /** The current time, conversions between zones, and the functions that build dates and times. */
 final class TimeFunctions {
@@ -20,10 +20,13 @@ final class TimeFunctions {
 
   static void define(Overloads overloads) {
     for (String name : List.of("now", "current_timestamp", "transaction_timestamp")) {
-      overloads.scalar(name + "() timestamptz", call -> inMicros(call.environment().transactionStart()));
+      overloads.scalar(
+          name + "() timestamptz", call -> inMicros(call.environment().transactionStart()));
     }
-    overloads.scalar("statement_timestamp() timestamptz", call -> inMicros(call.environment().statementStart()));
-    overloads.scalar("clock_timestamp() timestamptz volatile", call -> inMicros(call.environment().now()));
+    overloads.scalar(
+        "statement_timestamp() timestamptz", call -> inMicros(call.environment().statementStart()));
+    overloads.scalar(
+        "clock_timestamp() timestamptz volatile", call -> inMicros(call.environment().now()));
     overloads.scalar("localtimestamp() timestamp", TimeFunctions::localNow);
     overloads.scalar("localtime() time", call -> localNow(call).toLocalTime());
     overloads.scalar("current_date() date", call -> localNow(call).toLocalDate());
@@ -31,26 +34,38 @@ final class TimeFunctions {
     overloads.add("isfinite(timestamp) bool", (LocalDateTime local) -> Times.isFinite(local));
     overloads.add("isfinite(timestamptz) bool", (Instant instant) -> Times.isFinite(instant));
     for (String type : List.of("text", "interval")) {
-overloads.lacking("timezone(" + type + ", time)");
-      overloads.add("timezone(" + type + ", timestamp) timestamptz", (Object zone, LocalDateTime local) -> Times.toInstant(local, zone(zone)));
-      overloads.add("timezone(" + type + ", timestamptz) timestamp", (Object zone, Instant instant) -> Times.check(Times.toLocal(instant, zone(zone))));
+      overloads.lacking("timezone(" + type + ", time)");
+      overloads.add(
+          "timezone(" + type + ", timestamp) timestamptz",
+          (Object zone, LocalDateTime local) -> Times.toInstant(local, zone(zone)));
+      overloads.add(
+          "timezone(" + type + ", timestamptz) timestamp",
+          (Object zone, Instant instant) -> Times.check(Times.toLocal(instant, zone(zone))));
     }
     overloads.add("to_timestamp(float8) timestamptz", (Double seconds) -> ofEpoch(seconds));
     overloads.scalar("make_date(int4, int4, int4) date", TimeFunctions::makeDate);
     overloads.scalar("make_time(int4, int4, float8) time", call -> Times.time(makeMicros(call, 0)));
     String fields = "(int4, int4, int4, int4, int4, float8";
-    overloads.scalar("make_timestamp" + fields + ") timestamp", call -> Times.check(makeTimestamp(call)));
-    overloads.scalar("make_timestamptz" + fields + ") timestamptz", call -> Times.toInstant(makeTimestamp(call), call.environment().timeZone()));
-    overloads.scalar("make_timestamptz" + fields + ", text) timestamptz", call -> Times.toInstant(makeTimestamp(call), Zones.inValue(call.text(6))));
+    overloads.scalar(
+        "make_timestamp" + fields + ") timestamp", call -> Times.check(makeTimestamp(call)));
+    overloads.scalar(
+        "make_timestamptz" + fields + ") timestamptz",
+        call -> Times.toInstant(makeTimestamp(call), call.environment().timeZone()));
+    overloads.scalar(
+        "make_timestamptz" + fields + ", text) timestamptz",
+        call -> Times.toInstant(makeTimestamp(call), Zones.inValue(call.text(6))));
   }
 
   static LocalDateTime localNow(Call call) {
-    return Times.toLocal(inMicros(call.environment().transactionStart()), call.environment().timeZone());
+    return Times.toLocal(
+        inMicros(call.environment().transactionStart()), call.environment().timeZone());
   }
 
   /** The fields of a finite timestamp. One without a zone counts as UTC. */
   static ZonedDateTime zoned(Object timestamp, ZoneId zone) {
-    return timestamp instanceof Instant instant ? instant.atZone(zone) : ((LocalDateTime) timestamp).atZone(ZoneOffset.UTC);
+    return timestamp instanceof Instant instant
+        ? instant.atZone(zone)
+        : ((LocalDateTime) timestamp).atZone(ZoneOffset.UTC);
   }
 
   private static Instant inMicros(Instant instant) {
@@ -61,7 +76,8 @@ overloads.lacking("timezone(" + type + ", time)");
     if (!(zone instanceof Interval offset)) {
       return Zones.abbreviatedOrNamed((String) zone);
     } else if (offset.months() != 0 || offset.days() != 0) {
-      throw SqlState.INVALID_PARAMETER_VALUE.error("an interval time zone must not include months or days");
+      throw SqlState.INVALID_PARAMETER_VALUE.error(
+          "an interval time zone must not include months or days");
     }
     return Zones.offset(offset.micros() / Times.SECOND);
   }
@@ -96,7 +112,11 @@ overloads.lacking("timezone(" + type + ", time)");
     long minute = call.integer(first + 1);
     double micros = Math.rint(call.<Double>get(first + 2) * Times.SECOND);
     long total = hour * Times.HOUR + minute * Times.MINUTE + (long) micros;
-    if (hour < 0 || minute < 0 || minute > 59 || !(micros >= 0 && micros <= Times.MINUTE) || total > Times.DAY) {
+    if (hour < 0
+        || minute < 0
+        || minute > 59
+        || !(micros >= 0 && micros <= Times.MINUTE)
+        || total > Times.DAY) {
       throw Times.outOfRange("time field value");
     }
     return total;

@@ -145,7 +145,7 @@ final class DateTimeParser {
 
   /** Reads a part of the date, or a whole date or time without separators. */
   private void readDigits(String token, @Nullable String fraction) {
-String digits = token.replace("t", "");
+    String digits = token.replace("t", "");
     int length = digits.length();
     if (hasDate() || type.equals("time")) {
       require(length == 4 || length == 6);

@@ -1,9 +1,9 @@
 package dev.isochrone.sql.function;
 
-import java.time.Instant;
-import java.time.ZoneId;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.type.Environment;
+import java.time.Instant;
+import java.time.ZoneId;
 
 /** A session whose clock stands still, and which knows no objects. */
 record FixedEnvironment(ZoneId timeZone, Instant now) implements Environment {

@@ -1,26 +1,25 @@
 package dev.isochrone.sql.function;
 
-import java.time.ZoneId;
-import java.util.List;
-import java.util.ArrayList;
-import java.util.Collections;
-import java.util.stream.Collectors;
-import java.util.function.Supplier;
-import com.google.common.base.Strings;
 import com.google.common.base.Ascii;
-import dev.isochrone.sql.error.SqlState;
+import com.google.common.base.Strings;
 import dev.isochrone.sql.error.SqlException;
+import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.type.Environment;
 import dev.isochrone.sql.type.Type;
 import dev.isochrone.sql.type.Types;
-import dev.isochrone.sql.type.Environment;
-import org.jspecify.annotations.Nullable;
-
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.OffsetDateTime;
+import java.time.ZoneId;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Compares our results with those of queries in PostgreSQL. Each value is wrapped in a record,
@@ -33,12 +32,13 @@ final class Oracle {
   /** Two answers to one query. */
   record Difference(String query, String postgres, String ours) {
     boolean hasError() {
-return postgres.startsWith(ERROR) || ours.startsWith(ERROR);
-}
+      return postgres.startsWith(ERROR) || ours.startsWith(ERROR);
+    }
 
     @Override
     public String toString() {
-      return "%s\n  postgres: %s\n  ours:     %s".formatted(query, Ascii.truncate(postgres, 200, "..."), Ascii.truncate(ours, 200, "..."));
+      return "%s\n  postgres: %s\n  ours:     %s"
+          .formatted(query, Ascii.truncate(postgres, 200, "..."), Ascii.truncate(ours, 200, "..."));
     }
   }
 
@@ -69,7 +69,8 @@ return postgres.startsWith(ERROR) || ours.startsWith(ERROR);
           """);
       ResultSet now = statement.executeQuery("SELECT now()");
       now.next();
-      environment = new FixedEnvironment(ZoneId.of(zone), now.getObject(1, OffsetDateTime.class).toInstant());
+      environment =
+          new FixedEnvironment(ZoneId.of(zone), now.getObject(1, OffsetDateTime.class).toInstant());
     }
   }
 
@@ -94,17 +95,19 @@ return postgres.startsWith(ERROR) || ours.startsWith(ERROR);
   }
 
   /** The sign of a NaN depends on the processor. */
-private static String withOneNan(String answer) {
-return answer.replace("ffc00000", "7fc00000").replace("fff8000000000000", "7ff8000000000000");
-}
+  private static String withOneNan(String answer) {
+    return answer.replace("ffc00000", "7fc00000").replace("fff8000000000000", "7ff8000000000000");
+  }
 
-private String ours(Supplier<Result> computation) {
+  private String ours(Supplier<Result> computation) {
     try {
       Result result = computation.get();
       Type row = Types.record(List.of(new Type.Field("value", result.type())));
       return result.values().stream()
           .map(Collections::singletonList)
-          .map(value -> row.format(value, environment) + "\\x" + row.encode(value, environment).toHex())
+          .map(
+              value ->
+                  row.format(value, environment) + "\\x" + row.encode(value, environment).toHex())
           .collect(Collectors.joining());
     } catch (SqlException e) {
       return ERROR + e.state().code();

@@ -1,86 +1,89 @@
 package dev.isochrone.sql.function;
 
-import java.math.RoundingMode;
-import java.math.MathContext;
-import java.math.BigDecimal;
-import java.util.regex.Pattern;
-import java.io.IOException;
-import java.util.List;
-import java.util.ArrayList;
-import java.util.Locale;
-import java.util.Arrays;
-import java.util.Random;
-import java.util.stream.Stream;
-import java.util.stream.IntStream;
-import java.util.stream.Collectors;
-import java.util.function.Supplier;
-import com.google.common.base.Joiner;
-import com.google.common.collect.Iterables;
-import dev.isochrone.sql.error.SqlState;
-import dev.isochrone.sql.error.SqlException;
-import dev.isochrone.sql.type.Type;
-import dev.isochrone.sql.type.Types;
-import dev.isochrone.sql.type.Casts;
-import dev.isochrone.sql.type.Cast;
-import dev.isochrone.sql.type.Environment;
-import org.jspecify.annotations.Nullable;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.base.Joiner;
+import com.google.common.collect.Iterables;
 import com.google.common.collect.Iterators;
+import dev.isochrone.sql.error.SqlException;
+import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.function.Oracle.Result;
 import dev.isochrone.sql.syntax.Names;
 import dev.isochrone.sql.testing.Postgres;
+import dev.isochrone.sql.type.Cast;
+import dev.isochrone.sql.type.Casts;
+import dev.isochrone.sql.type.Environment;
+import dev.isochrone.sql.type.Type;
+import dev.isochrone.sql.type.Types;
+import dev.isochrone.testing.ForSeeds;
+import java.io.IOException;
+import java.math.BigDecimal;
+import java.math.MathContext;
+import java.math.RoundingMode;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+import java.util.Random;
+import java.util.function.Supplier;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
 /**
  * Runs every input function, cast and routine here and in PostgreSQL. {@code -Drounds=100} draws
- * more values, {@code -Dseed} other ones, and {@code -Droutines=REGEX} selects routines.
+ * more values, and {@code -Droutines=REGEX} selects routines.
  */
 @Tag("ci")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class PostgresComparisonTest {
-  private static final int ROUNDS = Integer.getInteger("rounds", 1);
-  private static final long SEED = Long.getLong("seed", 1);
+  private static final int ROUNDS = Integer.getInteger("rounds", 2);
   private static final List<String> ZONES = List.of("UTC", "America/New_York", "Asia/Kolkata");
   private static final List<Type> ELEMENTS = List.of(Types.INT4, Types.TEXT, Types.NUMERIC);
 
   /** PostgreSQL has these only as keywords, or their results depend on the moment. */
-  private static final Pattern NOT_CALLED = Pattern.compile("current_.*|localtime.*|statement_timestamp");
+  private static final Pattern NOT_CALLED =
+      Pattern.compile("current_.*|localtime.*|statement_timestamp");
 
   /** The C library and the JDK may round the last bit of these differently. */
-  private static final Pattern INEXACT = Pattern.compile("a?(sin|cos|tan)[h2]?|cot|cbrt|\\|\\|/|exp|ln|log|log10|pow|power|\\^");
+  private static final Pattern INEXACT =
+      Pattern.compile("a?(sin|cos|tan)[h2]?|cot|cbrt|\\|\\|/|exp|ln|log|log10|pow|power|\\^");
 
   /** Differences that we accept. */
-private static final List<Pattern> KNOWN = Stream.of(
-  // PostgreSQL has further overloads for types that we lack.
-  "NULL(?!::).*postgres: ERROR 42725",
-  // We convert a date before we compare it with a timestamp, and a zone before an infinity.
-  "(294277-01-01|5874897-12-31|294276-12-31|4714-11-24).*[<=>].*ours: +ERROR 22008",
-  "[<=>].*(294277-01-01|5874897-12-31|294276-12-31|4714-11-24).*ours: +ERROR 22008",
-  "timezone.*infinity.*ours: +ERROR 22023",
-  // PostgreSQL overflows silently, or makes invalid UTF-8.
-  "make_interval.*ours: +ERROR 22008",
-  "2562047788 hours.*::time |::time .*2562047788 hours",
-  "\"char\"::(bpchar|character\\()",
-  // PostgreSQL skips stray punctuation.
-  "[\\[{(].*::interval.*ours: +ERROR 22007",
-  "::oidvector.*ours: +ERROR 22P02",
-  // We treat vectors as plain arrays.
-  "vector::.*\\[]|\\(.*vector")
-  .map(regex -> Pattern.compile(regex, Pattern.DOTALL)).toList();
+  private static final List<Pattern> KNOWN =
+      Stream.of(
+              // PostgreSQL has further overloads for types that we lack.
+              "NULL(?!::).*postgres: ERROR 42725",
+              // We convert a date before we compare it with a timestamp, and a zone before an
+              // infinity.
+              "(294277-01-01|5874897-12-31|294276-12-31|4714-11-24).*[<=>].*ours: +ERROR 22008",
+              "[<=>].*(294277-01-01|5874897-12-31|294276-12-31|4714-11-24).*ours: +ERROR 22008",
+              "timezone.*infinity.*ours: +ERROR 22023",
+              // PostgreSQL overflows silently, or makes invalid UTF-8.
+              "make_interval.*ours: +ERROR 22008",
+              "2562047788 hours.*::time |::time .*2562047788 hours",
+              "\"char\"::(bpchar|character\\()",
+              // PostgreSQL skips stray punctuation.
+              "[\\[{(].*::interval.*ours: +ERROR 22007",
+              "::oidvector.*ours: +ERROR 22P02",
+              // We treat vectors as plain arrays.
+              "vector::.*\\[]|\\(.*vector")
+          .map(regex -> Pattern.compile(regex, Pattern.DOTALL))
+          .toList();
 
-/** An argument. Its text is null for NULL. */
+  /** An argument. Its text is null for NULL. */
   private record Value(Type type, @Nullable String text) {
     String sql() {
-      return (text == null ? "NULL" : Names.literal(text)) + (type.is(Types.UNKNOWN) ? "" : "::" + type.displayName());
+      return (text == null ? "NULL" : Names.literal(text))
+          + (type.is(Types.UNKNOWN) ? "" : "::" + type.displayName());
     }
   }
 
@@ -95,22 +98,26 @@ private static final List<Pattern> KNOWN = Stream.of(
     connection = postgres.connect();
   }
 
-  @BeforeEach
-  void begin() throws IOException, SQLException {
-    random = new Random(SEED);
+  private void begin(long seed) throws IOException, SQLException {
+    random = new Random(seed);
     samples = new Samples(random);
-    oracle = new Oracle(connection, ZONES.get(Math.floorMod(SEED, ZONES.size())));
+    oracle = new Oracle(connection, ZONES.get(Math.floorMod(seed, ZONES.size())));
   }
 
   @AfterEach
   void assertNoDifferences() throws SQLException {
     connection.rollback();
-oracle.differences().removeIf(each -> KNOWN.stream().anyMatch(known -> known.matcher(each.toString()).find()));
-    assertThat(oracle.differences()).withFailMessage(() -> "seed " + SEED + ":\n" + Joiner.on('\n').join(oracle.differences())).isEmpty();
+    oracle
+        .differences()
+        .removeIf(each -> KNOWN.stream().anyMatch(known -> known.matcher(each.toString()).find()));
+    assertThat(oracle.differences())
+        .withFailMessage(() -> Joiner.on('\n').join(oracle.differences()))
+        .isEmpty();
   }
 
-  @Test
-  void input_edgeAndRandomTexts_isReadAsInPostgres() {
+  @ForSeeds(9)
+  void input_edgeAndRandomTexts_isReadAsInPostgres(long seed) throws IOException, SQLException {
+    begin(seed);
     for (Type type : samples.types()) {
       samples.listed(type.name()).forEach(text -> compareInput(type, text));
       for (int i = 0; i < 10 * ROUNDS; i++) {
@@ -119,8 +126,9 @@ oracle.differences().removeIf(each -> KNOWN.stream().anyMatch(known -> known.mat
     }
   }
 
-  @Test
-  void input_damagedTexts_neverGivesAnotherValue() {
+  @ForSeeds(9)
+  void input_damagedTexts_neverGivesAnotherValue(long seed) throws IOException, SQLException {
+    begin(seed);
     for (Type type : samples.types()) {
       for (int i = 0; i < 10 * ROUNDS; i++) {
         compareInput(type, samples.damage(samples.draw(type)));
@@ -129,36 +137,48 @@ oracle.differences().removeIf(each -> KNOWN.stream().anyMatch(known -> known.mat
     oracle.differences().removeIf(Oracle.Difference::hasError);
   }
 
-  @Test
-  void casts_betweenAllTypes_convertAsInPostgres() {
+  @ForSeeds(9)
+  void casts_betweenAllTypes_convertAsInPostgres(long seed) throws IOException, SQLException {
+    begin(seed);
     for (Type from : samples.types()) {
       for (Type to : targets()) {
         int rounds = Casts.find(from, to, Casts.Use.EXPLICIT).isPresent() ? ROUNDS : 1;
         for (int i = 0; i < rounds; i++) {
           Value value = valid(from, () -> samples.draw(from));
-          oracle.compare(value.sql() + "::" + to.displayName(), () -> Result.of(to, convert(value, to, Casts.Use.EXPLICIT)));
+          oracle.compare(
+              value.sql() + "::" + to.displayName(),
+              () -> Result.of(to, convert(value, to, Casts.Use.EXPLICIT)));
         }
       }
     }
   }
 
-  @Test
-  void routines_withEdgeAndRandomValues_computeAsInPostgres() {
+  @ForSeeds(9)
+  void routines_withEdgeAndRandomValues_computeAsInPostgres(long seed)
+      throws IOException, SQLException {
+    begin(seed);
     for (Overload overload : overloads()) {
       for (int i = 0; i < ROUNDS; i++) {
         List<Type> types = argumentTypes(overload.signature());
         int rowCount = overload.kind() == Overload.Kind.AGGREGATE ? random.nextInt(1, 5) : 1;
-        compareCall(overload.signature().name(), types, Stream.generate(() -> arguments(overload.signature(), types)).limit(rowCount).toList());
+        compareCall(
+            overload.signature().name(),
+            types,
+            Stream.generate(() -> arguments(overload.signature(), types)).limit(rowCount).toList());
       }
     }
   }
 
-  @Test
-  void resolution_withOtherTypes_choosesAsPostgres() {
+  @ForSeeds(9)
+  void resolution_withOtherTypes_choosesAsPostgres(long seed) throws IOException, SQLException {
+    begin(seed);
     for (Overload overload : overloads()) {
       for (int i = 0; i < ROUNDS; i++) {
         List<Type> types = argumentTypes(overload.signature()).stream().map(this::vary).toList();
-        compareCall(overload.signature().name(), types, List.of(types.stream().map(type -> new Value(type, null)).toList()));
+        compareCall(
+            overload.signature().name(),
+            types,
+            List.of(types.stream().map(type -> new Value(type, null)).toList()));
       }
     }
   }
@@ -167,22 +187,36 @@ oracle.differences().removeIf(each -> KNOWN.stream().anyMatch(known -> known.mat
     return Routines.BUILT_IN.overloads().stream()
         .filter(overload -> !overload.signature().isVolatile())
         .filter(overload -> !NOT_CALLED.matcher(overload.signature().name()).matches())
-        .filter(overload -> overload.signature().name().matches(System.getProperty("routines", ".*")))
+        .filter(
+            overload -> overload.signature().name().matches(System.getProperty("routines", ".*")))
         .filter(overload -> !overload.signature().parameters().contains(Parameter.Pseudo.ANYENUM))
-        .filter(overload -> overload.signature().parameters().stream().noneMatch(type -> type.is(Types.RECORD) || type.is(Types.ACLITEM)))
+        .filter(
+            overload ->
+                overload.signature().parameters().stream()
+                    .noneMatch(type -> type.is(Types.RECORD) || type.is(Types.ACLITEM)))
         .toList();
   }
 
   private List<Type> targets() {
     List<Type> targets = new ArrayList<>(samples.types());
     targets.remove(Types.UNKNOWN);
-    for (Type type : List.of(Types.VARCHAR, Types.BPCHAR, Types.VARCHAR.array(), Types.NUMERIC, Types.TIME, Types.TIMESTAMP, Types.TIMESTAMPTZ)) {
+    for (Type type :
+        List.of(
+            Types.VARCHAR,
+            Types.BPCHAR,
+            Types.VARCHAR.array(),
+            Types.NUMERIC,
+            Types.TIME,
+            Types.TIMESTAMP,
+            Types.TIMESTAMPTZ)) {
       targets.add(Types.withModifiers(type, List.of(2)));
     }
     for (List<Integer> digits : List.of(List.of(12, 2), List.of(3, -2), List.of(2, 4))) {
       targets.add(Types.withModifiers(Types.NUMERIC, digits));
     }
-    for (List<Integer> fields : List.of(List.of(0x7FFF, 1), List.of(0x4), List.of(0x8), List.of(0x408), List.of(0x1800, 0))) {
+    for (List<Integer> fields :
+        List.of(
+            List.of(0x7FFF, 1), List.of(0x4), List.of(0x8), List.of(0x408), List.of(0x1800, 0))) {
       targets.add(Types.withModifiers(Types.INTERVAL, fields));
     }
     return targets;
@@ -192,13 +226,18 @@ oracle.differences().removeIf(each -> KNOWN.stream().anyMatch(known -> known.mat
     Type element = samples.oneOf(ELEMENTS);
     List<Type> known = samples.types().stream().filter(type -> !type.is(Types.UNKNOWN)).toList();
     List<Type> types = new ArrayList<>();
-    for (int i = 0; i < signature.parameters().size() + (signature.isVariadic() ? random.nextInt(3) : 0); i++) {
+    for (int i = 0;
+        i < signature.parameters().size() + (signature.isVariadic() ? random.nextInt(3) : 0);
+        i++) {
       if (signature.parameter(i) instanceof Parameter.Concrete concrete) {
         types.add(concrete.type());
       } else if (signature.parameter(i) == Parameter.Pseudo.ANY) {
         types.add(samples.oneOf(known));
       } else {
-        types.add(signature.parameter(i).toString().matches("ANY(COMPATIBLE)?ARRAY") ? element.array() : element);
+        types.add(
+            signature.parameter(i).toString().matches("ANY(COMPATIBLE)?ARRAY")
+                ? element.array()
+                : element);
       }
     }
     return types;
@@ -206,8 +245,14 @@ oracle.differences().removeIf(each -> KNOWN.stream().anyMatch(known -> known.mat
 
   /** Keeps a type, or draws an unknown, a related or any other one. */
   private Type vary(Type type) {
-    List<Type> related = samples.types().stream().filter(other -> other.category() == type.category()).toList();
-    return samples.oneOf(List.of(type, Types.UNKNOWN, samples.oneOf(samples.types()), related.isEmpty() ? type : samples.oneOf(related)));
+    List<Type> related =
+        samples.types().stream().filter(other -> other.category() == type.category()).toList();
+    return samples.oneOf(
+        List.of(
+            type,
+            Types.UNKNOWN,
+            samples.oneOf(samples.types()),
+            related.isEmpty() ? type : samples.oneOf(related)));
   }
 
   private List<Value> arguments(Signature signature, List<Type> types) {
@@ -244,7 +289,13 @@ oracle.differences().removeIf(each -> KNOWN.stream().anyMatch(known -> known.mat
   private void compareInput(Type type, String text) {
     Environment environment = oracle.environment();
     if (!type.is(Types.UNKNOWN)) {
-      oracle.compare(new Value(type, text).sql(), () -> Result.of(type, type.decode(type.encode(type.parse(text, environment), environment), environment)));
+      oracle.compare(
+          new Value(type, text).sql(),
+          () ->
+              Result.of(
+                  type,
+                  type.decode(
+                      type.encode(type.parse(text, environment), environment), environment)));
     }
   }
 
@@ -254,17 +305,32 @@ oracle.differences().removeIf(each -> KNOWN.stream().anyMatch(known -> known.mat
     String from = "";
     if (rows.size() > 1 && !types.isEmpty()) {
       arguments = IntStream.rangeClosed(1, types.size()).mapToObj(i -> "column" + i).toList();
-      from = rows.stream().map(row -> row.stream().map(Value::sql).collect(Collectors.joining(", ", "(", ")"))).collect(Collectors.joining(", ", " FROM (VALUES ", ") v"));
+      from =
+          rows.stream()
+              .map(row -> row.stream().map(Value::sql).collect(Collectors.joining(", ", "(", ")")))
+              .collect(Collectors.joining(", ", " FROM (VALUES ", ") v"));
     } else if (name.equals("count") && types.isEmpty()) {
       arguments = List.of("*");
       from = " FROM generate_series(1, " + rows.size() + ")";
     }
-    String call = isOperator
-        ? (types.size() == 2 ? arguments.get(0) + " " : "") + name + " " + Iterables.getLast(arguments)
-        : "\"" + name + "\"(" + String.join(", ", arguments) + ")";
-    Supplier<Result> ours = () -> run(isOperator ? Routines.BUILT_IN.operator(name, types) : Routines.BUILT_IN.function(name, types), rows);
+    String call =
+        isOperator
+            ? (types.size() == 2 ? arguments.get(0) + " " : "")
+                + name
+                + " "
+                + Iterables.getLast(arguments)
+            : "\"" + name + "\"(" + String.join(", ", arguments) + ")";
+    Supplier<Result> ours =
+        () ->
+            run(
+                isOperator
+                    ? Routines.BUILT_IN.operator(name, types)
+                    : Routines.BUILT_IN.function(name, types),
+                rows);
     if (INEXACT.matcher(name).matches() && types.contains(Types.FLOAT8)) {
-      oracle.compare("to_char(" + call + ", '9.99999999EEEE')", () -> Result.of(Types.TEXT, inNineDigits(ours.get().values().get(0))));
+      oracle.compare(
+          "to_char(" + call + ", '9.99999999EEEE')",
+          () -> Result.of(Types.TEXT, inNineDigits(ours.get().values().get(0))));
     } else {
       oracle.compare(call + from, ours);
     }
@@ -276,7 +342,8 @@ oracle.differences().removeIf(each -> KNOWN.stream().anyMatch(known -> known.mat
     } else if (!Double.isFinite(number)) {
       return " #.############";
     }
-    BigDecimal rounded = new BigDecimal(Math.abs(number), new MathContext(9, RoundingMode.HALF_EVEN));
+    BigDecimal rounded =
+        new BigDecimal(Math.abs(number), new MathContext(9, RoundingMode.HALF_EVEN));
     return (Math.copySign(1, number) < 0 ? "-" : " ") + String.format(Locale.ROOT, "%.8e", rounded);
   }
 
@@ -284,7 +351,8 @@ oracle.differences().removeIf(each -> KNOWN.stream().anyMatch(known -> known.mat
     List<@Nullable Object[]> calls = new ArrayList<>();
     for (List<Value> row : rows) {
       @Nullable Object[] arguments = new Object[row.size()];
-      Arrays.setAll(arguments, i -> convert(row.get(i), routine.parameters().get(i), Casts.Use.IMPLICIT));
+      Arrays.setAll(
+          arguments, i -> convert(row.get(i), routine.parameters().get(i), Casts.Use.IMPLICIT));
       if (!routine.isStrict() || !Arrays.asList(arguments).contains(null)) {
         calls.add(arguments);
       }
@@ -295,14 +363,25 @@ oracle.differences().removeIf(each -> KNOWN.stream().anyMatch(known -> known.mat
       return Result.of(routine.result(), accumulator.result());
     } else if (routine.body() instanceof Routine.Generator generator) {
       List<@Nullable Object> values = new ArrayList<>();
-      calls.forEach(call -> Iterators.limit(generator.generate(call, oracle.environment()), Oracle.ROWS_MAX).forEachRemaining(values::add));
+      calls.forEach(
+          call ->
+              Iterators.limit(generator.generate(call, oracle.environment()), Oracle.ROWS_MAX)
+                  .forEachRemaining(values::add));
       return new Result(routine.result(), values);
     }
-    return Result.of(routine.result(), calls.isEmpty() ? null : ((Routine.Scalar) routine.body()).apply(calls.get(0), oracle.environment()));
+    return Result.of(
+        routine.result(),
+        calls.isEmpty()
+            ? null
+            : ((Routine.Scalar) routine.body()).apply(calls.get(0), oracle.environment()));
   }
 
   private @Nullable Object convert(Value value, Type to, Casts.Use use) {
-    Cast cast = Casts.find(value.type(), to, use).orElseThrow(() -> SqlState.CANNOT_COERCE.error("no cast"));
-    return value.text() == null ? null : cast.apply(value.type().parse(value.text(), oracle.environment()), oracle.environment());
+    Cast cast =
+        Casts.find(value.type(), to, use)
+            .orElseThrow(() -> SqlState.CANNOT_COERCE.error("no cast"));
+    return value.text() == null
+        ? null
+        : cast.apply(value.type().parse(value.text(), oracle.environment()), oracle.environment());
   }
 }

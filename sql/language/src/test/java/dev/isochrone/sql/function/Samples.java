@@ -1,21 +1,20 @@
 package dev.isochrone.sql.function;
 
-import java.math.BigDecimal;
-import java.nio.charset.StandardCharsets;
-import java.time.LocalTime;
-import java.time.LocalDate;
-import java.io.IOException;
-import java.util.List;
-import java.util.ArrayList;
-import java.util.Random;
 import com.google.common.base.Splitter;
-import dev.isochrone.sql.type.Type;
-import dev.isochrone.sql.type.Types;
-import dev.isochrone.sql.type.Times;
-
 import com.google.common.collect.ArrayListMultimap;
 import com.google.common.collect.ListMultimap;
 import com.google.common.io.Resources;
+import dev.isochrone.sql.type.Times;
+import dev.isochrone.sql.type.Type;
+import dev.isochrone.sql.type.Types;
+import java.io.IOException;
+import java.math.BigDecimal;
+import java.nio.charset.StandardCharsets;
+import java.time.LocalDate;
+import java.time.LocalTime;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
 
 /** Draws inputs for the types: the edge cases of {@code samples.txt}, and random values. */
 final class Samples {
@@ -24,10 +23,14 @@ final class Samples {
 
   Samples(Random random) throws IOException {
     this.random = random;
-    for (String line : Resources.readLines(Resources.getResource(Samples.class, "samples.txt"), StandardCharsets.UTF_8)) {
+    for (String line :
+        Resources.readLines(
+            Resources.getResource(Samples.class, "samples.txt"), StandardCharsets.UTF_8)) {
       if (!line.startsWith("#")) {
         List<String> halves = Splitter.on(": ").limit(2).splitToList(line);
-        Splitter.on(' ').split(halves.get(0)).forEach(key -> listed.putAll(key, Splitter.on('|').split(halves.get(1))));
+        Splitter.on(' ')
+            .split(halves.get(0))
+            .forEach(key -> listed.putAll(key, Splitter.on('|').split(halves.get(1))));
       }
     }
   }
@@ -53,19 +56,25 @@ final class Samples {
     return switch (type.name()) {
       case "int2", "int4" -> Integer.toString(random.nextInt(-3, 30));
       case "int8" -> Long.toString(random.nextLong() >> random.nextInt(64));
-      case "float4" -> random.nextBoolean() ? decimal() : "" + Float.intBitsToFloat(random.nextInt());
-      case "float8" -> random.nextBoolean() ? decimal() : "" + Double.longBitsToDouble(random.nextLong());
+      case "float4" ->
+          random.nextBoolean() ? decimal() : "" + Float.intBitsToFloat(random.nextInt());
+      case "float8" ->
+          random.nextBoolean() ? decimal() : "" + Double.longBitsToDouble(random.nextLong());
       case "numeric" -> decimal();
       case "time" -> time();
-      case "date", "timestamp", "timestamptz" -> LocalDate.ofEpochDay(random.nextInt(-40_000, 40_000)) + " " + time();
-      case "interval" -> "%s mons %s days %s seconds".formatted(random.nextInt(-30, 30), random.nextInt(-70, 70), random.nextInt() / 1e4f);
+      case "date", "timestamp", "timestamptz" ->
+          LocalDate.ofEpochDay(random.nextInt(-40_000, 40_000)) + " " + time();
+      case "interval" ->
+          "%s mons %s days %s seconds"
+              .formatted(random.nextInt(-30, 30), random.nextInt(-70, 70), random.nextInt() / 1e4f);
       default -> edge;
     };
   }
 
   /** Drops, repeats or replaces one character. */
   String damage(String text) {
-    List<String> characters = new ArrayList<>(text.codePoints().mapToObj(Character::toString).toList());
+    List<String> characters =
+        new ArrayList<>(text.codePoints().mapToObj(Character::toString).toList());
     if (!characters.isEmpty()) {
       int at = random.nextInt(characters.size());
       characters.set(at, oneOf(List.of("", characters.get(at).repeat(2), oneOf(characters), " ")));
@@ -74,7 +83,8 @@ final class Samples {
   }
 
   private String decimal() {
-    return BigDecimal.valueOf(random.nextLong() >> random.nextInt(64), random.nextInt(12)).toPlainString();
+    return BigDecimal.valueOf(random.nextLong() >> random.nextInt(64), random.nextInt(12))
+        .toPlainString();
   }
 
   private String time() {
