@@ -69,7 +69,10 @@ final class Extraction {
       part = extraction.ofClock(Times.toMicros(time));
     } else {
       Object timestamp = value instanceof LocalDate date ? Times.midnight(date) : value;
-      extraction.checkTimestampField();
+      if (isDateAsTimestamp) {
+Times.check((LocalDateTime) timestamp);
+}
+extraction.checkTimestampField();
       if (!TimeArithmetic.isFinite(timestamp)) {
         return extraction.ofInfinity(timestamp, isExact);
       }

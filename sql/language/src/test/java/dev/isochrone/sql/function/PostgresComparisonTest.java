@@ -62,13 +62,13 @@ class PostgresComparisonTest {
       Stream.of(
               // PostgreSQL has further overloads for types that we lack.
               "NULL(?!::).*postgres: ERROR 42725",
-              // We convert a date before we compare it with a timestamp, and a zone before an
-              // infinity.
-              "(294277-01-01|5874897-12-31|294276-12-31|4714-11-24).*[<=>].*ours: +ERROR 22008",
-              "[<=>].*(294277-01-01|5874897-12-31|294276-12-31|4714-11-24).*ours: +ERROR 22008",
-              "timezone.*infinity.*ours: +ERROR 22023",
-              // PostgreSQL overflows silently, or makes invalid UTF-8.
-              "make_interval.*ours: +ERROR 22008",
+              // At the ends of the ranges we fail, where PostgreSQL mostly overflows silently.
+"(29427[67]|5874897|4714-11-24|2147483648 days|make_interval).*ours: +ERROR 22008",
+"(age|timezone)\".*infinity.*ours: +ERROR",
+"width_bucket.*ours: +ERROR 22003",
+// Of two invalid arguments, we report the other one.
+"regexp_.*postgres: ERROR 22023.*ours: +ERROR 2201B",
+// PostgreSQL overflows, or makes invalid UTF-8.
               "2562047788 hours.*::time |::time .*2562047788 hours",
               "\"char\"::(bpchar|character\\()",
               // PostgreSQL skips stray punctuation.
