@@ -45,8 +45,7 @@ public final class Coercions {
 
   /** Empty if there is no cast for this use. */
   private Optional<Scalar> find(Scalar value, Type type, Casts.Use use) {
-    Scalar typed =
-        value.type().equals(Types.UNKNOWN) ? adopt(value, type.withoutModifier()) : value;
+    Scalar typed = value.type().equals(Types.UNKNOWN) ? adopt(value, type) : value;
     boolean isExplicit = use == Casts.Use.EXPLICIT;
     if (typed.type().equals(type)
         || (!isExplicit && typed.type().is(type) && type.modifier() < 0)) {
@@ -56,11 +55,12 @@ public final class Coercions {
         .map(cast -> new Scalar.Conversion(type, cast, typed, isExplicit));
   }
 
-  private Scalar adopt(Scalar value, Type type) {
+  private Scalar adopt(Scalar value, Type wanted) {
+    Type type = wanted.withoutModifier();
     if (value instanceof Scalar.Constant constant) {
       return new Scalar.Constant(
           type,
-          constant.value() instanceof String text ? type.parse(text, resolver.context()) : null);
+          constant.value() instanceof String text ? wanted.parse(text, resolver.context()) : null);
     } else if (value instanceof Scalar.Parameter parameter) {
       Type before = parameterTypes.set(parameter.index(), type);
       if (!before.equals(Types.UNKNOWN) && !before.equals(type)) {

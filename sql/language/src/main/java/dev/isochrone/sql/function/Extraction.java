@@ -1,34 +1,46 @@
 package dev.isochrone.sql.function;
 
-import java.math.BigDecimal;
-import java.time.ZonedDateTime;
-import java.time.LocalTime;
-import java.time.LocalDate;
-import java.time.LocalDateTime;
-import java.time.Instant;
-import java.time.temporal.JulianFields;
-import java.time.temporal.IsoFields;
-import java.util.List;
-import java.util.Set;
 import com.google.common.base.Ascii;
-import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.error.SqlException;
-import dev.isochrone.sql.type.Type;
-import dev.isochrone.sql.type.Types;
-import dev.isochrone.sql.type.Times;
+import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.type.Interval;
 import dev.isochrone.sql.type.IntervalUnit;
+import dev.isochrone.sql.type.Times;
+import dev.isochrone.sql.type.Type;
+import dev.isochrone.sql.type.Types;
+import java.math.BigDecimal;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.LocalDateTime;
+import java.time.LocalTime;
+import java.time.ZonedDateTime;
+import java.time.temporal.IsoFields;
+import java.time.temporal.JulianFields;
+import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** The functions {@code extract}, which yields a numeric, and {@code date_part}, a float8. */
 final class Extraction {
   /** The fields that are no units of intervals. */
-  private static final Set<String> OTHER_FIELDS = Set.of("epoch", "dow", "isodow", "doy", "isoyear", "julian", "timezone", "timezone_hour", "timezone_minute");
+  private static final Set<String> OTHER_FIELDS =
+      Set.of(
+          "epoch",
+          "dow",
+          "isodow",
+          "doy",
+          "isoyear",
+          "julian",
+          "timezone",
+          "timezone_hour",
+          "timezone_minute");
 
-  private static final Set<String> CLOCK_FIELDS = Set.of("microsecond", "millisecond", "second", "minute", "hour");
+  private static final Set<String> CLOCK_FIELDS =
+      Set.of("microsecond", "millisecond", "second", "minute", "hour");
 
   /** The fields that are infinite for an infinite value. The others are NULL. */
-  private static final Set<String> GROWING_FIELDS = Set.of("year", "isoyear", "decade", "century", "millennium", "julian", "epoch");
+  private static final Set<String> GROWING_FIELDS =
+      Set.of("year", "isoyear", "decade", "century", "millennium", "julian", "epoch");
 
   /** A result in both types. PostgreSQL computes the float8 apart, with rounding errors. */
   private record Part(BigDecimal exact, double approximate) {
@@ -48,19 +60,26 @@ final class Extraction {
 
   static void define(Overloads overloads) {
     for (String type : List.of("date", "time", "timestamp", "timestamptz", "interval")) {
-      overloads.scalar("extract(text, " + type + ") numeric", call -> apply(call, /* isExact= */ true));
-      overloads.scalar("date_part(text, " + type + ") float8", call -> apply(call, /* isExact= */ false));
+      overloads.scalar(
+          "extract(text, " + type + ") numeric", call -> apply(call, /* isExact= */ true));
+      overloads.scalar(
+          "date_part(text, " + type + ") float8", call -> apply(call, /* isExact= */ false));
     }
   }
 
   static IntervalUnit unit(String word, Type type) {
     String lower = Ascii.toLowerCase(word);
-    return IntervalUnit.named(lower).orElseThrow(() -> SqlState.INVALID_PARAMETER_VALUE.error("unit \"%s\" not recognized for type %s", lower, type));
+    return IntervalUnit.named(lower)
+        .orElseThrow(
+            () ->
+                SqlState.INVALID_PARAMETER_VALUE.error(
+                    "unit \"%s\" not recognized for type %s", lower, type));
   }
 
   private static @Nullable Object apply(Call call, boolean isExact) {
     boolean isDateAsTimestamp = !isExact && call.type(1).is(Types.DATE);
-    Extraction extraction = new Extraction(call.text(0), isDateAsTimestamp ? Types.TIMESTAMP : call.type(1));
+    Extraction extraction =
+        new Extraction(call.text(0), isDateAsTimestamp ? Types.TIMESTAMP : call.type(1));
     Object value = call.get(1);
     Part part;
     if (value instanceof Interval interval) {
@@ -70,9 +89,9 @@ final class Extraction {
     } else {
       Object timestamp = value instanceof LocalDate date ? Times.midnight(date) : value;
       if (isDateAsTimestamp) {
-Times.check((LocalDateTime) timestamp);
-}
-extraction.checkTimestampField();
+        Times.check((LocalDateTime) timestamp);
+      }
+      extraction.checkTimestampField();
       if (!TimeArithmetic.isFinite(timestamp)) {
         return extraction.ofInfinity(timestamp, isExact);
       }
@@ -82,7 +101,8 @@ extraction.checkTimestampField();
   }
 
   private void checkTimestampField() {
-    if ((type.is(Types.DATE) && CLOCK_FIELDS.contains(field)) || (!type.is(Types.TIMESTAMPTZ) && field.startsWith("timezone"))) {
+    if ((type.is(Types.DATE) && CLOCK_FIELDS.contains(field))
+        || (!type.is(Types.TIMESTAMPTZ) && field.startsWith("timezone"))) {
       throw notSupported();
     }
   }
@@ -132,13 +152,18 @@ extraction.checkTimestampField();
     if (type.is(Types.DATE)) {
       return Part.of(day);
     }
-    BigDecimal fraction = NumericFunctions.divide(BigDecimal.valueOf(micros), BigDecimal.valueOf(Times.DAY));
-    return new Part(fraction.add(BigDecimal.valueOf(day)), day + seconds(micros, Times.SECOND) / 86_400);
+    BigDecimal fraction =
+        NumericFunctions.divide(BigDecimal.valueOf(micros), BigDecimal.valueOf(Times.DAY));
+    return new Part(
+        fraction.add(BigDecimal.valueOf(day)), day + seconds(micros, Times.SECOND) / 86_400);
   }
 
   private Part epoch(ZonedDateTime time) {
-    BigDecimal exact = BigDecimal.valueOf(time.toEpochSecond()).add(BigDecimal.valueOf(time.getNano() / 1000, 6));
-    return type.is(Types.DATE) ? Part.of(time.toEpochSecond()) : new Part(exact, exact.unscaledValue().doubleValue() / Times.SECOND);
+    BigDecimal exact =
+        BigDecimal.valueOf(time.toEpochSecond()).add(BigDecimal.valueOf(time.getNano() / 1000, 6));
+    return type.is(Types.DATE)
+        ? Part.of(time.toEpochSecond())
+        : new Part(exact, exact.unscaledValue().doubleValue() / Times.SECOND);
   }
 
   private Part ofInterval(Interval interval) {
@@ -157,7 +182,9 @@ extraction.checkTimestampField();
         long ofYears = years * 31_557_600L;
         long ofMonths = months * 2_592_000L;
         long ofDays = interval.days() * 86_400L;
-        yield new Part(clock.exact().add(BigDecimal.valueOf(ofYears + ofMonths + ofDays)), clock.approximate() + ofYears + ofMonths + ofDays);
+        yield new Part(
+            clock.exact().add(BigDecimal.valueOf(ofYears + ofMonths + ofDays)),
+            clock.approximate() + ofYears + ofMonths + ofDays);
       }
       default -> ofClock(interval.micros());
     };
@@ -183,6 +210,7 @@ extraction.checkTimestampField();
   }
 
   private SqlException notSupported() {
-    return SqlState.FEATURE_NOT_SUPPORTED.error("unit \"%s\" not supported for type %s", field, type);
+    return SqlState.FEATURE_NOT_SUPPORTED.error(
+        "unit \"%s\" not supported for type %s", field, type);
   }
 }

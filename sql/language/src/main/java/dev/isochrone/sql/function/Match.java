@@ -1,6 +1,5 @@
 package dev.isochrone.sql.function;
 
-import com.google.common.collect.Iterables;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.type.Casts;
 import dev.isochrone.sql.type.Type;
@@ -13,8 +12,8 @@ import java.util.stream.IntStream;
 /**
  * An overload that can take some arguments, and what its polymorphic types stand for then.
  *
- * @param element the type of {@code anyelement}; unknown if no argument tells it
- * @param compatible the type of {@code anycompatible}
+ * @param element the type of anyelement; unknown if no argument tells it
+ * @param compatible the type of anycompatible
  */
 record Match(Overload overload, Type element, Type compatible) {
   static Optional<Match> of(Overload overload, List<Type> arguments) {
@@ -30,7 +29,7 @@ record Match(Overload overload, Type element, Type compatible) {
         return Optional.empty();
       }
     }
-    Type element = Iterables.getFirst(elements, Types.UNKNOWN);
+    Type element = elements.isEmpty() ? Types.UNKNOWN : elements.get(0);
     if (!elements.stream().allMatch(element::is)
         || (signature.parameters().contains(Parameter.Pseudo.ANYNONARRAY)
             && element.element().isPresent())

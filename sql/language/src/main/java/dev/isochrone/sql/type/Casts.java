@@ -70,8 +70,9 @@ public final class Casts {
       return listed.filter(entry -> entry.use().compareTo(use) <= 0).map(CastTable.Entry::cast);
     } else if ((to.category() == 'S' && use != Use.IMPLICIT)
         || (from.category() == 'S' && use == Use.EXPLICIT)) {
+      Type plain = to.withoutModifier();
       return Optional.of(
-          (value, environment) -> to.parse(from.format(value, environment), environment));
+          (value, environment) -> plain.parse(from.format(value, environment), environment));
     }
     return Optional.empty();
   }
@@ -79,10 +80,6 @@ public final class Casts {
   private static Cast parse(Type to) {
     if (to.is(Types.TEXT) || to.is(Types.VARCHAR) || to.is(Types.BPCHAR)) {
       return Cast.RELABEL;
-    } else if (to.is(Types.INTERVAL)) {
-      // The modifier decides the unit of a bare number, as in INTERVAL '1' DAY.
-      IntervalFields fields = Modifiers.intervalFields(to);
-      return (value, environment) -> new IntervalParser((String) value, fields).parse();
     }
     return (value, environment) -> to.parse((String) value, environment);
   }

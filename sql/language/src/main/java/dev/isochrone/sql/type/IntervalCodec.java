@@ -1,6 +1,5 @@
 package dev.isochrone.sql.type;
 
-import com.google.common.collect.Iterables;
 import dev.isochrone.model.bytes.ByteWriter;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -33,7 +32,7 @@ final class IntervalCodec implements Codec<Interval> {
 
   /** A positive part has a sign if it follows a negative one. */
   private static String plus(List<String> parts) {
-    return Iterables.getLast(parts, "").startsWith("-") ? "+" : "";
+    return !parts.isEmpty() && parts.get(parts.size() - 1).startsWith("-") ? "+" : "";
   }
 
   @Override

@@ -156,9 +156,9 @@ final class IntervalParser {
     require(unit != IntervalUnit.QUARTER && seen.add(unit));
     Interval length = unit.length();
     if (length.months() >= 12) {
-      years =
-          Math.addExact(years, Math.multiplyExact(Math.toIntExact(count), length.months() / 12));
-      months = Math.addExact(months, (int) Math.rint(fraction * (length.months() / 12) * 12));
+      int unitYears = length.months() / 12;
+      years = Math.addExact(years, Math.multiplyExact(Math.toIntExact(count), unitYears));
+      months = Math.addExact(months, (int) Math.rint(fraction * unitYears * 12));
     } else if (length.micros() == 0) {
       months = Math.addExact(months, Math.toIntExact(count) * length.months());
       days = Math.addExact(days, Math.multiplyExact(Math.toIntExact(count), length.days()));

@@ -22,6 +22,7 @@ final class NumericCodec implements Codec<BigDecimal> {
           "[+-]?(?<digits>[0-9]++\\.?+[0-9]*+|\\.[0-9]++)(?:[eE](?<exponent>[+-]?[0-9]++))?");
 
   private static final Pattern SPECIAL = Pattern.compile("(?i)nan|[+-]?inf(inity)?");
+  private static final int EXPONENT_END = Integer.MAX_VALUE / 2;
   private static final int NEGATIVE = 0x4000;
   private static final Set<Integer> SPECIAL_SIGNS = Set.of(0xC000, 0xD000, 0xF000);
 
@@ -39,7 +40,7 @@ final class NumericCodec implements Codec<BigDecimal> {
     String exponent = matcher.group("exponent");
     // The cost of a conversion grows with the square of the digits, so the limits come first.
     if (number.length() > Numerics.INTEGER_DIGITS_MAX + Numerics.SCALE_MAX + 2
-        || (exponent != null && Math.abs(Double.parseDouble(exponent)) >= Integer.MAX_VALUE / 2)) {
+        || (exponent != null && Math.abs(Double.parseDouble(exponent)) >= EXPONENT_END)) {
       throw Numerics.overflow();
     }
     return Numerics.of(new BigDecimal(number));

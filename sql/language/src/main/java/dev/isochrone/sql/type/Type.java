@@ -139,9 +139,14 @@ public final class Type {
     return codec.hashKey(value);
   }
 
-  /** Reads the text form. A cast applies the modifier; this method does not. */
+  /**
+   * Reads the text form. Only a cast enforces the modifier. Here it just decides the unit of a bare
+   * number, as in {@code INTERVAL '1' DAY}.
+   */
   public Object parse(String text, Environment environment) {
-    return codec.parse(text, environment);
+    return is(Types.INTERVAL)
+        ? new IntervalParser(text, Modifiers.intervalFields(this)).parse()
+        : codec.parse(text, environment);
   }
 
   public String format(Object value, Environment environment) {

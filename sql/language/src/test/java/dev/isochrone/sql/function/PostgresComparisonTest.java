@@ -44,6 +44,7 @@ import org.junit.jupiter.api.TestInstance;
  */
 @Tag("ci")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@SuppressWarnings("NullAway.Init") // Each test calls begin with its seed.
 class PostgresComparisonTest {
   private static final int ROUNDS = Integer.getInteger("rounds", 2);
   private static final List<String> ZONES = List.of("UTC", "America/New_York", "Asia/Kolkata");
@@ -63,12 +64,12 @@ class PostgresComparisonTest {
               // PostgreSQL has further overloads for types that we lack.
               "NULL(?!::).*postgres: ERROR 42725",
               // At the ends of the ranges we fail, where PostgreSQL mostly overflows silently.
-"(29427[67]|5874897|4714-11-24|2147483648 days|make_interval).*ours: +ERROR 22008",
-"(age|timezone)\".*infinity.*ours: +ERROR",
-"width_bucket.*ours: +ERROR 22003",
-// Of two invalid arguments, we report the other one.
-"regexp_.*postgres: ERROR 22023.*ours: +ERROR 2201B",
-// PostgreSQL overflows, or makes invalid UTF-8.
+              "(29427[67]|5874897|4714-11-24|2147483648 days|make_interval).*ours: +ERROR 22008",
+              "(age|timezone)\".*infinity.*ours: +ERROR",
+              "width_bucket.*ours: +ERROR 22003",
+              // Of two invalid arguments, we report the other one.
+              "regexp_.*postgres: ERROR 22023.*ours: +ERROR 2201B",
+              // PostgreSQL overflows, or makes invalid UTF-8.
               "2562047788 hours.*::time |::time .*2562047788 hours",
               "\"char\"::(bpchar|character\\()",
               // PostgreSQL skips stray punctuation.
