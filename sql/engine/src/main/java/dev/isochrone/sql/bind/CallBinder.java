@@ -67,8 +67,8 @@ record CallBinder(ExprBinder exprs) {
     } else if (exprs.binding().routines().isAggregate(name)) {
       return aggregate(call);
     }
-    requirePlain(call);
     Scalar scalar = function(name, exprs.bind(call.arguments()));
+requirePlain(call);
     if (exprs.binding().routines().isGenerator(name)) {
       require(Kind.GENERATOR);
       return exprs
@@ -107,7 +107,10 @@ record CallBinder(ExprBinder exprs) {
     Form choice = CHOICES.get(name);
     Type cast = CASTS.get(name);
     if (choice != null && !arguments.isEmpty()) {
-      Type type = Coercions.common(choice.name(), arguments);
+      if (choice == Form.COALESCE) {
+exprs.calls().refuseGenerators(arguments, "COALESCE");
+}
+Type type = Coercions.common(choice.name(), arguments);
       List<Scalar> operands = exprs.coercions().implicit(arguments, type);
       return choice.of(
           type,
@@ -153,7 +156,6 @@ record CallBinder(ExprBinder exprs) {
   }
 
   private Scalar aggregate(Expr.Call call) {
-    require(Kind.AGGREGATE);
     ExprBinder inner = exprs.in("aggregate function calls");
     Scalar.Call resolved = resolveAggregate(call, inner);
     List<SortKey> order = new ArrayList<>(sortKeys(call.orderBy(), inner));
@@ -172,9 +174,9 @@ record CallBinder(ExprBinder exprs) {
     AggregateCall bound =
         new AggregateCall(resolved, call.isDistinct(), order, filter(call, inner));
     Set<Slot> slots = Scalars.slots(bound.scalars());
-    if (!slots.isEmpty() && Collections.disjoint(slots, exprs.calls().inputs())) {
-      throw SqlException.notSupported("an aggregate of only the columns of an outer query");
-    }
+    if (!slots.isEmpty() && Collections.disjoint(slots, exprs.scope().ownSlots())) {
+throw SqlException.notSupported("an aggregate of only the columns of an outer query"); }
+require(Kind.AGGREGATE);
     return exprs
         .calls()
         .aggregates()

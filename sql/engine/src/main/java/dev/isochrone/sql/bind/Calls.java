@@ -53,5 +53,13 @@ public record Calls(
         new LinkedHashMap<>(),
         new LinkedHashMap<>(),
         new LinkedHashMap<>());
+}
+
+/** A generator runs for every row, so it can't be an operand that is only evaluated sometimes. */
+void refuseGenerators(List<Scalar> operands, String construct) {
+  if (!generators.isEmpty() && !Collections.disjoint(Scalars.slots(operands), generators.values())) {
+    throw Kind.GENERATOR.misplacedIn(construct);
   }
 }
+}
+

@@ -241,7 +241,8 @@ public record ExprBinder(
       operands.add(coercions().implicit(results.get(i + 1), type));
     }
     operands.add(coercions().implicit(results.get(0), type));
-    return Form.CASE.of(type, operands);
+    calls.refuseGenerators(operands, "CASE");
+return Form.CASE.of(type, operands);
   }
 
   private Scalar collate(Expr.Collate collate) {

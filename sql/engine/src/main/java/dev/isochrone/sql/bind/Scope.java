@@ -42,7 +42,12 @@ public record Scope(
     return innermost(scope -> Optional.ofNullable(scope.commonTables.get(name)));
   }
 
-  /** A column, or else the whole row of a range. */
+  /** The slots behind the names of the innermost query. */
+Set<Slot> ownSlots() {
+  return Scalars.slots(ranges.stream().map(Range::wholeRow).toList());
+}
+
+/** A column, or else the whole row of a range. */
   NamedValue resolve(List<String> parts) {
     String name = parts.get(parts.size() - 1);
     if (parts.size() > 1) {

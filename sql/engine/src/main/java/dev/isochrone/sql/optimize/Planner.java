@@ -53,10 +53,7 @@ public final class Planner {
    */
   private Node plan(Node node, List<Scalar> conditions, boolean isRepeated) {
     if (node instanceof Filter filter) {
-      List<Scalar> all = new ArrayList<>(filter.scalars());
-      all.addAll(conditions);
-      List<Scalar> last = take(all, Scalar::isVolatile);
-      return Filter.of(plan(filter.input(), all, isRepeated), last);
+      return filter(filter, conditions, isRepeated);
     } else if (node instanceof Join join) {
       return join.isOuter()
           ? outerJoin(join, conditions, isRepeated)
@@ -73,6 +70,16 @@ public final class Planner {
     }
     List<Scalar> rest = new ArrayList<>(conditions);
     return leaf(planInputs(narrow(node, rest)), rest, isRepeated);
+  }
+
+  /** Conditions that read no row, such as {@code 1 = 0}, are tested once, before any row is read. */
+  private Node filter(Filter filter, List<Scalar> conditions, boolean isRepeated) {
+    List<Scalar> all = new ArrayList<>(Simplifier.conditions(filter.scalars()));
+    all.addAll(conditions);
+    List<Scalar> first = take(all, Scalars::isFixed);
+    List<Scalar> last = take(all, Scalar::isVolatile);
+    Node rows = Filter.of(plan(filter.input(), all, isRepeated), last);
+    return first.isEmpty() ? rows : new Join(Filter.of(Values.oneRow(), first), rows, /* isOuter= */ false);
   }
 
   /**
@@ -194,7 +201,8 @@ public final class Planner {
         above.add(condition);
       }
     }
-    return Filter.of(project.withInput(plan(project.input(), below, isRepeated)), above);
+    List<Scalar> values = project.scalars().stream().map(Simplifier::value).toList();
+return Filter.of(new Project(plan(project.input(), below, isRepeated), project.outputs(), values), above);
   }
 
   private Node outerJoin(Join join, List<Scalar> conditions, boolean isRepeated) {
@@ -226,8 +234,7 @@ public final class Planner {
   private static void flatten(Node node, List<Node> inputs, List<Scalar> conditions) {
     if (node instanceof Filter filter) {
       flatten(filter.input(), inputs, conditions);
-      conditions.addAll(filter.scalars());
-    } else if (node instanceof Join join && !join.isOuter()) {
+      conditions.addAll(Simplifier.conditions(filter.scalars())); } else if (node instanceof Join join && !join.isOuter()) {
       join.inputs().forEach(input -> flatten(input, inputs, conditions));
     } else {
       inputs.add(node);

@@ -1,0 +1,86 @@
+package dev.isochrone.sql.optimize;
+
+import dev.isochrone.sql.plan.Scalar.Constant;
+
+/**
+ * Removes the parts of scalars that constants make irrelevant, as in {@code 1 / x < NULL}. PostgreSQL
+ * never evaluates those, so their errors must not arise. It calls no function, because a plan
+ * outlives the settings and the time of its statement.
+ */
+final class Simplifier {
+  private static final Constant FALSE = new Constant(Types.BOOL, false);
+
+  private Simplifier() {}
+
+  static Scalar value(Scalar scalar) {
+    if (scalar.operands().isEmpty()) {
+      return scalar;
+    }
+    Scalar own = scalar.withOperands(scalar.operands().stream().map(Simplifier::value).toList());
+    boolean isStrict = own instanceof Scalar.Conversion || (own instanceof Scalar.Call call && call.routine().isStrict());
+    if (isStrict && own.operands().stream().anyMatch(Simplifier::isNull)) {
+      return new Constant(own.type(), null);
+    } else if (own instanceof Scalar.Let let) {
+      return let(let.slot(), let.value(), let.body());
+    } else if (own instanceof Scalar.Special special) {
+      Scalar first = own.operands().get(0);
+      return switch (special.form()) {
+        case AND, OR -> junction(special.form(), own.operands());
+        case NOT -> not(first);
+        case IS_NULL, IS_NOT_NULL -> isNull(first) ? new Constant(Types.BOOL, special.form() == Form.IS_NULL) : own;
+        default -> own;
+      };
+    }
+    return own;
+  }
+
+  /** The conditions that a row must meet. For them NULL is as good as false. */
+  static List<Scalar> conditions(List<Scalar> conditions) {
+    Scalar all = junction(Form.AND, conditions.stream().map(each -> nullAsFalse(value(each))).toList());
+    return all.equals(Constant.TRUE) ? List.of() : Scalars.conjuncts(all);
+  }
+
+  private static Scalar nullAsFalse(Scalar condition) {
+    if (condition instanceof Scalar.Let let) {
+      return let(let.slot(), let.value(), nullAsFalse(let.body()));
+    } else if (condition instanceof Scalar.Special special && isJunction(special)) {
+      return junction(special.form(), special.operands().stream().map(Simplifier::nullAsFalse).toList());
+    }
+    return isNull(condition) ? FALSE : condition;
+  }
+
+  private static Scalar not(Scalar operand) {
+    if (operand instanceof Constant constant) {
+      return new Constant(Types.BOOL, constant.value() instanceof Boolean value ? !value : null);
+    } else if (operand instanceof Scalar.Let let) {
+      return let(let.slot(), let.value(), not(let.body()));
+    } else if (operand instanceof Scalar.Special special && isJunction(special)) {
+      return junction(special.form() == Form.AND ? Form.OR : Form.AND, special.operands().stream().map(Simplifier::not).toList());
+    }
+    return Form.NOT.test(operand);
+  }
+
+  private static Scalar junction(Form form, List<Scalar> operands) {
+    Constant decisive = new Constant(Types.BOOL, form == Form.OR);
+    Scalar neutral = not(decisive);
+    List<Scalar> rest = operands.stream().filter(operand -> !operand.equals(neutral)).toList();
+    if (rest.contains(decisive)) {
+      return decisive;
+    } else if (rest.size() > 1 && !rest.stream().allMatch(Simplifier::isNull)) {
+      return form.of(Types.BOOL, rest);
+    }
+    return rest.isEmpty() ? neutral : rest.get(0);
+  }
+
+  private static Scalar let(Slot slot, Scalar value, Scalar body) {
+    return body instanceof Constant ? body : new Scalar.Let(slot, value, body);
+  }
+
+  private static boolean isJunction(Scalar.Special special) {
+    return special.form() == Form.AND || special.form() == Form.OR;
+  }
+
+  private static boolean isNull(Scalar scalar) {
+    return scalar instanceof Constant constant && constant.value() == null;
+  }
+}
