@@ -68,7 +68,7 @@ record CallBinder(ExprBinder exprs) {
       return aggregate(call);
     }
     Scalar scalar = function(name, exprs.bind(call.arguments()));
-requirePlain(call);
+    requirePlain(call);
     if (exprs.binding().routines().isGenerator(name)) {
       require(Kind.GENERATOR);
       return exprs
@@ -108,9 +108,9 @@ requirePlain(call);
     Type cast = CASTS.get(name);
     if (choice != null && !arguments.isEmpty()) {
       if (choice == Form.COALESCE) {
-exprs.calls().refuseGenerators(arguments, "COALESCE");
-}
-Type type = Coercions.common(choice.name(), arguments);
+        exprs.calls().refuseGenerators(arguments, "COALESCE");
+      }
+      Type type = Coercions.common(choice.name(), arguments);
       List<Scalar> operands = exprs.coercions().implicit(arguments, type);
       return choice.of(
           type,
@@ -175,8 +175,9 @@ Type type = Coercions.common(choice.name(), arguments);
         new AggregateCall(resolved, call.isDistinct(), order, filter(call, inner));
     Set<Slot> slots = Scalars.slots(bound.scalars());
     if (!slots.isEmpty() && Collections.disjoint(slots, exprs.scope().ownSlots())) {
-throw SqlException.notSupported("an aggregate of only the columns of an outer query"); }
-require(Kind.AGGREGATE);
+      throw SqlException.notSupported("an aggregate of only the columns of an outer query");
+    }
+    require(Kind.AGGREGATE);
     return exprs
         .calls()
         .aggregates()

@@ -6,9 +6,12 @@ import dev.isochrone.sql.operator.AggregateCall;
 import dev.isochrone.sql.operator.WindowCall;
 import dev.isochrone.sql.plan.Node;
 import dev.isochrone.sql.plan.Scalar;
+import dev.isochrone.sql.plan.Scalars;
 import dev.isochrone.sql.plan.Slot;
 import dev.isochrone.sql.syntax.Window;
+import java.util.Collections;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
@@ -53,13 +56,13 @@ public record Calls(
         new LinkedHashMap<>(),
         new LinkedHashMap<>(),
         new LinkedHashMap<>());
-}
+  }
 
-/** A generator runs for every row, so it can't be an operand that is only evaluated sometimes. */
-void refuseGenerators(List<Scalar> operands, String construct) {
-  if (!generators.isEmpty() && !Collections.disjoint(Scalars.slots(operands), generators.values())) {
-    throw Kind.GENERATOR.misplacedIn(construct);
+  /** A generator runs for every row, so it can't be an operand that is only evaluated sometimes. */
+  void refuseGenerators(List<Scalar> operands, String construct) {
+    if (!generators.isEmpty()
+        && !Collections.disjoint(Scalars.slots(operands), generators.values())) {
+      throw Kind.GENERATOR.misplacedIn(construct);
+    }
   }
 }
-}
-

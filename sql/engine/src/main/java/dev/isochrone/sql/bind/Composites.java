@@ -87,20 +87,22 @@ record Composites(ExprBinder exprs) {
 
   private Scalar subscript(Scalar container, Expr index) {
     if (!container.type().is(Types.JSONB)) {
-  return Form.SUBSCRIPT.of(elementType(container), List.of(container, index(index)));
-}
-Scalar step = exprs.coercions().typed(exprs.bind(index));
-if (step.type().category() != 'S' && !step.type().is(Types.INT4) && !step.type().is(Types.INT2)) {
-  throw SqlState.DATATYPE_MISMATCH.error("subscript type %s is not supported", step.type());
-}
-Scalar path = array(List.of(exprs.coercions().explicit(step, Types.TEXT)));
-return exprs.coercions().operator("#>", List.of(container, path));
-}
+      return Form.SUBSCRIPT.of(elementType(container), List.of(container, index(index)));
+    }
+    Scalar step = exprs.coercions().typed(exprs.bind(index));
+    if (step.type().category() != 'S'
+        && !step.type().is(Types.INT4)
+        && !step.type().is(Types.INT2)) {
+      throw SqlState.DATATYPE_MISMATCH.error("subscript type %s is not supported", step.type());
+    }
+    Scalar path = array(List.of(exprs.coercions().explicit(step, Types.TEXT)));
+    return exprs.coercions().operator("#>", List.of(container, path));
+  }
 
   private static Type elementType(Scalar array) {
-if (array instanceof Scalar.Special element && element.form() == Form.SUBSCRIPT) {
-  throw SqlException.notSupported("arrays of several dimensions");
-}
+    if (array instanceof Scalar.Special element && element.form() == Form.SUBSCRIPT) {
+      throw SqlException.notSupported("arrays of several dimensions");
+    }
     return array
         .type()
         .element()

@@ -242,7 +242,7 @@ public record ExprBinder(
     }
     operands.add(coercions().implicit(results.get(0), type));
     calls.refuseGenerators(operands, "CASE");
-return Form.CASE.of(type, operands);
+    return Form.CASE.of(type, operands);
   }
 
   private Scalar collate(Expr.Collate collate) {

@@ -65,7 +65,10 @@ public record Resolver(Library library, Context context, List<String> searchPath
                           ? Types.named(name.name())
                           : context.schema().type(schema, name.name()))
               .orElseThrow(
-                  () -> find(name).isPresent() ? SqlException.notSupported("the row of a table as a type") : SqlState.UNDEFINED_OBJECT.error("type \"%s\" does not exist", name));
+                  () ->
+                      find(name).isPresent()
+                          ? SqlException.notSupported("the row of a table as a type")
+                          : SqlState.UNDEFINED_OBJECT.error("type \"%s\" does not exist", name));
       Type modified = Types.withModifiers(type, written.modifiers());
       return written.isArray() ? modified.array() : modified;
     } catch (SqlException e) {

@@ -3,11 +3,14 @@ package dev.isochrone.sql.bind;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.operator.Scan;
+import dev.isochrone.sql.plan.Scalars;
+import dev.isochrone.sql.plan.Slot;
 import dev.isochrone.sql.schema.View;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -43,11 +46,11 @@ public record Scope(
   }
 
   /** The slots behind the names of the innermost query. */
-Set<Slot> ownSlots() {
-  return Scalars.slots(ranges.stream().map(Range::wholeRow).toList());
-}
+  Set<Slot> ownSlots() {
+    return Scalars.slots(ranges.stream().map(Range::wholeRow).toList());
+  }
 
-/** A column, or else the whole row of a range. */
+  /** A column, or else the whole row of a range. */
   NamedValue resolve(List<String> parts) {
     String name = parts.get(parts.size() - 1);
     if (parts.size() > 1) {

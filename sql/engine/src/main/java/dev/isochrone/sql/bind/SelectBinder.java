@@ -58,9 +58,10 @@ final class SelectBinder {
     List<Scalar> keys =
         select.groupBy().stream().map(key -> groupKey(key, columns)).distinct().toList();
     List<Scalar> values = NamedValue.values(columns);
-if (!select.distinctOn().isEmpty() && !calls.generators().isEmpty()) {
-throw SqlException.notSupported("DISTINCT ON with set-returning functions in the select list");
-}
+    if (!select.distinctOn().isEmpty() && !calls.generators().isEmpty()) {
+      throw SqlException.notSupported(
+          "DISTINCT ON with set-returning functions in the select list");
+    }
     if (!keys.isEmpty() || select.having().isPresent() || !calls.aggregates().isEmpty()) {
       expand(keys, scalar -> scalar);
       Grouping grouping = new Grouping(binding, node, keys, scope.ranges());

@@ -31,8 +31,8 @@ record WindowBinder(ExprBinder exprs) {
     String name = call.name().name();
     Optional<WindowFunction> function = WindowFunction.named(name);
     if (function.isEmpty() && !exprs.binding().routines().isAggregate(name)) {
-// A function that does not exist at all has another error.
-new CallBinder(exprs).resolve(name, exprs.bind(call.arguments()));
+      // A function that does not exist at all has another error.
+      new CallBinder(exprs).resolve(name, exprs.bind(call.arguments()));
       throw SqlState.WRONG_OBJECT_TYPE.error(
           "OVER specified, but %s is not a window function nor an aggregate function", name);
     } else if (call.isDistinct()

@@ -12,6 +12,7 @@ import dev.isochrone.sql.operator.Probe;
 import dev.isochrone.sql.operator.Project;
 import dev.isochrone.sql.operator.Scan;
 import dev.isochrone.sql.operator.Union;
+import dev.isochrone.sql.operator.Values;
 import dev.isochrone.sql.plan.Node;
 import dev.isochrone.sql.plan.Scalar;
 import dev.isochrone.sql.plan.Scalars;
@@ -72,14 +73,18 @@ public final class Planner {
     return leaf(planInputs(narrow(node, rest)), rest, isRepeated);
   }
 
-  /** Conditions that read no row, such as {@code 1 = 0}, are tested once, before any row is read. */
+  /**
+   * Conditions that read no row, such as {@code 1 = 0}, are tested once, before any row is read.
+   */
   private Node filter(Filter filter, List<Scalar> conditions, boolean isRepeated) {
     List<Scalar> all = new ArrayList<>(Simplifier.conditions(filter.scalars()));
     all.addAll(conditions);
     List<Scalar> first = take(all, Scalars::isFixed);
     List<Scalar> last = take(all, Scalar::isVolatile);
     Node rows = Filter.of(plan(filter.input(), all, isRepeated), last);
-    return first.isEmpty() ? rows : new Join(Filter.of(Values.oneRow(), first), rows, /* isOuter= */ false);
+    return first.isEmpty()
+        ? rows
+        : new Join(Filter.of(Values.oneRow(), first), rows, /* isOuter= */ false);
   }
 
   /**
@@ -202,7 +207,8 @@ public final class Planner {
       }
     }
     List<Scalar> values = project.scalars().stream().map(Simplifier::value).toList();
-return Filter.of(new Project(plan(project.input(), below, isRepeated), project.outputs(), values), above);
+    return Filter.of(
+        new Project(plan(project.input(), below, isRepeated), project.outputs(), values), above);
   }
 
   private Node outerJoin(Join join, List<Scalar> conditions, boolean isRepeated) {
@@ -234,7 +240,8 @@ return Filter.of(new Project(plan(project.input(), below, isRepeated), project.o
   private static void flatten(Node node, List<Node> inputs, List<Scalar> conditions) {
     if (node instanceof Filter filter) {
       flatten(filter.input(), inputs, conditions);
-      conditions.addAll(Simplifier.conditions(filter.scalars())); } else if (node instanceof Join join && !join.isOuter()) {
+      conditions.addAll(Simplifier.conditions(filter.scalars()));
+    } else if (node instanceof Join join && !join.isOuter()) {
       join.inputs().forEach(input -> flatten(input, inputs, conditions));
     } else {
       inputs.add(node);

@@ -1,11 +1,17 @@
 package dev.isochrone.sql.optimize;
 
+import dev.isochrone.sql.plan.Form;
+import dev.isochrone.sql.plan.Scalar;
 import dev.isochrone.sql.plan.Scalar.Constant;
+import dev.isochrone.sql.plan.Scalars;
+import dev.isochrone.sql.plan.Slot;
+import dev.isochrone.sql.type.Types;
+import java.util.List;
 
 /**
- * Removes the parts of scalars that constants make irrelevant, as in {@code 1 / x < NULL}. PostgreSQL
- * never evaluates those, so their errors must not arise. It calls no function, because a plan
- * outlives the settings and the time of its statement.
+ * Removes the parts of scalars that constants make irrelevant, as in {@code 1 / x < NULL}.
+ * PostgreSQL never evaluates those, so their errors must not arise. It calls no function, because a
+ * plan outlives the settings and the time of its statement.
  */
 final class Simplifier {
   private static final Constant FALSE = new Constant(Types.BOOL, false);
@@ -17,7 +23,9 @@ final class Simplifier {
       return scalar;
     }
     Scalar own = scalar.withOperands(scalar.operands().stream().map(Simplifier::value).toList());
-    boolean isStrict = own instanceof Scalar.Conversion || (own instanceof Scalar.Call call && call.routine().isStrict());
+    boolean isStrict =
+        own instanceof Scalar.Conversion
+            || (own instanceof Scalar.Call call && call.routine().isStrict());
     if (isStrict && own.operands().stream().anyMatch(Simplifier::isNull)) {
       return new Constant(own.type(), null);
     } else if (own instanceof Scalar.Let let) {
@@ -27,7 +35,8 @@ final class Simplifier {
       return switch (special.form()) {
         case AND, OR -> junction(special.form(), own.operands());
         case NOT -> not(first);
-        case IS_NULL, IS_NOT_NULL -> isNull(first) ? new Constant(Types.BOOL, special.form() == Form.IS_NULL) : own;
+        case IS_NULL, IS_NOT_NULL ->
+            isNull(first) ? new Constant(Types.BOOL, special.form() == Form.IS_NULL) : own;
         default -> own;
       };
     }
@@ -36,7 +45,8 @@ final class Simplifier {
 
   /** The conditions that a row must meet. For them NULL is as good as false. */
   static List<Scalar> conditions(List<Scalar> conditions) {
-    Scalar all = junction(Form.AND, conditions.stream().map(each -> nullAsFalse(value(each))).toList());
+    Scalar all =
+        junction(Form.AND, conditions.stream().map(each -> nullAsFalse(value(each))).toList());
     return all.equals(Constant.TRUE) ? List.of() : Scalars.conjuncts(all);
   }
 
@@ -44,7 +54,8 @@ final class Simplifier {
     if (condition instanceof Scalar.Let let) {
       return let(let.slot(), let.value(), nullAsFalse(let.body()));
     } else if (condition instanceof Scalar.Special special && isJunction(special)) {
-      return junction(special.form(), special.operands().stream().map(Simplifier::nullAsFalse).toList());
+      return junction(
+          special.form(), special.operands().stream().map(Simplifier::nullAsFalse).toList());
     }
     return isNull(condition) ? FALSE : condition;
   }
@@ -55,7 +66,9 @@ final class Simplifier {
     } else if (operand instanceof Scalar.Let let) {
       return let(let.slot(), let.value(), not(let.body()));
     } else if (operand instanceof Scalar.Special special && isJunction(special)) {
-      return junction(special.form() == Form.AND ? Form.OR : Form.AND, special.operands().stream().map(Simplifier::not).toList());
+      return junction(
+          special.form() == Form.AND ? Form.OR : Form.AND,
+          special.operands().stream().map(Simplifier::not).toList());
     }
     return Form.NOT.test(operand);
   }

@@ -89,15 +89,21 @@ public final class Postgres implements AutoCloseable {
     return DriverManager.getConnection(newDatabase());
   }
 
+  /** Drops all databases that this object has created. */
+  public void dropDatabases() throws SQLException {
+    for (String name : databases) {
+      execute("DROP DATABASE " + name + " WITH (FORCE)");
+      databases.remove(name);
+    }
+  }
+
   @Override
   public void close() throws IOException, SQLException {
     if (directory.isPresent()) {
       run(directory.get(), "pg_ctl", "stop", "--mode=immediate");
       MoreFiles.deleteRecursively(directory.get(), RecursiveDeleteOption.ALLOW_INSECURE);
-      return;
-    }
-    for (String name : databases) {
-      execute("DROP DATABASE " + name + " WITH (FORCE)");
+    } else {
+      dropDatabases();
     }
   }
 

@@ -45,6 +45,7 @@ class SqlLogicTest {
                 new String(corpus.getInputStream(entry).readAllBytes(), UTF_8),
                 pair);
           }
+          postgres.dropDatabases();
           System.out.println(entry.getName() + ": so far " + tally);
         }
       }
