@@ -13,6 +13,12 @@ public record WriteConcern(int count) {
   /** All regions that hold the rows. */
   public static final WriteConcern ALL = new WriteConcern(Integer.MAX_VALUE);
 
+  /**
+   * The regions that would inherit transactional rows in a failover, if there are any. Only nodes
+   * use it, for their own transactions.
+   */
+  public static final WriteConcern STANDBYS = new WriteConcern(Integer.MAX_VALUE - 1);
+
   private static final String COUNT_PREFIX = "regions=";
 
   public WriteConcern {
@@ -28,7 +34,7 @@ public record WriteConcern(int count) {
 
   /** The number of regions that must have applied the write, if {@code holders} hold the rows. */
   public int regionsOf(int holders) {
-    return equals(ALL) ? holders : count;
+    return equals(ALL) ? holders : equals(STANDBYS) ? 1 : count;
   }
 
   /**

@@ -120,12 +120,12 @@ public final class Sequences {
     }
   }
 
-  /** The reservation must reach a second region, or a failover would repeat its values. */
+  /** The reservation must reach the heirs, or a failover would repeat its values. */
   private static void reserve(Context context, Sequence sequence, Block block) {
     SequenceDefinition definition = sequence.definition();
     StoreTransaction transaction =
         SessionTransaction.beginOwn(
-            context.store(), WriteConcern.regions(2), context::checkCancelled);
+            context.store(), WriteConcern.STANDBYS, context::checkCancelled);
     try {
       SequenceDefinition.Restart position =
           transaction

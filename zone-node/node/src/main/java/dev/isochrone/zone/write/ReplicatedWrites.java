@@ -135,7 +135,8 @@ public final class ReplicatedWrites {
       WriteConcern concern,
       Version version,
       TimeLimit answerBy) {
-    if (!concern.equals(WriteConcern.ALL) || !row.table().attributes().isTransactional()) {
+    boolean mustSurvive = concern.equals(WriteConcern.ALL) || concern.equals(WriteConcern.STANDBYS);
+    if (!mustSurvive || !row.table().attributes().isTransactional()) {
       return CompletableFuture.completedFuture(Outcome.done(version));
     }
     List<RegionEntry> standbys = new Standbys(directory.get()).of(region);
