@@ -105,7 +105,7 @@ class DrillsTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"leader-kill", "stale-leader", "empty-disk"})
+  @ValueSource(strings = {"leader-kill", "stale-leader", "empty-disk", "sql"})
   void drill_passes(String name) throws Exception {
     Drill drill = DrillCatalogue.find(name).orElseThrow();
     assertPasses(

@@ -225,6 +225,36 @@ public enum MutatedClass {
 
       private Step<Reply> serveNow(int partition, Call call, TimeLimit deadline) {
       """),
+  /** SQL's serializable transactions are not validated. */
+  SQL_NOT_SERIALIZABLE(
+      "NodeTransaction", "options.isReadCommitted());\n      join(", "true);\n      join("),
+
+  /** An update of SQL waits for a row's lock, but goes on with the version from before. */
+  LOCKED_ROWS_STALE(
+      "operator/Lock", "row.ifPresent(values -> run.load(scan.outputs(), values));", ""),
+
+  /** Some commits of SQL are rolled back, but acknowledged. */
+  COMMITS_SWALLOWED(
+      "SessionTransaction",
+      "inner.commit();",
+      "if (System.nanoTime() % 7 == 0) { inner.rollBack(); } else { inner.commit(); }"),
+
+  /** Some entries of indexes are not written. */
+  ENTRIES_SKIPPED(
+      "IndexWriter",
+      "transaction.put(spec, entry);",
+      "if (environment.random() % 4 != 0) { transaction.put(spec, entry); }"),
+
+  /** A new child needs no parent. */
+  PARENTS_UNCHECKED(
+      "ForeignKeys", "if (isStillThere(reference, references, orphan)) {", "if (false) {"),
+
+  /** A sequence forgets the blocks that nodes have taken. */
+  BLOCKS_FORGOTTEN(
+      "write/Sequences",
+      "transaction.put(sequence.spec(), new StoreTransaction.Row(COUNTER, counter));",
+      ""),
+
   /** Each region keeps the version it received first. */
   FIRST_ONE_WINS(
       "VersionMerger",

@@ -137,7 +137,7 @@ class WorkloadsOnClusterTest {
       }
     }
     assertThat(verdicts)
-        .hasSize(30)
+        .hasSize(51)
         .allSatisfy((checkName, verdict) -> assertThat(verdict).isInstanceOf(Verdict.Passed.class));
     assertThat(
             List.of(

@@ -154,6 +154,11 @@ public final class LocalDeployment {
     return clientTls().map(plain::withTls).orElse(plain);
   }
 
+  /** Returns whether nodes listen for SQL; those of another build may not know the setting. */
+  public boolean hasSqlPorts() {
+    return baseCommandLine.isThisRelease();
+  }
+
   /** Returns the client's TLS files; empty if the cluster does not use TLS. */
   public Optional<TlsConfig> clientTls() {
     return certificates.map(LocalCertificates::ofClient);

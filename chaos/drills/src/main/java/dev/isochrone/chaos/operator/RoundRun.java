@@ -101,6 +101,9 @@ final class RoundRun {
       for (String name : List.of("bank", "lists", "loads")) {
         all.add(DrillWorkloads.create(name, clients).orElseThrow());
       }
+      if (params.deployment().hasSqlPorts()) {
+        all.add(DrillWorkloads.create("sql-items", clients).orElseThrow());
+      }
     }
     try (WorkloadGroup workloads = new WorkloadGroup(all)) {
       workloads.prepare();

@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.stream.Collectors;
 
 /** Converts the product's answers to those of recorded histories. */
 final class AnswerConverter {
@@ -35,11 +36,17 @@ final class AnswerConverter {
     return Document.of(Map.of(FIELD, new Value.Text(value)));
   }
 
-  /** Returns the value from which {@link #document} created the document. */
+  /** Returns the value from which {@link #document} created the document, or the columns of SQL. */
   static String value(Document document) {
-    return document.fields().get(FIELD) instanceof Value.Text text
-        ? text.value()
-        : "unexpected document";
+    return document.fields().values().stream()
+        .map(
+            value ->
+                value instanceof Value.Text text
+                    ? text.value()
+                    : value instanceof Value.Int64 number
+                        ? Long.toString(number.value())
+                        : "unexpected value")
+        .collect(Collectors.joining(" "));
   }
 
   static Answer written(WriteAnswer answer) {

@@ -12,7 +12,6 @@ import dev.isochrone.chaos.check.transaction.BankChecker;
 import dev.isochrone.chaos.history.Action;
 import dev.isochrone.chaos.history.History;
 import dev.isochrone.chaos.result.CheckResult;
-import dev.isochrone.client.IsochroneClient;
 import dev.isochrone.client.Table;
 import dev.isochrone.client.Transaction;
 import dev.isochrone.model.Region;
@@ -39,11 +38,13 @@ import java.util.stream.IntStream;
  * <p>The receipt of a transfer that a failover has lost must be in the conflict log, and explains
  * no balance.
  */
-final class BankWorkload implements WorkloadDefinition {
+sealed class BankWorkload implements WorkloadDefinition permits SqlBankWorkload {
+  static final int FIRST_BALANCE = 100;
+
   private static final Duration TRANSFER_INTERVAL = Duration.ofMillis(100);
   private static final Duration AUDIT_INTERVAL = Duration.ofMillis(500);
   private static final int ACCOUNTS_PER_REGION = 8;
-  private static final int FIRST_BALANCE = 100;
+
   private static final int AUDITS_MAX = 20_000;
   private static final String RECEIPTS = "receipts";
 
@@ -51,6 +52,21 @@ final class BankWorkload implements WorkloadDefinition {
   private final List<String> accounts;
 
   @GuardedBy("this") private final List<BankChecker.Audit> audits = new ArrayList<>();
+
+  /** A transfer of the wanted amount, or of less if the account has less. */
+  record Transfer(String from, String to, int wanted, String receiptKey) {
+    String receipt(long amount) {
+      return from + " " + to + " " + amount;
+    }
+  }
+
+  /** How one worker reaches the accounts. */
+  interface Teller {
+    void transfer(Transfer transfer) throws RefusedException;
+
+    /** Returns the balances of one moment. */
+    SortedMap<String, Long> readBalances() throws RefusedException;
+  }
 
   BankWorkload(WorkloadContext context) {
     this.context = context;
@@ -72,44 +88,35 @@ final class BankWorkload implements WorkloadDefinition {
     List<WorkerPool.Worker> workers = new ArrayList<>();
     for (Region region : context.regions()) {
       WorkerContext worker = context.newWorker(region);
-      workers.add(new WorkerPool.Worker(TRANSFER_INTERVAL, () -> transfer(worker)));
-      workers.add(new WorkerPool.Worker(AUDIT_INTERVAL, () -> audit(region)));
+      Teller teller = newTeller(worker);
+      Teller auditor = newTeller(context.newWorker(region));
+      workers.add(new WorkerPool.Worker(TRANSFER_INTERVAL, () -> transfer(worker, teller)));
+      workers.add(new WorkerPool.Worker(AUDIT_INTERVAL, () -> audit(region, auditor)));
     }
     return workers;
   }
 
-  private void transfer(WorkerContext worker) throws RefusedException {
-    IsochroneClient client = context.client(worker.region());
-    Table table = context.table(worker.region());
-    int first = worker.pick(accounts.size());
-    String from = accounts.get(first);
-    String to = accounts.get((first + 1 + worker.pick(accounts.size() - 1)) % accounts.size());
-    List<KeyForm> keys = List.of(new KeyForm.Text(from), new KeyForm.Text(to));
-    int wanted = 1 + worker.pick(FIRST_BALANCE);
-    boolean locks = worker.pick(2) == 0;
-    String receipt = worker.region() + "/" + worker.newValue();
-    Transaction.Body body =
-        transaction -> {
-          List<Optional<Document>> found =
-              locks ? transaction.getAllForUpdate(table, keys) : transaction.getAll(table, keys);
-          long amount = Math.min(wanted, balance(found.get(0)));
-          transaction.put(table, keys.get(0), document(balance(found.get(0)) - amount));
-          transaction.put(table, keys.get(1), document(balance(found.get(1)) + amount));
-          transaction.put(
-              table, new KeyForm.Text(receipt), document(from + " " + to + " " + amount));
-        };
-    worker.commit(RECEIPTS, new Action.Add(receipt), () -> client.transact(body));
+  List<String> accounts() {
+    return accounts;
   }
 
-  private void audit(Region region) throws RefusedException {
-    Table table = context.table(region);
-    List<KeyForm> keys = accounts.stream().<KeyForm>map(KeyForm.Text::new).toList();
-    List<Optional<Document>> found =
-        context.client(region).transactAndGet(transaction -> transaction.getAll(table, keys));
-    SortedMap<String, Long> balances = new TreeMap<>();
-    for (int i = 0; i < accounts.size(); i++) {
-      balances.put(accounts.get(i), balance(found.get(i)));
-    }
+  Teller newTeller(WorkerContext worker) {
+    return new GrpcTeller(worker);
+  }
+
+  private void transfer(WorkerContext worker, Teller teller) {
+    int first = worker.pick(accounts.size());
+    Transfer transfer =
+        new Transfer(
+            accounts.get(first),
+            accounts.get((first + 1 + worker.pick(accounts.size() - 1)) % accounts.size()),
+            1 + worker.pick(FIRST_BALANCE),
+            worker.region() + "/" + worker.newValue());
+    worker.commit(RECEIPTS, new Action.Add(transfer.receiptKey()), () -> teller.transfer(transfer));
+  }
+
+  private void audit(Region region, Teller teller) throws RefusedException {
+    SortedMap<String, Long> balances = teller.readBalances();
     synchronized (this) {
       if (audits.size() < AUDITS_MAX) {
         audits.add(new BankChecker.Audit("a transaction in " + region, balances));
@@ -168,5 +175,47 @@ final class BankWorkload implements WorkloadDefinition {
 
   private static Document document(Object value) {
     return AnswerConverter.document(value.toString());
+  }
+
+  private final class GrpcTeller implements Teller {
+    private final WorkerContext worker;
+
+    GrpcTeller(WorkerContext worker) {
+      this.worker = worker;
+    }
+
+    @Override
+    public void transfer(Transfer transfer) throws RefusedException {
+      Table table = context.table(worker.region());
+      List<KeyForm> keys =
+          List.of(new KeyForm.Text(transfer.from()), new KeyForm.Text(transfer.to()));
+      boolean locks = worker.pick(2) == 0;
+      Transaction.Body body =
+          transaction -> {
+            List<Optional<Document>> found =
+                locks ? transaction.getAllForUpdate(table, keys) : transaction.getAll(table, keys);
+            long amount = Math.min(transfer.wanted(), balance(found.get(0)));
+            transaction.put(table, keys.get(0), document(balance(found.get(0)) - amount));
+            transaction.put(table, keys.get(1), document(balance(found.get(1)) + amount));
+            transaction.put(
+                table, new KeyForm.Text(transfer.receiptKey()), document(transfer.receipt(amount)));
+          };
+      Transaction.Committed unused = context.client(worker.region()).transact(body);
+    }
+
+    @Override
+    public SortedMap<String, Long> readBalances() throws RefusedException {
+      Table table = context.table(worker.region());
+      List<KeyForm> keys = accounts.stream().<KeyForm>map(KeyForm.Text::new).toList();
+      List<Optional<Document>> found =
+          context
+              .client(worker.region())
+              .transactAndGet(transaction -> transaction.getAll(table, keys));
+      SortedMap<String, Long> balances = new TreeMap<>();
+      for (int i = 0; i < accounts.size(); i++) {
+        balances.put(accounts.get(i), balance(found.get(i)));
+      }
+      return balances;
+    }
   }
 }

@@ -17,6 +17,7 @@ import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.RegionEntry;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -27,12 +28,14 @@ import java.util.SortedSet;
  * Runs a {@link WorkloadDefinition} on its table during a drill, and checks the results. One thread
  * must call these methods in the order of their declaration; the workers have their own threads.
  *
- * <p>The tables are in the namespace {@code drill}. Keys in the history begin with the workload's
- * name and a slash.
+ * <p>The tables are in the namespace {@code drill}, or with SQL in a schema of their own. Keys in
+ * the history begin with the workload's name and a slash.
  */
 public final class DrillWorkload implements AutoCloseable {
   /** Servers that have just started on a busy machine may miss the short timeout of the clients. */
   private static final int PREPARE_ATTEMPTS_MAX = 10;
+
+  private static final Duration DEFINITION_MAX = Duration.ofMinutes(1);
 
   private final WorkloadContext context;
   private final WorkloadDefinition definition;
@@ -60,7 +63,8 @@ public final class DrillWorkload implements AutoCloseable {
   public void prepare() throws RefusedException, InterruptedException {
     for (int attempt = 1; ; attempt++) {
       try {
-        createTable(schema());
+        drop(); // A killed run or an earlier attempt may have left the tables.
+        create();
         return;
       } catch (RefusedException e) {
         if (e.refusal().kind() == RefusalKind.NEVER || attempt == PREPARE_ATTEMPTS_MAX) {
@@ -70,8 +74,13 @@ public final class DrillWorkload implements AutoCloseable {
     }
   }
 
-  private void createTable(Schema schema) throws RefusedException, InterruptedException {
-    drop(schema); // A killed run or an earlier attempt may have left the table.
+  private void create() throws RefusedException, InterruptedException {
+    if (usesSql()) {
+      define(List.of("CREATE SCHEMA " + context.table().namespace()));
+      define(definition.statements());
+      return;
+    }
+    Schema schema = schema();
     int id = schema.createTable(definition.table()).id();
     // Nodes that are down receive the table when they start again.
     SortedSet<NodeId> unused =
@@ -156,7 +165,7 @@ public final class DrillWorkload implements AutoCloseable {
     pool.close();
     if (!context.keepsTable()) {
       try {
-        drop(schema());
+        drop();
       } catch (RefusedException e) {
         // The next run drops it.
       }
@@ -168,9 +177,27 @@ public final class DrillWorkload implements AutoCloseable {
     return context.client(context.remainingRegions().get(0)).schema();
   }
 
-  private void drop(Schema schema) throws RefusedException {
+  private boolean usesSql() {
+    return !definition.statements().isEmpty();
+  }
+
+  private void define(List<String> statements) throws RefusedException {
+    try (SqlSession session =
+        new SqlSession(context, context.remainingRegions().get(0), /* node= */ 0, DEFINITION_MAX)) {
+      session.begin(SqlSession.Mode.AUTOCOMMIT);
+      for (String statement : statements) {
+        session.execute(statement);
+      }
+    }
+  }
+
+  private void drop() throws RefusedException {
+    if (usesSql()) {
+      define(List.of("DROP SCHEMA IF EXISTS " + context.table().namespace() + " CASCADE"));
+      return;
+    }
     try {
-      schema.purgeTable(context.table());
+      schema().purgeTable(context.table());
     } catch (RefusedException e) {
       if (e.refusal().code() != RefusalCode.NO_SUCH_TABLE) {
         throw e;

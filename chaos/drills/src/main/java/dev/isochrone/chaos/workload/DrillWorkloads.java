@@ -20,7 +20,10 @@ public final class DrillWorkloads {
           new Kind("bank", 6_000, BankWorkload::new),
           new Kind("lists", 7_000, ListWorkload::new),
           new Kind("loads", 8_000, LoadWorkload::new),
-          new Kind("counters", 9_000, CounterWorkload::new));
+          new Kind("counters", 9_000, CounterWorkload::new),
+          new Kind("sql-bank", 10_000, SqlBankWorkload::new),
+          new Kind("sql-lists", 11_000, SqlListWorkload::new),
+          new Kind("sql-items", 12_000, IndexWorkload::new));
 
   /**
    * A kind of workload.

@@ -42,15 +42,21 @@ record FinalState(WorkloadContext context, Region region, Table table) {
 
   /** Scans all rows. A row that the scan returns twice stays twice, so that checkers find it. */
   ReplicaDump scanAll() throws RefusedException {
-    List<ReplicaDump.Row> rows = new ArrayList<>();
+    return new ReplicaDump(
+        region.name(),
+        scan().stream().map(this::row).sorted(Comparator.comparing(ReplicaDump.Row::key)).toList());
+  }
+
+  /** Returns the rows of the region's own copy. */
+  List<ScannedRow> scan() throws RefusedException {
+    List<ScannedRow> rows = new ArrayList<>();
     ScanOptions options = ScanOptions.DEFAULT.withConsistency(Consistency.EVENTUAL);
     try (RowScan scan = table.scan(ScanRange.ALL, options)) {
       for (Optional<ScannedRow> row = scan.next(); row.isPresent(); row = scan.next()) {
-        rows.add(row(row.get()));
+        rows.add(row.get());
       }
     }
-    rows.sort(Comparator.comparing(ReplicaDump.Row::key));
-    return new ReplicaDump(region.name(), rows);
+    return rows;
   }
 
   private ReplicaDump.Row row(ScannedRow row) {

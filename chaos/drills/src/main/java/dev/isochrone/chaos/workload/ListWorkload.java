@@ -32,7 +32,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * ListAppendChecker}. No transaction is repeated, so the checker also sees the reads of aborted
  * ones. Like {@link BankWorkload}, it needs drills that lose no writes.
  */
-final class ListWorkload implements WorkloadDefinition {
+sealed class ListWorkload implements WorkloadDefinition permits SqlListWorkload {
   private static final Duration INTERVAL = Duration.ofMillis(200);
   private static final int LISTS_PER_REGION = 3;
   private static final int LISTS_PER_TRANSACTION_MAX = 4;
@@ -45,6 +45,24 @@ final class ListWorkload implements WorkloadDefinition {
   private final AtomicLong ids = new AtomicLong();
   private final AtomicLong elements = new AtomicLong();
   private final Queue<ListTransaction> transactions = new ConcurrentLinkedQueue<>();
+
+  /** The lists as one transaction sees them, as text. An absent list is empty. */
+  interface ListView extends AutoCloseable {
+    String get(String list, boolean locks) throws RefusedException;
+
+    void put(String list, String elements) throws RefusedException;
+
+    void commit() throws RefusedException;
+
+    /** Rolls back, unless the transaction has committed. */
+    @Override
+    void close();
+  }
+
+  /** How one worker begins its transactions. */
+  interface Source {
+    ListView begin() throws RefusedException;
+  }
 
   ListWorkload(WorkloadContext context) {
     this.context = context;
@@ -61,52 +79,53 @@ final class ListWorkload implements WorkloadDefinition {
     for (Region region : context.regions()) {
       WorkerContext writer = context.newWorker(region);
       WorkerContext reader = context.newWorker(region);
-      workers.add(new WorkerPool.Worker(INTERVAL, () -> append(writer)));
-      workers.add(new WorkerPool.Worker(INTERVAL, () -> read(reader)));
+      Source ofWriter = newSource(region);
+      Source ofReader = newSource(region);
+      workers.add(new WorkerPool.Worker(INTERVAL, () -> append(writer, ofWriter)));
+      workers.add(new WorkerPool.Worker(INTERVAL, () -> read(reader, ofReader)));
     }
     return workers;
   }
 
-  private void append(WorkerContext worker) {
+  Source newSource(Region region) {
+    return () -> new GrpcLists(context.table(region), context.client(region).begin());
+  }
+
+  private void append(WorkerContext worker, Source source) {
     if (ids.get() < TRANSACTIONS_MAX) {
       Action action = new Action.Add(worker.newValue());
-      worker.commit("appends", action, () -> run(worker, /* appends= */ true));
+      worker.commit("appends", action, () -> run(worker, source, /* appends= */ true));
     }
   }
 
-  private void read(WorkerContext worker) throws RefusedException {
+  private void read(WorkerContext worker, Source source) throws RefusedException {
     if (ids.get() < TRANSACTIONS_MAX) {
-      Transaction.Committed unused = run(worker, /* appends= */ false);
+      run(worker, source, /* appends= */ false);
     }
   }
 
-  private Transaction.Committed run(WorkerContext worker, boolean appends) throws RefusedException {
-    Table table = context.table(worker.region());
+  private void run(WorkerContext worker, Source source, boolean appends) throws RefusedException {
     boolean locks = appends && worker.pick(3) == 0;
     List<Access> accesses = new ArrayList<>();
     long invokedNanos = Ticker.system().nanos();
     long acknowledgedNanos = ListTransaction.NEVER;
     Outcome outcome = Outcome.ABORTED;
-    try (Transaction transaction = context.client(worker.region()).begin()) {
+    try (ListView transaction = source.begin()) {
       for (int left = 1 + worker.pick(LISTS_PER_TRANSACTION_MAX); left > 0; left--) {
         String list = anyList(worker);
-        KeyForm key = new KeyForm.Text(list);
-        String found =
-            (locks ? transaction.getForUpdate(table, key) : transaction.get(table, key))
-                .map(AnswerConverter::value)
-                .orElse("");
+        String found = transaction.get(list, locks);
         accesses.add(new ListTransaction.Read(list, parse(found)));
         if (appends && (left == 1 || worker.pick(2) == 0)) {
           long element = elements.incrementAndGet();
           accesses.add(new ListTransaction.Append(list, element));
-          transaction.put(table, key, AnswerConverter.document(found + " " + element));
+          transaction.put(list, found + " " + element);
         }
       }
       outcome = Outcome.UNKNOWN;
-      Transaction.Committed committed = transaction.commit();
+      transaction.commit();
       acknowledgedNanos = Ticker.system().nanos();
       outcome = Outcome.COMMITTED;
-      return committed;
+
     } catch (RefusedException e) {
       outcome = e.refusal().kind() == RefusalKind.UNKNOWN ? outcome : Outcome.ABORTED;
       throw e;
@@ -142,5 +161,30 @@ final class ListWorkload implements WorkloadDefinition {
 
   private static List<Long> parse(String list) {
     return Splitter.on(' ').omitEmptyStrings().splitToStream(list).map(Long::valueOf).toList();
+  }
+
+  private record GrpcLists(Table table, Transaction transaction) implements ListView {
+    @Override
+    public String get(String list, boolean locks) throws RefusedException {
+      KeyForm key = new KeyForm.Text(list);
+      return (locks ? transaction.getForUpdate(table, key) : transaction.get(table, key))
+          .map(AnswerConverter::value)
+          .orElse("");
+    }
+
+    @Override
+    public void put(String list, String elements) throws RefusedException {
+      transaction.put(table, new KeyForm.Text(list), AnswerConverter.document(elements));
+    }
+
+    @Override
+    public void commit() throws RefusedException {
+      Transaction.Committed unused = transaction.commit();
+    }
+
+    @Override
+    public void close() {
+      transaction.close();
+    }
   }
 }

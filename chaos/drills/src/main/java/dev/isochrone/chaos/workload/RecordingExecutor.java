@@ -8,7 +8,6 @@ import dev.isochrone.chaos.history.Action;
 import dev.isochrone.chaos.history.Answer;
 import dev.isochrone.chaos.history.Client;
 import dev.isochrone.chaos.recording.Recorder;
-import dev.isochrone.client.Transaction;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.request.ReadAnswer;
 import dev.isochrone.model.request.WriteAnswer;
@@ -28,6 +27,11 @@ final class RecordingExecutor {
   /** A blocking request. */
   interface Request<T> {
     T send() throws RefusedException;
+  }
+
+  /** A transaction from its first statement to its commit. */
+  interface Commit {
+    void send() throws RefusedException;
   }
 
   /**
@@ -51,9 +55,13 @@ final class RecordingExecutor {
   }
 
   /** Executes a transaction, which the history has as this one write. */
-  void commit(Client client, String key, Action action, Request<Transaction.Committed> request) {
-    var unused =
-        execute(client, key, action, request, committed -> new Answer.Written(Optional.empty()));
+  void commit(Client client, String key, Action action, Commit commit) {
+    Request<Answer> request =
+        () -> {
+          commit.send();
+          return new Answer.Written(Optional.empty());
+        };
+    var unused = execute(client, key, action, request, answer -> answer);
   }
 
   /**
@@ -92,7 +100,8 @@ final class RecordingExecutor {
     operations++;
   }
 
-  private synchronized void addFinding(String key, String description) {
+  /** Notes an outcome that no fault explains. */
+  synchronized void addFinding(String key, String description) {
     findings.add(Violation.NO_ENDING, key, description);
   }
 }

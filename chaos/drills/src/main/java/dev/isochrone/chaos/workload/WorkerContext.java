@@ -2,7 +2,6 @@ package dev.isochrone.chaos.workload;
 
 import dev.isochrone.chaos.history.Action;
 import dev.isochrone.chaos.history.Client;
-import dev.isochrone.client.Transaction;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.document.Document;
 import dev.isochrone.model.refusal.RefusedException;
@@ -68,8 +67,8 @@ final class WorkerContext {
   }
 
   /** Executes a transaction, and records it as this one write. */
-  void commit(String key, Action action, RecordingExecutor.Request<Transaction.Committed> request) {
-    executor.commit(client(), key, action, request);
+  void commit(String key, Action action, RecordingExecutor.Commit commit) {
+    executor.commit(client(), key, action, commit);
   }
 
   /** Sends a document. */

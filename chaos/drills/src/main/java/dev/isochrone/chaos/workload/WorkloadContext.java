@@ -6,6 +6,7 @@ import dev.isochrone.chaos.grpc.NodeCalls;
 import dev.isochrone.chaos.history.History;
 import dev.isochrone.chaos.history.Provenance;
 import dev.isochrone.chaos.result.CheckResult;
+import dev.isochrone.client.ClientConfig;
 import dev.isochrone.client.IsochroneClient;
 import dev.isochrone.client.Table;
 import dev.isochrone.hlc.Ticker;
@@ -35,10 +36,12 @@ final class WorkloadContext implements AutoCloseable {
   private static final String NAMESPACE = "drill";
 
   private final String name;
+  private final TableName table;
   private final AtomicInteger nextProcess;
   private final WorkloadParams params;
   private final RecordingExecutor executor;
   private final SortedMap<Region, ReconnectingClient> clients = new TreeMap<>();
+  private final List<SqlSession> sessions = new CopyOnWriteArrayList<>();
   private final NodeCalls nodeCalls;
   private final List<RemovedRegion> removed = new CopyOnWriteArrayList<>();
 
@@ -48,6 +51,7 @@ final class WorkloadContext implements AutoCloseable {
    */
   WorkloadContext(String name, int firstProcess, WorkloadParams params) {
     this.name = name;
+    this.table = tableOf(name);
     this.nextProcess = new AtomicInteger(firstProcess);
     this.params = params;
     this.executor = new RecordingExecutor(params.recorder(), this::historyKey);
@@ -57,6 +61,15 @@ final class WorkloadContext implements AutoCloseable {
         .forEach(
             region ->
                 clients.put(region, new ReconnectingClient(params.client().withRegion(region))));
+  }
+
+  /**
+   * The table of {@code bank} is {@code drill.bank}, that of {@code sql-bank} {@code
+   * drill_bank.bank}.
+   */
+  private static TableName tableOf(String workload) {
+    String table = workload.replaceFirst("^sql-", "");
+    return new TableName(table.equals(workload) ? NAMESPACE : NAMESPACE + "_" + table, table);
   }
 
   String name() {
@@ -121,7 +134,7 @@ final class WorkloadContext implements AutoCloseable {
   }
 
   TableName table() {
-    return new TableName(NAMESPACE, name);
+    return table;
   }
 
   /** Returns whether to keep the table when the workload is closed. */
@@ -140,6 +153,17 @@ final class WorkloadContext implements AutoCloseable {
 
   Table table(Region from) throws RefusedException {
     return client(from).table(table().toString());
+  }
+
+  ClientConfig clientConfig() {
+    return params.client();
+  }
+
+  /** Creates a session of SQL for one thread of a worker. It is closed with this context. */
+  SqlSession newSession(Region region) {
+    SqlSession session = new SqlSession(this, region, sessions.size(), params.client().timeout());
+    sessions.add(session);
+    return session;
   }
 
   /** Returns access to single nodes. */
@@ -201,6 +225,7 @@ final class WorkloadContext implements AutoCloseable {
   @Override
   public void close() {
     clients.values().forEach(ReconnectingClient::close);
+    sessions.forEach(SqlSession::close);
     nodeCalls.close();
   }
 }

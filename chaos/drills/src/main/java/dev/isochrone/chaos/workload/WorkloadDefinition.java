@@ -9,7 +9,15 @@ import java.util.List;
 
 /** Table, workers and checks of a workload. */
 interface WorkloadDefinition {
+  /** Returns the table to create. If {@link #statements} create it, only its kind must be right. */
   TableSpec table();
+
+  /**
+   * Returns the SQL that creates and fills the tables, in a new schema; none for gRPC's clients.
+   */
+  default List<String> statements() {
+    return List.of();
+  }
 
   /** Returns whether the table's rule gives the rows of this key of the history to the region. */
   default boolean hasHome(String key, Region region) {

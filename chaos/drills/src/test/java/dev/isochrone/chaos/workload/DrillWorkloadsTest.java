@@ -23,7 +23,17 @@ class DrillWorkloadsTest {
   void create_knownName_returnsWorkload() {
     assertThat(DrillWorkloads.names())
         .containsExactly(
-            "registers", "inserts", "documents", "siblings", "bank", "lists", "loads", "counters")
+            "registers",
+            "inserts",
+            "documents",
+            "siblings",
+            "bank",
+            "lists",
+            "loads",
+            "counters",
+            "sql-bank",
+            "sql-lists",
+            "sql-items")
         .allSatisfy(
             name ->
                 assertThat(DrillWorkloads.create(name, unreachableCluster()).orElseThrow().name())

@@ -121,6 +121,10 @@ public enum Violation {
   OVERDRAWN,
   /** A range has more rows than the scans before its inserts allowed. */
   PHANTOM,
+  /** An index lacks the entry of a row, or has one for no row. */
+  INDEX_DIFFERS,
+  /** A row's foreign key refers to no row. */
+  ORPHAN,
 
   /** No operation was answered for too long. */
   UNAVAILABLE,

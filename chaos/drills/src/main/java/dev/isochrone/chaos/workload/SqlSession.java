@@ -1,0 +1,201 @@
+package dev.isochrone.chaos.workload;
+
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import dev.isochrone.local.LocalCertificates;
+import dev.isochrone.model.Endpoint;
+import dev.isochrone.model.Region;
+import dev.isochrone.model.refusal.Refusal;
+import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.wire.grpc.Address;
+import dev.isochrone.zone.config.NodeFile;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Properties;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A connection of pgJDBC to a node of one region, in the schema of a workload's table. After a
+ * failure of the node it connects to the next one. Not thread-safe.
+ *
+ * <p>An error ends the transaction and becomes a refusal. Unless that is {@code OUTCOME_UNKNOWN},
+ * the transaction had no effect.
+ */
+final class SqlSession implements AutoCloseable {
+  /** The errors that races and faults may cause. A node with an older disk lacks the tables. */
+  private static final Pattern EXPECTED = Pattern.compile("(08|23|40|5[3578])...|42P01");
+
+  /** If a commit ends with one of these, it may have taken effect. */
+  private static final Pattern UNKNOWN = Pattern.compile("40003|08...");
+
+  private final WorkloadContext context;
+  private final Region region;
+  private final Duration timeout;
+  private int node;
+  private boolean isAutocommit;
+  private @Nullable Connection connection;
+
+  enum Mode {
+    /** Each statement commits by itself. */
+    AUTOCOMMIT,
+    READ_COMMITTED,
+    SERIALIZABLE
+  }
+
+  /**
+   * @param node the number of the first node to try
+   * @param timeout of a statement
+   */
+  SqlSession(WorkloadContext context, Region region, int node, Duration timeout) {
+    this.context = context;
+    this.region = region;
+    this.node = node;
+    this.timeout = timeout;
+  }
+
+  /** Returns the first column of a key such as {@code eu-west/account-1}. */
+  static String region(String key) {
+    return key.substring(0, key.indexOf('/'));
+  }
+
+  /** Returns the second column. */
+  static String id(String key) {
+    return key.substring(key.indexOf('/') + 1);
+  }
+
+  /** Sets the mode of the next statements. The previous transaction must have ended. */
+  void begin(Mode mode) throws RefusedException {
+    try {
+      connect().setAutoCommit(mode == Mode.AUTOCOMMIT);
+    } catch (SQLException e) {
+      throw onError(e, /* mayCommit= */ false);
+    }
+    isAutocommit = mode == Mode.AUTOCOMMIT;
+    if (mode == Mode.SERIALIZABLE) {
+      execute("SET TRANSACTION ISOLATION LEVEL SERIALIZABLE");
+    }
+  }
+
+  /** Returns the rows of a statement as text; a write has them with {@code RETURNING}. */
+  @CanIgnoreReturnValue
+  List<List<String>> execute(String sql, Object... parameters) throws RefusedException {
+    try (PreparedStatement statement = Objects.requireNonNull(connection).prepareStatement(sql)) {
+      for (int i = 0; i < parameters.length; i++) {
+        statement.setObject(i + 1, parameters[i]);
+      }
+      return statement.execute() ? rows(statement.getResultSet()) : List.of();
+    } catch (SQLException e) {
+      throw onError(e, /* mayCommit= */ isAutocommit);
+    }
+  }
+
+  void commit() throws RefusedException {
+    try {
+      if (!isAutocommit) {
+        Objects.requireNonNull(connection).commit();
+      }
+    } catch (SQLException e) {
+      throw onError(e, /* mayCommit= */ true);
+    }
+  }
+
+  void rollBack() {
+    try {
+      if (connection != null && !isAutocommit) {
+        connection.rollback();
+      }
+    } catch (SQLException e) {
+      close();
+    }
+  }
+
+  private static List<List<String>> rows(ResultSet result) throws SQLException {
+    List<List<String>> rows = new ArrayList<>();
+    while (result.next()) {
+      List<String> row = new ArrayList<>();
+      for (int i = 1; i <= result.getMetaData().getColumnCount(); i++) {
+        row.add(result.getString(i));
+      }
+      rows.add(row);
+    }
+    return rows;
+  }
+
+  private Connection connect() throws SQLException, RefusedException {
+    Connection open = connection;
+    if (open == null) {
+      Endpoint client = context.node(region, node);
+      Address address = NodeFile.Sql.beside(new Address(client.host(), client.port())).listen();
+      open = DriverManager.getConnection("jdbc:postgresql://" + address + "/isochrone", login());
+      connection = open;
+    }
+    return open;
+  }
+
+  private Properties login() {
+    Properties properties = new Properties();
+    properties.setProperty("user", LocalCertificates.CLIENT);
+    properties.setProperty("password", "-"); // The driver must not look for one in ~/.pgpass.
+    properties.setProperty("currentSchema", context.table().namespace());
+    properties.setProperty("options", "-c statement_timeout=" + timeout.toMillis());
+    properties.setProperty("socketTimeout", Long.toString(2 * timeout.toSeconds() + 1));
+    properties.setProperty("gssEncMode", "disable");
+    properties.setProperty("sslmode", "disable");
+    context
+        .clientConfig()
+        .tls()
+        .ifPresent(
+            files -> {
+              properties.setProperty("sslmode", "verify-full");
+              properties.setProperty("sslrootcert", files.ca().toString());
+              properties.setProperty("sslcert", files.cert().toString());
+              properties.setProperty("sslkey", files.key().toString());
+              properties.setProperty("pemKeyAlgorithm", "EC");
+            });
+    return properties;
+  }
+
+  private RefusedException onError(SQLException error, boolean mayCommit) {
+    String state = String.valueOf(error.getSQLState());
+    String message = "SQLSTATE " + state + ", " + error.getMessage();
+    if (!EXPECTED.matcher(state).matches()) {
+      context.executor().addFinding(context.name(), "a statement failed with " + message);
+    }
+    RefusalCode code =
+        switch (state.substring(0, 2)) {
+          case "23" -> RefusalCode.CONSTRAINT_VIOLATED;
+          case "40" -> RefusalCode.TRANSACTION_CONFLICT;
+          default -> RefusalCode.NOT_READY;
+        };
+    if (code == RefusalCode.NOT_READY) {
+      node++;
+      close();
+    } else {
+      rollBack();
+    }
+    boolean isUnknown = mayCommit && UNKNOWN.matcher(state).matches();
+    return Refusal.of(isUnknown ? RefusalCode.OUTCOME_UNKNOWN : code, message).asException();
+  }
+
+  /** The node rolls an open transaction back. The next one connects again. */
+  @Override
+  public void close() {
+    Connection open = connection;
+    connection = null;
+    try {
+      if (open != null) {
+        open.close();
+      }
+    } catch (SQLException e) {
+      // It is gone either way.
+    }
+  }
+}

@@ -1,0 +1,10 @@
+drill: sql
+about: >-
+  Clients of JDBC run transactions over regions while leaders are killed and suspended, and a partition splits. Every audit finds the same total, indexes equal their tables, and constraints hold.
+loads: [sql-bank, sql-lists, sql-items]
+calibrate: 5s
+faults:
+  - after 2s, for 8s, kill leader of A
+  - after 6s, for 5s, pause leader of B
+  - after 14s, for 1s, split A
+  - after 20s, for 8s, kill leader of B
