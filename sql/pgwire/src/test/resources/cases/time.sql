@@ -85,3 +85,18 @@ SELECT '2021-03-14 02:30'::timestamptz::text, '2021-11-07 01:30'::timestamptz::t
 SELECT (t + '1 day')::text, (t + '24 hours')::text, date_trunc('day', t + '1 day')::text, extract(timezone FROM t) FROM (VALUES (timestamptz '2021-03-13 12:00')) v(t);
 --> text text | text text | date_trunc text | extract numeric
 --> 2021-03-14 12:00:00-04 | 2021-03-14 13:00:00-04 | 2021-03-14 00:00:00-05 | -18000
+SET TIME ZONE '+02';
+--> SET
+SELECT '2020-01-01Z'::timestamptz::text, current_setting('TimeZone');
+--> text text | current_setting text
+--> 2020-01-01 02:00:00+02 | <+02>-02
+SET TIME ZONE -7.5;
+--> SET
+SELECT '2020-01-01Z'::timestamptz::text, current_setting('TimeZone');
+--> text text | current_setting text
+--> 2019-12-31 16:30:00-07:30 | <-07:30>+07:30
+SET TIME ZONE '+02:00';
+--> SET
+SELECT '2020-01-01Z'::timestamptz::text;
+--> text text
+--> 2019-12-31 22:00:00-02

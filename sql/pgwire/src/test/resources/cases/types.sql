@@ -119,3 +119,10 @@ SELECT to_tsvector('a');
 --> to_tsvector other
 --> ''
 --! ERROR 0A000
+SELECT ARRAY[ROW(1, 2), ROW(1.5, 3)];
+--> array _record
+--> {"(1,2)","(1.5,3)"}
+--! ERROR 0A000
+SELECT ARRAY[ROW(1, 'a'::varchar(2)), ROW(2, 'b'::varchar), NULL];
+--> array _record
+--> {"(1,a)","(2,b)",NULL}

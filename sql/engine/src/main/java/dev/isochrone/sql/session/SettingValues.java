@@ -82,7 +82,13 @@ final class SettingValues {
     return value;
   }
 
+  /** A bare number is hours east of Greenwich. It becomes a zone of POSIX, which counts west. */
   static String timeZone(String value) {
+    if (value.matches("[+-]?\\d{1,2}(\\.\\d*)?")) {
+      ZoneId offset = Zones.offset((long) (Double.parseDouble(value) * 3600));
+      String east = offset.getId().replace("Z", "+00").replaceFirst(":00$", "");
+      return "<" + east + ">" + (east.startsWith("+") ? "-" : "+") + east.substring(1);
+    }
     ZoneId zone = Zones.named(value);
     return Ascii.equalsIgnoreCase(zone.getId(), value) ? zone.getId() : value;
   }

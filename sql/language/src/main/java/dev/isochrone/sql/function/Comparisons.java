@@ -78,14 +78,10 @@ final class Comparisons {
     if (!left.isOrdered() || !right.isOrdered()) {
       throw SqlState.UNDEFINED_FUNCTION.error(
           "could not identify a comparison function for type %s", left);
-    } else if (!fieldOids(left).equals(fieldOids(right))) {
+    } else if (left.is(right) && !left.isLike(right)) {
       throw SqlState.DATATYPE_MISMATCH.error("cannot compare records whose columns differ");
     }
     Type type = right.isPreferred() ? right : Casts.common("operand", List.of(left, right));
     return List.of(type, type);
-  }
-
-  private static List<Integer> fieldOids(Type type) {
-    return type.fields().stream().map(field -> field.type().oid()).toList();
   }
 }

@@ -30,7 +30,7 @@ record Match(Overload overload, Type element, Type compatible) {
       }
     }
     Type element = elements.isEmpty() ? Types.UNKNOWN : elements.get(0);
-    if (!elements.stream().allMatch(element::is)
+    if (!elements.stream().allMatch(element::isLike)
         || (signature.parameters().contains(Parameter.Pseudo.ANYNONARRAY)
             && element.element().isPresent())
         || (signature.parameters().contains(Parameter.Pseudo.ANYENUM) && element.category() != 'E')

@@ -1,10 +1,9 @@
 package dev.isochrone.sql.type;
 
+import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 
 /** Finds conversions between types by the rules of chapter 10 of PostgreSQL's manual. */
 public final class Casts {
@@ -26,7 +25,7 @@ public final class Casts {
     } else if (to.element().isPresent() && to.arrayOid() == 0) {
       return toArray(from, to, use);
     } else if (from.is(Types.RECORD) && to.is(Types.RECORD)) {
-      return betweenRecords(from.fields(), to.fields(), use);
+      return Optional.of(Cast.RELABEL).filter(cast -> to.fields().isEmpty() || from.isLike(to));
     }
     return convert(from, to, use)
         .map(cast -> cast.andThen(Modifiers.enforce(to, use == Use.EXPLICIT)));
@@ -51,6 +50,8 @@ public final class Casts {
       } else if (!type.is(Types.UNKNOWN) && type.category() != common.category()) {
         throw SqlState.DATATYPE_MISMATCH.error(
             "%s types %s and %s cannot be matched", construct, common, type);
+      } else if (type.is(common) && !type.isLike(common)) {
+        throw SqlException.notSupported(construct + " over records whose columns differ");
       } else if (!common.isPreferred() && isImplicit(common, type) && !isImplicit(type, common)) {
         common = type;
       }
@@ -103,25 +104,5 @@ public final class Casts {
           Elements.map(array.elements(), (index, part) -> cast.apply(part, environment)),
           array.lowerBound());
     };
-  }
-
-  @SuppressWarnings("unchecked") // The value of a record is a list.
-  private static Optional<Cast> betweenRecords(
-      List<Type.Field> from, List<Type.Field> to, Use use) {
-    if (to.isEmpty()) {
-      return Optional.of(Cast.RELABEL);
-    }
-    List<Cast> casts = new ArrayList<>();
-    for (int i = 0; i < Math.min(from.size(), to.size()); i++) {
-      find(from.get(i).type(), to.get(i).type(), use).ifPresent(casts::add);
-    }
-    if (casts.size() != from.size() || casts.size() != to.size()) {
-      return Optional.empty();
-    }
-    return Optional.of(
-        (value, environment) ->
-            Elements.map(
-                (List<@Nullable Object>) value,
-                (index, field) -> casts.get(index).apply(field, environment)));
   }
 }

@@ -7,6 +7,7 @@ import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -128,6 +129,17 @@ public final class Type {
   /** Whether the types are the same apart from modifiers and fields. */
   public boolean is(Type other) {
     return oid() == other.oid();
+  }
+
+  /** Whether the types are the same apart from modifiers and the names of fields. */
+  public boolean isLike(Type other) {
+    if (!is(other) || fields.size() != other.fields.size()) {
+      return false;
+    } else if (element != null && other.element != null) {
+      return element.isLike(other.element);
+    }
+    return IntStream.range(0, fields.size())
+        .allMatch(i -> fields.get(i).type().isLike(other.fields.get(i).type()));
   }
 
   public int compare(Object left, Object right) {
