@@ -91,6 +91,16 @@
       <type>test-jar</type>
     </dependency>
     <dependency>
+      <groupId>dev.isochrone</groupId>
+      <artifactId>isochrone-sql-engine</artifactId>
+      <type>test-jar</type>
+    </dependency>
+    <dependency>
+      <groupId>dev.isochrone</groupId>
+      <artifactId>isochrone-sql-pgwire</artifactId>
+      <type>test-jar</type>
+    </dependency>
+    <dependency>
       <groupId>org.awaitility</groupId>
       <artifactId>awaitility</artifactId>
       <scope>test</scope>

@@ -26,7 +26,11 @@ public final class TestServer implements AutoCloseable {
   }
 
   public static TestServer start(Store store) {
-    return start(TestPorts.free(), SqlServer.SESSIONS_MAX, Ticker.system(), anyUser(store));
+    return start(anyUser(store));
+  }
+
+  static TestServer start(Authenticator authenticator) {
+    return start(TestPorts.free(), SqlServer.SESSIONS_MAX, Ticker.system(), authenticator);
   }
 
   static TestServer start(int port, int sessionsMax, Ticker ticker, Authenticator authenticator) {
@@ -39,7 +43,7 @@ public final class TestServer implements AutoCloseable {
     }
   }
 
-  static Authenticator anyUser(Store store) {
+  private static Authenticator anyUser(Store store) {
     return (user, peer, tls, password) -> new Authenticator.Login(user, store, () -> {});
   }
 

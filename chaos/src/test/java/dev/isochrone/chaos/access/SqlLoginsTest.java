@@ -1,0 +1,152 @@
+package dev.isochrone.chaos.access;
+
+import dev.isochrone.wire.grpc.Address;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import java.nio.file.Files;
+import java.io.IOException;
+import dev.isochrone.model.NodeId;
+import java.nio.file.Path;
+import dev.isochrone.model.Region;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static dev.isochrone.chaos.access.SecuredCluster.DEADLINE;
+import static dev.isochrone.chaos.access.SecuredCluster.EU;
+import static dev.isochrone.chaos.access.SecuredCluster.LOCAL;
+import static dev.isochrone.chaos.access.SecuredCluster.US;
+import static org.awaitility.Awaitility.await;
+
+import dev.isochrone.cli.sql.PemSockets;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.Properties;
+import org.postgresql.PGConnection;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+
+/** The SQL port of a cluster with TLS and access control. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class SqlLoginsTest {
+  private static final String PASSWORD = "correct horse battery";
+
+  private Path dir;
+  private SecuredCluster cluster;
+
+  @BeforeAll
+  void start(@TempDir Path scratch) throws Exception {
+    dir = scratch;
+    cluster = new SecuredCluster(dir.resolve("cluster"), security -> security);
+    cluster.createOrders();
+    assertThat(userOf(connect(EU, "anyone", certificate()))).isEqualTo("anyone");
+    assertFails(() -> connect(EU, "anyone", ""), "28000");
+    String password = " --password-file " + Files.writeString(dir.resolve("password"), PASSWORD);
+    cluster.administer(
+        "user create alice" + password,
+        "user create bob" + password,
+        "grant reader to alice",
+        "grant admin to cert:local",
+        "auth enable");
+    assertThat(cluster.run("login alice --token-file " + dir.resolve("token") + password).exit()).isZero();
+  }
+
+  @AfterAll
+  void stop() {
+    cluster.close();
+  }
+
+  private Connection connect(Region region, String user, String options) throws SQLException {
+    Properties properties = new Properties();
+    properties.setProperty("user", user);
+    properties.setProperty("sslmode", "verify-full");
+    properties.setProperty("sslfactory", PemSockets.class.getName());
+    properties.setProperty("sslrootcert", cluster.tlsFile("ca.crt").toString());
+    Address address = cluster.servers().sqlAddress(cluster.node(region).id());
+    return DriverManager.getConnection("jdbc:postgresql://" + address + "/any?" + options, properties);
+  }
+
+  private String certificate() {
+    return "sslcert=" + cluster.tlsFile(LOCAL + ".crt") + "&sslkey=" + cluster.tlsFile(LOCAL + ".key");
+  }
+
+  private static String password(String text) {
+    return "password=" + text.replace(' ', '+');
+  }
+
+  private static String value(Connection connection, String query) throws SQLException {
+    try (Statement statement = connection.createStatement();
+        ResultSet rows = statement.executeQuery(query)) {
+      return rows.next() ? rows.getString(1) : "";
+    }
+  }
+
+  private static String userOf(Connection connection) throws SQLException {
+    try (connection) {
+      return value(connection, "SELECT current_user");
+    }
+  }
+
+  private static void assertFails(ThrowingCallable call, String state) {
+    assertThatThrownBy(call).hasFieldOrPropertyWithValue("SQLState", state);
+  }
+
+  @Test
+  void login_byCertificatePasswordOrToken_givesThatIdentity() throws Exception {
+    String token = Files.readString(dir.resolve("token")).strip();
+
+    assertThat(userOf(connect(EU, LOCAL, certificate()))).isEqualTo("cert:local");
+    assertThat(userOf(connect(EU, "alice", password(PASSWORD)))).isEqualTo("alice");
+    assertThat(userOf(connect(EU, "alice", certificate() + "&" + password(PASSWORD)))).isEqualTo("alice");
+    assertThat(userOf(connect(EU, "bob", password(token) + "&sslNegotiation=direct"))).isEqualTo("alice");
+  }
+
+  @Test
+  void login_withWrongCredentialsOrWithoutTls_isRefusedAndAudited() {
+    assertFails(() -> connect(EU, "alice", password("incorrect horse")), "28P01");
+    assertFails(() -> connect(EU, LOCAL, password(PASSWORD)), "28P01");
+    assertFails(() -> connect(EU, "alice", password("eyJa.b.c")), "28000");
+    assertFails(() -> connect(EU, "alice", password(PASSWORD) + "&sslmode=disable"), "28000");
+
+    await().atMost(DEADLINE).untilAsserted(() ->
+        assertThat(cluster.administer("audit export"))
+            .containsPattern("alice.*Access/Login.*NOT_AUTHENTICATED")
+            .containsPattern("Sql/Connect.*NOT_AUTHENTICATED"));
+  }
+
+  @Test
+  void connection_hasItsUsersGrants_andEndsWithTheUser() throws SQLException {
+    try (Connection bob = connect(EU, "bob", password(PASSWORD))) {
+      assertFails(() -> value(bob, "SELECT count(*) FROM orders"), "42501");
+
+      cluster.administer("user drop bob");
+
+      await().atMost(DEADLINE).untilAsserted(() -> assertFails(() -> value(bob, "SELECT 1"), "28000"));
+    }
+  }
+
+  @Test
+  void command_usesTheCertificateOrTheToken() throws IOException {
+    Path script = Files.writeString(dir.resolve("script.sql"), "SELECT current_user;\nSELECT count(*) FROM orders");
+
+    assertThat(cluster.runAs(LOCAL, "sql --file " + script).output()).contains("cert:local", "count");
+    assertThat(cluster.run("sql --file " + script + " --token-file " + dir.resolve("token")).output()).contains("alice", "count");
+  }
+
+  @Test
+  void node_thatStops_tellsItsConnections() throws Exception {
+    NodeId node = cluster.node(US).id();
+    await().atMost(DEADLINE).until(() -> cluster.servers().node(node).orElseThrow().access().policy().isEnabled());
+    try (Connection connection = connect(US, LOCAL, certificate())) {
+      cluster.servers().stop(node);
+
+      assertFails(() -> connection.unwrap(PGConnection.class).getNotifications(60_000), "57P01");
+    } finally {
+      cluster.servers().start(node);
+      await().atMost(DEADLINE).until(cluster.servers()::hasLeaders);
+    }
+  }
+}

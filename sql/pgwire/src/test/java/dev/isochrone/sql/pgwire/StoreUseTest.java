@@ -1,0 +1,154 @@
+package dev.isochrone.sql.pgwire;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import java.util.Collections;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.time.Duration;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.List;
+import dev.isochrone.sql.store.MemoryStore;
+import java.util.Queue;
+import dev.isochrone.model.request.ReadLevel;
+import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.store.StoreTransaction;
+import org.junit.jupiter.api.Test;
+import static org.assertj.core.api.Assertions.assertThat;
+import com.google.common.reflect.Reflection;
+import dev.isochrone.sql.store.Store;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import dev.isochrone.model.request.Consistency;
+
+/** What a session asks of the store, and when it repeats a request. */
+class StoreUseTest {
+  private final MemoryStore memory = new MemoryStore();
+  private final List<StoreTransaction.Options> begun = new CopyOnWriteArrayList<>();
+
+  /** The next commits fail with these states. */
+  private final Queue<SqlState> failures = new ConcurrentLinkedQueue<>();
+
+  private final TestServer server = TestServer.start(Reflection.newProxy(Store.class, this::onStoreCall));
+  private RawClient client;
+
+  private Object onStoreCall(Object proxy, Method method, Object[] arguments) throws Throwable {
+    if (!method.getName().equals("begin")) {
+      return call(memory, method, arguments);
+    }
+    begun.add((StoreTransaction.Options) arguments[0]);
+    Object transaction = call(memory, method, arguments);
+    return Reflection.newProxy(
+        StoreTransaction.class,
+        (self, step, values) -> {
+          if (step.getName().equals("commit") && !failures.isEmpty()) {
+            throw failures.remove().error("as planned");
+          }
+          return call(transaction, step, values);
+        });
+  }
+
+  private static Object call(Object target, Method method, Object[] arguments) throws Throwable {
+    try {
+      return method.invoke(target, arguments);
+    } catch (InvocationTargetException e) {
+      throw e.getCause();
+    }
+  }
+
+  @BeforeEach
+  void createTable() throws IOException {
+    client = RawClient.logIn(server.port(), "any");
+    client.query("CREATE TABLE t (k int PRIMARY KEY, n int); INSERT INTO t VALUES (1, 0)");
+    begun.clear();
+  }
+
+  @AfterEach
+  void stop() throws IOException {
+    client.close();
+    server.close();
+  }
+
+  @Test
+  void statements_withoutTables_beginNoTransaction() throws IOException {
+    assertThat(client.query("BEGIN; SAVEPOINT s; SELECT now(); COMMIT")).endsWith("C(COMMIT) Z(I)");
+    assertThat(begun).isEmpty();
+  }
+
+  @Test
+  void options_promiseOneStatementOrRead_onlyIfTheRequestEndsThere() throws IOException {
+    String get = "SELECT n FROM t WHERE k = 1";
+    client.query(get);
+    var unused = client.run(get).sync();
+    client.query("UPDATE t SET n = 1 WHERE k = 1");
+    client.query(get + ";" + get);
+    unused = client.run(get).run(get).sync();
+    unused = client.run(get).message('H').sync();
+    client.query("SELECT 1;" + get);
+    client.query("BEGIN");
+    client.query(get);
+
+    assertThat(begun).map(StoreTransaction.Options::isSingleStatement).containsExactly(true, true, true, false, false, false, false, false);
+    assertThat(begun).map(StoreTransaction.Options::isOneRead).containsExactly(true, true, false, false, false, false, false, false);
+  }
+
+  @Test
+  void options_takeTheSettings_butWritersReadStrongly() throws IOException {
+    client.query("SET isochrone.consistency = 'bounded-staleness'; SET isochrone.max_staleness = '5s'");
+    client.query("SET isochrone.write_concern = 'regions=2'; SET default_transaction_isolation = serializable");
+    client.query("TABLE t");
+    client.query("BEGIN READ ONLY; TABLE t; COMMIT");
+    client.query("DELETE FROM t");
+    client.query("BEGIN; TABLE t; COMMIT");
+    client.query("BEGIN AS OF SYSTEM TIME '2020-01-01 00:00Z'; TABLE t");
+
+    ReadLevel stale = ReadLevel.within(Duration.ofSeconds(5));
+    ReadLevel strong = ReadLevel.of(Consistency.STRONG);
+    assertThat(begun).map(StoreTransaction.Options::level)
+        .containsExactly(stale, stale, strong, strong, ReadLevel.asOf(Instant.parse("2020-01-01T00:00:00Z")));
+    assertThat(begun).allMatch(options -> options.concern().count() == 2 && !options.isReadCommitted());
+  }
+
+  @Test
+  void writeConcern_afterTheTransactionHasBegun_isRefused() throws IOException {
+    assertThat(client.query("BEGIN; DELETE FROM t; SET LOCAL isochrone.write_concern = 'all'")).endsWith("E(25001) Z(E)");
+  }
+
+  @Test
+  void conflict_ofAnImplicitTransaction_isHidden() throws IOException {
+    String update = "UPDATE t SET n = n + 1 RETURNING n";
+    failures.addAll(List.of(SqlState.SERIALIZATION_FAILURE, SqlState.DEADLOCK_DETECTED));
+    assertThat(client.query(update + ";" + update)).isEqualTo("T D(1) C(UPDATE 1) T D(2) C(UPDATE 1) Z(I)");
+    assertThat(client.parse("s", update).sync()).isEqualTo("1 Z(I)");
+
+    failures.add(SqlState.SERIALIZATION_FAILURE);
+    client.bind("", "s").execute("", 0).message('C', 'S', "s");
+    client.parse("s", "UPDATE t SET n = n * 10 RETURNING n").parse("new", "").bind("", "s").execute("", 0);
+
+    assertThat(client.sync()).isEqualTo("2 D(3) C(UPDATE 1) 3 1 1 2 D(30) C(UPDATE 1) Z(I)");
+    assertThat(failures).isEmpty();
+  }
+
+  @Test
+  void conflict_afterSomethingThatLasts_reachesTheClient() throws IOException {
+    String update = "UPDATE t SET n = n + 1";
+    for (String before : List.of("BEGIN", "COMMIT", "CREATE VIEW v AS SELECT 1", "SELECT repeat('x', 99999)")) {
+      failures.add(SqlState.SERIALIZATION_FAILURE);
+      String text = before + ";" + update + (before.equals("BEGIN") ? "; COMMIT" : "");
+      assertThat(client.query(text)).as(before).contains("E(40001)").endsWith("Z(I)");
+    }
+    failures.add(SqlState.SERIALIZATION_FAILURE);
+    assertThat(client.run(update).message('H').sync()).isEqualTo("1 2 C(UPDATE 1) E(40001) Z(I)");
+    assertThat(client.query("SELECT n FROM t")).contains("D(0)");
+  }
+
+  @Test
+  void commit_withAnUnknownOutcomeOrEndlessConflicts_failsWithoutATag() throws IOException {
+    failures.add(SqlState.STATEMENT_COMPLETION_UNKNOWN);
+    assertThat(client.run("DELETE FROM t").sync()).isEqualTo("1 2 E(40003) Z(I)");
+
+    failures.addAll(Collections.nCopies(100, SqlState.SERIALIZATION_FAILURE));
+    assertThat(client.query("DELETE FROM t")).isEqualTo("E(40001) Z(I)");
+  }
+}
