@@ -1,69 +1,152 @@
 CREATE TABLE t (k int PRIMARY KEY, s text);
+--> CREATE TABLE
 INSERT INTO t SELECT g, 'old' FROM generate_series(1, 6) g;
+--> INSERT 0 6
 DECLARE c CURSOR FOR SELECT 1;
+--> ERROR 25P01
 FETCH c;
+--> ERROR 34000
 CLOSE c;
+--> ERROR 34000
 BEGIN ISOLATION LEVEL SERIALIZABLE;
+--> BEGIN
 DECLARE c CURSOR FOR SELECT g, (SELECT s FROM t WHERE k = g) FROM generate_series(1, 6) g;
+--> DECLARE CURSOR
 FETCH c;
+--> g int4 | s text
+--> 1 | old
 UPDATE t SET s = 'new';
+--> UPDATE 6
 MOVE 2 c;
+--> MOVE 2
 SAVEPOINT s;
+--> SAVEPOINT
 FETCH 2 FROM c;
+--> g int4 | s text
+--> 4 | old
+--> 5 | old
 DECLARE d CURSOR FOR SELECT 1;
+--> DECLARE CURSOR
 DECLARE d CURSOR FOR SELECT 2;
+--> ERROR 42P03
 ROLLBACK TO s;
+--> ROLLBACK
 FETCH ALL c;
+--> g int4 | s text
+--> 6 | old
 FETCH c;
+--> g int4 | s text
 FETCH d;
+--> ERROR 34000
 ROLLBACK;
+--> ROLLBACK
 -- An error in a row waits for its FETCH.
 BEGIN;
+--> BEGIN
 DECLARE c CURSOR FOR SELECT 6 / (3 - g) FROM generate_series(1, 5) g;
+--> DECLARE CURSOR
 DELETE FROM t WHERE k = 6;
+--> DELETE 1
 FETCH 2 c;
+--> ?column? int4
+--> 3
+--> 6
 SAVEPOINT s;
+--> SAVEPOINT
 FETCH c;
+--> ERROR 22012
 ROLLBACK TO s;
+--> ROLLBACK
 FETCH c;
+--> ERROR 55000
 ROLLBACK;
+--> ROLLBACK
 BEGIN;
+--> BEGIN
 DECLARE held CURSOR WITH HOLD FOR SELECT k FROM t ORDER BY k;
+--> DECLARE CURSOR
 DECLARE other CURSOR FOR SELECT 1;
+--> DECLARE CURSOR
 COMMIT;
+--> COMMIT
 DELETE FROM t;
+--> DELETE 6
 FETCH other;
+--> ERROR 34000
 BEGIN;
+--> BEGIN
 FETCH 2 held;
+--> k int4
+--> 1
+--> 2
 ROLLBACK;
+--> ROLLBACK
 FETCH ALL held;
+--> k int4
+--> 3
+--> 4
+--> 5
+--> 6
 CLOSE ALL;
+--> CLOSE CURSOR ALL
 FETCH held;
+--> ERROR 34000
 -- Prepared statements.
 PREPARE put (int) AS INSERT INTO t VALUES ($1, $2) RETURNING *;
+--> PREPARE
 EXECUTE put (1.6, 'a' || 'b');
+--> k int4 | s text
+--> 2 | ab
 EXECUTE put (1);
+--> ERROR 42601
 EXECUTE put (true, 'a');
+--> ERROR 42804
 EXECUTE put (NULL, NULL);
+--> ERROR 23502
 PREPARE put AS SELECT 1;
+--> ERROR 42P05
 PREPARE wrong AS SELECT missing FROM t;
+--> ERROR 42703
 PREPARE get AS SELECT k FROM t;
+--> PREPARE
 CREATE SCHEMA s;
+--> CREATE SCHEMA
 CREATE TABLE s.t (k int);
+--> CREATE TABLE
 INSERT INTO s.t VALUES (7);
+--> INSERT 0 1
 SET search_path = s;
+--> SET
 EXECUTE get;
+--> k int4
+--> 7
 RESET search_path;
+--> RESET
 EXECUTE get;
+--> k int4
+--> 2
 ALTER TABLE t ADD n int;
+--> ALTER TABLE
 EXECUTE get;
+--> k int4
+--> 2
 EXECUTE put (3, 'c');
+--> ERROR 0A000
 DROP TABLE t;
+--> DROP TABLE
 EXECUTE get;
+--> ERROR 42P01
 BEGIN;
+--> BEGIN
 DEALLOCATE get;
+--> DEALLOCATE
 ROLLBACK;
+--> ROLLBACK
 EXECUTE get;
+--> ERROR 26000
 DEALLOCATE get;
+--> ERROR 26000
 DEALLOCATE ALL;
+--> DEALLOCATE ALL
 EXECUTE put (3, 'c');
+--> ERROR 26000

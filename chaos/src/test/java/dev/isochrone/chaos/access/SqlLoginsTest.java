@@ -1,35 +1,37 @@
 package dev.isochrone.chaos.access;
 
-import dev.isochrone.wire.grpc.Address;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
-import java.nio.file.Files;
-import java.io.IOException;
-import dev.isochrone.model.NodeId;
-import java.nio.file.Path;
-import dev.isochrone.model.Region;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInstance;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static dev.isochrone.chaos.access.SecuredCluster.DEADLINE;
 import static dev.isochrone.chaos.access.SecuredCluster.EU;
 import static dev.isochrone.chaos.access.SecuredCluster.LOCAL;
 import static dev.isochrone.chaos.access.SecuredCluster.US;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.isochrone.cli.sql.PemSockets;
+import dev.isochrone.model.NodeId;
+import dev.isochrone.model.Region;
+import dev.isochrone.wire.grpc.Address;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.Properties;
-import org.postgresql.PGConnection;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
+import org.postgresql.PGConnection;
 
 /** The SQL port of a cluster with TLS and access control. */
+@Tag("ci")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class SqlLoginsTest {
   private static final String PASSWORD = "correct horse battery";
@@ -51,7 +53,8 @@ class SqlLoginsTest {
         "grant reader to alice",
         "grant admin to cert:local",
         "auth enable");
-    assertThat(cluster.run("login alice --token-file " + dir.resolve("token") + password).exit()).isZero();
+    assertThat(cluster.run("login alice --token-file " + dir.resolve("token") + password).exit())
+        .isZero();
   }
 
   @AfterAll
@@ -66,11 +69,15 @@ class SqlLoginsTest {
     properties.setProperty("sslfactory", PemSockets.class.getName());
     properties.setProperty("sslrootcert", cluster.tlsFile("ca.crt").toString());
     Address address = cluster.servers().sqlAddress(cluster.node(region).id());
-    return DriverManager.getConnection("jdbc:postgresql://" + address + "/any?" + options, properties);
+    return DriverManager.getConnection(
+        "jdbc:postgresql://" + address + "/any?" + options, properties);
   }
 
   private String certificate() {
-    return "sslcert=" + cluster.tlsFile(LOCAL + ".crt") + "&sslkey=" + cluster.tlsFile(LOCAL + ".key");
+    return "sslcert="
+        + cluster.tlsFile(LOCAL + ".crt")
+        + "&sslkey="
+        + cluster.tlsFile(LOCAL + ".key");
   }
 
   private static String password(String text) {
@@ -100,8 +107,10 @@ class SqlLoginsTest {
 
     assertThat(userOf(connect(EU, LOCAL, certificate()))).isEqualTo("cert:local");
     assertThat(userOf(connect(EU, "alice", password(PASSWORD)))).isEqualTo("alice");
-    assertThat(userOf(connect(EU, "alice", certificate() + "&" + password(PASSWORD)))).isEqualTo("alice");
-    assertThat(userOf(connect(EU, "bob", password(token) + "&sslNegotiation=direct"))).isEqualTo("alice");
+    assertThat(userOf(connect(EU, "alice", certificate() + "&" + password(PASSWORD))))
+        .isEqualTo("alice");
+    assertThat(userOf(connect(EU, "bob", password(token) + "&sslNegotiation=direct")))
+        .isEqualTo("alice");
   }
 
   @Test
@@ -111,10 +120,13 @@ class SqlLoginsTest {
     assertFails(() -> connect(EU, "alice", password("eyJa.b.c")), "28000");
     assertFails(() -> connect(EU, "alice", password(PASSWORD) + "&sslmode=disable"), "28000");
 
-    await().atMost(DEADLINE).untilAsserted(() ->
-        assertThat(cluster.administer("audit export"))
-            .containsPattern("alice.*Access/Login.*NOT_AUTHENTICATED")
-            .containsPattern("Sql/Connect.*NOT_AUTHENTICATED"));
+    await()
+        .atMost(DEADLINE)
+        .untilAsserted(
+            () ->
+                assertThat(cluster.administer("audit export"))
+                    .containsPattern("alice.*Access/Login.*NOT_AUTHENTICATED")
+                    .containsPattern("Sql/Connect.*NOT_AUTHENTICATED"));
   }
 
   @Test
@@ -124,22 +136,31 @@ class SqlLoginsTest {
 
       cluster.administer("user drop bob");
 
-      await().atMost(DEADLINE).untilAsserted(() -> assertFails(() -> value(bob, "SELECT 1"), "28000"));
+      await()
+          .atMost(DEADLINE)
+          .untilAsserted(() -> assertFails(() -> value(bob, "SELECT 1"), "28000"));
     }
   }
 
   @Test
   void command_usesTheCertificateOrTheToken() throws IOException {
-    Path script = Files.writeString(dir.resolve("script.sql"), "SELECT current_user;\nSELECT count(*) FROM orders");
+    Path script =
+        Files.writeString(
+            dir.resolve("script.sql"), "SELECT current_user;\nSELECT count(*) FROM orders");
 
-    assertThat(cluster.runAs(LOCAL, "sql --file " + script).output()).contains("cert:local", "count");
-    assertThat(cluster.run("sql --file " + script + " --token-file " + dir.resolve("token")).output()).contains("alice", "count");
+    assertThat(cluster.runAs(LOCAL, "sql --file " + script).output())
+        .contains("cert:local", "count");
+    assertThat(
+            cluster.run("sql --file " + script + " --token-file " + dir.resolve("token")).output())
+        .contains("alice", "count");
   }
 
   @Test
   void node_thatStops_tellsItsConnections() throws Exception {
     NodeId node = cluster.node(US).id();
-    await().atMost(DEADLINE).until(() -> cluster.servers().node(node).orElseThrow().access().policy().isEnabled());
+    await()
+        .atMost(DEADLINE)
+        .until(() -> cluster.servers().node(node).orElseThrow().access().policy().isEnabled());
     try (Connection connection = connect(US, LOCAL, certificate())) {
       cluster.servers().stop(node);
 

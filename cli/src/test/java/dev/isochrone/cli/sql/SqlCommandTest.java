@@ -1,28 +1,34 @@
 package dev.isochrone.cli.sql;
 
-import java.nio.file.Files;
-import java.io.IOException;
-import java.util.List;
-import java.nio.file.Path;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.Test;
-import dev.isochrone.testing.TestPorts;
 import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.isochrone.cli.Command;
 import dev.isochrone.sql.pgwire.TestServer;
+import dev.isochrone.testing.TestPorts;
+import dev.isochrone.zone.config.NodeFile;
+import java.io.IOException;
 import java.io.StringReader;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class SqlCommandTest {
   private static Command sql(TestServer server, String... arguments) {
-    Stream<String> common = Stream.of("sql", "--port", Integer.toString(server.port()));
-    return Command.at("127.0.0.1:1", Stream.concat(common, Stream.of(arguments)).toArray(String[]::new));
+    String[] all = Stream.concat(Stream.of("sql"), Stream.of(arguments)).toArray(String[]::new);
+    return Command.at("127.0.0.1:" + (server.port() - NodeFile.Sql.PORT_OFFSET), all);
   }
 
   @Test
   void script_endsStatementsOnlyAtBareSemicolons() throws IOException {
     List<String> statements =
-        List.of("a ';''\r\n;' \";\"", "b E'\\';''\\';' -- ;\n /* ; /* ; */ ; */ (;)", "c $x$ $$; $x$ d$e$ $1", "/* open ;");
+        List.of(
+            "a ';''\r\n;' \";\"",
+            "b E'\\';''\\';' -- ;\n /* ; /* ; */ ; */ (;)",
+            "c $x$ $$; $x$ d$e$ $1",
+            "/* open ;");
     Script script = new Script(new StringReader("-- ;\n;; /* ; */" + String.join(";", statements)));
 
     for (String statement : statements) {
@@ -32,7 +38,8 @@ class SqlCommandTest {
   }
 
   @Test
-  void sql_ofAFile_printsTablesAndCopies_andStopsAtTheFirstError(@TempDir Path dir) throws IOException {
+  void sql_ofAFile_printsTablesAndCopies_andStopsAtTheFirstError(@TempDir Path dir)
+      throws IOException {
     String script =
         """
         CREATE TABLE t (k int PRIMARY KEY, s text);
@@ -45,7 +52,8 @@ class SqlCommandTest {
         DELETE FROM t;
         """;
     try (TestServer server = TestServer.start()) {
-      Command command = sql(server, "-f", Files.writeString(dir.resolve("a.sql"), script).toString());
+      Command command =
+          sql(server, "-f", Files.writeString(dir.resolve("a.sql"), script).toString());
 
       assertThat(command.out()).isEqualTo("done\ndone: 2 rows\nk  s\n1  a;'\n2\n(2 rows)\n1,t\n");
       assertThat(command.err()).contains("duplicate key", "23505");
@@ -57,7 +65,8 @@ class SqlCommandTest {
   @Test
   void sql_asJson_keepsTypes() {
     try (TestServer server = TestServer.start()) {
-      String query = "SELECT 1.50 a, true a, NULL b, 'NaN'::float8 c, '[1]'::jsonb d, '{}'::jsonb ? 'x' e";
+      String query =
+          "SELECT 1.50 a, true a, NULL b, 'NaN'::float8 c, '[1]'::jsonb d, '{}'::jsonb ? 'x' e";
 
       assertThat(sql(server, "-o", "json", query).out())
           .isEqualToIgnoringWhitespace(
@@ -69,6 +78,14 @@ class SqlCommandTest {
 
   @Test
   void sql_withoutAServer_saysToTryLater() {
-    assertThat(Command.at("127.0.0.1:1", "sql", "--port", "" + TestPorts.free(), "SELECT 1").code()).isEqualTo(3);
+    assertThat(
+            Command.at(
+                    "127.0.0.1:" + TestPorts.free(),
+                    "sql",
+                    "--port",
+                    "" + TestPorts.free(),
+                    "SELECT 1")
+                .code())
+        .isEqualTo(3);
   }
 }

@@ -105,7 +105,9 @@ public final class Portal {
       bytesAhead -= sizeOf(row);
       return row;
     } else if (failure != null) {
-      throw failure;
+      SqlException first = failure;
+      failure = failedEarlier();
+      throw first;
     }
     @Nullable Object[] row = pull();
     if (row == null) {
@@ -116,18 +118,21 @@ public final class Portal {
 
   private @Nullable Object @Nullable [] pull() {
     Iterator<@Nullable Object[]> rows = requireNonNull(output).rows();
-    boolean isIntact = false;
     try {
-      @Nullable Object[] row = rows.hasNext() ? rows.next() : null;
-      isIntact = true;
-      return row;
-    } finally {
-      if (!isIntact) {
-        abandon(
-            SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE.error(
-                "the cursor has failed, and cannot be run"));
+      if (rows.hasNext()) {
+        return rows.next();
       }
+    } catch (RuntimeException | StackOverflowError e) {
+      abandon(failedEarlier());
+      throw e;
     }
+    dropRows();
+    return null;
+  }
+
+  private static SqlException failedEarlier() {
+    return SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE.error(
+        "the cursor has failed, and cannot be run");
   }
 
   long bytesAhead() {
@@ -164,6 +169,11 @@ public final class Portal {
   /** Stops reading the output. The client gets the reason after the rows that were read ahead. */
   void abandon(SqlException reason) {
     failure = reason;
+    dropRows();
+  }
+
+  /** Frees the plan's memory, and keeps a held cursor from using a later transaction. */
+  private void dropRows() {
     output = new Output(Collections.emptyIterator(), requireNonNull(output).tag());
   }
 

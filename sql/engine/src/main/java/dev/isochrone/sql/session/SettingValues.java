@@ -1,5 +1,8 @@
 package dev.isochrone.sql.session;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.google.common.base.Ascii;
 import com.google.common.base.CharMatcher;
 import com.google.common.base.Splitter;
@@ -47,9 +50,8 @@ final class SettingValues {
   }
 
   static String applicationName(String value) {
-    return CharMatcher.inRange(' ', '~')
-        .negate()
-        .replaceFrom(Names.truncate(value, Names.BYTES_MAX), '?');
+    String bytes = new String(Names.truncate(value, Names.BYTES_MAX).getBytes(UTF_8), ISO_8859_1);
+    return CharMatcher.inRange(' ', '~').negate().replaceFrom(bytes, '?');
   }
 
   /**

@@ -24,7 +24,7 @@ final class Settings {
   private static final Pattern CUSTOM_NAME =
       Pattern.compile("(?!isochrone\\.)[a-z_][\\w$]*+\\.[\\w$.]++");
 
-  private static final int CHANGED_MAX = 1_000;
+  private static final int CUSTOM_MAX = 1_000;
   private static final int CHARACTERS_MAX = 16 << 10;
 
   /**
@@ -45,6 +45,10 @@ final class Settings {
   private final Map<String, String> initial = new HashMap<>();
   private final Map<String, String> reported = new HashMap<>();
   private final Set<String> frozen = new HashSet<>();
+
+  /** As in PostgreSQL, a custom setting remains, empty, after its value has ended. */
+  private final Set<String> custom = new HashSet<>();
+
   private Snapshot now;
   private Snapshot atBegin;
   private boolean hasChanged = true;
@@ -80,7 +84,7 @@ final class Settings {
 
   Optional<String> find(String name) {
     String key = key(name);
-    String value = now.current().get(key);
+    String value = now.current().getOrDefault(key, custom.contains(key) ? "" : null);
     if (value != null) {
       return Optional.of(value);
     }
@@ -99,7 +103,7 @@ final class Settings {
     return setting == null ? name : setting.name();
   }
 
-  /** All but the custom ones, in alphabetical order. */
+  /** All but the custom ones, by their spelling. */
   Map<String, String> all() {
     Map<String, String> all = new LinkedHashMap<>();
     Setting.ALL.values().forEach(setting -> all.put(setting.name(), get(setting.name())));
@@ -113,9 +117,12 @@ final class Settings {
     if (frozen.contains(key) && !restricts && !value.equals(get(key))) {
       throw SqlState.ACTIVE_SQL_TRANSACTION.error(
           "%s must be set before any query of the transaction", key);
-    } else if (now.current().size() >= CHANGED_MAX && !now.current().containsKey(key)) {
-      throw SqlState.PROGRAM_LIMIT_EXCEEDED.error(
-          "a session can change at most %s settings", CHANGED_MAX);
+    } else if (!Setting.ALL.containsKey(key) && !custom.contains(key)) {
+      if (custom.size() >= CUSTOM_MAX) {
+        throw SqlState.PROGRAM_LIMIT_EXCEEDED.error(
+            "a session has at most %s custom settings", CUSTOM_MAX);
+      }
+      custom.add(key);
     }
     boolean lasts = !isLocal && !Setting.MODES.contains(key);
     restore(

@@ -59,6 +59,11 @@ final class Requests {
   void serve(Runnable checkValid) {
     endRequest();
     while (in.peek() != 'X') {
+      if ("dcf".indexOf(in.peek()) >= 0) { // The rest of a failed COPY begins no request.
+        var unused = in.next();
+        in.endRequest();
+        continue;
+      }
       checkValid.run();
       session.beginRequest();
       while (!runRequest()) {

@@ -40,7 +40,7 @@ public final class SqlServer implements AutoCloseable {
   private static final int SPARE_CONNECTIONS = 128;
 
   /** A message takes many times its size once it is parsed. */
-  private static final int HEAP_BYTES_PER_MESSAGE_BYTE = 32;
+  private static final int HEAP_BYTES_PER_MESSAGE_BYTE = 16;
 
   private static final Duration SWEEP_INTERVAL = Duration.ofSeconds(1);
 
@@ -60,7 +60,10 @@ public final class SqlServer implements AutoCloseable {
       int sessionsMax,
       Engine engine,
       Authenticator authenticator) {
-    long messageBytes = Runtime.getRuntime().maxMemory() / HEAP_BYTES_PER_MESSAGE_BYTE;
+    long messageBytes =
+        Math.max(
+            MessageReader.MESSAGE_BYTES_MAX,
+            Runtime.getRuntime().maxMemory() / HEAP_BYTES_PER_MESSAGE_BYTE);
     this.listener = listener;
     this.closeGrace = config.closeGrace();
     this.limit = new ConnectionLimit("sql", sessionsMax + SPARE_CONNECTIONS);

@@ -1,32 +1,33 @@
 package dev.isochrone.sql.pgwire;
 
-import org.junit.jupiter.api.AfterEach;
-import java.util.ArrayList;
-import org.junit.jupiter.api.BeforeEach;
-import java.math.BigDecimal;
-import java.io.ByteArrayOutputStream;
-import java.time.Duration;
-import java.util.List;
-import java.time.LocalDate;
-import java.time.LocalDateTime;
-import dev.isochrone.sql.store.MemoryStore;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.api.Test;
-import java.util.concurrent.TimeUnit;
-import java.util.UUID;
-import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
-import java.util.concurrent.FutureTask;
+
+import dev.isochrone.sql.store.MemoryStore;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.math.BigDecimal;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.time.Duration;
+import java.time.LocalDate;
+import java.time.LocalDateTime;
 import java.time.OffsetDateTime;
-import java.io.ByteArrayInputStream;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.postgresql.PGConnection;
 import org.postgresql.copy.CopyManager;
 
@@ -40,7 +41,8 @@ class DriverTest {
 
   @BeforeEach
   void createTable() throws SQLException {
-    connection = DriverManager.getConnection(server.url() + "&prepareThreshold=-1"); // Binary at once.
+    connection =
+        DriverManager.getConnection(server.url() + "&prepareThreshold=-1"); // Binary at once.
     execute("CREATE TABLE t (k int PRIMARY KEY, s text)");
   }
 
@@ -70,14 +72,26 @@ class DriverTest {
   @Test
   void parameters_ofEachType_comeBackUnchanged() throws SQLException {
     for (Object value :
-        List.of(true, (short) -2, 3, Long.MIN_VALUE, 1.5f, 1e-300, new BigDecimal("-12345.60"), "é😀",
-            new byte[] {0, -1}, new UUID(1, -2), LocalDate.of(1999, 12, 31),
-            LocalDateTime.parse("2024-02-29T01:02:03.000004"), OffsetDateTime.parse("1969-01-01T00:00:00.5Z"))) {
+        List.of(
+            true,
+            (short) -2,
+            3,
+            Long.MIN_VALUE,
+            1.5f,
+            1e-300,
+            new BigDecimal("-12345.60"),
+            "é😀",
+            new byte[] {0, -1},
+            new UUID(1, -2),
+            LocalDate.of(1999, 12, 31),
+            LocalDateTime.parse("2024-02-29T01:02:03.000004"),
+            OffsetDateTime.parse("1969-01-01T00:00:00.5Z"))) {
       try (PreparedStatement statement = connection.prepareStatement("SELECT ?")) {
         statement.setObject(1, value);
         ResultSet rows = statement.executeQuery();
         assertThat(rows.next()).isTrue();
-        Object returned = value instanceof byte[] ? rows.getBytes(1) : rows.getObject(1, value.getClass());
+        Object returned =
+            value instanceof byte[] ? rows.getBytes(1) : rows.getObject(1, value.getClass());
         assertThat(returned).isEqualTo(value);
       }
     }
@@ -114,7 +128,8 @@ class DriverTest {
     try (Connection holder = server.connect();
         Statement statement = holder.createStatement()) {
       statement.execute("BEGIN; DELETE FROM t");
-      FutureTask<Throwable> waiter = new FutureTask<>(() -> catchThrowable(() -> execute("DELETE FROM t")));
+      FutureTask<Throwable> waiter =
+          new FutureTask<>(() -> catchThrowable(() -> execute("DELETE FROM t")));
       new Thread(waiter).start();
       await().atMost(Duration.ofMinutes(1)).until(() -> store.waiting() == 1);
 
@@ -127,14 +142,21 @@ class DriverTest {
   @ParameterizedTest
   @ValueSource(strings = {"text", "csv", "binary"})
   void copy_outAndInAgain_keepsEveryValue(String format) throws Exception {
-    execute("INSERT INTO t SELECT g, (ARRAY[NULL, '', '\\N', '\\.', E'\\r\\n\\t\",é'])[g % 5 + 1] FROM generate_series(1, " + ROWS + ") g");
+    execute(
+        "INSERT INTO t SELECT g, (ARRAY[NULL, '', '\\N', '\\.', E'\\r\\n\\t\",é'])[g % 5 + 1] FROM generate_series(1, "
+            + ROWS
+            + ") g");
     List<String> before = column("SELECT s FROM t ORDER BY k");
     CopyManager copies = connection.unwrap(PGConnection.class).getCopyAPI();
     ByteArrayOutputStream data = new ByteArrayOutputStream();
 
     assertThat(copies.copyOut("COPY t TO STDOUT (FORMAT " + format + ")", data)).isEqualTo(ROWS);
     execute("TRUNCATE t");
-    assertThat(copies.copyIn("COPY t FROM STDIN (FORMAT " + format + ")", new ByteArrayInputStream(data.toByteArray()))).isEqualTo(ROWS);
+    assertThat(
+            copies.copyIn(
+                "COPY t FROM STDIN (FORMAT " + format + ")",
+                new ByteArrayInputStream(data.toByteArray())))
+        .isEqualTo(ROWS);
 
     assertThat(column("SELECT s FROM t ORDER BY k")).isEqualTo(before);
   }

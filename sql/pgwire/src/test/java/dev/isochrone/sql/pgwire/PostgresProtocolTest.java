@@ -1,11 +1,12 @@
 package dev.isochrone.sql.pgwire;
 
+import dev.isochrone.sql.testing.Postgres;
+import java.net.URI;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestInstance;
-import dev.isochrone.sql.testing.Postgres;
-import java.net.URI;
+
 /** PostgreSQL gives the answers of {@link ProtocolCases}. */
 @Tag("ci")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)

@@ -1,15 +1,16 @@
 package dev.isochrone.sql.pgwire;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.params.provider.CsvSource;
-import java.io.IOException;
-import org.junit.jupiter.params.provider.MethodSource;
-import org.junit.jupiter.params.ParameterizedTest;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import static org.assertj.core.api.Assertions.assertThat;
+import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Conversations in which our server and PostgreSQL give the same answers. */
 abstract class ProtocolCases {
@@ -21,7 +22,8 @@ abstract class ProtocolCases {
   @BeforeEach
   void createTable() throws Exception {
     client = logIn();
-    assertThat(client.query("CREATE TABLE t (k int PRIMARY KEY, s varchar(5) DEFAULT 'none')")).endsWith(") Z(I)");
+    assertThat(client.query("CREATE TABLE t (k int PRIMARY KEY, s varchar(5) DEFAULT 'none')"))
+        .endsWith(") Z(I)");
   }
 
   @AfterEach
@@ -35,7 +37,9 @@ abstract class ProtocolCases {
 
   @Test
   void query_ofSeveralStatements_isOneTransaction_untilACommit() throws IOException {
-    assertThat(client.query("INSERT INTO t VALUES (1); COMMIT; INSERT INTO t VALUES (2); INSERT INTO t VALUES (1); SELECT 1"))
+    assertThat(
+            client.query(
+                "INSERT INTO t VALUES (1); COMMIT; INSERT INTO t VALUES (2); INSERT INTO t VALUES (1); SELECT 1"))
         .isEqualTo("C(INSERT 0 1) N(25P01) C(COMMIT) C(INSERT 0 1) E(23505) Z(I)");
     assertThat(rows()).isEqualTo("D(1,none)");
   }
@@ -105,26 +109,31 @@ abstract class ProtocolCases {
 
   @Test
   void portal_ofAWrite_runsOnce() throws IOException {
-    assertThat(client.run("INSERT INTO t VALUES (1)").execute("", 0).sync()).isEqualTo("1 2 C(INSERT 0 1) E(55000) Z(I)");
+    assertThat(client.run("INSERT INTO t VALUES (1)").execute("", 0).sync())
+        .isEqualTo("1 2 C(INSERT 0 1) E(55000) Z(I)");
   }
 
   @Test
   void messages_thatDontFitTheirStatement_areRefused() throws IOException {
-    assertThat(client.parse("s", "SELECT $1::int").message('D', 'S', "s").sync()).isEqualTo("1 t T Z(I)");
+    assertThat(client.parse("s", "SELECT $1::int").message('D', 'S', "s").sync())
+        .isEqualTo("1 t T Z(I)");
     assertThat(client.parse("s", "SELECT 2").sync()).isEqualTo("E(42P05) Z(I)");
     assertThat(client.parse("", "SELECT 1; SELECT 2").sync()).isEqualTo("E(42601) Z(I)");
     assertThat(client.bind("", "s").sync()).isEqualTo("E(08P01) Z(I)");
     assertThat(client.bind("", "s", "x").sync()).isEqualTo("E(22P02) Z(I)");
     assertThat(client.bind("p", "s", "1").bind("p", "s", "1").sync()).isEqualTo("2 E(42P03) Z(I)");
-    assertThat(client.message('B', "", "s", (short) 0, (short) 1, 99).sync()).isEqualTo("E(08P01) Z(I)");
-    assertThat(client.message('C', 'S', "s").message('C', 'S', "s").bind("", "s", "1").sync()).isEqualTo("3 3 E(26000) Z(I)");
+    assertThat(client.message('B', "", "s", (short) 0, (short) 1, 99).sync())
+        .isEqualTo("E(08P01) Z(I)");
+    assertThat(client.message('C', 'S', "s").message('C', 'S', "s").bind("", "s", "1").sync())
+        .isEqualTo("3 3 E(26000) Z(I)");
     assertThat(client.query("SELECT $1")).isEqualTo("E(42P02) Z(I)");
     assertThat(client.message('?').answers()).isEqualTo("E(08P01) closed");
   }
 
   @Test
   void setting_isReported_whenItChangesAndWhenThatIsUndone() throws IOException {
-    assertThat(client.query("SET TIME ZONE 'Asia/Tokyo'")).isEqualTo("C(SET) S(TimeZone Asia/Tokyo) Z(I)");
+    assertThat(client.query("SET TIME ZONE 'Asia/Tokyo'"))
+        .isEqualTo("C(SET) S(TimeZone Asia/Tokyo) Z(I)");
     assertThat(client.query("BEGIN; SET LOCAL timezone = 'utc'")).endsWith("S(TimeZone UTC) Z(T)");
     assertThat(client.query("COMMIT")).isEqualTo("C(COMMIT) S(TimeZone Asia/Tokyo) Z(I)");
   }
@@ -133,12 +142,16 @@ abstract class ProtocolCases {
     String binary = "PGCOPY\n\377\r\n\0\0\0\0\0\0\0\0\1x";
     return Stream.of(
         Arguments.of("", "1\t\\N\n2\t\\\\N\n3\t", "D(1,NULL) D(2,\\N) D(3,)"),
-        Arguments.of("", "1\t\\t\\101\\x4a\\q\r\n2\t\\303\\251\\\t\r\n\\.\r\nrest", "D(1,\tAJq) D(2,é\t)"),
+        Arguments.of(
+            "", "1\t\\t\\101\\x4a\\q\r\n2\t\\303\\251\\\t\r\n\\.\r\nrest", "D(1,\tAJq) D(2,é\t)"),
         Arguments.of("(DELIMITER '|', NULL '', HEADER match)", "k|s\n1|\n", "D(1,NULL)"),
-        Arguments.of("CSV HEADER", "x\n1,\n2,\"\"\n3,\"a\n\"\",\"b\n\\.\n", "D(1,NULL) D(2,) D(3,a\n\",b)"),
+        Arguments.of(
+            "CSV HEADER", "x\n1,\n2,\"\"\n3,\"a\n\"\",\"b\n\\.\n", "D(1,NULL) D(2,) D(3,a\n\",b)"),
         Arguments.of("CSV QUOTE '''' ESCAPE '\\'", "1,'\\'\\\\\\x'\n", "D(1,'\\\\x)"),
-        Arguments.of("(FORMAT csv, FORCE_NULL (s), FORCE_NOT_NULL (s))", "1,\n2,\"\"\n", "D(1,) D(2,NULL)"),
-        Arguments.of("BINARY", binary + "\0\2\0\0\0\4\0\0\0\7\377\377\377\377\377\377", "D(7,NULL)"),
+        Arguments.of(
+            "(FORMAT csv, FORCE_NULL (s), FORCE_NOT_NULL (s))", "1,\n2,\"\"\n", "D(1,) D(2,NULL)"),
+        Arguments.of(
+            "BINARY", binary + "\0\2\0\0\0\4\0\0\0\7\377\377\377\377\377\377", "D(7,NULL)"),
         Arguments.of("", "1\ta\n2\n", "22P04"),
         Arguments.of("", "1\ta\tb\n", "22P04"),
         Arguments.of("", "1\ta\n2\tb\r\n", "22P04"),
@@ -158,7 +171,8 @@ abstract class ProtocolCases {
   void copyIn_storesAllRowsOrNone(String options, String data, String expected) throws IOException {
     String answers = client.copy("COPY t FROM STDIN " + options, data);
 
-    assertThat(answers.replaceAll("E\\((.*)\\) Z\\(I\\)|C\\(COPY \\d\\) Z\\(I\\)", "$1") + rows()).isEqualTo(expected);
+    assertThat(answers.replaceAll("E\\((.*)\\) Z\\(I\\)|C\\(COPY \\d\\) Z\\(I\\)", "$1") + rows())
+        .isEqualTo(expected);
   }
 
   @Test
@@ -177,8 +191,11 @@ abstract class ProtocolCases {
   }
 
   @ParameterizedTest
-  @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock =
-      """
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '`',
+      textBlock =
+          """
       t (k, k) FROM STDIN | 42701
       t (x) FROM STDIN | 42703
       t FROM STDIN (FORMAT xml) | 22023

@@ -1,32 +1,55 @@
 package dev.isochrone.sql.pgwire;
 
-import org.junit.jupiter.api.AfterAll;
-import java.util.Arrays;
-import org.junit.jupiter.api.BeforeAll;
-import java.util.function.BiConsumer;
-import dev.isochrone.testing.ForSeeds;
-import java.io.IOException;
-import java.util.List;
-import java.util.random.RandomGenerator;
-import java.util.random.RandomGeneratorFactory;
-import org.junit.jupiter.api.TestInstance;
-import static org.assertj.core.api.Assertions.assertThat;
 import static dev.isochrone.sql.pgwire.RawClient.encode;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
-import java.net.SocketException;
+import static org.assertj.core.api.Assertions.assertThat;
 
-/** Sends damaged conversations. The server answers or closes, has no internal error, and serves on. */
+import dev.isochrone.testing.ForSeeds;
+import java.io.IOException;
+import java.net.SocketException;
+import java.util.Arrays;
+import java.util.List;
+import java.util.function.BiConsumer;
+import java.util.random.RandomGenerator;
+import java.util.random.RandomGeneratorFactory;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.TestInstance;
+
+/**
+ * Sends damaged conversations. The server answers or closes, has no internal error, and serves on.
+ */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ProtocolFuzzTest {
   private static final int CONVERSATIONS = 10;
   private static final short NONE = 0;
   private static final short ONE = 1;
-  private static final int[] TYPES = {0, 16, 17, 20, 23, 25, 114, 700, 1007, 1082, 1184, 1186, 1700, 2249, 2950, 3802};
+  private static final int[] TYPES = {
+    0, 16, 17, 20, 23, 25, 114, 700, 1007, 1082, 1184, 1186, 1700, 2249, 2950, 3802
+  };
   private static final List<String> STATEMENTS =
-      List.of("SELECT $1", "SELECT * FROM t", "INSERT INTO t VALUES (1) RETURNING *", "", "BEGIN", "COMMIT",
-          "ROLLBACK", "SAVEPOINT s", "ROLLBACK TO s", "DECLARE a CURSOR WITH HOLD FOR TABLE t", "FETCH a",
-          "MOVE a", "CLOSE a", "PREPARE a AS SELECT 1", "EXECUTE a", "DISCARD ALL", "SHOW ALL",
-          "COPY t FROM STDIN", "COPY t FROM STDIN CSV", "COPY t FROM STDIN BINARY", "COPY t TO STDOUT");
+      List.of(
+          "SELECT $1",
+          "SELECT * FROM t",
+          "INSERT INTO t VALUES (1) RETURNING *",
+          "",
+          "BEGIN",
+          "COMMIT",
+          "ROLLBACK",
+          "SAVEPOINT s",
+          "ROLLBACK TO s",
+          "DECLARE a CURSOR WITH HOLD FOR TABLE t",
+          "FETCH a",
+          "MOVE a",
+          "CLOSE a",
+          "PREPARE a AS SELECT 1",
+          "EXECUTE a",
+          "DISCARD ALL",
+          "SHOW ALL",
+          "COPY t FROM STDIN",
+          "COPY t FROM STDIN CSV",
+          "COPY t FROM STDIN BINARY",
+          "COPY t TO STDOUT");
 
   private final TestServer server = TestServer.start();
 
@@ -47,7 +70,8 @@ class ProtocolFuzzTest {
     RandomGenerator random = RandomGeneratorFactory.of("L64X128MixRandom").create(seed);
     for (int i = 0; i < CONVERSATIONS; i++) {
       try (RawClient client = new RawClient(server.port())) {
-        client.untyped(damage(encode(RawClient.VERSION, "user", "u", "options", "-c a.b=1", ""), random));
+        client.untyped(
+            damage(encode(RawClient.VERSION, "user", "u", "options", "-c a.b=1", ""), random));
         for (int messages = random.nextInt(30); messages > 0; messages--) {
           addStep(client, random);
         }
@@ -79,14 +103,24 @@ class ProtocolFuzzTest {
       }
       case 4 -> {
         add.accept('P', encode("", "SELECT $1", ONE, TYPES[random.nextInt(TYPES.length)]));
-        add.accept('B', encode("", "", ONE, (short) random.nextInt(2), ONE, value.length, value, NONE));
+        add.accept(
+            'B', encode("", "", ONE, (short) random.nextInt(2), ONE, value.length, value, NONE));
         add.accept('E', encode("", 0));
       }
       case 5 -> add.accept('E', encode(name, 1));
       case 6 -> add.accept(random.nextBoolean() ? 'D' : 'C', encode(kind, name));
       case 7 -> {
-        add.accept('Q', encode("COPY t FROM STDIN " + List.of("", "CSV", "BINARY").get(random.nextInt(3))));
-        add.accept('d', encode(random.nextBoolean() ? "PGCOPY\n\377\r\n" : "1,\"\t\\x\r\n", 0, 0, (short) 2, value));
+        add.accept(
+            'Q',
+            encode("COPY t FROM STDIN " + List.of("", "CSV", "BINARY").get(random.nextInt(3))));
+        add.accept(
+            'd',
+            encode(
+                random.nextBoolean() ? "PGCOPY\n\377\r\n" : "1,\"\t\\x\r\n",
+                0,
+                0,
+                (short) 2,
+                value));
         add.accept('c', new byte[0]);
       }
       case 8 -> client.raw(damage(encode("HFfdc".charAt(random.nextInt(5)), 4), random));

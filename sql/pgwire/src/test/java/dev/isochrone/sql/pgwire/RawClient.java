@@ -1,21 +1,21 @@
 package dev.isochrone.sql.pgwire;
 
-import java.util.ArrayList;
-import java.io.ByteArrayOutputStream;
-import java.nio.ByteBuffer;
-import dev.isochrone.model.bytes.ByteWriter;
-import dev.isochrone.model.bytes.Bytes;
-import com.google.errorprone.annotations.CanIgnoreReturnValue;
-import java.io.IOException;
-import java.net.InetAddress;
-import java.util.List;
-import static org.assertj.core.api.Assertions.assertThat;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import dev.isochrone.model.bytes.ByteWriter;
+import dev.isochrone.model.bytes.Bytes;
 import java.io.BufferedInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
+import java.io.IOException;
+import java.net.InetAddress;
 import java.net.Socket;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
 
 /**
  * A client that sends single messages, and shows the answers as text such as {@code T D(1) C(SELECT
@@ -39,7 +39,8 @@ final class RawClient implements AutoCloseable {
 
   static RawClient logIn(int port, String database) throws IOException {
     RawClient client = new RawClient(port);
-    assertThat(client.untyped(VERSION, "user", "postgres", "database", database, "").answers()).endsWith("Z(I)");
+    assertThat(client.untyped(VERSION, "user", "postgres", "database", database, "").answers())
+        .endsWith("Z(I)");
     return client;
   }
 
@@ -86,7 +87,8 @@ final class RawClient implements AutoCloseable {
 
   @CanIgnoreReturnValue
   RawClient bind(String portal, String statement, String... values) {
-    List<Object> fields = new ArrayList<>(List.of(portal, statement, (short) 0, (short) values.length));
+    List<Object> fields =
+        new ArrayList<>(List.of(portal, statement, (short) 0, (short) values.length));
     for (String value : values) {
       fields.addAll(List.of(value.length(), value.getBytes(ISO_8859_1)));
     }

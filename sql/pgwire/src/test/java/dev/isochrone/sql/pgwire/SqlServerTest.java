@@ -1,25 +1,27 @@
 package dev.isochrone.sql.pgwire;
 
-import org.junit.jupiter.api.AfterEach;
-import java.util.ArrayList;
-import java.util.concurrent.atomic.AtomicLong;
-import java.time.Duration;
-import java.io.IOException;
-import java.util.stream.IntStream;
-import java.util.List;
-import dev.isochrone.sql.store.MemoryStore;
-import io.micrometer.core.instrument.MeterRegistry;
-import java.util.Optional;
-import javax.net.ssl.SSLSession;
-import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
-import java.net.SocketAddress;
-import dev.isochrone.sql.error.SqlState;
-import java.util.stream.Stream;
-import java.util.function.Supplier;
-import org.junit.jupiter.api.Test;
-import dev.isochrone.testing.TestPorts;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+
+import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.store.MemoryStore;
+import dev.isochrone.testing.TestPorts;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.io.IOException;
+import java.net.SocketAddress;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import javax.net.ssl.SSLSession;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
 /** Logins, limits, cancels and the end of connections. */
 class SqlServerTest {
   private static final int SESSIONS_MAX = 3;
@@ -29,18 +31,23 @@ class SqlServerTest {
   private final AtomicLong nanos = new AtomicLong();
   private final MemoryStore store = new MemoryStore();
   private final List<RawClient> clients = new ArrayList<>();
-  private final TestServer server = TestServer.start(TestPorts.free(), SESSIONS_MAX, nanos::get, this::logIn);
+  private final TestServer server =
+      TestServer.start(TestPorts.free(), SESSIONS_MAX, nanos::get, this::logIn);
   private volatile boolean isValid = true;
 
-  private Authenticator.Login logIn(String user, SocketAddress peer, Optional<SSLSession> tls, Supplier<String> password) {
+  private Authenticator.Login logIn(
+      String user, SocketAddress peer, Optional<SSLSession> tls, Supplier<String> password) {
     if (user.equals("ann") && !password.get().equals("secret")) {
       throw SqlState.INVALID_PASSWORD.error("wrong");
     }
-    return new Authenticator.Login(user, store, () -> {
-      if (!isValid) {
-        throw SqlState.INVALID_AUTHORIZATION_SPECIFICATION.error("expired");
-      }
-    });
+    return new Authenticator.Login(
+        user,
+        store,
+        () -> {
+          if (!isValid) {
+            throw SqlState.INVALID_AUTHORIZATION_SPECIFICATION.error("expired");
+          }
+        });
   }
 
   @AfterEach
@@ -79,10 +86,21 @@ class SqlServerTest {
     assertThat(client.untyped(80877104).readByte()).isEqualTo('N');
     assertThat(client.untyped(80877103).readByte()).isEqualTo('N');
 
-    client.untyped(RawClient.VERSION + 2, "user", "u", "_pq_.x", "1", "options", "-c search_path=a,\\ b --statement-timeout=60000", "");
+    client.untyped(
+        RawClient.VERSION + 2,
+        "user",
+        "u",
+        "_pq_.x",
+        "1",
+        "options",
+        "-c search_path=a,\\ b --statement-timeout=60000",
+        "");
 
     assertThat(client.answers()).startsWith("v(196608) R(0)").contains("S(client_encoding UTF8)");
-    assertThat(client.query("SET search_path = c; RESET ALL; SHOW search_path; SHOW statement_timeout")).contains("D(a, b)", "D(1min)");
+    assertThat(
+            client.query(
+                "SET search_path = c; RESET ALL; SHOW search_path; SHOW statement_timeout"))
+        .contains("D(a, b)", "D(1min)");
   }
 
   @Test
@@ -90,7 +108,11 @@ class SqlServerTest {
     assertThat(connect().untyped(2 << 16).answers()).isEqualTo("E(0A000) closed");
     assertThat(connect().untyped(RawClient.VERSION, "").answers()).isEqualTo("E(28000) closed");
     assertThat(connect().raw(1 << 20).answers()).isEqualTo("E(08P01) closed");
-    assertThat(connect().untyped(RawClient.VERSION, "user", "u", "client_encoding", "LATIN1", "").answers()).isEqualTo("E(0A000) closed");
+    assertThat(
+            connect()
+                .untyped(RawClient.VERSION, "user", "u", "client_encoding", "LATIN1", "")
+                .answers())
+        .isEqualTo("E(0A000) closed");
   }
 
   @Test
@@ -122,7 +144,8 @@ class SqlServerTest {
   void cancel_endsAWait_onlyWithTheRightKey_alsoAtTheLimitOfSessions() throws IOException {
     RawClient waiter = holderAndWaiter("").get(1);
     RawClient idle = session();
-    assertThat(connect().untyped(RawClient.VERSION, "user", "u", "").answers()).isEqualTo("E(53300) closed");
+    assertThat(connect().untyped(RawClient.VERSION, "user", "u", "").answers())
+        .isEqualTo("E(53300) closed");
     byte[] wrong = waiter.key();
     wrong[7] ^= 1;
 
@@ -170,9 +193,11 @@ class SqlServerTest {
   @Test
   void limits_failTheStatement_andTheSessionGoesOn() throws IOException {
     RawClient client = session();
-    assertThat(client.query(" ".repeat(MessageReader.MESSAGE_BYTES_MAX))).isEqualTo("E(54000) Z(I)");
+    assertThat(client.query(" ".repeat(MessageReader.MESSAGE_BYTES_MAX)))
+        .isEqualTo("E(54000) Z(I)");
     assertThat(client.query("SELECT " + "(".repeat(10_000))).isEqualTo("E(54001) Z(I)");
-    assertThat(client.query("SELECT " + "(SELECT ".repeat(60) + "1" + ")".repeat(60))).contains("D(1)");
+    assertThat(client.query("SELECT " + "(SELECT ".repeat(60) + "1" + ")".repeat(60)))
+        .contains("D(1)");
 
     client.parse("", "SHOW timezone");
     IntStream.rangeClosed(0, 1_000).forEach(i -> client.bind("p" + i, ""));
@@ -180,14 +205,16 @@ class SqlServerTest {
     IntStream.rangeClosed(0, 10_000).forEach(i -> client.parse("s" + i, ""));
     assertThat(client.sync()).endsWith("1 E(54000) Z(I)");
 
-    assertThat(client.run("DEALLOCATE ALL").parse("s0", "").sync()).isEqualTo("1 2 C(DEALLOCATE ALL) 1 Z(I)");
+    assertThat(client.run("DEALLOCATE ALL").parse("s0", "").sync())
+        .isEqualTo("1 2 C(DEALLOCATE ALL) 1 Z(I)");
   }
 
   @Test
   void cursor_whoseRestDoesNotFit_failsAtItsEnd_insteadOfSeeingALaterWrite() throws IOException {
     RawClient client = session();
     client.query("CREATE TABLE t (k int PRIMARY KEY)");
-    client.query("BEGIN; DECLARE c CURSOR FOR SELECT repeat('x', 1000000 + g) FROM generate_series(1, 40) g");
+    client.query(
+        "BEGIN; DECLARE c CURSOR FOR SELECT repeat('x', 1000000 + g) FROM generate_series(1, 40) g");
 
     assertThat(client.query("INSERT INTO t VALUES (1); MOVE 30 c")).endsWith("C(MOVE 30) Z(T)");
     assertThat(client.query("MOVE ALL c")).isEqualTo("E(53200) Z(E)");
@@ -211,7 +238,13 @@ class SqlServerTest {
 
     assertThat(registry.get("isochrone_connections").gauge().value()).isEqualTo(1);
     assertThat(Stream.of("done", "failed", "repeated"))
-        .map(outcome -> registry.get("isochrone_sql_statements").tag("outcome", outcome).functionCounter().count())
+        .map(
+            outcome ->
+                registry
+                    .get("isochrone_sql_statements")
+                    .tag("outcome", outcome)
+                    .functionCounter()
+                    .count())
         .containsExactly(2.0, 1.0, 0.0);
   }
 }

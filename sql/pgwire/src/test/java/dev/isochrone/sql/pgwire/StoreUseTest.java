@@ -1,26 +1,27 @@
 package dev.isochrone.sql.pgwire;
 
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
-import java.util.Collections;
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.time.Duration;
-import java.io.IOException;
-import java.time.Instant;
-import java.util.List;
-import dev.isochrone.sql.store.MemoryStore;
-import java.util.Queue;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.common.reflect.Reflection;
+import dev.isochrone.model.request.Consistency;
 import dev.isochrone.model.request.ReadLevel;
 import dev.isochrone.sql.error.SqlState;
-import dev.isochrone.sql.store.StoreTransaction;
-import org.junit.jupiter.api.Test;
-import static org.assertj.core.api.Assertions.assertThat;
-import com.google.common.reflect.Reflection;
+import dev.isochrone.sql.store.MemoryStore;
 import dev.isochrone.sql.store.Store;
+import dev.isochrone.sql.store.StoreTransaction;
+import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.List;
+import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import dev.isochrone.model.request.Consistency;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
 
 /** What a session asks of the store, and when it repeats a request. */
 class StoreUseTest {
@@ -30,7 +31,8 @@ class StoreUseTest {
   /** The next commits fail with these states. */
   private final Queue<SqlState> failures = new ConcurrentLinkedQueue<>();
 
-  private final TestServer server = TestServer.start(Reflection.newProxy(Store.class, this::onStoreCall));
+  private final TestServer server =
+      TestServer.start(Reflection.newProxy(Store.class, this::onStoreCall));
   private RawClient client;
 
   private Object onStoreCall(Object proxy, Method method, Object[] arguments) throws Throwable {
@@ -89,14 +91,20 @@ class StoreUseTest {
     client.query("BEGIN");
     client.query(get);
 
-    assertThat(begun).map(StoreTransaction.Options::isSingleStatement).containsExactly(true, true, true, false, false, false, false, false);
-    assertThat(begun).map(StoreTransaction.Options::isOneRead).containsExactly(true, true, false, false, false, false, false, false);
+    assertThat(begun)
+        .map(StoreTransaction.Options::isSingleStatement)
+        .containsExactly(true, true, true, false, false, false, false, false);
+    assertThat(begun)
+        .map(StoreTransaction.Options::isOneRead)
+        .containsExactly(true, true, false, false, false, false, false, false);
   }
 
   @Test
   void options_takeTheSettings_butWritersReadStrongly() throws IOException {
-    client.query("SET isochrone.consistency = 'bounded-staleness'; SET isochrone.max_staleness = '5s'");
-    client.query("SET isochrone.write_concern = 'regions=2'; SET default_transaction_isolation = serializable");
+    client.query(
+        "SET isochrone.consistency = 'bounded-staleness'; SET isochrone.max_staleness = '5s'");
+    client.query(
+        "SET isochrone.write_concern = 'regions=2'; SET default_transaction_isolation = serializable");
     client.query("TABLE t");
     client.query("BEGIN READ ONLY; TABLE t; COMMIT");
     client.query("DELETE FROM t");
@@ -105,26 +113,35 @@ class StoreUseTest {
 
     ReadLevel stale = ReadLevel.within(Duration.ofSeconds(5));
     ReadLevel strong = ReadLevel.of(Consistency.STRONG);
-    assertThat(begun).map(StoreTransaction.Options::level)
-        .containsExactly(stale, stale, strong, strong, ReadLevel.asOf(Instant.parse("2020-01-01T00:00:00Z")));
-    assertThat(begun).allMatch(options -> options.concern().count() == 2 && !options.isReadCommitted());
+    assertThat(begun)
+        .map(StoreTransaction.Options::level)
+        .containsExactly(
+            stale, stale, strong, strong, ReadLevel.asOf(Instant.parse("2020-01-01T00:00:00Z")));
+    assertThat(begun)
+        .allMatch(options -> options.concern().count() == 2 && !options.isReadCommitted());
   }
 
   @Test
   void writeConcern_afterTheTransactionHasBegun_isRefused() throws IOException {
-    assertThat(client.query("BEGIN; DELETE FROM t; SET LOCAL isochrone.write_concern = 'all'")).endsWith("E(25001) Z(E)");
+    assertThat(client.query("BEGIN; DELETE FROM t; SET LOCAL isochrone.write_concern = 'all'"))
+        .endsWith("E(25001) Z(E)");
   }
 
   @Test
   void conflict_ofAnImplicitTransaction_isHidden() throws IOException {
     String update = "UPDATE t SET n = n + 1 RETURNING n";
     failures.addAll(List.of(SqlState.SERIALIZATION_FAILURE, SqlState.DEADLOCK_DETECTED));
-    assertThat(client.query(update + ";" + update)).isEqualTo("T D(1) C(UPDATE 1) T D(2) C(UPDATE 1) Z(I)");
+    assertThat(client.query(update + ";" + update))
+        .isEqualTo("T D(1) C(UPDATE 1) T D(2) C(UPDATE 1) Z(I)");
     assertThat(client.parse("s", update).sync()).isEqualTo("1 Z(I)");
 
     failures.add(SqlState.SERIALIZATION_FAILURE);
     client.bind("", "s").execute("", 0).message('C', 'S', "s");
-    client.parse("s", "UPDATE t SET n = n * 10 RETURNING n").parse("new", "").bind("", "s").execute("", 0);
+    client
+        .parse("s", "UPDATE t SET n = n * 10 RETURNING n")
+        .parse("new", "")
+        .bind("", "s")
+        .execute("", 0);
 
     assertThat(client.sync()).isEqualTo("2 D(3) C(UPDATE 1) 3 1 1 2 D(30) C(UPDATE 1) Z(I)");
     assertThat(failures).isEmpty();
@@ -133,7 +150,8 @@ class StoreUseTest {
   @Test
   void conflict_afterSomethingThatLasts_reachesTheClient() throws IOException {
     String update = "UPDATE t SET n = n + 1";
-    for (String before : List.of("BEGIN", "COMMIT", "CREATE VIEW v AS SELECT 1", "SELECT repeat('x', 99999)")) {
+    for (String before :
+        List.of("BEGIN", "COMMIT", "CREATE VIEW v AS SELECT 1", "SELECT repeat('x', 99999)")) {
       failures.add(SqlState.SERIALIZATION_FAILURE);
       String text = before + ";" + update + (before.equals("BEGIN") ? "; COMMIT" : "");
       assertThat(client.query(text)).as(before).contains("E(40001)").endsWith("Z(I)");
