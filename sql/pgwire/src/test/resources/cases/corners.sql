@@ -68,3 +68,8 @@ SELECT NULL::t;
 --> t other
 --> NULL
 --! ERROR 0A000
+-- A qualifier is no column, even if columns have its name.
+SELECT n.id FROM t n, t other GROUP BY n.id;
+--> id int4
+--> 1
+--> 2

@@ -95,7 +95,9 @@ final class SelectBinder {
   /** A name means a column of the input, if there is one, and otherwise one of the result. */
   private Scalar groupKey(Expr key, List<NamedValue> columns) {
     boolean isInput =
-        key instanceof Expr.Name name && scope.ownColumn(name.parts().get(0)).isPresent();
+        key instanceof Expr.Name name
+            && name.parts().size() == 1
+            && scope.ownColumn(name.parts().get(0)).isPresent();
     Scalar value =
         (isInput ? Optional.<Scalar>empty() : Ordering.findColumn(key, columns, "GROUP BY"))
             .orElseGet(() -> exprs.in("GROUP BY", Calls.Kind.GENERATOR).bind(key));
