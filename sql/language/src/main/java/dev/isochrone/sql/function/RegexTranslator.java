@@ -85,7 +85,7 @@ final class RegexTranslator {
   }
 
   private Regex regex() {
-    checkSize(source.length());
+    checkSize(source.length() + options.length());
     if (!options.contains("q") && accept("***=")) {
       options += "q";
     } else if (!options.contains("q")) {
@@ -171,7 +171,9 @@ final class RegexTranslator {
   }
 
   private int group(int depth) {
-    checkSize(depth > DEPTH_MAX ? Integer.MAX_VALUE : 0);
+    if (depth > DEPTH_MAX) {
+      throw invalid("regular expression is too complex");
+    }
     boolean isCapturing = !accept("?:");
     groups += isCapturing ? 1 : 0;
     out.append(isCapturing ? "(" : "(?:");

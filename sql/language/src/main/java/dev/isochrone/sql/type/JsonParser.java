@@ -25,6 +25,9 @@ public final class JsonParser {
   private static final int INTEGER_DIGITS_MAX = 131_072;
   private static final int SCALE_MAX = 16_383;
 
+  /** A value takes two characters of text, but thirty times as much memory. */
+  private static final int VALUES_MAX = 1 << 20;
+
   /** A member of an object, or with an empty key an element of an array, as it was written. */
   public record Child(String key, String text) {}
 
@@ -39,6 +42,7 @@ public final class JsonParser {
   private final Goal goal;
   private final List<Child> children = new ArrayList<>();
   private int position;
+  private int values;
 
   private JsonParser(String text, Goal goal) {
     this.text = text;
@@ -116,6 +120,9 @@ public final class JsonParser {
   }
 
   private Json child(String key, int depth) {
+    if (++values > VALUES_MAX) {
+      throw SqlState.PROGRAM_LIMIT_EXCEEDED.error("JSON has more than %s values", VALUES_MAX);
+    }
     skipSpace();
     int start = position;
     Json value = value(depth + 1);

@@ -17,11 +17,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.concurrent.CopyOnWriteArrayList;
 
 /**
  * A real PostgreSQL 15 on loopback, with the C collation, UTF-8 and UTC. With {@code
- * -Dpostgres.url=jdbc:postgresql://HOST:PORT/postgres?user=postgres} it uses a running server.
+ * -Dpostgres.url=jdbc:postgresql://HOST:PORT/postgres?user=postgres} it uses a running server. Not
+ * thread-safe.
  */
 public final class Postgres implements AutoCloseable {
   private final String url;
@@ -29,7 +29,7 @@ public final class Postgres implements AutoCloseable {
   /** Holds the files of a server that we started. */
   private final Optional<Path> directory;
 
-  private final List<String> databases = new CopyOnWriteArrayList<>();
+  private final List<String> databases = new ArrayList<>();
 
   private Postgres(String url, Optional<Path> directory) {
     this.url = url;
@@ -93,8 +93,8 @@ public final class Postgres implements AutoCloseable {
   public void dropDatabases() throws SQLException {
     for (String name : databases) {
       execute("DROP DATABASE " + name + " WITH (FORCE)");
-      databases.remove(name);
     }
+    databases.clear();
   }
 
   @Override

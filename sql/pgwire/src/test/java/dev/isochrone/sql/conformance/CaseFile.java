@@ -1,6 +1,5 @@
 package dev.isochrone.sql.conformance;
 
-import com.google.common.collect.Iterables;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -54,9 +53,9 @@ record CaseFile(Path path, List<Case> cases) {
     for (String line : Files.readAllLines(path)) {
       number++;
       if (line.startsWith(POSTGRES)) {
-        Iterables.getLast(cases).postgres().add(line.substring(POSTGRES.length()));
+        cases.get(cases.size() - 1).postgres().add(line.substring(POSTGRES.length()));
       } else if (line.startsWith(OURS)) {
-        Iterables.getLast(cases).difference().add(line.substring(OURS.length()));
+        cases.get(cases.size() - 1).difference().add(line.substring(OURS.length()));
       } else if (line.endsWith(";") && !line.startsWith("--")) {
         cases.add(new Case(number, text + line, new ArrayList<>(), new ArrayList<>()));
         text = "";

@@ -3,6 +3,7 @@ package dev.isochrone.sql.conformance;
 import static java.util.Objects.requireNonNull;
 import static java.util.stream.Collectors.joining;
 
+import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableMap;
 import java.util.ArrayList;
 import java.util.List;
@@ -79,13 +80,13 @@ final class QueryGenerator {
         "($D + $I::int)");
 
     private final String type;
-    private final List<String> literals;
-    private final List<String> templates;
+    private final ImmutableList<String> literals;
+    private final ImmutableList<String> templates;
 
     Kind(String type, List<String> literals, String... templates) {
       this.type = type;
-      this.literals = literals;
-      this.templates = List.of(templates);
+      this.literals = ImmutableList.copyOf(literals);
+      this.templates = ImmutableList.copyOf(templates);
     }
 
     static Kind withInitial(char initial) {
