@@ -36,6 +36,10 @@ SELECT * FROM unnest(ARRAY['b', NULL, 'a']) WITH ORDINALITY;
 --> NULL | 2
 --> a | 3
 --> b | 1
+SELECT length(array_replace(string_to_array(repeat('a', 20), NULL), 'a', repeat('b', 1000000))::text);
+--> length int4
+--> 20000021
+--! ERROR 54000
 SELECT unnest(NULL::int[]);
 --> unnest int4
 SELECT unnest('{1}');

@@ -29,6 +29,8 @@ SELECT jsonb_typeof((repeat('[', 201) || repeat(']', 201))::jsonb);
 --> array
 --! ERROR 54001
 SELECT json_typeof(('[' || repeat('0,', 1100000) || '0]')::json);
+--> json_typeof text
+--> array
 --! ERROR 54000
 SELECT j FROM unnest(ARRAY['{"b":1}', '{"aa":1}', '{}', '[2]', '[1,1]', '[[]]', '[]', 'true', 'false', '10', '9', '"b"', '"aa"', 'null']::jsonb[]) j ORDER BY j;
 --> j jsonb

@@ -43,7 +43,7 @@ record ArrayCodec(Type element, boolean isVector) implements Codec<SqlArray> {
     for (Object part : value.elements()) {
       text.append(text.isEmpty() ? "" : isVector ? " " : ",");
       text.append(part == null ? "NULL" : quote(element.format(part, environment)));
-      Elements.checkLength(text);
+      Elements.checkLength(text.length());
     }
     if (isVector) {
       return text.toString();

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /** What arrays and records share: their parts may be NULL. */
 final class Elements {
   /** The longest text of an array or record. Each level of records can double it by quoting. */
-  private static final int TEXT_LENGTH_MAX = 16 << 20;
+  private static final int LENGTH_MAX = 16 << 20;
 
   private Elements() {}
 
@@ -49,13 +49,14 @@ final class Elements {
     } else {
       Bytes bytes = type.encode(part, environment);
       out.u32(bytes.length()).raw(bytes);
+      checkLength(out.size());
     }
   }
 
-  static void checkLength(StringBuilder text) {
-    if (text.length() > TEXT_LENGTH_MAX) {
+  static void checkLength(int length) {
+    if (length > LENGTH_MAX) {
       throw SqlState.PROGRAM_LIMIT_EXCEEDED.error(
-          "the text of an array or record is longer than %s characters", TEXT_LENGTH_MAX);
+          "an array or record is longer than %s characters or bytes", LENGTH_MAX);
     }
   }
 }

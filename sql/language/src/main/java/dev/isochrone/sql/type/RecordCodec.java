@@ -24,7 +24,7 @@ record RecordCodec(List<Type.Field> fields) implements Codec<List<@Nullable Obje
       Object field = value.get(i);
       if (field != null) {
         text.append(quote(type(i).format(field, environment)));
-        Elements.checkLength(text);
+        Elements.checkLength(text.length());
       }
     }
     return text.append(')').toString();
