@@ -36,6 +36,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
@@ -120,6 +121,7 @@ class SqlClusterTest {
   }
 
   @Test
+  @Tag("full")
   void createIndex_whileAnotherNodeWrites_agreesWithItsTable() throws Exception {
     eu.run(
         "CREATE TABLE items (id int PRIMARY KEY, colour int)",
@@ -204,6 +206,7 @@ class SqlClusterTest {
   }
 
   @Test
+  @Tag("full")
   void commands_thatWouldBypassAnIndex_areRefused_andUndropBringsItBack() throws Exception {
     eu.run(
         "CREATE TABLE tags (id int PRIMARY KEY, name text UNIQUE)",
@@ -308,6 +311,7 @@ class SqlClusterTest {
   }
 
   @Test
+  @Tag("full")
   void select_belowStrong_readsTheLocalCopy() throws Exception {
     eu.run(
         "CREATE TABLE news (id int PRIMARY KEY, topic int UNIQUE)",
@@ -330,6 +334,7 @@ class SqlClusterTest {
   }
 
   @Test
+  @Tag("full")
   void tableThatIsNotTransactional_takesSingleWrites_andLosesNoUpdate() throws Exception {
     cluster.administer("table create counters --key id:int64 --columns n:int64 --pinned eu-west");
     await()
@@ -353,6 +358,7 @@ class SqlClusterTest {
   }
 
   @Test
+  @Tag("full")
   void update_ofALockedRow_waitsUntilItIsCancelled() throws Exception {
     eu.run(
         "CREATE TABLE seats (id int PRIMARY KEY, taken int)",
@@ -371,6 +377,7 @@ class SqlClusterTest {
   }
 
   @Test
+  @Tag("full")
   void addPrimaryKey_reloadsTheTable_unlessKeysRepeat() throws Exception {
     eu.run(
         "CREATE TABLE rooms (id int, name text UNIQUE)",

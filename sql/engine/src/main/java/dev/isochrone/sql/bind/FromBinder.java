@@ -128,6 +128,7 @@ public record FromBinder(Binding binding, Scope outer) {
   /** A table with its first columns. */
   public Source table(Table table, int width, From.Alias alias) {
     if (!binding.resolver().context().store().canSee(table.spec())) {
+      binding.resolver().context().store().recordDenial(table.spec());
       throw SqlState.INSUFFICIENT_PRIVILEGE
           .error("permission denied for table %s", table.name())
           .withHint("Ask an administrator for a grant on it.");

@@ -28,6 +28,9 @@ public interface Store {
     return false;
   }
 
+  /** Notes in the audit log that a statement was refused, because the caller can't see a table. */
+  default void recordDenial(TableSpec table) {}
+
   /** The region of this node. */
   Region region();
 

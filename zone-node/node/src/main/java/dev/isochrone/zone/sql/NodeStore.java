@@ -76,6 +76,14 @@ final class NodeStore implements Store {
   }
 
   @Override
+  public void recordDenial(TableSpec table) {
+    Optional<Refusal> unused =
+        grants
+            .caller()
+            .admit("Data/Scan", Demand.toSee(grants.demands().table(table)).withDetail("sql"));
+  }
+
+  @Override
   public boolean hasSubjects(TableSpec table) {
     return context
         .node()
