@@ -26,6 +26,7 @@ import dev.isochrone.model.table.HomeRule;
 import dev.isochrone.model.table.KeyColumn;
 import dev.isochrone.model.table.KeyType;
 import dev.isochrone.model.table.LeasePolicy;
+import dev.isochrone.model.table.Links;
 import dev.isochrone.model.table.LoadState;
 import dev.isochrone.model.table.Partitioning;
 import dev.isochrone.model.table.TableAttributes;
@@ -65,6 +66,7 @@ import dev.isochrone.region.format.RegionDirectoryCommandCodec;
 import dev.isochrone.region.format.RegionStateCodec;
 import dev.isochrone.region.nodes.LayoutCommand;
 import dev.isochrone.region.relocation.RelocationCommand;
+import dev.isochrone.region.tables.DefinitionCommand;
 import dev.isochrone.region.tables.LoadCommand;
 import dev.isochrone.region.tables.TableCommand;
 import dev.isochrone.wire.relocation.RelocationOrder;
@@ -174,6 +176,22 @@ class DirectoryGoldenTest {
     requireGlobal("drop-table", new TableCommand.DropTable(ORDERS, 7));
     requireGlobal("create-domain", new TableCommand.CreateDomain(domain(EU, SA)));
     requireGlobal("drop-domain", new TableCommand.DropDomain(new DomainName("eu")));
+  }
+
+  @Test
+  void commandsOfSql() throws Exception {
+    TableAttributes attributes =
+        TableAttributes.NONE
+            .withDefinition(Bytes.wrap(new byte[] {(byte) 0xca, (byte) 0xfe}))
+            .with(Links.index(TableName.parse("users")));
+    List<TableSpec> tables = List.of(orders().with(attributes));
+    requireGlobal(
+        "define",
+        new DefinitionCommand(
+            "wish-1", 258, tables, List.of(), List.of(5), HlcTimestamp.of(1_000, 2)));
+    requireGlobal(
+        "begin-load-with-successors",
+        new LoadCommand("wish-1", new LoadCommand.Successors(258, tables)));
   }
 
   @Test

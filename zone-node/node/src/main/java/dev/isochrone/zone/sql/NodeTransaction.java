@@ -45,6 +45,12 @@ final class NodeTransaction implements StoreTransaction {
   private final PlainRows plain;
   private @Nullable TransactionRows begun;
 
+  /**
+   * Whether {@link #begun} has more than reads of READ COMMITTED. Until then, it may end by its age
+   * unnoticed.
+   */
+  private boolean isHeld;
+
   NodeTransaction(
       TableGrants grants, Options options, Waiter waiter, AtomicReference<SessionToken> seen) {
     this.context = grants.context();
@@ -62,6 +68,12 @@ final class NodeTransaction implements StoreTransaction {
     return begun.view();
   }
 
+  private TransactionRows held() {
+    TransactionRows rows = rows();
+    isHeld = true;
+    return rows;
+  }
+
   private TransactionRows rows() {
     if (begun == null) {
       var wanted =
@@ -71,6 +83,7 @@ final class NodeTransaction implements StoreTransaction {
               /* waivesStandbys= */ false,
               options.isReadCommitted());
       join(SqlErrors.valueOf(context.transactions().begin(wanted)));
+      isHeld = !options.isReadCommitted();
     }
     return Objects.requireNonNull(begun);
   }
@@ -82,7 +95,9 @@ final class NodeTransaction implements StoreTransaction {
 
   @Override
   public void nextStatement() {
-    if (begun != null) {
+    if (begun != null && !isHeld && !begun.transaction().isOpen()) {
+      begun = null;
+    } else if (begun != null) {
       begun.nextStatement();
     }
   }
@@ -104,7 +119,7 @@ final class NodeTransaction implements StoreTransaction {
 
   private List<Optional<Document>> read(TableSpec table, List<Key> keys, Guard guard) {
     if (guard != Guard.NONE) {
-      return isPlainWrite(table) ? plain.getForWrite(table, keys) : rows().get(table, keys, guard);
+      return isPlainWrite(table) ? plain.getForWrite(table, keys) : held().get(table, keys, guard);
     } else if (isPlainRead(table)) {
       return plain.get(table, keys, chosenLevel());
     }
@@ -119,9 +134,10 @@ final class NodeTransaction implements StoreTransaction {
     if (context.homes(table, range).isEmpty()) {
       return Collections.emptyIterator();
     }
-    return isPlainRead(table)
-        ? plain.scan(table, range, chosenLevel())
-        : rows().scan(table, range, guard);
+    if (isPlainRead(table)) {
+      return plain.scan(table, range, chosenLevel());
+    }
+    return (guard == Guard.NONE ? rows() : held()).scan(table, range, guard);
   }
 
   private boolean isPlainRead(TableSpec table) {
@@ -159,7 +175,7 @@ final class NodeTransaction implements StoreTransaction {
     if (isPlainWrite(table)) {
       plain.write(table, key, document);
     } else {
-      rows().write(table, key, document);
+      held().write(table, key, document);
     }
   }
 
@@ -171,7 +187,9 @@ final class NodeTransaction implements StoreTransaction {
           options.level().label());
     } else if (!isTransactional && !options.isSingleStatement()) {
       throw PlainRows.notTransactional(table, "writing in a transaction of several statements");
-    } else if (isTransactional && plain.hasWrites()) {
+    } else if (isTransactional
+        ? plain.hasWrites()
+        : begun != null && begun.transaction().rowCount() > 0) {
       throw SqlException.notSupported("writing transactional and other tables in one statement");
     }
     return !isTransactional;
@@ -179,7 +197,7 @@ final class NodeTransaction implements StoreTransaction {
 
   @Override
   public void savepoint(String name) {
-    SqlErrors.require(rows().transaction().savepoint(name));
+    SqlErrors.require(held().transaction().savepoint(name));
   }
 
   @Override
@@ -194,7 +212,7 @@ final class NodeTransaction implements StoreTransaction {
 
   @Override
   public boolean isOpen() {
-    return begun == null || begun.transaction().isOpen();
+    return begun == null || !isHeld || begun.transaction().isOpen();
   }
 
   @Override
@@ -206,11 +224,15 @@ final class NodeTransaction implements StoreTransaction {
   public void commit() {
     try {
       plain.commit(options.concern());
-      if (begun != null && !plain.hasWrites()) {
+      if (begun != null && isHeld && !plain.hasWrites()) {
         Waiter toEnd = waiter.uncancellable();
         Transaction.Committed committed =
             SqlErrors.valueOf(
-                toEnd.await(begun.transaction().commit(options.concern(), toEnd.deadline(begun.transaction().rowCount()))));
+                toEnd.await(
+                    begun
+                        .transaction()
+                        .commit(
+                            options.concern(), toEnd.deadline(begun.transaction().rowCount()))));
         committed.versions().forEach(version -> seen.updateAndGet(token -> token.with(version)));
       }
     } finally {
