@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# Measures an import, a backup and a restore of the same rows, in a local region of one node (docs/performance.md).
+# Measures the time and the peak memory of an import, a backup and a restore of the same rows, in a local region of one node
+# (docs/performance.md). Backup and restore get a heap of 256 MiB. Needs GNU time.
 #
 #   measure-backup.sh DIR ROWS   DIR must not exist
 #
@@ -18,8 +19,7 @@ trap '"$isochrone" local down --dir "$dir/cluster" >/dev/null' EXIT
 . "$dir/cluster/env"
 
 measure() {
-  TIMEFORMAT="$1: %0R s"
-  time "$isochrone" "$@" >>"$dir/log"
+  ISOCHRONE_JAVA_OPTS="${ISOCHRONE_JAVA_OPTS:-} $options" /usr/bin/time -f "$1: %e s, peak memory %M KiB" "$isochrone" "$@" >>"$dir/log"
 }
 
 {
@@ -29,7 +29,7 @@ measure() {
   "$isochrone" table create first --key id --pinned eu-west
 } >"$dir/log"
 
-measure import first "$dir/rows.csv"
-measure backup run --to "$dir/backup" --key "file:$dir/key" --once
+options='' measure import first "$dir/rows.csv"
+options=-Xmx256m measure backup run --to "$dir/backup" --key "file:$dir/key" --once
 "$isochrone" table drop first --yes --purge >>"$dir/log"
-measure restore --from "$dir/backup" --key "file:$dir/key"
+options=-Xmx256m measure restore --from "$dir/backup" --key "file:$dir/key"
