@@ -15,8 +15,6 @@ import java.util.function.Predicate;
 
 /** Runs edits for a session: it stores their drafts, and does the work that they ask for. */
 record Editor(Library library, Context context) {
-  private static final int REWRITES_MAX = 3;
-
   /** An edit of the newest schema that is only read. */
   Edit view() {
     return new Edit(this, new Draft(Schema.of(context.store().tables())));
@@ -24,24 +22,10 @@ record Editor(Library library, Context context) {
 
   /** Runs one step with its work. If it fails, the schema is as before. */
   void run(Consumer<Edit> step) {
-    Edit edit = storeOrRewrite(step);
+    Edit edit = store(step, each -> each.rewrite().isEmpty());
+    edit.rewrite().ifPresent(rewrite -> rewrite.run(edit));
     edit.notices().forEach(context::notice);
     edit.validation().ifPresent(validation -> validation.run(this));
-  }
-
-  /** A rewrite can't begin if any table has changed since its edit. */
-  private Edit storeOrRewrite(Consumer<Edit> step) {
-    for (int attempt = 1; ; attempt++) {
-      Edit edit = store(step, each -> each.rewrite().isEmpty());
-      try {
-        edit.rewrite().ifPresent(rewrite -> rewrite.run(edit));
-        return edit;
-      } catch (SqlException e) {
-        if (e.state() != SqlState.SERIALIZATION_FAILURE || attempt == REWRITES_MAX) {
-          throw e;
-        }
-      }
-    }
   }
 
   /**

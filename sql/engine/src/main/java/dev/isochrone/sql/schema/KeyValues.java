@@ -50,7 +50,10 @@ public final class KeyValues {
       BigInteger micros = days.multiply(MICROS_PER_DAY).add(BigInteger.valueOf(span.micros()));
       return new KeyPart.Binary(decimal(new BigDecimal(micros)));
     }
-    return KeyPart.of(StoredValues.encode(value));
+    // A lookup may name a time that no row can have. Infinity comes after it.
+    return StoredValues.isTooLate(value)
+        ? new KeyPart.Timestamp(Long.MAX_VALUE - 1)
+        : KeyPart.of(StoredValues.encode(value));
   }
 
   /** Only for types that have a {@link StoredValues#keyType}. */

@@ -116,6 +116,8 @@ public final class RowCodec {
         if (column.missing() != Value.Null.NULL) {
           fields.put(column.field(), Value.Null.NULL);
         }
+      } else if (forms.get(i) == Form.KEY) {
+        StoredValues.checkRange(value);
       } else if (forms.get(i) == Form.FIELD) {
         fields.put(column.field(), StoredValues.encode(value));
       } else if (forms.get(i) == Form.JSON_FIELD) {

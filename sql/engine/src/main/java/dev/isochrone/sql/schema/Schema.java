@@ -48,8 +48,8 @@ public final class Schema {
   private final SortedMap<Integer, Relation> relations = new TreeMap<>();
   private final Map<List<String>, Relation> relationsByName = new HashMap<>();
   private final List<Enumeration> enumerations = new ArrayList<>();
-  private final ListMultimap<Table, Reference> parents = ArrayListMultimap.create();
-  private final ListMultimap<Table, Reference> children = ArrayListMultimap.create();
+  private final ListMultimap<Integer, Reference> parents = ArrayListMultimap.create();
+  private final ListMultimap<Integer, Reference> children = ArrayListMultimap.create();
 
   /** Never fails: it leaves out a table whose definition is damaged or from a newer release. */
   public static Schema of(StoredTables stored) {
@@ -163,8 +163,8 @@ public final class Schema {
           table(key.parent()).filter(table -> table.uniqueIndex(key.parentColumns()).isPresent());
       if (parent.isPresent() && !child.object().isCopy()) {
         Reference reference = new Reference(child, key, parent.get());
-        parents.put(child, reference);
-        children.put(parent.get(), reference);
+        parents.put(child.oid(), reference);
+        children.put(parent.get().oid(), reference);
       }
     }
   }
@@ -256,12 +256,12 @@ public final class Schema {
 
   /** The foreign keys of a table, without those whose parent is gone. */
   public List<Reference> referencesFrom(Table child) {
-    return Collections.unmodifiableList(parents.get(child));
+    return Collections.unmodifiableList(parents.get(child.oid()));
   }
 
   /** The foreign keys that refer to a table. */
   public List<Reference> referencesTo(Table parent) {
-    return Collections.unmodifiableList(children.get(parent));
+    return Collections.unmodifiableList(children.get(parent.oid()));
   }
 
   /** The sequences that belong to columns of a table. */

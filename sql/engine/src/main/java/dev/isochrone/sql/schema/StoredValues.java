@@ -132,12 +132,27 @@ public final class StoredValues {
     } else if (value.equals(Instant.MIN) || value.equals(LocalDateTime.MIN)) {
       return new Value.Timestamp(Long.MIN_VALUE);
     }
+    checkRange(value);
     Instant at =
         value instanceof LocalDateTime local ? local.toInstant(ZoneOffset.UTC) : (Instant) value;
-    if (at.getEpochSecond() >= Long.MAX_VALUE / MICROS_PER_SECOND) {
+    return new Value.Timestamp(at.getEpochSecond() * MICROS_PER_SECOND + at.getNano() / 1_000);
+  }
+
+  static void checkRange(Object value) {
+    if (isTooLate(value)) {
       throw SqlState.DATETIME_FIELD_OVERFLOW.error("timestamp out of range");
     }
-    return new Value.Timestamp(at.getEpochSecond() * MICROS_PER_SECOND + at.getNano() / 1_000);
+  }
+
+  /** PostgreSQL counts microseconds from 2000, so its timestamps reach 30 years further. */
+  static boolean isTooLate(Object value) {
+    long seconds =
+        value instanceof LocalDateTime local
+            ? local.toEpochSecond(ZoneOffset.UTC)
+            : value instanceof Instant at ? at.getEpochSecond() : 0;
+    return seconds >= Long.MAX_VALUE / MICROS_PER_SECOND
+        && !value.equals(Instant.MAX)
+        && !value.equals(LocalDateTime.MAX);
   }
 
   /** The value must be null or have the form that {@link #encode} gives to the type. */

@@ -87,6 +87,13 @@ public final class Table implements Relation {
     return Stream.concat(Stream.of(spec()), hidden).toList();
   }
 
+  /** Whether the stored table is this one, with the same columns, indexes and constraints. */
+  public boolean hasDefinitionOf(TableSpec other) {
+    return spec().id() == other.id()
+        && spec().columns().equals(other.columns())
+        && spec().attributes().definition().equals(other.attributes().definition());
+  }
+
   public RowCodec codec() {
     return codec;
   }

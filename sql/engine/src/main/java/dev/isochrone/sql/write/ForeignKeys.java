@@ -7,6 +7,7 @@ import dev.isochrone.sql.plan.Context;
 import dev.isochrone.sql.read.TableReader;
 import dev.isochrone.sql.schema.Reference;
 import dev.isochrone.sql.schema.RowCodec;
+import dev.isochrone.sql.schema.Schema;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.store.StoreTransaction.Guard;
 import dev.isochrone.sql.syntax.Constraint.Action;
@@ -31,19 +32,21 @@ final class ForeignKeys {
   private static final int CHILDREN_MAX = 5_000;
 
   private final Context context;
+  private final Schema schema;
   private final Defaults defaults;
   private final RowWriter writer;
   private final Map<Reference, List<@Nullable Object[]>> newChildren = new LinkedHashMap<>();
   private final Map<Reference, List<Change>> removedParents = new LinkedHashMap<>();
 
-  ForeignKeys(Context context, Defaults defaults, RowWriter writer) {
+  ForeignKeys(Context context, Schema schema, Defaults defaults, RowWriter writer) {
+    this.schema = schema;
     this.context = context;
     this.defaults = defaults;
     this.writer = writer;
   }
 
   void onChanges(Table table, List<Change> changes) {
-    for (Reference reference : context.schema().referencesTo(table)) {
+    for (Reference reference : schema.referencesTo(table)) {
       List<Integer> columns = reference.parentColumns();
       for (Change change : changes) {
         if (change.before() != null
@@ -53,7 +56,7 @@ final class ForeignKeys {
         }
       }
     }
-    for (Reference reference : context.schema().referencesFrom(table)) {
+    for (Reference reference : schema.referencesFrom(table)) {
       List<Integer> columns = reference.childColumns();
       List<@Nullable Object[]> children =
           newChildren.computeIfAbsent(reference, same -> new ArrayList<>());

@@ -36,25 +36,27 @@ public final class RowWriter {
 
   private final Library library;
   private final Context context;
+  private final Schema schema;
   private final ForeignKeys foreignKeys;
 
   public RowWriter(Library library, Context context) {
     this.library = library;
     this.context = context;
-    this.foreignKeys = new ForeignKeys(context, new Defaults(library, context), this);
+    this.schema = context.schema();
+    this.foreignKeys = new ForeignKeys(context, schema, new Defaults(library, context), this);
   }
 
   /** Returns the rows with their keys. */
   @CanIgnoreReturnValue
-  public List<@Nullable Object[]> insert(Table table, List<@Nullable Object[]> rows) {
-    checkWritable(context.schema(), table);
+  public List<@Nullable Object[]> insert(Table planned, List<@Nullable Object[]> rows) {
+    Table table = writable(planned);
     List<@Nullable Object[]> keyed = rows.stream().map(row -> prepare(table, row)).toList();
     for (List<@Nullable Object[]> batch : Lists.partition(keyed, BATCH_ROWS_MAX)) {
       context.checkCancelled();
       List<Change> changes = batch.stream().map(row -> new Change(null, row)).toList();
       Optional<TableLoad> load =
           context.transaction() instanceof SessionTransaction session
-              ? session.loadFor(context.schema(), table, batch.size())
+              ? session.loadFor(schema, table, batch.size())
               : Optional.empty();
       if (load.isPresent()) {
         load.get().insert(table, batch, (index, row) -> Violations.duplicate(index, row, context));
@@ -84,8 +86,8 @@ public final class RowWriter {
    * there is none, the values stay locked for the insert.
    */
   public Optional<@Nullable Object[]> findConflict(
-      Table table, @Nullable Object[] row, List<Index> arbiters) {
-    checkWritable(context.schema(), table);
+      Table planned, @Nullable Object[] row, List<Index> arbiters) {
+    Table table = writable(planned);
     @Nullable Object[] keyed = prepare(table, row);
     StoreTransaction transaction = context.transaction();
     for (Index index : arbiters) {
@@ -125,8 +127,8 @@ public final class RowWriter {
   }
 
   /** Writes rows that have passed their {@link RowChecks}. */
-  void apply(Table table, List<Change> changes) {
-    checkWritable(context.schema(), table);
+  void apply(Table planned, List<Change> changes) {
+    Table table = writable(planned);
     StoreTransaction transaction = context.transaction();
     List<@Nullable Object[]> arriving = new ArrayList<>();
     for (Change change : changes) {
@@ -176,6 +178,17 @@ public final class RowWriter {
       throw Violations.entryTooLarge(table.primary());
     }
     return key;
+  }
+
+  /** The schema may be newer than the statement's plan, and only it knows the foreign keys. */
+  private Table writable(Table planned) {
+    if (!(schema.relation(planned.oid()).orElse(null) instanceof Table table)
+        || !table.hasDefinitionOf(planned.spec())) {
+      throw SqlState.SERIALIZATION_FAILURE.error(
+          "table \"%s\" has changed meanwhile", planned.name());
+    }
+    checkWritable(schema, table);
+    return table;
   }
 
   public static void checkWritable(Schema schema, Table table) {

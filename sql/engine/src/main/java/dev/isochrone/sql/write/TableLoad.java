@@ -4,6 +4,7 @@ import com.google.common.base.Preconditions;
 import dev.isochrone.model.key.Key;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.sql.error.SqlException;
+import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.schema.Index;
 import dev.isochrone.sql.schema.Reference;
 import dev.isochrone.sql.schema.Table;
@@ -28,6 +29,8 @@ import org.jspecify.annotations.Nullable;
  * the new rows.
  */
 public final class TableLoad implements AutoCloseable {
+  private static final int ATTEMPTS_MAX = 50;
+
   private final StoreLoad load;
   private final Set<Integer> ids;
   private boolean isOpen = true;
@@ -42,7 +45,30 @@ public final class TableLoad implements AutoCloseable {
     Map<Integer, TableSpec> successors = new TreeMap<>();
     tables.forEach(table -> table.specs().forEach(spec -> successors.put(spec.id(), spec)));
     this.ids = successors.keySet();
-    this.load = store.load(basis, successors, checkCancelled);
+    this.load = begin(store, basis, successors, checkCancelled);
+  }
+
+  /** The store refuses a load after a change of any table, but only a change of these matters. */
+  private static StoreLoad begin(
+      Store store,
+      StoredTables basis,
+      Map<Integer, TableSpec> successors,
+      Runnable checkCancelled) {
+    List<TableSpec> replaced =
+        basis.all().stream().filter(spec -> successors.containsKey(spec.id())).toList();
+    for (int attempt = 1; ; attempt++) {
+      StoredTables newest = store.tables();
+      if (!newest.all().containsAll(replaced)) {
+        throw SqlState.SERIALIZATION_FAILURE.error("the table has changed meanwhile");
+      }
+      try {
+        return store.load(newest, successors, checkCancelled);
+      } catch (SqlException e) {
+        if (e.state() != SqlState.SERIALIZATION_FAILURE || attempt == ATTEMPTS_MAX) {
+          throw e;
+        }
+      }
+    }
   }
 
   boolean isOpen() {

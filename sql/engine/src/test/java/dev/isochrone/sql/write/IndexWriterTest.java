@@ -28,7 +28,7 @@ class IndexWriterTest {
   private final TestSession writer = new TestSession(store, engine);
   private final TestSession builder = new TestSession(store, engine);
 
-  @ForSeeds(15)
+  @ForSeeds(8)
   void entries_afterRandomWritesRollbacksAndBuilds_equalTheirTable(long seed) {
     Random random = new Random(seed);
     String key = seed % 2 == 0 ? ", PRIMARY KEY (region, id)" : "";

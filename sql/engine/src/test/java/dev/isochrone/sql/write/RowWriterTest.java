@@ -78,6 +78,30 @@ class RowWriterTest {
     assertThat(first.stateOf("COMMIT")).isEqualTo("40001");
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "INSERT INTO c VALUES (2), 23503",
+    "DELETE FROM p, 23503",
+    "ALTER TABLE c ADD PRIMARY KEY (p), 00000"
+  })
+  void statement_otherTablesChangeMeanwhile_isNotAffected(String statement, String state) {
+    first.run("CREATE TABLE p (id int PRIMARY KEY); CREATE TABLE c (p int REFERENCES p)");
+    first.run("INSERT INTO p VALUES (1); INSERT INTO c VALUES (1)");
+    store.interleave(() -> second.run("DROP TABLE IF EXISTS other; CREATE TABLE other ()"));
+
+    assertThat(first.stateOf(statement)).isEqualTo(state);
+  }
+
+  @Test
+  void lookup_timeThatNoRowCanHave_findsTheOthers() {
+    first.run(
+        "CREATE TABLE t (at timestamp PRIMARY KEY, b timestamp UNIQUE); INSERT INTO t VALUES ('epoch', 'infinity')");
+
+    assertThat(first.run("SELECT b FROM t WHERE b > '294276-01-01'")).containsExactly("infinity");
+    assertThat(first.run("SELECT b FROM t WHERE at = '294276-01-01'")).isEmpty();
+    assertThat(first.stateOf("INSERT INTO t VALUES ('294276-01-01')")).isEqualTo("22008");
+  }
+
   @Test
   void insert_duplicate_namesTheConstraintAndTheValues() {
     first.run(
