@@ -385,10 +385,9 @@ final class QueryGenerator {
             "GREATEST($, $)",
             "CASE WHEN $B THEN $ END",
             "CASE $I WHEN $I THEN $ ELSE $ END");
-    // The cast drops the modifier, which in PostgreSQL depends on the folding of constants.
-    String cast = kind == Kind.INTEGER ? "" : "::" + kind.type;
+
     return fill(
-        choose.oneIn(3) ? ofKind(general, kind) + cast : choose.of(kind.templates),
+        choose.oneIn(3) ? ofKind(general, kind) : choose.of(kind.templates),
         scope,
         size - 1,
         depth);
