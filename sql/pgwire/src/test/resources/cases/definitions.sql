@@ -266,6 +266,16 @@ INSERT INTO t DEFAULT VALUES;
 --> INSERT 0 1
 RESET search_path;
 --> RESET
+CREATE TYPE "My App".mode AS ENUM ('m');
+--> CREATE TYPE
+CREATE TABLE modes (mode "My App".mode DEFAULT 'm' CHECK (mode = 'm'));
+--> CREATE TABLE
+ALTER TABLE modes RENAME mode TO "m.x";
+--> ALTER TABLE
+ALTER TYPE "My App".mode RENAME TO style;
+--> ALTER TYPE
+INSERT INTO modes DEFAULT VALUES;
+--> INSERT 0 1
 INSERT INTO "My App".t DEFAULT VALUES;
 --> INSERT 0 1
 SELECT * FROM seen;

@@ -69,7 +69,7 @@ final class DefinitionTexts {
   }
 
   private String pretty(Visible visible, Table table, String text, Type type) {
-    Context context = StoredContext.of(visible.context(), visible.schema(), table);
+    Context context = StoredContext.of(visible.context());
     return Expressions.over(
             library,
             context,

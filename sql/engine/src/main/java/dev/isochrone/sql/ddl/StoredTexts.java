@@ -29,10 +29,13 @@ import java.util.regex.Pattern;
 
 /** Keeps the texts of defaults and checks such that they bind to what their author meant. */
 final class StoredTexts {
-  /** A string, or a name with the cast before it or the parenthesis after it. */
+  private static final String NAME = "(?:(?:\"[^\"]*\")+|[A-Za-z_][A-Za-z0-9_]*)";
+
+  /**
+   * A string, or a name with its schema and with the cast before it or the parenthesis after it.
+   */
   private static final Pattern TOKEN =
-      Pattern.compile(
-          "'[^']*'|(?<cast>::)?(?<name>(?:\"[^\"]*\")+|[A-Za-z_][A-Za-z0-9_]*)(?<call>\\()?");
+      Pattern.compile("'[^']*'|(?:::)?" + NAME + "(?:\\." + NAME + ")?\\(?");
 
   private StoredTexts() {}
 
@@ -62,15 +65,12 @@ final class StoredTexts {
     return bind(edit, table, table.fields(), expr, Types.BOOL, "check constraints");
   }
 
-  /**
-   * Binds with the session's search path, and makes sure that the text needs no more than the
-   * table's.
-   */
+  /** Binds with the session's search path, and makes sure that the printed text binds, too. */
   private static RowExpression bind(
       Edit edit, Table table, List<Type.Field> columns, Expr expr, Type type, String clause) {
     RowExpression bound =
         Expressions.over(edit.library(), edit.context(), table.name(), columns, expr, type, clause);
-    Context stored = StoredContext.of(edit.context(), edit.schema(), table);
+    Context stored = StoredContext.of(edit.context());
     if (!succeeds(
         () ->
             Expressions.over(
@@ -81,9 +81,7 @@ final class StoredTexts {
                 Parser.expression(bound.text(false)),
                 type,
                 clause))) {
-      throw SqlException.notSupported(
-              "storing this expression; its types must be in the schema public or in that of the table")
-          .at(expr.at());
+      throw SqlException.notSupported("storing this expression").at(expr.at());
     }
     return bound;
   }
@@ -111,23 +109,16 @@ final class StoredTexts {
             each ->
                 each.with(
                     check.withText(
-                        replace(check.text(), /* isType= */ false, old.name(), newName))));
+                        replace(check.text(), Names.quote(old.name()), Names.quote(newName)))));
       }
     }
   }
 
   static void renameType(Edit edit, Schema.Enumeration type, String newName) {
-    String name = type.type().name();
-    for (Table table : edit.schema().tables()) {
-      Schema before = edit.draft().basis();
-      if (before
-          .type(table.schema(), name)
-          .or(() -> before.type(Schema.PUBLIC, name))
-          .filter(type.type()::is)
-          .isPresent()) {
-        rewrite(edit, table, text -> replace(text, /* isType= */ true, name, newName));
-      }
-    }
+    String schema = type.object().schema();
+    String old = "::" + StoredContext.nameOf(schema, type.type().name());
+    String cast = "::" + StoredContext.nameOf(schema, newName);
+    edit.schema().tables().forEach(table -> rewrite(edit, table, text -> replace(text, old, cast)));
   }
 
   static void renameRelation(Edit edit, Relation relation, String newName) {
@@ -156,18 +147,12 @@ final class StoredTexts {
   /**
    * Stored texts are printed, not typed, so each name has one spelling and there are no comments.
    */
-  private static String replace(String text, boolean isType, String name, String newName) {
-    Matcher token = TOKEN.matcher(text);
-    StringBuilder result = new StringBuilder();
-    while (token.find()) {
-      if (Names.quote(name).equals(token.group("name"))
-          && (token.group("cast") != null) == isType
-          && token.group("call") == null) {
-        token.appendReplacement(
-            result, Matcher.quoteReplacement((isType ? "::" : "") + Names.quote(newName)));
-      }
-    }
-    return token.appendTail(result).toString();
+  private static String replace(String text, String old, String replacement) {
+    return TOKEN
+        .matcher(text)
+        .replaceAll(
+            token ->
+                Matcher.quoteReplacement(token.group().equals(old) ? replacement : token.group()));
   }
 
   /** Describes a table or view whose texts could be bound before this edit, but can't now. */
@@ -189,7 +174,7 @@ final class StoredTexts {
     if (relation instanceof View view) {
       return succeeds(() -> Views.plan(edit, schema, view));
     } else if (relation instanceof Table table) {
-      Context context = StoredContext.of(edit.context(), schema, table);
+      Context context = new StoredContext(edit.context(), schema, List.of());
       return table.parts(Part.Check.class).stream()
               .allMatch(
                   check -> succeeds(() -> RowChecks.bind(edit.library(), context, table, check)))

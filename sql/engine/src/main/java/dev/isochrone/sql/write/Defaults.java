@@ -41,7 +41,7 @@ public final class Defaults {
   public static RowExpression bind(Library library, Context context, Table table, Column column) {
     return Expressions.over(
         library,
-        StoredContext.of(context, context.schema(), table),
+        StoredContext.of(context),
         table.name(),
         List.of(),
         Parser.expression(column.defaultText().orElseThrow()),

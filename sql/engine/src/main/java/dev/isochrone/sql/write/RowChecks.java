@@ -42,7 +42,7 @@ public final class RowChecks {
       Library library, Context context, Table table, Part.Check check) {
     return Expressions.over(
         library,
-        StoredContext.of(context, context.schema(), table),
+        StoredContext.of(context),
         table.name(),
         table.fields(),
         Parser.expression(check.text()),

@@ -7,7 +7,6 @@ import dev.isochrone.sql.plan.Context;
 import dev.isochrone.sql.plan.Memory;
 import dev.isochrone.sql.schema.Relation;
 import dev.isochrone.sql.schema.Schema;
-import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.store.Store;
 import dev.isochrone.sql.store.StoreTransaction;
 import dev.isochrone.sql.syntax.Names;
@@ -28,24 +27,16 @@ public final class StoredContext implements Context {
   private final Context session;
   private final Schema schema;
   private final List<String> searchPath;
-  private final List<String> relationPath;
 
   public StoredContext(Context session, Schema schema, List<String> searchPath) {
-    this(session, schema, searchPath, searchPath);
-  }
-
-  private StoredContext(
-      Context session, Schema schema, List<String> searchPath, List<String> relationPath) {
-    this.relationPath = relationPath;
     this.session = session;
     this.schema = schema;
     this.searchPath = searchPath;
   }
 
-  /** The context of the defaults and checks of a table. */
-  public static StoredContext of(Context session, Schema schema, Table table) {
-    return new StoredContext(
-        session, schema, List.of(table.schema(), Schema.PUBLIC), List.of(Schema.PUBLIC));
+  /** The context of defaults and checks. */
+  public static StoredContext of(Context session) {
+    return new StoredContext(session, session.schema(), List.of(Schema.PUBLIC));
   }
 
   @Override
@@ -62,7 +53,7 @@ public final class StoredContext implements Context {
   public long oidOf(int regTypeOid, String name) {
     if (regTypeOid == Types.REGCLASS.oid() && !CharMatcher.inRange('0', '9').matchesAllOf(name)) {
       QualifiedName parsed = Parser.name(name);
-      for (String candidate : parsed.schema().map(List::of).orElse(relationPath)) {
+      for (String candidate : parsed.schema().map(List::of).orElse(searchPath)) {
         Optional<Relation> found = schema.relation(candidate, parsed.name());
         if (found.isPresent()) {
           return found.get().oid();
