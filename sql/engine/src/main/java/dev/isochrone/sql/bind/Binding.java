@@ -6,6 +6,7 @@ import dev.isochrone.sql.function.Routines;
 import dev.isochrone.sql.optimize.Planner;
 import dev.isochrone.sql.plan.Context;
 import dev.isochrone.sql.plan.Library;
+import dev.isochrone.sql.plan.Scalar;
 import dev.isochrone.sql.plan.Slot;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.type.Type;
@@ -19,7 +20,7 @@ import java.util.function.Function;
 
 /** What the binders of one statement share. */
 public final class Binding {
-  /** Views and {@code BETWEEN} can multiply the parts of a statement. */
+  /** Views, stars and {@code BETWEEN} can multiply the parts of a statement. */
   private static final int PARTS_MAX = 2_000_000;
 
   private final Resolver resolver;
@@ -30,11 +31,12 @@ public final class Binding {
   private final Map<Integer, Set<Integer>> usedColumns = new TreeMap<>();
   private int slotCount;
   private int partCount;
+  private boolean isLocking;
 
   Binding(Resolver resolver, List<Type> parameterTypes, Set<Integer> distantTables) {
     this.resolver = resolver;
     this.coercions = new Coercions(resolver, parameterTypes);
-    this.planner = new Planner(distantTables);
+    this.planner = new Planner(distantTables, resolver.context());
   }
 
   /**
@@ -83,12 +85,22 @@ public final class Binding {
 
   @CanIgnoreReturnValue
   NamedValue use(NamedValue column, Scope scope) {
+    countParts(column.value());
     if (column.tableOid() != 0 && scope.view().isEmpty()) {
       usedColumns
           .computeIfAbsent(column.tableOid(), any -> new TreeSet<>())
           .add(column.columnNumber());
     }
     return column;
+  }
+
+  /** Whether a query at any depth says {@code FOR UPDATE}. */
+  boolean isLocking() {
+    return isLocking;
+  }
+
+  void onForUpdate() {
+    isLocking = true;
   }
 
   public int slotCount() {
@@ -103,6 +115,12 @@ public final class Binding {
   /** A slot for a computed value. */
   Slot slot(Type type, String name) {
     return slot(type, "", name);
+  }
+
+  /** Counts a further mention of a scalar. */
+  void countParts(Scalar scalar) {
+    countPart();
+    scalar.operands().forEach(this::countParts);
   }
 
   void countPart() {

@@ -11,6 +11,7 @@ import dev.isochrone.sql.plan.Scalar;
 import dev.isochrone.sql.syntax.Expr;
 import dev.isochrone.sql.type.Type;
 import dev.isochrone.sql.type.Types;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -105,8 +106,12 @@ record Comparisons(ExprBinder exprs) {
   Scalar in(Expr.In in) {
     if (in.operand() instanceof Expr.Row) {
       List<Scalar> left = fields(in.operand());
-      return Form.OR.of(
-          Types.BOOL, in.list().stream().map(row -> compare(left, "=", fields(row))).toList());
+      List<Scalar> alternatives = new ArrayList<>();
+      for (Expr row : in.list()) {
+        left.forEach(exprs.binding()::countParts);
+        alternatives.add(compare(left, "=", fields(row)));
+      }
+      return Form.OR.of(Types.BOOL, alternatives);
     }
     Scalar left = exprs.bind(in.operand());
     List<Scalar> list = exprs.bind(in.list());

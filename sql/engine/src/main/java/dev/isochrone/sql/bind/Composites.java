@@ -21,7 +21,9 @@ record Composites(ExprBinder exprs) {
     } else if (expr instanceof Expr.Row row) {
       return row(row);
     } else if (expr instanceof Expr.Star star) {
-      return exprs.scope().range(star.qualifier()).wholeRow();
+      Scalar row = exprs.scope().range(star.qualifier()).wholeRow();
+      exprs.binding().countParts(row);
+      return row;
     } else if (expr instanceof Expr.Field field) {
       return field(exprs.bind(field.operand()), field.name());
     } else if (expr instanceof Expr.Subscript subscript) {

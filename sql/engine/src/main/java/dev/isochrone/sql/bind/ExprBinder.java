@@ -10,6 +10,7 @@ import dev.isochrone.sql.plan.Scalar;
 import dev.isochrone.sql.plan.Scalar.Constant;
 import dev.isochrone.sql.plan.Scalars;
 import dev.isochrone.sql.plan.Slot;
+import dev.isochrone.sql.plan.Subquery;
 import dev.isochrone.sql.syntax.Expr;
 import dev.isochrone.sql.syntax.Query;
 import dev.isochrone.sql.type.Type;
@@ -32,6 +33,7 @@ import java.util.function.UnaryOperator;
 public record ExprBinder(
     Binding binding, Scope scope, String clause, Calls calls, Set<Calls.Kind> allowed) {
   private static final Set<String> COLLATIONS = Set.of("C", "POSIX", "default", "ucs_basic");
+  private static final int REPEATED_PARTS_MAX = 64;
 
   /** For a clause without aggregates, window functions and functions that return rows. */
   public ExprBinder(Binding binding, Scope scope, String clause) {
@@ -97,11 +99,20 @@ public record ExprBinder(
         NamedValue column =
             expr instanceof Expr.Name name
                 ? at(expr, () -> binding.use(scope.resolve(name.parts()), scope))
-                : new NamedValue(ColumnNames.of(expr), bind(expr));
+                : named(expr, bind(expr));
         columns.add(item.alias().map(column::named).orElse(column));
       }
     }
     return columns;
+  }
+
+  /** Only a bound subquery knows the name of a column that comes from a star. */
+  private static NamedValue named(Expr expr, Scalar value) {
+    return expr instanceof Expr.Subquery
+            && value instanceof Subquery subquery
+            && subquery.kind() == Subquery.Kind.SCALAR
+        ? new NamedValue(subquery.value().name(), value)
+        : new NamedValue(ColumnNames.of(expr), value);
   }
 
   private List<NamedValue> expand(Expr.Star star) {
@@ -253,14 +264,16 @@ public record ExprBinder(
   }
 
   /**
-   * Builds an expression that mentions a value several times. Only a small value without effects is
+   * Builds an expression that mentions a value several times. Only a cheap value without effects is
    * repeated.
    */
   Scalar share(Scalar value, UnaryOperator<Scalar> body) {
-    if (!value.isVolatile() && Scalars.parts(value).limit(64).count() < 64) {
+    if (Scalars.isWithin(value, REPEATED_PARTS_MAX)
+        && !value.isVolatile()
+        && !Scalars.hasSubquery(value)) {
       return body.apply(value);
     }
-    Slot slot = binding.slot(value.type(), "");
+    Slot slot = binding.slot(value.type(), "shared");
     return new Scalar.Let(slot, value, body.apply(slot));
   }
 }

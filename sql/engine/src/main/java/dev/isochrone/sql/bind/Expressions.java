@@ -7,7 +7,6 @@ import dev.isochrone.sql.plan.Library;
 import dev.isochrone.sql.plan.Scalar;
 import dev.isochrone.sql.plan.Scalars;
 import dev.isochrone.sql.plan.Slot;
-import dev.isochrone.sql.plan.Subquery;
 import dev.isochrone.sql.syntax.Expr;
 import dev.isochrone.sql.type.Type;
 import java.util.List;
@@ -42,8 +41,13 @@ public final class Expressions {
     Scalar scalar =
         new ExprBinder(binding, Scope.EMPTY.with(List.of(row)), clause)
             .bind(expr, value -> binding.coercions().argument(value, wanted, clause));
-    if (Scalars.parts(scalar).anyMatch(Subquery.class::isInstance)) {
+    if (Scalars.hasSubquery(scalar)) {
       throw SqlException.notSupported("a subquery in " + clause).at(expr.at());
+    } else if (Scalars.parts(scalar).anyMatch(Scalar.Let.class::isInstance)) {
+      // It is stored as text, which would have to repeat the operand.
+      throw SqlException.notSupported(
+              "a volatile or very long operand of CASE, NULLIF or a comparison in " + clause)
+          .at(expr.at());
     } else if (Scalars.parts(scalar).anyMatch(Scalar.Parameter.class::isInstance)) {
       throw SqlState.UNDEFINED_PARAMETER
           .error("there are no parameters in %s", clause)

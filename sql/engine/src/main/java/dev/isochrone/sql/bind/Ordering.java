@@ -137,6 +137,7 @@ record Ordering(
     Rows sorted = keys.isEmpty() ? rows : sort(rows, locks.isPresent());
     Node node = distinctOn.isEmpty() ? sorted.node() : new Distinct(sorted.node(), distinctOn);
     if (locks.isPresent()) {
+      binding.onForUpdate();
       node = locks.get().ofAll(node, bounds.isPresent());
     }
     return new Rows(bounds.isPresent() ? new Limit(node, bounds.get()) : node, sorted.columns());

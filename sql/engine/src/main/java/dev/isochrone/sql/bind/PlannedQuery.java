@@ -3,7 +3,6 @@ package dev.isochrone.sql.bind;
 import com.google.common.collect.AbstractIterator;
 import dev.isochrone.sql.operator.Filter;
 import dev.isochrone.sql.operator.Limit;
-import dev.isochrone.sql.operator.Lock;
 import dev.isochrone.sql.operator.Project;
 import dev.isochrone.sql.operator.Scan;
 import dev.isochrone.sql.plan.Command;
@@ -13,7 +12,6 @@ import dev.isochrone.sql.plan.Node;
 import dev.isochrone.sql.plan.Result;
 import dev.isochrone.sql.plan.ResultColumn;
 import dev.isochrone.sql.schema.Table;
-import dev.isochrone.sql.store.StoreTransaction.Guard;
 import dev.isochrone.sql.type.Type;
 import java.util.Iterator;
 import java.util.List;
@@ -35,6 +33,7 @@ public record PlannedQuery(
     List<ResultColumn> resultColumns,
     List<Type> parameterTypes,
     int slotCount,
+    boolean isWrite,
     List<Table> reads,
     Map<Integer, Integer> widths,
     Map<Integer, Set<Integer>> usedColumns)
@@ -45,23 +44,12 @@ public record PlannedQuery(
   }
 
   @Override
-  public boolean isWrite() {
-    return node.allNodes()
-        .anyMatch(
-            each ->
-                each instanceof Lock || (each instanceof Scan scan && scan.guard() == Guard.LOCK));
-  }
-
-  @Override
   public boolean isOneRead() {
     Node last = node;
     while (last instanceof Project || last instanceof Filter || last instanceof Limit) {
       last = last.inputs().get(0);
     }
-    return reads.size() == 1
-        && last instanceof Scan scan
-        && scan.isOneRow()
-        && scan.guard() == Guard.NONE;
+    return reads.size() == 1 && last instanceof Scan scan && scan.isOneRow() && !isWrite;
   }
 
   @Override

@@ -28,6 +28,7 @@ public final class Queries {
               rows.columns().stream().map(NamedValue::toResultColumn).toList(),
               binding.coercions().parameterTypes(),
               binding.slotCount(),
+              binding.isLocking(),
               binding.reads(),
               binding.widths(),
               binding.usedColumns());

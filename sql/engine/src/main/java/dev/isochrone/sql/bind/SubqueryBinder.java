@@ -21,8 +21,7 @@ record SubqueryBinder(ExprBinder exprs) {
     }
     return plan(
         subquery.kind() == Expr.Subquery.Kind.SCALAR ? Subquery.Kind.SCALAR : Subquery.Kind.ARRAY,
-        rows.node(),
-        rows.values().get(0));
+        rows);
   }
 
   /**
@@ -37,10 +36,7 @@ record SubqueryBinder(ExprBinder exprs) {
         && rows.columns().size() == 1
         && rows.values().get(0).type().arrayOid() != 0) {
       return comparisons.each(
-          left.get(0),
-          each.symbol(),
-          each.isAll(),
-          plan(Subquery.Kind.ARRAY, rows.node(), rows.values().get(0)));
+          left.get(0), each.symbol(), each.isAll(), plan(Subquery.Kind.ARRAY, rows));
     }
     Rows right = rows.project(exprs.binding(), "");
     return comparisons.each(
@@ -71,9 +67,12 @@ record SubqueryBinder(ExprBinder exprs) {
   }
 
   private Scalar plan(Subquery.Kind kind, Node node, Scalar value) {
-    Rows projected =
-        new Rows(node, List.of(new NamedValue("", value))).project(exprs.binding(), "");
+    return plan(kind, new Rows(node, List.of(new NamedValue("", value))));
+  }
+
+  private Scalar plan(Subquery.Kind kind, Rows oneColumn) {
+    Rows projected = oneColumn.project(exprs.binding(), "");
     Node plan = exprs.binding().planner().plan(projected.node());
-    return new Subquery(kind, plan, projected.values().get(0), plan.outerSlots());
+    return Subquery.of(kind, plan, plan.outputs().get(0));
   }
 }

@@ -1,9 +1,13 @@
 package dev.isochrone.sql.dml;
 
 import dev.isochrone.model.key.Key;
+import dev.isochrone.sql.error.SqlException;
+import dev.isochrone.sql.operator.Values;
 import dev.isochrone.sql.plan.Execution;
 import dev.isochrone.sql.plan.Memory;
 import dev.isochrone.sql.plan.Node;
+import dev.isochrone.sql.plan.Scalar;
+import dev.isochrone.sql.plan.Scalars;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.write.RowWriter;
 import java.util.ArrayList;
@@ -11,6 +15,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,6 +28,22 @@ record Insert(Node source, Table table, boolean isReadingTarget, Optional<OnConf
     implements Change {
   private static final int BATCH_ROWS_MAX = 2_000;
   private static final int BATCH_BYTES_MAX = 2 << 20;
+
+  /**
+   * This insert in a statement that also reads the table, and must not see what it writes. {@code
+   * ON CONFLICT} writes one row after another, so later subqueries would.
+   */
+  Insert readingTarget(List<Scalar> returning) {
+    boolean isOneRow = source instanceof Values values && values.rows().size() == 1;
+    if (!isOneRow
+        && onConflict.isPresent()
+        && Stream.concat(onConflict.get().scalars(), returning.stream())
+            .anyMatch(Scalars::hasSubquery)) {
+      throw SqlException.notSupported(
+          "a subquery in or after ON CONFLICT, if the statement inserts several rows and reads their table");
+    }
+    return new Insert(source, table, /* isReadingTarget= */ true, onConflict);
+  }
 
   @Override
   public String verb() {

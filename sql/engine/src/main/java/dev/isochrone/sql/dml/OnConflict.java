@@ -14,6 +14,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,6 +30,10 @@ record OnConflict(
     List<Slot> excluded,
     Optional<List<Scalar>> values,
     List<Scalar> conditions) {
+  Stream<Scalar> scalars() {
+    return Stream.concat(values.orElse(List.of()).stream(), conditions.stream());
+  }
+
   /**
    * Inserts a row, or updates the one that is in its way. Adds the key to those that the statement
    * has written.
@@ -56,9 +61,12 @@ record OnConflict(
       if (run.holds(conditions)) {
         Object[] updated = run.evaluate(values.get());
         changed.add(updated);
-        writer.update(
-            table, Collections.singletonList(existing.get()), Collections.singletonList(updated));
-        written.add(RowCodec.keyOf(existing.get()));
+        writer
+            .update(
+                table,
+                Collections.singletonList(existing.get()),
+                Collections.singletonList(updated))
+            .forEach(stored -> written.add(RowCodec.keyOf(stored)));
       }
     }
   }

@@ -13,6 +13,7 @@ import dev.isochrone.sql.plan.Execution;
 import dev.isochrone.sql.plan.Node;
 import dev.isochrone.sql.plan.ScalarText;
 import dev.isochrone.sql.plan.Scalars;
+import dev.isochrone.sql.plan.Slot;
 import dev.isochrone.sql.plan.Subquery;
 import dev.isochrone.sql.read.TableReader;
 import dev.isochrone.sql.schema.Table;
@@ -160,8 +161,9 @@ final class PlanText {
         scan.scalars().stream()
             .allMatch(
                 value ->
-                    Scalars.isFixed(value)
-                        && Scalars.parts(value).noneMatch(Subquery.class::isInstance));
+                    !value.isVolatile()
+                        && Scalars.parts(value)
+                            .noneMatch(part -> part instanceof Subquery || part instanceof Slot));
     return store.homes(
         scan.table().spec(),
         scan.path()

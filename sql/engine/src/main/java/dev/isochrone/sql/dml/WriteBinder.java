@@ -1,5 +1,6 @@
 package dev.isochrone.sql.dml;
 
+import com.google.common.collect.Streams;
 import dev.isochrone.sql.bind.Binding;
 import dev.isochrone.sql.bind.ExprBinder;
 import dev.isochrone.sql.bind.FromBinder;
@@ -26,7 +27,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.BiFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -62,9 +62,12 @@ final class WriteBinder {
     if (!(write instanceof Write.Delete)) {
       Residency.requireKept(binding.reads(), target.table());
     }
-    binding.reads().add(target.table());
     List<NamedValue> returning =
         new ExprBinder(binding, scope, "RETURNING").typedItems(write.returning());
+    if (change instanceof Insert insert && binding.reads().contains(target.table())) {
+      change = insert.readingTarget(NamedValue.values(returning));
+    }
+    binding.reads().add(target.table());
     return new PlannedWrite(
         binding.resolver().library(),
         target.scan(),
@@ -96,47 +99,61 @@ final class WriteBinder {
 
   private Change insert(Write.Insert insert) {
     Node source = binding.planner().plan(source(insert));
-    boolean isReadingTarget = binding.reads().contains(target.table());
+
     return new Insert(
-        source, target.table(), isReadingTarget, insert.onConflict().map(this::onConflict));
+        source,
+        target.table(),
+        /* isReadingTarget= */ false,
+        insert.onConflict().map(this::onConflict));
   }
 
-  /**
-   * The rows to insert. In plain {@code VALUES}, each value gets the type of its column by itself.
-   */
+  /** The whole rows to insert. */
   private Node source(Write.Insert insert) {
     List<Slot> slots =
-        target.scan().outputs().stream()
-            .map(slot -> binding.slot(slot.type(), "", slot.name()))
-            .toList();
+        newSlots(IntStream.range(0, target.scan().outputs().size()).boxed().toList());
     if (insert.source().isEmpty()) {
-      return new Values(
-          slots, List.of(row(List.of(), List.of(), (position, value) -> Scalar.Constant.TRUE)));
+      return new Values(slots, List.of(row(List.of(), List.of())));
     }
     Query query = insert.source().get();
     if (query.body() instanceof Query.Values values && query.isOnlyBody()) {
-      ExprBinder exprs = new ExprBinder(binding, outer, "VALUES");
       List<Integer> positions = positions(insert, values.rows().get(0).size());
-      return new Values(
-          slots,
-          values.rows().stream()
-              .map(
-                  row ->
-                      row(
-                          positions,
-                          row,
-                          (position, expr) ->
-                              target.value(position, expr, exprs, insert.isOverriding())))
-              .toList());
+      List<List<Scalar>> rows =
+          values.rows().stream().map(row -> assigned(insert, positions, row)).toList();
+      if (rows.size() == 1) { // Its values can use currval() of the defaults before them.
+        return new Values(slots, List.of(row(positions, rows.get(0))));
+      }
+      List<Slot> given = newSlots(positions);
+      return new Project(new Values(given, rows), slots, row(positions, given));
     }
     Rows rows = new QueryBinder(binding, outer).bind(query);
-    return new Project(
-        rows.node(),
-        slots,
-        row(
-            positions(insert, rows.columns().size()),
-            rows.values(),
-            (position, value) -> target.assigned(position, value, insert.isOverriding())));
+    List<Integer> positions = positions(insert, rows.columns().size());
+    List<Scalar> given =
+        Streams.zip(
+                positions.stream(),
+                rows.values().stream(),
+                (position, value) -> target.assigned(position, value, insert.isOverriding()))
+            .toList();
+    return new Project(rows.node(), slots, row(positions, given));
+  }
+
+  private List<Slot> newSlots(List<Integer> positions) {
+    return positions.stream()
+        .map(target.scan().outputs()::get)
+        .map(slot -> binding.slot(slot.type(), "", slot.name()))
+        .toList();
+  }
+
+  /** In plain {@code VALUES}, each value gets the type of its column by itself. */
+  private List<Scalar> assigned(Write.Insert insert, List<Integer> positions, List<Expr> row) {
+    if (row.size() != positions.size()) {
+      throw SqlState.SYNTAX_ERROR.error("VALUES lists must all be the same length");
+    }
+    ExprBinder exprs = new ExprBinder(binding, outer, "VALUES");
+    return Streams.zip(
+            positions.stream(),
+            row.stream(),
+            (position, expr) -> target.value(position, expr, exprs, insert.isOverriding()))
+        .toList();
   }
 
   /** The columns that get values. */
@@ -161,17 +178,13 @@ final class WriteBinder {
   }
 
   /** A whole row: these values, defaults for the other columns, and no key yet. */
-  private <T> List<Scalar> row(
-      List<Integer> positions, List<T> values, BiFunction<Integer, T, Scalar> bind) {
-    if (values.size() != positions.size()) {
-      throw SqlState.SYNTAX_ERROR.error("VALUES lists must all be the same length");
-    }
+  private List<Scalar> row(List<Integer> positions, List<? extends Scalar> values) {
     List<Scalar> row = new ArrayList<>();
     IntStream.range(0, target.table().columns().size())
         .forEach(position -> row.add(target.defaultValue(position)));
     row.add(new Scalar.Constant(Types.UNKNOWN, null));
     for (int i = 0; i < values.size(); i++) {
-      row.set(positions.get(i), bind.apply(positions.get(i), values.get(i)));
+      row.set(positions.get(i), values.get(i));
     }
     return row;
   }

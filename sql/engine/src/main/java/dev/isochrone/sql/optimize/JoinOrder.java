@@ -8,6 +8,7 @@ import dev.isochrone.sql.plan.Node;
 import dev.isochrone.sql.plan.Scalar;
 import dev.isochrone.sql.plan.Scalars;
 import dev.isochrone.sql.plan.Slot;
+import dev.isochrone.sql.type.Environment;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -29,14 +30,18 @@ final class JoinOrder {
   private record Condition(Scalar scalar, Set<Slot> needs) {}
 
   private final IndexChoice indexes;
+  private final Environment environment;
   private final List<Input> inputs = new ArrayList<>();
   private final List<Condition> conditions = new ArrayList<>();
 
   /** The outputs of the inputs that are not joined yet. */
   private final Set<Slot> missing = new HashSet<>();
 
-  JoinOrder(IndexChoice indexes, List<Node> nodes, List<Scalar> scalars) {
+  private final Set<Slot> joined = new HashSet<>();
+
+  JoinOrder(IndexChoice indexes, Environment environment, List<Node> nodes, List<Scalar> scalars) {
     this.indexes = indexes;
+    this.environment = environment;
     nodes.forEach(
         node -> inputs.add(new Input(node, Set.copyOf(node.outputs()), node.outerSlots())));
     scalars.forEach(scalar -> conditions.add(new Condition(scalar, Scalars.slots(scalar))));
@@ -54,8 +59,9 @@ final class JoinOrder {
       List<Condition> ready = readyWith(next);
       steps.add(new Step(next.node(), ready.stream().map(Condition::scalar).toList()));
       inputs.remove(next);
-      conditions.removeAll(ready);
+      conditions.removeAll(new HashSet<>(ready));
       missing.removeAll(next.outputs());
+      joined.addAll(next.outputs());
     }
     return steps;
   }
@@ -63,11 +69,20 @@ final class JoinOrder {
   /** An input that depends on outer rows can't be hashed, so it comes as early as possible. */
   private Comparator<Input> worth() {
     return Comparator.<Input, Boolean>comparing(input -> !input.needs().isEmpty())
+        .thenComparing(input -> !multipliesRows(input))
         .thenComparing(input -> reach(input.node(), readyWith(input)))
         .thenComparing(input -> reach(input.node(), conditions), Comparator.reverseOrder());
   }
 
+  /** Whether it may have many rows, and no condition relates them to the rows so far. */
+  private boolean multipliesRows(Input input) {
+    List<Condition> ready = readyWith(input);
+    return ready.stream().allMatch(condition -> Collections.disjoint(joined, condition.needs()))
+        && reach(input.node(), ready).compareTo(Reach.UNIQUE) < 0;
+  }
+
   private List<Condition> readyWith(Input input) {
+    environment.checkCancelled();
     return conditions.stream()
         .filter(
             condition ->

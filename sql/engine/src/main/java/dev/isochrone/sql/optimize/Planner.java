@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import dev.isochrone.sql.operator.Aggregate;
 import dev.isochrone.sql.operator.CommonTable;
+import dev.isochrone.sql.operator.Distinct;
 import dev.isochrone.sql.operator.Filter;
 import dev.isochrone.sql.operator.FullJoin;
 import dev.isochrone.sql.operator.Join;
@@ -11,13 +12,15 @@ import dev.isochrone.sql.operator.Lock;
 import dev.isochrone.sql.operator.Probe;
 import dev.isochrone.sql.operator.Project;
 import dev.isochrone.sql.operator.Scan;
+import dev.isochrone.sql.operator.Sort;
 import dev.isochrone.sql.operator.Union;
 import dev.isochrone.sql.operator.Values;
 import dev.isochrone.sql.plan.Node;
 import dev.isochrone.sql.plan.Scalar;
 import dev.isochrone.sql.plan.Scalars;
 import dev.isochrone.sql.plan.Slot;
-import dev.isochrone.sql.plan.Subquery;
+import dev.isochrone.sql.plan.Stage;
+import dev.isochrone.sql.type.Environment;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -37,9 +40,11 @@ public final class Planner {
   private static final int PARTS_MAX = 256;
 
   private final IndexChoice indexes;
+  private final Environment environment;
 
   /** Values from rows are never sent as keys to the tables with these OIDs. */
-  public Planner(Set<Integer> distantTables) {
+  public Planner(Set<Integer> distantTables, Environment environment) {
+    this.environment = environment;
     this.indexes = new IndexChoice(distantTables);
   }
 
@@ -53,14 +58,14 @@ public final class Planner {
    * @param isRepeated whether it runs for each row of another node
    */
   private Node plan(Node node, List<Scalar> conditions, boolean isRepeated) {
+    environment.checkCancelled();
     if (node instanceof Filter filter) {
       return filter(filter, conditions, isRepeated);
     } else if (node instanceof Join join) {
-      return join.isOuter()
+      return join.isOuter() && !rejectNulls(conditions, join.right().outputs())
           ? outerJoin(join, conditions, isRepeated)
           : innerJoin(join, conditions, isRepeated);
-    } else if (node instanceof Project project
-        && project.scalars().stream().noneMatch(Scalar::isVolatile)) {
+    } else if (node instanceof Project project && !project.isVolatile()) {
       return project(project, conditions, isRepeated);
     } else if (node instanceof CommonTable.Use use && use.table().canInline()) {
       Node inner = use.table().plan();
@@ -87,38 +92,34 @@ public final class Planner {
         : new Join(Filter.of(Values.oneRow(), first), rows, /* isOuter= */ false);
   }
 
-  /**
-   * Moves conditions on the columns by which rows are grouped below the grouping, and conditions on
-   * a union into its parts.
-   */
+  /** Takes the conditions that can be tested before a node, and puts them on its inputs. */
   private static Node narrow(Node node, List<Scalar> conditions) {
     if (node instanceof Aggregate aggregate && !aggregate.keys().isEmpty()) {
-      return aggregate.withInput(
-          Filter.of(
-              aggregate.input(),
-              take(conditions, condition -> isPlainOver(aggregate.keys(), condition))));
+      return narrow(aggregate, aggregate.keys(), conditions);
+    } else if (node instanceof Distinct distinct) {
+      return narrow(distinct, distinct.scalars(), conditions);
+    } else if (node instanceof Sort sort) {
+      return narrow(sort, sort.outputs(), conditions);
     } else if (node instanceof Union union) {
       List<Scalar> moved = take(conditions, condition -> isPlainOver(union.outputs(), condition));
-      return union.withInputs(
-          union.inputs().stream()
-              .map(
-                  part ->
-                      Filter.of(
-                          part,
-                          moved.stream()
-                              .map(
-                                  condition ->
-                                      Scalars.replace(
-                                          condition, pair(union.outputs(), part.outputs())))
-                              .toList()))
-              .toList());
+      List<Node> parts = new ArrayList<>();
+      for (Node part : union.inputs()) {
+        Map<Slot, Scalar> renamed = pair(union.outputs(), part.outputs());
+        parts.add(
+            Filter.of(part, moved.stream().map(each -> Scalars.replace(each, renamed)).toList()));
+      }
+      return union.withInputs(parts);
     }
     return node;
   }
 
+  private static Node narrow(Stage stage, List<? extends Scalar> columns, List<Scalar> conditions) {
+    return stage.withInput(
+        Filter.of(stage.input(), take(conditions, condition -> isPlainOver(columns, condition))));
+  }
+
   private static boolean isPlainOver(List<? extends Scalar> slots, Scalar condition) {
-    return slots.containsAll(Scalars.slots(condition))
-        && Scalars.parts(condition).noneMatch(Subquery.class::isInstance);
+    return slots.containsAll(Scalars.slots(condition)) && !Scalars.hasSubquery(condition);
   }
 
   private static Map<Slot, Scalar> pair(List<Slot> slots, List<? extends Scalar> values) {
@@ -199,7 +200,7 @@ public final class Planner {
     for (Scalar condition : conditions) {
       Scalar moved = Scalars.replace(condition, definitions);
       boolean isSmall =
-          Scalars.parts(moved).count() <= Math.max(PARTS_MAX, Scalars.parts(condition).count());
+          Scalars.isWithin(moved, Math.max(PARTS_MAX, Scalars.parts(condition).count()));
       if (isSmall && !Scalars.readsAny(moved, definitions.keySet())) {
         below.add(moved);
       } else {
@@ -209,6 +210,13 @@ public final class Planner {
     List<Scalar> values = project.scalars().stream().map(Simplifier::value).toList();
     return Filter.of(
         new Project(plan(project.input(), below, isRepeated), project.outputs(), values), above);
+  }
+
+  /** Whether a condition fails if these slots are all null, which makes an outer join inner. */
+  private static boolean rejectNulls(List<Scalar> conditions, List<Slot> slots) {
+    return conditions.stream()
+        .flatMap(condition -> Comparison.of(condition, slots).stream())
+        .anyMatch(found -> slots.stream().anyMatch(found::isOf));
   }
 
   private Node outerJoin(Join join, List<Scalar> conditions, boolean isRepeated) {
@@ -226,11 +234,11 @@ public final class Planner {
   private Node innerJoin(Join join, List<Scalar> outerConditions, boolean isRepeated) {
     List<Node> inputs = new ArrayList<>();
     List<Scalar> conditions = new ArrayList<>();
-    flatten(join, inputs, conditions);
+    join.inputs().forEach(input -> flatten(input, inputs, conditions));
     conditions.addAll(outerConditions);
     List<Scalar> last = take(conditions, Scalar::isVolatile);
     Node joined = null;
-    for (JoinOrder.Step step : new JoinOrder(indexes, inputs, conditions).steps()) {
+    for (JoinOrder.Step step : new JoinOrder(indexes, environment, inputs, conditions).steps()) {
       Node next = plan(step.input(), step.conditions(), isRepeated || joined != null);
       joined = joined == null ? next : new Join(joined, next, /* isOuter= */ false);
     }

@@ -10,13 +10,12 @@ import dev.isochrone.sql.type.Type;
 import dev.isochrone.sql.type.Types;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Prints scalars as {@code pg_get_expr} does. Without subqueries, the text parses to an equal
- * scalar.
+ * Prints scalars as {@code pg_get_expr} does. Without subqueries and {@link Scalar.Let}, the text
+ * parses to an equal scalar.
  *
  * @param isPretty whether to leave out the parentheses that precedence implies
  * @param isQualified whether columns have the names of their tables
@@ -74,7 +73,7 @@ public record ScalarText(Environment environment, boolean isPretty, boolean isQu
     } else if (scalar instanceof Scalar.Special special) {
       return special(special, around);
     } else if (scalar instanceof Scalar.Let let) {
-      return print(Scalars.replace(let.body(), Map.of(let.slot(), let.value())), around);
+      return "(%s for %s = %s)".formatted(of(let.body()), of(let.slot()), of(let.value()));
     } else if (scalar instanceof Quantified each) {
       String text =
           "%s %s %s (%s)"

@@ -52,6 +52,15 @@ public final class Scalars {
     return Streams.stream(Traverser.forTree(Scalar::operands).depthFirstPreOrder(scalar));
   }
 
+  public static boolean hasSubquery(Scalar scalar) {
+    return parts(scalar).anyMatch(Subquery.class::isInstance);
+  }
+
+  /** Whether it has at most so many parts. It does not look at the others. */
+  public static boolean isWithin(Scalar scalar, long partsMax) {
+    return parts(scalar).limit(partsMax + 1).count() <= partsMax;
+  }
+
   /** Replaces the largest parts that are keys of the map, outside subqueries. */
   public static Scalar replace(
       Scalar scalar, Map<? extends Scalar, ? extends Scalar> replacements) {

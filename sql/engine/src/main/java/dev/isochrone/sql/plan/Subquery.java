@@ -13,9 +13,15 @@ import org.jspecify.annotations.Nullable;
 /**
  * A query as a value. It runs once, unless it reads slots of the query around it.
  *
- * @param value is evaluated for its rows
+ * @param value the only column of the plan
  */
-public record Subquery(Kind kind, Node plan, Scalar value, Set<Slot> outerSlots) implements Scalar {
+public record Subquery(Kind kind, Node plan, Slot value, Set<Slot> outerSlots, boolean isVolatile)
+    implements Scalar {
+  public static Subquery of(Kind kind, Node plan, Slot value) {
+    Set<Slot> outerSlots = plan.outerSlots();
+    return new Subquery(kind, plan, value, outerSlots, !outerSlots.isEmpty() && plan.isVolatile());
+  }
+
   public enum Kind {
     SCALAR,
     EXISTS,
@@ -59,11 +65,6 @@ public record Subquery(Kind kind, Node plan, Scalar value, Set<Slot> outerSlots)
       elements.add(element);
     }
     return new SqlArray(elements, 1);
-  }
-
-  @Override
-  public boolean isVolatile() {
-    return !outerSlots.isEmpty() && plan.isVolatile();
   }
 
   @Override

@@ -1,5 +1,7 @@
 package dev.isochrone.sql.write;
 
+import static java.util.Objects.requireNonNull;
+
 import com.google.common.collect.Lists;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import dev.isochrone.model.document.Document;
@@ -68,13 +70,16 @@ public final class RowWriter {
     return keyed;
   }
 
-  public void update(
+  /** Returns the new rows with their keys. */
+  @CanIgnoreReturnValue
+  public List<@Nullable Object[]> update(
       Table table, List<@Nullable Object[]> lockedRows, List<@Nullable Object[]> newRows) {
     List<Change> changes = new ArrayList<>(lockedRows.size());
     for (int i = 0; i < lockedRows.size(); i++) {
       changes.add(replace(table, lockedRows.get(i), newRows.get(i)));
     }
     apply(table, changes);
+    return Lists.transform(changes, change -> requireNonNull(change.after()));
   }
 
   public void delete(Table table, List<@Nullable Object[]> lockedRows) {

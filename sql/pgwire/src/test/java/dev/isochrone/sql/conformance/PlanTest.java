@@ -61,6 +61,10 @@ SELECT * FROM (SELECT id FROM customers GROUP BY id) q WHERE id = 1 | Get custom
 SELECT * FROM customers c JOIN orders o ON o.customer = c.id | Get customers by key (id = o.customer)
 SELECT * FROM customers c LEFT JOIN orders o ON o.customer = c.id | Hash (o.customer) = (c.id)
 SELECT (SELECT max(id) FROM orders WHERE customer = c.id) FROM customers c | Hash (orders.customer) = (c.id)
+SELECT * FROM (SELECT DISTINCT * FROM customers ORDER BY city) q WHERE id = 1 | Get customers by key
+SELECT * FROM customers c LEFT JOIN orders o ON o.customer = c.id WHERE o.id = 1 | Get customers by key (id = o.customer)
+SELECT * FROM orders a, orders b, orders link WHERE a.total = 1 AND b.total = 2 AND link.customer = a.id AND link.total + 0 = b.id | Get orders by key (id = link.total + 0)
+SELECT * FROM customers WHERE id = nullif((SELECT 1), 0) | Get customers by key
 SELECT * FROM customers WHERE id = random() | Scan customers
 UPDATE customers SET city = 'x' WHERE id = 1 | Lock customers by key
 DELETE FROM customers WHERE city = 'x' | Lock rows of customers
@@ -155,6 +159,25 @@ Round trips between regions: 0, and 1 for each row""");
   void statementThatMultipliesItsParts_isRefused() {
     assertFails(
         "SELECT " + "(".repeat(40) + "true" + " BETWEEN false AND true)".repeat(40), "54001");
+  }
+
+  @Test
+  void starsThatMultiplyColumns_areRefused() {
+    String wide = " FROM (SELECT 1" + ", 1".repeat(999) + ") t";
+
+    assertFails("SELECT *" + ", *".repeat(3_000) + wide, "54001");
+    assertFails("SELECT t IS NULL" + " OR t IS NULL".repeat(3_000) + wide, "54001");
+  }
+
+  @Test
+  void nestedOperandsThatAreMentionedTwice_areComputedAndPrintedOnce() throws SQLException {
+    String calls = "nullif(".repeat(40) + "1" + ", 0)".repeat(40);
+    String subqueries = "nullif((SELECT ".repeat(30) + "g" + "), 0)".repeat(30);
+
+    assertThat(run("EXPLAIN SELECT * FROM customers WHERE id = " + calls))
+        .contains("Get customers");
+    assertThat(run("SELECT " + subqueries + " FROM generate_series(1, 1) g")).isEqualTo("1");
+    assertFails("CREATE TABLE t (a int DEFAULT " + calls + ")", "0A000");
   }
 
   @Test
