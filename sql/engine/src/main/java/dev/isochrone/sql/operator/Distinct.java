@@ -5,7 +5,6 @@ import dev.isochrone.sql.plan.Node;
 import dev.isochrone.sql.plan.Scalar;
 import dev.isochrone.sql.plan.ScalarText;
 import dev.isochrone.sql.plan.Stage;
-import dev.isochrone.zone.store.record.Cursor;
 import java.util.List;
 
 /** The first row for each value of the scalars. */

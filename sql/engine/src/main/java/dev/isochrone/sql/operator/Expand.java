@@ -10,7 +10,6 @@ import dev.isochrone.sql.plan.Scalar;
 import dev.isochrone.sql.plan.ScalarText;
 import dev.isochrone.sql.plan.Slot;
 import dev.isochrone.sql.plan.Stage;
-import dev.isochrone.zone.store.record.Cursor;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;

@@ -8,7 +8,6 @@ import dev.isochrone.sql.plan.ScalarText;
 import dev.isochrone.sql.plan.Scalars;
 import dev.isochrone.sql.plan.Slot;
 import dev.isochrone.sql.plan.Stage;
-import dev.isochrone.zone.store.record.Cursor;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

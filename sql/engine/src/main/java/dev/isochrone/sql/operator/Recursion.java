@@ -9,7 +9,6 @@ import dev.isochrone.sql.plan.Node;
 import dev.isochrone.sql.plan.Scalar;
 import dev.isochrone.sql.plan.ScalarText;
 import dev.isochrone.sql.plan.Slot;
-import dev.isochrone.zone.store.record.Cursor;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;

@@ -9,7 +9,6 @@ import dev.isochrone.sql.read.Lookup;
 import dev.isochrone.sql.read.TableReader;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.store.StoreTransaction.Guard;
-import dev.isochrone.zone.store.record.Cursor;
 import java.util.List;
 import java.util.Optional;
 
