@@ -1,18 +1,17 @@
 package dev.isochrone.sql.function;
 
-import java.math.RoundingMode;
-import java.math.MathContext;
-import java.math.BigDecimal;
-import java.math.BigInteger;
-import com.google.common.math.BigIntegerMath;
-import dev.isochrone.sql.error.SqlException;
-import dev.isochrone.sql.type.Numerics;
-
 import static dev.isochrone.sql.function.NumericFunctions.inexactScale;
 import static java.math.BigDecimal.ONE;
 import static java.math.RoundingMode.HALF_UP;
 
+import com.google.common.math.BigIntegerMath;
 import com.google.common.primitives.Doubles;
+import dev.isochrone.sql.error.SqlException;
+import dev.isochrone.sql.type.Numerics;
+import java.math.BigDecimal;
+import java.math.BigInteger;
+import java.math.MathContext;
+import java.math.RoundingMode;
 
 /**
  * Roots, powers and logarithms of {@code numeric}. Each estimates the size of its result as
@@ -38,7 +37,8 @@ final class NumericPowers {
 
   static BigDecimal sqrt(BigDecimal x, int scale) {
     BigInteger square = x.scaleByPowerOfTen(2 * (scale + 1)).toBigInteger();
-    return new BigDecimal(BigIntegerMath.sqrt(square, RoundingMode.DOWN), scale + 1).setScale(scale, HALF_UP);
+    return new BigDecimal(BigIntegerMath.sqrt(square, RoundingMode.DOWN), scale + 1)
+        .setScale(scale, HALF_UP);
   }
 
   static BigDecimal exp(BigDecimal x) {
@@ -66,7 +66,8 @@ final class NumericPowers {
     int magnitude = lnMagnitude(x) - lnMagnitude(base);
     int scale = inexactScale(magnitude, base, x);
     int needed = scale + Math.max(0, magnitude) - lnMagnitude(base);
-    return logarithm(x, needed).divide(NumericFunctions.divisor(logarithm(base, needed)), scale, HALF_UP);
+    return logarithm(x, needed)
+        .divide(NumericFunctions.divisor(logarithm(base, needed)), scale, HALF_UP);
   }
 
   static BigDecimal power(BigDecimal base, BigDecimal exponent) {
@@ -78,10 +79,15 @@ final class NumericPowers {
       return BigDecimal.valueOf(0, NumericFunctions.DIGITS);
     }
     int exponentDigits = Math.max(0, Numerics.integerDigits(exponent));
-    double estimate = logarithm(base.abs(), exponentDigits).multiply(exponent).doubleValue();
-    int magnitude = (int) (Doubles.constrainToRange(estimate, -EXPONENT_END, EXPONENT_END) * LOG10_E);
+    // Near a power of ten, the scale depends on how PostgreSQL rounds this estimate.
+    int roughScale = 8 - lnMagnitude(base.abs());
+    BigDecimal roughLn = logarithm(base.abs(), roughScale).setScale(roughScale, HALF_UP);
+    double estimate = roughLn.multiply(exponent).setScale(roughScale, HALF_UP).doubleValue();
+    int magnitude =
+        (int) (Doubles.constrainToRange(estimate, -EXPONENT_END, EXPONENT_END) * LOG10_E);
     int scale = inexactScale(magnitude, base, exponent);
-    BigDecimal result = exp(logarithm(base.abs(), exponentDigits + magnitude + scale).multiply(exponent), scale);
+    BigDecimal result =
+        exp(logarithm(base.abs(), exponentDigits + magnitude + scale).multiply(exponent), scale);
     return base.signum() < 0 && exponent.toBigInteger().testBit(0) ? result.negate() : result;
   }
 
@@ -104,7 +110,8 @@ final class NumericPowers {
   /** Sums Taylor's series for a small fraction of the exponent, and squares the sum repeatedly. */
   private static BigDecimal exponential(BigDecimal x, MathContext context) {
     if (context.getPrecision() > PRECISION_MAX) {
-      throw SqlException.notSupported("powers and logarithms of more than " + PRECISION_MAX + " digits");
+      throw SqlException.notSupported(
+          "powers and logarithms of more than " + PRECISION_MAX + " digits");
     }
     int halvings = 32;
     BigDecimal small = x.divide(BigDecimal.valueOf(1L << halvings), context);
@@ -145,7 +152,8 @@ final class NumericPowers {
 
   private static double log10(BigDecimal x) {
     int exponent = Numerics.integerDigits(x) - 1;
-    return exponent + Math.log10(x.scaleByPowerOfTen(-exponent).round(MathContext.DECIMAL64).doubleValue());
+    return exponent
+        + Math.log10(x.scaleByPowerOfTen(-exponent).round(MathContext.DECIMAL64).doubleValue());
   }
 
   private static MathContext context(double digits) {
