@@ -31,6 +31,7 @@ final class IndexWorkload implements WorkloadDefinition {
   private static final Duration READ_INTERVAL = Duration.ofSeconds(1);
   private static final int NEWEST = 3;
   private static final String ITEMS = "items";
+  private static final List<Mode> MODES = List.of(Mode.values());
 
   private final WorkloadContext context;
 
@@ -86,7 +87,7 @@ final class IndexWorkload implements WorkloadDefinition {
   }
 
   private void write(WorkerContext worker, SqlSession sql) throws RefusedException {
-    Mode mode = Mode.values()[worker.pick(Mode.values().length)];
+    Mode mode = MODES.get(worker.pick(MODES.size()));
     if (worker.pick(3) == 0) {
       String item = worker.region() + "/" + worker.newValue();
       worker.commit(ITEMS, new Action.Add(item), () -> insertItem(sql, mode, item, recent(worker)));
