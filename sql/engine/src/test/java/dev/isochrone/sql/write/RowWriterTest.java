@@ -4,10 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import static org.awaitility.Awaitility.await;
 
+import dev.isochrone.model.request.WriteConcern;
+import dev.isochrone.model.table.TableName;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlException.Field;
+import dev.isochrone.sql.schema.Schema;
+import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.session.Engine;
 import dev.isochrone.sql.store.MemoryStore;
+import java.util.Collections;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
@@ -90,6 +95,28 @@ class RowWriterTest {
     store.interleave(() -> second.run("DROP TABLE IF EXISTS other; CREATE TABLE other ()"));
 
     assertThat(first.stateOf(statement)).isEqualTo(state);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"CREATE TABLE other (), 23503", "ALTER TABLE c ADD n int, 40001"})
+  void insert_planOlderThanTheSchema_neverSkipsAConstraint(String definition, String state) {
+    first.run("CREATE TABLE p (id int PRIMARY KEY); CREATE TABLE c (p int REFERENCES p)");
+    Table planned = Schema.of(store.tables()).table(TableName.parse("c")).orElseThrow();
+    second.run(definition);
+    RowWriter writer =
+        new RowWriter(
+            engine.library(),
+            engine.context(store, SessionTransaction.beginOwn(store, WriteConcern.HOME, () -> {})));
+
+    SqlException error =
+        catchThrowableOfType(
+            SqlException.class,
+            () -> {
+              writer.insert(planned, Collections.singletonList(new Object[] {1L}));
+              writer.finish();
+            });
+
+    assertThat(error.state().code()).isEqualTo(state);
   }
 
   @Test
