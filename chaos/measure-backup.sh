@@ -19,7 +19,7 @@ trap '"$isochrone" local down --dir "$dir/cluster" >/dev/null' EXIT
 . "$dir/cluster/env"
 
 measure() {
-  ISOCHRONE_JAVA_OPTS="${ISOCHRONE_JAVA_OPTS:-} $options" /usr/bin/time -f "$1: %e s, peak memory %M KiB" "$isochrone" "$@" >>"$dir/log"
+  /usr/bin/time -f "$1: %e s, peak memory %M KiB" "$isochrone" "$@" >>"$dir/log"
 }
 
 {
@@ -29,7 +29,8 @@ measure() {
   "$isochrone" table create first --key id --pinned eu-west
 } >"$dir/log"
 
-options='' measure import first "$dir/rows.csv"
-options=-Xmx256m measure backup run --to "$dir/backup" --key "file:$dir/key" --once
+measure import first "$dir/rows.csv"
+export ISOCHRONE_JAVA_OPTS="${ISOCHRONE_JAVA_OPTS:-} -Xmx256m"
+measure backup run --to "$dir/backup" --key "file:$dir/key" --once
 "$isochrone" table drop first --yes --purge >>"$dir/log"
-options=-Xmx256m measure restore --from "$dir/backup" --key "file:$dir/key"
+measure restore --from "$dir/backup" --key "file:$dir/key"
