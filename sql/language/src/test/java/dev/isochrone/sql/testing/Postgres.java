@@ -67,6 +67,10 @@ public final class Postgres implements AutoCloseable {
         """
             .formatted(port));
     run(directory, "pg_ctl", "start", "--log=" + directory.resolve("server.log"));
+    // The server is a daemon, and would outlive a test that is stopped.
+    long pid = Long.parseLong(Files.readAllLines(directory.resolve("postmaster.pid")).get(0));
+    ProcessHandle.of(pid)
+        .ifPresent(server -> Runtime.getRuntime().addShutdownHook(new Thread(server::destroy)));
     return new Postgres(
         "jdbc:postgresql://127.0.0.1:" + port + "/postgres?user=postgres", Optional.of(directory));
   }

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /** Counts how our answers compare with PostgreSQL's, and keeps the shortest examples. */
@@ -13,6 +15,7 @@ final class Tally {
 
   private final List<String> refusals = new ArrayList<>();
   private final List<String> differences = new ArrayList<>();
+  private final Set<String> reasons = new TreeSet<>();
   private int same;
   private int sameErrors;
 
@@ -22,6 +25,7 @@ final class Tally {
       sameErrors += ours.isError() ? 1 : 0;
     } else if (ours.isRefusal()) {
       refusals.add(sql + "\n  " + ours);
+      reasons.add(ours.message().lines().findFirst().orElseThrow());
     } else {
       differences.add("%s\n  postgres: %s\n  ours:     %s".formatted(sql, postgres, ours));
     }
@@ -32,11 +36,12 @@ final class Tally {
   }
 
   /**
-   * Prints the counts and refusals. Fails on any difference, and if more than the given share was
-   * refused.
+   * Prints the counts and the reasons of refusals. Fails on any difference, and if more than the
+   * given share was refused.
    */
   void check(double refusedShareMax) {
-    System.out.println(this + shortest(refusals));
+    System.out.println(this);
+    reasons.forEach(System.out::println);
     assertThat(same).isPositive();
     assertThat(differences).withFailMessage(() -> this + shortest(differences)).isEmpty();
     assertThat(refusals)
