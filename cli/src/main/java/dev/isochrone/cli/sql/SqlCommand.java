@@ -67,6 +67,12 @@ public final class SqlCommand extends PrintingCommand {
       description = "A file with statements, in UTF-8.")
   private Optional<Path> file = Optional.empty();
 
+  @Option(
+      names = "--timeout",
+      paramLabel = "SECONDS",
+      description = "Cancel a statement that takes longer (default: no limit).")
+  private int timeoutSeconds;
+
   @Parameters(paramLabel = "STATEMENTS", description = "Statements, separated by semicolons.")
   private List<String> arguments = List.of();
 
@@ -101,6 +107,7 @@ public final class SqlCommand extends PrintingCommand {
     Properties properties = new Properties();
     properties.setProperty("ApplicationName", "isochrone sql");
     properties.setProperty("preferQueryMode", "simple");
+    properties.setProperty("options", "-c statement_timeout=" + timeoutSeconds + "s");
     properties.setProperty("gssEncMode", "disable");
     properties.setProperty("sslmode", "disable");
     properties.setProperty("user", config.tls().isPresent() ? "cert:" : "isochrone");

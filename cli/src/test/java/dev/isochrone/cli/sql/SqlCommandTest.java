@@ -77,6 +77,13 @@ class SqlCommandTest {
   }
 
   @Test
+  void sql_withATimeout_passesItToTheServer() {
+    try (TestServer server = TestServer.start()) {
+      assertThat(sql(server, "--timeout", "120", "SHOW statement_timeout").out()).contains("2min");
+    }
+  }
+
+  @Test
   void sql_withoutAServer_saysToTryLater() {
     assertThat(
             Command.at(
