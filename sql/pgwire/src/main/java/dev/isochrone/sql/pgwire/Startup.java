@@ -4,7 +4,11 @@ import com.google.common.base.Splitter;
 import dev.isochrone.sql.error.SqlState;
 import java.io.ByteArrayInputStream;
 import java.io.DataInputStream;
+import java.io.FilterInputStream;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.InterruptedIOException;
+import java.io.SequenceInputStream;
 import java.io.UncheckedIOException;
 import java.net.Socket;
 import java.nio.ByteBuffer;
@@ -121,11 +125,14 @@ final class Startup {
   }
 
   private void beginTls(byte[] consumed) throws IOException {
+    InputStream records =
+        new SequenceInputStream(
+            new ByteArrayInputStream(consumed), new EndAsInterruption(socket.getInputStream()));
     SSLSocket secure =
         (SSLSocket)
             tls.orElseThrow()
                 .getSocketFactory()
-                .createSocket(socket, new ByteArrayInputStream(consumed), /* autoClose= */ true);
+                .createSocket(socket, records, /* autoClose= */ true);
     SSLParameters parameters = secure.getSSLParameters();
     parameters.setProtocols(new String[] {"TLSv1.3"});
     parameters.setApplicationProtocols(new String[] {"postgresql"});
@@ -134,6 +141,25 @@ final class Startup {
     secure.startHandshake();
     socket = secure;
     out = new MessageWriter(secure.getOutputStream());
+  }
+
+  /**
+   * The JDK closes both directions of TLS at the end of its input, but not at an interruption. A
+   * server that stops ends the input, and must still tell the client why.
+   */
+  private static final class EndAsInterruption extends FilterInputStream {
+    EndAsInterruption(InputStream in) {
+      super(in);
+    }
+
+    @Override
+    public int read(byte[] buffer, int offset, int length) throws IOException {
+      int count = in.read(buffer, offset, length);
+      if (count < 0) {
+        throw new InterruptedIOException("the input has ended");
+      }
+      return count;
+    }
   }
 
   private Map<String, String> parameters(int version, Message message) {
