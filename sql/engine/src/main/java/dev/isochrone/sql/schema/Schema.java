@@ -269,6 +269,7 @@ public final class Schema {
     return relations(Sequence.class).stream()
         .filter(
             each -> each.definition().owner().filter(by -> by.table() == table.id()).isPresent())
+        .filter(any -> !table.object().isCopy()) // A restored copy has the id of its original.
         .toList();
   }
 
