@@ -97,7 +97,7 @@ public final class SqlCommand extends PrintingCommand {
       return ExitCode.DONE;
     } catch (SQLException e) {
       String state = Objects.requireNonNullElse(e.getSQLState(), "XX000");
-      err().println(e.getMessage());
+      report(e);
       err().println("  SQLSTATE: " + state);
       return exitCode(state);
     }
@@ -159,13 +159,18 @@ public final class SqlCommand extends PrintingCommand {
       for (SQLWarning notice = statement.getWarnings();
           notice != null;
           notice = notice.getNextWarning()) {
-        err().println(notice.getMessage());
+        report(notice);
       }
       output.print(
           hasRows
               ? ResultOutput.of(statement.getResultSet())
               : ResultOutput.of(statement.getLargeUpdateCount()));
     }
+  }
+
+  /** The driver puts detail, hint and position on lines of their own. */
+  private void report(SQLException message) {
+    String.valueOf(message.getMessage()).lines().forEach(err()::println);
   }
 
   private static long copyIn(CopyIn copy, Script data) throws IOException, SQLException {

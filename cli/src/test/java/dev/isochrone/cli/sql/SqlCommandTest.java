@@ -56,7 +56,7 @@ class SqlCommandTest {
           sql(server, "-f", Files.writeString(dir.resolve("a.sql"), script).toString());
 
       assertThat(command.out()).isEqualTo("done\ndone: 2 rows\nk  s\n1  a;'\n2\n(2 rows)\n1,t\n");
-      assertThat(command.err()).contains("duplicate key", "23505");
+      assertThat(command.err()).contains("duplicate key", "\n  Detail: ", "23505");
       assertThat(command.code()).isEqualTo(2);
       assertThat(sql(server, "DELETE FROM t").out()).isEqualTo("done: 2 rows\n");
     }
