@@ -79,6 +79,7 @@
     <awaitility.version>4.3.0</awaitility.version>
     <aws-sdk.version>2.59.7</aws-sdk.version>
     <caffeine.version>3.3.1</caffeine.version>
+    <checker-qual.version>3.55.1</checker-qual.version>
     <commons-compress.version>1.28.0</commons-compress.version>
     <!-- The last Error Prone compiled for 17; its annotations go with Guava's need. -->
     <error-prone.version>2.42.0</error-prone.version>
@@ -289,6 +290,11 @@
         <groupId>org.postgresql</groupId>
         <artifactId>postgresql</artifactId>
         <version>${pgjdbc.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.checkerframework</groupId>
+        <artifactId>checker-qual</artifactId>
+        <version>${checker-qual.version}</version>
       </dependency>
       <dependency>
         <groupId>io.grpc</groupId>
