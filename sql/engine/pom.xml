@@ -28,11 +28,6 @@
       <type>test-jar</type>
     </dependency>
     <dependency>
-      <groupId>dev.isochrone</groupId>
-      <artifactId>isochrone-data-model</artifactId>
-      <type>test-jar</type>
-    </dependency>
-    <dependency>
       <groupId>org.awaitility</groupId>
       <artifactId>awaitility</artifactId>
       <scope>test</scope>

@@ -4,7 +4,6 @@ import static dev.isochrone.chaos.upgrade.ReleasedApiClient.HOMED;
 import static dev.isochrone.chaos.upgrade.ReleasedApiClient.MULTI_MASTER;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.common.collect.Iterables;
 import dev.isochrone.server.encryption.WrappingKeys;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -33,7 +32,7 @@ class ReleasedDataTest {
 
   @Test
   void start_afterStopAndKillOfLatestRelease_hasAllRowsWithTheirVersions() throws Exception {
-    startAfterStopAndKill(Iterables.getLast(Release.versions()));
+    startAfterStopAndKill(Release.versions().get(Release.versions().size() - 1));
   }
 
   @Tag("full")

@@ -2,7 +2,6 @@ package dev.isochrone.sql.schema;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.isochrone.model.GoldenFile;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.bytes.ByteReader;
 import dev.isochrone.model.bytes.Bytes;
@@ -18,6 +17,10 @@ import dev.isochrone.sql.store.StoredTables;
 import dev.isochrone.sql.syntax.Constraint.Action;
 import dev.isochrone.sql.type.Type;
 import dev.isochrone.sql.type.Types;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -85,8 +88,10 @@ class DefinitionCodecTest {
           .toList();
 
   @Test
-  void codec_eachKind_matchesTheGoldenFile() throws FormatException {
-    ByteReader golden = new ByteReader(GoldenFile.named("sql-definitions.hex").content());
+  void codec_eachKind_matchesTheGoldenFile() throws FormatException, IOException {
+    String text = Files.readString(Path.of("src/test/resources/golden/sql-definitions.hex"));
+    ByteReader golden =
+        new ByteReader(Bytes.wrap(HexFormat.of().parseHex(text.replaceAll("#.*|\\s", ""))));
     for (ObjectDefinition definition : ALL) {
       Bytes bytes = golden.bytes();
       assertThat(DefinitionCodec.encode(definition, type -> 6).toHex()).isEqualTo(bytes.toHex());
