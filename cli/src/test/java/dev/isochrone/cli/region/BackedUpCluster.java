@@ -14,6 +14,7 @@ import dev.isochrone.client.RowScan;
 import dev.isochrone.client.ScanOptions;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.hlc.PhysicalClock;
+import dev.isochrone.model.backup.Coverage;
 import dev.isochrone.model.document.Document;
 import dev.isochrone.model.key.KeyText;
 import dev.isochrone.model.refusal.RefusedException;
@@ -113,6 +114,16 @@ final class BackedUpCluster implements AutoCloseable {
       }
     }
     return rows;
+  }
+
+  /** Waits until the only backup has all acknowledged writes. */
+  void awaitCovered() {
+    HlcTimestamp now = now();
+    eventually(
+        () ->
+            assertThat(client.backups().readState(Coverage.ALL, Coverage::of))
+                .singleElement()
+                .matches(backup -> backup.upTo().isAfter(now)));
   }
 
   /** A moment after all acknowledged writes, and before all later ones. */

@@ -43,6 +43,13 @@ final class Killable implements AutoCloseable {
     return process.exitValue();
   }
 
+  /** Lets writes fail beyond this size of a file, as on a full disk; -1 ends that. */
+  void limitFiles(int bytesMax) throws InterruptedException, IOException {
+    var prlimit =
+        new ProcessBuilder("prlimit", "--pid=" + process.pid(), "--fsize=" + bytesMax + ":");
+    assertThat(prlimit.start().waitFor()).isZero();
+  }
+
   void kill() {
     process.destroyForcibly().onExit().join();
   }

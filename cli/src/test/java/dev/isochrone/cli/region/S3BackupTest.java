@@ -6,9 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.isochrone.cli.command.ExitCode;
-import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.local.FreePorts;
-import dev.isochrone.model.backup.Coverage;
 import dev.isochrone.testing.InstalledTools;
 import java.io.IOException;
 import java.net.URI;
@@ -51,12 +49,12 @@ class S3BackupTest {
       assertSucceeds(cluster.start(backUp + " --once", CREDENTIALS));
       try (Killable first = cluster.start(backUp, CREDENTIALS)) {
         done(cluster.run("put notes 2 {}"));
-        awaitCovered(cluster);
+        cluster.awaitCovered();
         store.kill();
         done(cluster.run("put notes 3 {}"));
         eventually(() -> assertThat(first.output()).contains("waiting: s3://backups/of/test/"));
         store.start();
-        awaitCovered(cluster);
+        cluster.awaitCovered();
         try (Killable second = cluster.start(backUp, CREDENTIALS)) {
           assertThat(first.await()).isEqualTo(ExitCode.INPUT.number());
           assertThat(second.output())
@@ -77,15 +75,6 @@ class S3BackupTest {
     try (command) {
       assertThat(command.await()).as("%s", command.output()).isZero();
     }
-  }
-
-  private static void awaitCovered(BackedUpCluster cluster) {
-    HlcTimestamp now = cluster.now();
-    eventually(
-        () ->
-            assertThat(cluster.client.backups().readState(Coverage.ALL, Coverage::of))
-                .singleElement()
-                .matches(backup -> backup.upTo().isAfter(now)));
   }
 
   private static void createBucket(int port) {

@@ -4,6 +4,7 @@ import dev.isochrone.server.disk.DurableFile;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -29,6 +30,10 @@ record DirectoryStore(Path root) implements ObjectStore {
       Files.createLink(file, part);
     } catch (FileAlreadyExistsException e) {
       return false;
+    } catch (FileSystemException e) {
+      throw e;
+    } catch (IOException e) { // The error of a full disk names no file.
+      throw new IOException(file + ": " + e.getMessage(), e);
     } finally {
       Files.deleteIfExists(part);
     }
