@@ -41,11 +41,11 @@ done
 _JAVA_OPTIONS='-XX:TieredStopAtLevel=4 -Xmx1g -Xmn256m' "$isochrone" local up --dir cluster --regions eu-west --zones 3 >>log 2>&1
 # shellcheck source=/dev/null
 . cluster/env
-declare -A ports=([postgres]=15431 [isochrone]=$PGPORT)
+declare -A servers=([postgres]="host=127.0.0.1 port=15431 user=postgres dbname=postgres" [isochrone]="host=$PGHOST")
 
 # bench SERVER OPTION...
 bench() {
-  pgbench -h 127.0.0.1 -p "${ports[$1]}" -U postgres "${@:2}" postgres 2>&1 | tee -a log
+  pgbench "${@:2}" "${servers[$1]}" 2>&1 | tee -a log
 }
 rate() {
   bench "$@" -n -M prepared -j 2 | awk '/^tps/ { tps = $3 } /^number of failed/ { failed = $5 } END { printf "%.0f/s, %s failed", tps, failed }'

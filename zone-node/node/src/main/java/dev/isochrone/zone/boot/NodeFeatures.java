@@ -97,8 +97,7 @@ final class NodeFeatures {
     ExecutorService historyReads = HistoryFeature.newThreads(localNode.node());
     Gateway gateway = gateway(node, localNode, replicas, historyReads);
     var comparisons = new ComparisonFeature(node, localNode, gateway, replicas, replicas::links);
-    var scanContext = new ScanManager.Context(localNode, gateway, replicas, node.ticker());
-    ScanManager scans = new ScanManager(scanContext, ScanLimits.DEFAULT);
+    ScanManager scans = scans(localNode, gateway, replicas);
     long scanBytes = node.config().memory().scanBytes();
     var transactions = new TransactionsFeature(node, localNode, gateway, replicas);
     var stores =
@@ -145,9 +144,7 @@ final class NodeFeatures {
             new ConflictsService(conflicts, scans, requestIds, gateway.redirects()),
             new HistoryFeature(gateway, replicas::all, historyReads, requestIds),
             feeds,
-            new ErasureFeature(
-                node,
-                new RowEraser(gateway, replicas, node.clock(), new HistoryThreads(historyReads))),
+            erasure(gateway, replicas, historyReads),
             new MembershipFeature(node, security.audit()),
             new ClusterService(view, requestIds),
             new TablesFeature(node),
@@ -185,6 +182,16 @@ final class NodeFeatures {
         node.random(),
         memory,
         historyReads);
+  }
+
+  private ScanManager scans(LocalNode local, Gateway gateway, ReplicaManager replicas) {
+    var context = new ScanManager.Context(local, gateway, replicas, node.ticker());
+    return new ScanManager(context, ScanLimits.DEFAULT);
+  }
+
+  private ErasureFeature erasure(Gateway gateway, ReplicaManager replicas, Executor historyReads) {
+    var eraser = new RowEraser(gateway, replicas, node.clock(), new HistoryThreads(historyReads));
+    return new ErasureFeature(node, eraser);
   }
 
   private ConflictSettler conflictSettler(
