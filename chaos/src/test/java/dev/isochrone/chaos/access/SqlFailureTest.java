@@ -3,10 +3,10 @@ package dev.isochrone.chaos.access;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.isochrone.local.InProcessClusterConfig.RegionSettings;
 import dev.isochrone.local.FreePorts;
 import dev.isochrone.local.InProcessCluster;
 import dev.isochrone.local.InProcessClusterConfig;
+import dev.isochrone.local.InProcessClusterConfig.RegionSettings;
 import dev.isochrone.model.NodeId;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.Zone;

@@ -1,6 +1,5 @@
 package dev.isochrone.sql.catalog;
 
-
 import com.google.common.collect.ImmutableMap;
 import dev.isochrone.sql.function.Routines;
 import dev.isochrone.sql.plan.Context;

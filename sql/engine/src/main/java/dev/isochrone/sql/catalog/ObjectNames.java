@@ -1,6 +1,5 @@
 package dev.isochrone.sql.catalog;
 
-
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.schema.Relation;

@@ -1,6 +1,5 @@
 package dev.isochrone.sql.catalog;
 
-
 import dev.isochrone.sql.schema.Column;
 import dev.isochrone.sql.schema.Index;
 import dev.isochrone.sql.schema.Part;

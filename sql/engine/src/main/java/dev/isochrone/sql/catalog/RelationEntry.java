@@ -1,6 +1,5 @@
 package dev.isochrone.sql.catalog;
 
-
 import com.google.common.collect.ImmutableList;
 import dev.isochrone.sql.schema.Column;
 import dev.isochrone.sql.schema.Index;

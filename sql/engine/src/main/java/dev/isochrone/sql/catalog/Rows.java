@@ -1,6 +1,5 @@
 package dev.isochrone.sql.catalog;
 
-
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import dev.isochrone.sql.type.SqlArray;
 import dev.isochrone.sql.type.Type;

@@ -1,6 +1,5 @@
 package dev.isochrone.sql.catalog;
 
-
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.Maps;
 import dev.isochrone.sql.function.Call;

@@ -1,19 +1,19 @@
 package dev.isochrone.sql.function;
 
-import java.time.ZonedDateTime;
+import com.google.common.base.Ascii;
+import com.google.common.base.Strings;
+import com.google.common.math.LongMath;
+import dev.isochrone.sql.error.SqlException;
+import dev.isochrone.sql.type.Interval;
+import dev.isochrone.sql.type.Times;
+import dev.isochrone.sql.type.Types;
 import java.time.ZoneId;
-import java.time.temporal.JulianFields;
+import java.time.ZonedDateTime;
 import java.time.temporal.IsoFields;
+import java.time.temporal.JulianFields;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
-import com.google.common.base.Strings;
-import com.google.common.base.Ascii;
-import com.google.common.math.LongMath;
-import dev.isochrone.sql.error.SqlException;
-import dev.isochrone.sql.type.Types;
-import dev.isochrone.sql.type.Times;
-import dev.isochrone.sql.type.Interval;
 import org.jspecify.annotations.Nullable;
 
 /** The function {@code to_char} for timestamps and intervals. */
@@ -26,15 +26,21 @@ final class DatePrinter {
 
   static void define(Overloads overloads) {
     for (String type : List.of("timestamp", "timestamptz")) {
-      overloads.scalar("to_char(" + type + ", text) text", call -> {
-        if (!TimeArithmetic.isFinite(call.get(0))) {
-          return null;
-        }
-        ZonedDateTime time = TimeFunctions.zoned(call.get(0), call.environment().timeZone());
-        return print(call.text(1), printer -> printer.ofTimestamp(time, call.type(0).is(Types.TIMESTAMPTZ)));
-      });
+      overloads.scalar(
+          "to_char(" + type + ", text) text",
+          call -> {
+            if (!TimeArithmetic.isFinite(call.get(0))) {
+              return null;
+            }
+            ZonedDateTime time = TimeFunctions.zoned(call.get(0), call.environment().timeZone());
+            return print(
+                call.text(1),
+                printer -> printer.ofTimestamp(time, call.type(0).is(Types.TIMESTAMPTZ)));
+          });
     }
-    overloads.add("to_char(interval, text) text", (Interval span, String template) -> print(template, printer -> printer.ofInterval(span)));
+    overloads.add(
+        "to_char(interval, text) text",
+        (Interval span, String template) -> print(template, printer -> printer.ofInterval(span)));
   }
 
   private static @Nullable String print(String template, Function<DatePrinter, String> pattern) {
@@ -72,7 +78,10 @@ final class DatePrinter {
       case "TZ" -> hasZone ? zoneName(time.getZone()) : "";
       case "TZH" -> offsetSign + pad(offsetMinutes / 60, 2);
       case "TZM" -> pad(offsetMinutes % 60, 2);
-      case "OF" -> offsetSign + pad(offsetMinutes / 60, item.isMarked() ? 0 : 2) + (offset % 3600 == 0 ? "" : ":" + pad(offsetMinutes % 60, 2));
+      case "OF" ->
+          offsetSign
+              + pad(offsetMinutes / 60, item.isMarked() ? 0 : 2)
+              + (offset % 3600 == 0 ? "" : ":" + pad(offsetMinutes % 60, 2));
       default -> ofClock(Times.toMicros(time.toLocalTime()));
     };
   }
@@ -100,7 +109,8 @@ final class DatePrinter {
       case "SSSS", "SSSSS" -> number(micros / Times.SECOND, 1);
       case "MS" -> fraction(micros, 3);
       case "US" -> fraction(micros, 6);
-      case "FF1", "FF2", "FF3", "FF4", "FF5", "FF6" -> fraction(micros, item.pattern().charAt(2) - '0');
+      case "FF1", "FF2", "FF3", "FF4", "FF5", "FF6" ->
+          fraction(micros, item.pattern().charAt(2) - '0');
       case "FX" -> "";
       default -> throw DateTemplate.notSupported(item);
     };
@@ -126,7 +136,8 @@ final class DatePrinter {
     }
     long lastTwo = Math.abs(Long.parseLong(digits)) % 100;
     int last = (int) (lastTwo % 10);
-    String suffix = lastTwo / 10 == 1 || last > 3 ? "th" : List.of("th", "st", "nd", "rd").get(last);
+    String suffix =
+        lastTwo / 10 == 1 || last > 3 ? "th" : List.of("th", "st", "nd", "rd").get(last);
     return digits + (item.suffix().equals("TH") ? Ascii.toUpperCase(suffix) : suffix);
   }
 
@@ -138,7 +149,8 @@ final class DatePrinter {
   }
 
   private String marker(String letters) {
-    return inCaseOfPattern(item.pattern().contains(".") ? letters.charAt(0) + "." + letters.charAt(1) + "." : letters);
+    return inCaseOfPattern(
+        item.pattern().contains(".") ? letters.charAt(0) + "." + letters.charAt(1) + "." : letters);
   }
 
   /** The JDK lacks the abbreviations of the time zone database. */

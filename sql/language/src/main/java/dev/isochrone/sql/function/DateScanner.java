@@ -1,36 +1,52 @@
 package dev.isochrone.sql.function;
 
-import java.time.Month;
-import java.time.DayOfWeek;
-import java.time.DateTimeException;
-import java.time.LocalDate;
-import java.time.LocalDateTime;
-import java.time.ZoneId;
-import java.util.regex.Pattern;
-import java.util.regex.Matcher;
-import java.util.List;
-import java.util.Map;
-import java.util.Set;
-import java.util.EnumMap;
-import java.util.Arrays;
 import com.google.common.base.CharMatcher;
 import com.google.common.math.LongMath;
 import com.google.common.primitives.Ints;
-import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.error.SqlException;
+import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.type.Times;
 import dev.isochrone.sql.type.Zones;
+import java.time.DateTimeException;
+import java.time.DayOfWeek;
+import java.time.LocalDate;
+import java.time.LocalDateTime;
+import java.time.Month;
+import java.time.ZoneId;
+import java.util.Arrays;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * The functions {@code to_date} and {@code to_timestamp} with a template. They are as lenient as
  * PostgreSQL's: spaces are skipped, any separator matches any other, and the input may end early.
  */
 final class DateScanner {
-  private enum Field { YEAR, IS_BC, MONTH, DAY, WEEKDAY, HOUR, IS_PM, MINUTE, SECOND, MILLIS, MICROS, ZONE_HOUR, ZONE_MINUTE }
+  private enum Field {
+    YEAR,
+    IS_BC,
+    MONTH,
+    DAY,
+    WEEKDAY,
+    HOUR,
+    IS_PM,
+    MINUTE,
+    SECOND,
+    MILLIS,
+    MICROS,
+    ZONE_HOUR,
+    ZONE_MINUTE
+  }
 
   private static final Pattern INTEGER = Pattern.compile("[+-]?[0-9]+");
   private static final Pattern WORD_PATTERN = Pattern.compile("MON.*|DAY|DY|[ABP].*|TZH");
-  private static final CharMatcher SEPARATOR = CharMatcher.inRange(' ', '~').and(CharMatcher.forPredicate(Character::isLetterOrDigit).negate());
+  private static final CharMatcher SEPARATOR =
+      CharMatcher.inRange(' ', '~')
+          .and(CharMatcher.forPredicate(Character::isLetterOrDigit).negate());
 
   private final String text;
   private final Map<Field, Integer> fields = new EnumMap<>(Field.class);
@@ -54,7 +70,12 @@ final class DateScanner {
         skipLiteral(item);
       } else {
         boolean isLast = i + 1 == items.size();
-        read(item, !isLast && !item.isMarked() && item.suffix().isEmpty() && startsWithDigit(items.get(i + 1)));
+        read(
+            item,
+            !isLast
+                && !item.isMarked()
+                && item.suffix().isEmpty()
+                && startsWithDigit(items.get(i + 1)));
         surplus = 0;
         skipSpaces();
       }
@@ -62,15 +83,22 @@ final class DateScanner {
   }
 
   static void define(Overloads overloads) {
-    overloads.add("to_date(text, text) date", (String text, String template) -> new DateScanner(text, template).timestamp().toLocalDate());
-    overloads.scalar("to_timestamp(text, text) timestamptz", call -> {
-      DateScanner scanner = new DateScanner(call.text(0), call.text(1));
-      return Times.toInstant(scanner.timestamp(), scanner.zone(call.environment().timeZone()));
-    });
+    overloads.add(
+        "to_date(text, text) date",
+        (String text, String template) ->
+            new DateScanner(text, template).timestamp().toLocalDate());
+    overloads.scalar(
+        "to_timestamp(text, text) timestamptz",
+        call -> {
+          DateScanner scanner = new DateScanner(call.text(0), call.text(1));
+          return Times.toInstant(scanner.timestamp(), scanner.zone(call.environment().timeZone()));
+        });
   }
 
   private static boolean startsWithDigit(DateTemplate.Item item) {
-    return item.pattern().isEmpty() ? INTEGER.matcher(item.text()).matches() : !WORD_PATTERN.matcher(item.pattern()).matches();
+    return item.pattern().isEmpty()
+        ? INTEGER.matcher(item.text()).matches()
+        : !WORD_PATTERN.matcher(item.pattern()).matches();
   }
 
   private void skipSpaces() {
@@ -134,7 +162,10 @@ final class DateScanner {
   }
 
   private int number(int width, boolean isFixed) {
-    Matcher matcher = INTEGER.matcher(text).region(at, isFixed ? Math.min(text.length(), at + width) : text.length());
+    Matcher matcher =
+        INTEGER
+            .matcher(text)
+            .region(at, isFixed ? Math.min(text.length(), at + width) : text.length());
     if (!matcher.lookingAt() || (isFixed && matcher.end() < at + width)) {
       throw invalid();
     }
@@ -154,7 +185,9 @@ final class DateScanner {
 
   private static List<String> names(Enum<?>[] values, DateTemplate.Item item) {
     boolean isShort = item.pattern().equals("MON") || item.pattern().equals("DY");
-    return Arrays.stream(values).map(value -> isShort ? value.name().substring(0, 3) : value.name()).toList();
+    return Arrays.stream(values)
+        .map(value -> isShort ? value.name().substring(0, 3) : value.name())
+        .toList();
   }
 
   private int word(List<String> words) {
@@ -178,7 +211,8 @@ final class DateScanner {
     long year = get(Field.IS_BC) == 1 ? -(long) get(Field.YEAR) : get(Field.YEAR);
     int month = get(Field.MONTH);
     int day = get(Field.DAY);
-    LocalDate date = TimeFunctions.date(year < 0 ? year + 1 : year, month == 0 ? 1 : month, day == 0 ? 1 : day);
+    LocalDate date =
+        TimeFunctions.date(year < 0 ? year + 1 : year, month == 0 ? 1 : month, day == 0 ? 1 : day);
     int nanos = Ints.saturatedCast(get(Field.MILLIS) * 1_000_000L + get(Field.MICROS) * 1000L);
     try {
       return date.atTime(hour, get(Field.MINUTE), get(Field.SECOND), nanos);
@@ -188,7 +222,9 @@ final class DateScanner {
   }
 
   private ZoneId zone(ZoneId otherwise) {
-    return zoneSign == 0 ? otherwise : Zones.displacement(zoneSign, get(Field.ZONE_HOUR), get(Field.ZONE_MINUTE), 0);
+    return zoneSign == 0
+        ? otherwise
+        : Zones.displacement(zoneSign, get(Field.ZONE_HOUR), get(Field.ZONE_MINUTE), 0);
   }
 
   /** As in PostgreSQL, a field that is 0 counts as missing. */
@@ -208,6 +244,7 @@ final class DateScanner {
   }
 
   private SqlException outOfRange() {
-    return SqlState.DATETIME_FIELD_OVERFLOW.error("date/time field value out of range: \"%s\"", text);
+    return SqlState.DATETIME_FIELD_OVERFLOW.error(
+        "date/time field value out of range: \"%s\"", text);
   }
 }

@@ -1,14 +1,13 @@
 package dev.isochrone.sql.function;
 
-import java.time.Month;
-import java.util.regex.Pattern;
-import java.util.regex.Matcher;
-import java.util.List;
-import java.util.ArrayList;
-import com.google.common.base.Strings;
 import com.google.common.base.Ascii;
-import dev.isochrone.sql.error.SqlState;
+import com.google.common.base.Strings;
 import dev.isochrone.sql.error.SqlException;
+import dev.isochrone.sql.error.SqlState;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** Splits a template of {@code to_char} or {@code to_timestamp}, such as {@code FMDDth Mon}. */
 final class DateTemplate {
@@ -21,7 +20,12 @@ final class DateTemplate {
           + "|Y,YYY|YYYY|YYY|YY|Y";
 
   private static final Pattern ITEM =
-      Pattern.compile("(?<prefix>FM|fm|TM|tm)?(?:(?<pattern>Day|Dy|Month|Mon|" + PATTERNS + "|" + Ascii.toLowerCase(PATTERNS) + ")(?<suffix>TH|th|SP)?)?");
+      Pattern.compile(
+          "(?<prefix>FM|fm|TM|tm)?(?:(?<pattern>Day|Dy|Month|Mon|"
+              + PATTERNS
+              + "|"
+              + Ascii.toLowerCase(PATTERNS)
+              + ")(?<suffix>TH|th|SP)?)?");
 
   /**
    * A pattern or one literal character.
@@ -37,7 +41,8 @@ final class DateTemplate {
 
   static List<Item> parse(String template) {
     if (template.length() > LENGTH_MAX) {
-      throw SqlState.PROGRAM_LIMIT_EXCEEDED.error("a template has at most %s characters", LENGTH_MAX);
+      throw SqlState.PROGRAM_LIMIT_EXCEEDED.error(
+          "a template has at most %s characters", LENGTH_MAX);
     }
     List<Item> items = new ArrayList<>();
     Matcher matcher = ITEM.matcher(template);
@@ -53,7 +58,8 @@ final class DateTemplate {
         isQuoted = !isQuoted;
         at++;
       } else {
-        boolean isEscape = template.startsWith(isQuoted ? "\\" : "\\\"", at) && at + 1 < template.length();
+        boolean isEscape =
+            template.startsWith(isQuoted ? "\\" : "\\\"", at) && at + 1 < template.length();
         String literal = Character.toString(template.codePointAt(isEscape ? ++at : at));
         items.add(new Item("", literal, /* isMarked= */ isQuoted, ""));
         at += literal.length();

@@ -1,12 +1,12 @@
 package dev.isochrone.sql.function;
 
+import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.type.Environment;
+import dev.isochrone.sql.type.Numerics;
+import dev.isochrone.sql.type.Types;
 import java.util.List;
 import java.util.UUID;
 import java.util.function.DoubleUnaryOperator;
-import dev.isochrone.sql.error.SqlState;
-import dev.isochrone.sql.type.Types;
-import dev.isochrone.sql.type.Numerics;
-import dev.isochrone.sql.type.Environment;
 
 /** Arithmetic and mathematical functions of floating-point numbers, and random values. */
 final class FloatFunctions {
@@ -17,9 +17,12 @@ final class FloatFunctions {
   static void define(Overloads overloads) {
     for (String symbol : List.of("+", "-", "*", "/")) {
       char operator = symbol.charAt(0);
-      overloads.add(symbol + "(float4, float4) float4", (Float a, Float b) -> calculate(a, operator, b));
+      overloads.add(
+          symbol + "(float4, float4) float4", (Float a, Float b) -> calculate(a, operator, b));
       for (String operands : List.of("(float8, float8)", "(float4, float8)", "(float8, float4)")) {
-        overloads.add(symbol + operands + " float8", (Number a, Number b) -> calculate(a.doubleValue(), operator, b.doubleValue()));
+        overloads.add(
+            symbol + operands + " float8",
+            (Number a, Number b) -> calculate(a.doubleValue(), operator, b.doubleValue()));
       }
     }
     overloads.add("+(float4) float4", (Float x) -> x);
@@ -34,8 +37,11 @@ final class FloatFunctions {
     unary(overloads, Math::floor, "floor");
     unary(overloads, x -> x < 0 ? Math.ceil(x) : Math.floor(x), "trunc");
     unary(overloads, x -> x > 0 ? 1 : x < 0 ? -1 : 0, "sign");
-    overloads.scalar("width_bucket(float8, float8, float8, int4) int4", call -> widthBucket(call.get(0), call.get(1), call.get(2), call.integer(3)));
-    overloads.scalar("random() float8 volatile", call -> (call.environment().random() >>> 11) * 0x1p-53);
+    overloads.scalar(
+        "width_bucket(float8, float8, float8, int4) int4",
+        call -> widthBucket(call.get(0), call.get(1), call.get(2), call.integer(3)));
+    overloads.scalar(
+        "random() float8 volatile", call -> (call.environment().random() >>> 11) * 0x1p-53);
     overloads.scalar("gen_random_uuid() uuid volatile", call -> randomUuid(call.environment()));
     definePowers(overloads);
     defineAngles(overloads);
@@ -44,7 +50,10 @@ final class FloatFunctions {
   private static void definePowers(Overloads overloads) {
     unary(overloads, FloatFunctions::sqrt, "sqrt", "|/");
     unary(overloads, Math::cbrt, "cbrt", "||/");
-    unary(overloads, x -> Double.isFinite(x) ? Numerics.checkFloat(Math.exp(x), false, false) : Math.exp(x), "exp");
+    unary(
+        overloads,
+        x -> Double.isFinite(x) ? Numerics.checkFloat(Math.exp(x), false, false) : Math.exp(x),
+        "exp");
     unary(overloads, x -> Math.log(positive(x)), "ln");
     unary(overloads, x -> Math.log10(positive(x)), "log", "log10");
     for (String name : List.of("^", "pow", "power")) {
@@ -104,7 +113,8 @@ final class FloatFunctions {
     if (base == 1 || (base == -1 && Double.isInfinite(exponent))) {
       return 1;
     }
-    MathErrors.checkPower(base, exponent, Double.isNaN(exponent) || exponent == Math.floor(exponent));
+    MathErrors.checkPower(
+        base, exponent, Double.isNaN(exponent) || exponent == Math.floor(exponent));
     boolean isInfinite = Double.isInfinite(base) || Double.isInfinite(exponent);
     return Numerics.checkFloat(Math.pow(base, exponent), isInfinite, isInfinite || base == 0);
   }
@@ -122,7 +132,8 @@ final class FloatFunctions {
   }
 
   private static long widthBucket(double x, double from, double to, long count) {
-    MathErrors.checkBuckets(count, !Double.isNaN(x) && Double.isFinite(from) && Double.isFinite(to) && from != to);
+    MathErrors.checkBuckets(
+        count, !Double.isNaN(x) && Double.isFinite(from) && Double.isFinite(to) && from != to);
     if (from < to ? x < from : x > from) {
       return 0;
     } else if (from < to ? x >= to : x <= to) {
@@ -133,6 +144,7 @@ final class FloatFunctions {
 
   /** A UUID of version 4. */
   private static UUID randomUuid(Environment environment) {
-    return new UUID((environment.random() & ~0xF000L) | 0x4000, (environment.random() >>> 2) | Long.MIN_VALUE);
+    return new UUID(
+        (environment.random() & ~0xF000L) | 0x4000, (environment.random() >>> 2) | Long.MIN_VALUE);
   }
 }

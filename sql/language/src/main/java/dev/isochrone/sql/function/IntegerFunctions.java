@@ -1,12 +1,12 @@
 package dev.isochrone.sql.function;
 
+import dev.isochrone.sql.type.Numerics;
+import dev.isochrone.sql.type.Type;
+import dev.isochrone.sql.type.Types;
 import java.math.BigInteger;
 import java.util.List;
 import java.util.function.LongBinaryOperator;
 import java.util.function.LongUnaryOperator;
-import dev.isochrone.sql.type.Type;
-import dev.isochrone.sql.type.Types;
-import dev.isochrone.sql.type.Numerics;
 
 /** Arithmetic and bit operators of integers. An operand of a smaller type is widened. */
 final class IntegerFunctions {
@@ -43,7 +43,12 @@ final class IntegerFunctions {
     shift(">>", (a, count) -> a >> count);
     if (!type.is(Types.INT2)) {
       binary("gcd", (a, b) -> gcd(a, b).longValueExact());
-      binary("lcm", (a, b) -> a == 0 || b == 0 ? 0 : Math.absExact(Math.multiplyExact(a / gcd(a, b).longValue(), b)));
+      binary(
+          "lcm",
+          (a, b) ->
+              a == 0 || b == 0
+                  ? 0
+                  : Math.absExact(Math.multiplyExact(a / gcd(a, b).longValue(), b)));
     }
   }
 
@@ -53,14 +58,17 @@ final class IntegerFunctions {
   }
 
   private void binary(String name, LongBinaryOperator exact) {
-    overloads.add(name + "(T, T) T".replace("T", type.name()), (Long a, Long b) -> checked(exact, a, b));
+    overloads.add(
+        name + "(T, T) T".replace("T", type.name()), (Long a, Long b) -> checked(exact, a, b));
   }
 
   /** A shift wraps around, and takes its count modulo the width of a register. */
   private void shift(String symbol, LongBinaryOperator shift) {
     int unused = Long.SIZE - Byte.SIZE * type.length();
     int mask = type.is(Types.INT8) ? Long.SIZE - 1 : Integer.SIZE - 1;
-    overloads.add(symbol + "(T, int4) T".replace("T", type.name()), (Long a, Long count) -> shift.applyAsLong(a, count & mask) << unused >> unused);
+    overloads.add(
+        symbol + "(T, int4) T".replace("T", type.name()),
+        (Long a, Long count) -> shift.applyAsLong(a, count & mask) << unused >> unused);
   }
 
   private long checked(LongBinaryOperator exact, long a, long b) {

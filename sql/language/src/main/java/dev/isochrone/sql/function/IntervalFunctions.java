@@ -1,11 +1,11 @@
 package dev.isochrone.sql.function;
 
-import java.math.BigInteger;
-import java.util.List;
-import java.util.Arrays;
-import java.util.function.DoubleUnaryOperator;
-import dev.isochrone.sql.type.Times;
 import dev.isochrone.sql.type.Interval;
+import dev.isochrone.sql.type.Times;
+import java.math.BigInteger;
+import java.util.Arrays;
+import java.util.List;
+import java.util.function.DoubleUnaryOperator;
 
 /** Arithmetic of intervals, and the functions that build and normalize them. */
 final class IntervalFunctions {
@@ -17,16 +17,21 @@ final class IntervalFunctions {
     overloads.add("+(interval, interval) interval", (Interval a, Interval b) -> a.plus(b));
     overloads.add("-(interval, interval) interval", (Interval a, Interval b) -> a.minus(b));
     overloads.add("-(interval) interval", (Interval a) -> a.negate());
-    overloads.add("*(interval, float8) interval", (Interval a, Double factor) -> scale(a, x -> x * factor));
-    overloads.add("*(float8, interval) interval", (Double factor, Interval a) -> scale(a, x -> x * factor));
-    overloads.add("/(interval, float8) interval", (Interval a, Double divisor) -> divide(a, divisor));
+    overloads.add(
+        "*(interval, float8) interval", (Interval a, Double factor) -> scale(a, x -> x * factor));
+    overloads.add(
+        "*(float8, interval) interval", (Double factor, Interval a) -> scale(a, x -> x * factor));
+    overloads.add(
+        "/(interval, float8) interval", (Interval a, Double divisor) -> divide(a, divisor));
     overloads.add("justify_hours(interval) interval", (Interval a) -> justifyHours(a));
     overloads.add("justify_days(interval) interval", (Interval a) -> justifyDays(a));
     overloads.add("justify_interval(interval) interval", (Interval a) -> justify(a));
     overloads.add("isfinite(interval) bool", (Interval a) -> true);
     List<String> parameters = List.of("int4", "int4", "int4", "int4", "int4", "int4", "float8");
     for (int count = 0; count <= parameters.size(); count++) {
-      overloads.scalar("make_interval(" + String.join(", ", parameters.subList(0, count)) + ") interval", IntervalFunctions::make);
+      overloads.scalar(
+          "make_interval(" + String.join(", ", parameters.subList(0, count)) + ") interval",
+          IntervalFunctions::make);
     }
   }
 
@@ -43,7 +48,8 @@ final class IntervalFunctions {
     double days = scale.applyAsDouble(value.days());
     double extraDays = roundToMillionths(months % 1 * Interval.MONTH_DAYS);
     double seconds = roundToMillionths((days % 1 + extraDays - (int) extraDays) * DAY_SECONDS);
-    double micros = scale.applyAsDouble((double) value.micros()) + seconds % DAY_SECONDS * Times.SECOND;
+    double micros =
+        scale.applyAsDouble((double) value.micros()) + seconds % DAY_SECONDS * Times.SECOND;
     return Interval.of(whole(months), whole(days), whole(Math.rint(micros)))
         .plus(new Interval(0, (int) extraDays + (int) (seconds / DAY_SECONDS), 0));
   }
@@ -81,14 +87,18 @@ final class IntervalFunctions {
   private static Interval justify(Interval value) {
     BigInteger[] parts = value.span().divideAndRemainder(BigInteger.valueOf(Times.DAY));
     long days = parts[0].longValue();
-    return Interval.of(days / Interval.MONTH_DAYS, days % Interval.MONTH_DAYS, parts[1].longValue());
+    return Interval.of(
+        days / Interval.MONTH_DAYS, days % Interval.MONTH_DAYS, parts[1].longValue());
   }
 
   private static Interval make(Call call) {
     long[] parts = new long[6];
     Arrays.setAll(parts, i -> i < call.size() ? call.integer(i) : 0);
     double seconds = call.size() > parts.length ? call.<Double>get(parts.length) : 0;
-    return Interval.of(12 * parts[0] + parts[1], 7 * parts[2] + parts[3], parts[4] * Times.HOUR + parts[5] * Times.MINUTE)
+    return Interval.of(
+            12 * parts[0] + parts[1],
+            7 * parts[2] + parts[3],
+            parts[4] * Times.HOUR + parts[5] * Times.MINUTE)
         .plus(new Interval(0, 0, whole(Math.rint(seconds * Times.SECOND))));
   }
 }

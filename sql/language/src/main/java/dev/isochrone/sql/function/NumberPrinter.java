@@ -1,14 +1,14 @@
 package dev.isochrone.sql.function;
 
-import java.math.RoundingMode;
-import java.math.BigDecimal;
-import java.util.regex.Pattern;
-import java.util.regex.Matcher;
-import java.util.List;
-import com.google.common.base.Strings;
 import com.google.common.base.Ascii;
 import com.google.common.base.CharMatcher;
+import com.google.common.base.Strings;
 import dev.isochrone.sql.error.SqlException;
+import java.math.BigDecimal;
+import java.math.RoundingMode;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * The function {@code to_char} for numbers. A template has digits, group separators and a point.
@@ -16,7 +16,8 @@ import dev.isochrone.sql.error.SqlException;
  */
 final class NumberPrinter {
   private static final Pattern TEMPLATE =
-      Pattern.compile("(?i)(?<fm>FM)?(?<prefix>[$€£¥]? ?)(?<sign>S)?(?<whole>[90][90,G ]{0,200})(?<![,G ])(?:[.D](?<fraction>[90]{1,200}))?(?<suffix> ?[%€]?)");
+      Pattern.compile(
+          "(?i)(?<fm>FM)?(?<prefix>[$€£¥]? ?)(?<sign>S)?(?<whole>[90][90,G ]{0,200})(?<![,G ])(?:[.D](?<fraction>[90]{1,200}))?(?<suffix> ?[%€]?)");
 
   private final Matcher template;
   private final String wholePattern;
@@ -35,14 +36,17 @@ final class NumberPrinter {
 
   static void define(Overloads overloads) {
     for (String type : List.of("int4", "int8", "numeric", "float4", "float8")) {
-      overloads.add("to_char(" + type + ", text) text", (Number value, String template) -> new NumberPrinter(template).print(value));
+      overloads.add(
+          "to_char(" + type + ", text) text",
+          (Number value, String template) -> new NumberPrinter(template).print(value));
     }
   }
 
   private String print(Number value) {
     int scale = fractionPattern.length();
     if (value instanceof Long || value instanceof BigDecimal) {
-      BigDecimal exact = value instanceof BigDecimal decimal ? decimal : BigDecimal.valueOf(value.longValue());
+      BigDecimal exact =
+          value instanceof BigDecimal decimal ? decimal : BigDecimal.valueOf(value.longValue());
       BigDecimal rounded = exact.setScale(scale, RoundingMode.HALF_UP);
       return print(rounded.abs().toPlainString(), rounded.signum() < 0);
     }
@@ -74,7 +78,10 @@ final class NumberPrinter {
       whole = "";
     }
     String sign = isNegative ? "-" : template.group("sign") != null ? "+" : isUnpadded ? "" : " ";
-    return template.group("prefix") + layOut(whole, sign) + (scale == 0 ? "" : "." + fraction) + template.group("suffix");
+    return template.group("prefix")
+        + layOut(whole, sign)
+        + (scale == 0 ? "" : "." + fraction)
+        + template.group("suffix");
   }
 
   /** Fills the pattern from the right. The sign stands right before the first digit. */

@@ -1,15 +1,15 @@
 package dev.isochrone.sql.function;
 
+import dev.isochrone.sql.type.Interval;
+import dev.isochrone.sql.type.Numerics;
+import dev.isochrone.sql.type.Types;
 import java.math.BigDecimal;
 import java.util.List;
 import java.util.Objects;
-import java.util.function.Function;
 import java.util.function.BiFunction;
-import java.util.function.UnaryOperator;
 import java.util.function.BinaryOperator;
-import dev.isochrone.sql.type.Types;
-import dev.isochrone.sql.type.Numerics;
-import dev.isochrone.sql.type.Interval;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** The aggregates for sums, averages, variances and standard deviations. */
@@ -25,9 +25,19 @@ final class Statistics {
     sum(overloads, "(float8) float8", (Double a, Double b) -> FloatFunctions.calculate(a, '+', b));
     sum(overloads, "(interval) interval", Interval::plus);
     exact(overloads, "sum", List.of("int8", "numeric"), (sum, count) -> Numerics.of(sum));
-    exact(overloads, "avg", EXACT_TYPES, (sum, count) -> NumericFunctions.divide(sum, BigDecimal.valueOf(count)));
+    exact(
+        overloads,
+        "avg",
+        EXACT_TYPES,
+        (sum, count) -> NumericFunctions.divide(sum, BigDecimal.valueOf(count)));
     floats(overloads, "avg", moments -> moments.count == 0 ? null : moments.sum / moments.count);
-    overloads.aggregate("avg(interval) interval", (types, environment) -> new Total<Interval>(value -> (Interval) value, Interval::plus, (sum, count) -> IntervalFunctions.divide(sum, count)));
+    overloads.aggregate(
+        "avg(interval) interval",
+        (types, environment) ->
+            new Total<Interval>(
+                value -> (Interval) value,
+                Interval::plus,
+                (sum, count) -> IntervalFunctions.divide(sum, count)));
     spread(overloads, "var_pop", "stddev_pop", 0);
     spread(overloads, "var_samp", "stddev_samp", 1);
     spread(overloads, "variance", "stddev", 1);
@@ -35,28 +45,49 @@ final class Statistics {
 
   @SuppressWarnings("unchecked") // The signature fixes the class.
   private static <T> void sum(Overloads overloads, String signature, BinaryOperator<T> plus) {
-    overloads.aggregate("sum" + signature, (types, environment) -> new Total<T>(value -> (T) value, plus, (sum, count) -> sum));
+    overloads.aggregate(
+        "sum" + signature,
+        (types, environment) -> new Total<T>(value -> (T) value, plus, (sum, count) -> sum));
   }
 
-  private static void exact(Overloads overloads, String name, List<String> arguments, BiFunction<BigDecimal, Long, Object> finish) {
+  private static void exact(
+      Overloads overloads,
+      String name,
+      List<String> arguments,
+      BiFunction<BigDecimal, Long, Object> finish) {
     for (String type : arguments) {
-      overloads.aggregate(name + "(" + type + ") numeric", (types, environment) -> new Total<>(Statistics::decimal, BigDecimal::add, finish));
+      overloads.aggregate(
+          name + "(" + type + ") numeric",
+          (types, environment) -> new Total<>(Statistics::decimal, BigDecimal::add, finish));
     }
   }
 
-  private static void floats(Overloads overloads, String name, Function<FloatMoments, @Nullable Double> finish) {
+  private static void floats(
+      Overloads overloads, String name, Function<FloatMoments, @Nullable Double> finish) {
     for (String type : List.of("float4", "float8")) {
-      overloads.aggregate(name + "(" + type + ") float8", (types, environment) -> new FloatMoments(finish));
+      overloads.aggregate(
+          name + "(" + type + ") float8", (types, environment) -> new FloatMoments(finish));
     }
   }
 
   /** Defines a variance and its root. A sample loses one degree of freedom. */
   private static void spread(Overloads overloads, String variance, String deviation, int lost) {
-    floats(overloads, variance, moments -> moments.count <= lost ? null : moments.squares / (moments.count - lost));
-    floats(overloads, deviation, moments -> moments.count <= lost ? null : Math.sqrt(moments.squares / (moments.count - lost)));
+    floats(
+        overloads,
+        variance,
+        moments -> moments.count <= lost ? null : moments.squares / (moments.count - lost));
+    floats(
+        overloads,
+        deviation,
+        moments ->
+            moments.count <= lost ? null : Math.sqrt(moments.squares / (moments.count - lost)));
     for (String type : EXACT_TYPES) {
-      overloads.aggregate(variance + "(" + type + ") numeric", (types, environment) -> new ExactMoments(lost, x -> x));
-      overloads.aggregate(deviation + "(" + type + ") numeric", (types, environment) -> new ExactMoments(lost, x -> NumericPowers.sqrt(x, x.scale())));
+      overloads.aggregate(
+          variance + "(" + type + ") numeric",
+          (types, environment) -> new ExactMoments(lost, x -> x));
+      overloads.aggregate(
+          deviation + "(" + type + ") numeric",
+          (types, environment) -> new ExactMoments(lost, x -> NumericPowers.sqrt(x, x.scale())));
     }
   }
 
@@ -128,7 +159,9 @@ final class Statistics {
       BigDecimal n = BigDecimal.valueOf(count);
       BigDecimal numerator = n.multiply(squares).subtract(sum.multiply(sum));
       BigDecimal denominator = n.multiply(BigDecimal.valueOf(count - lost));
-      return numerator.signum() == 0 ? BigDecimal.ZERO : Numerics.of(fromVariance.apply(NumericFunctions.divide(numerator, denominator)));
+      return numerator.signum() == 0
+          ? BigDecimal.ZERO
+          : Numerics.of(fromVariance.apply(NumericFunctions.divide(numerator, denominator)));
     }
   }
 
@@ -152,7 +185,8 @@ final class Statistics {
         squares = Double.NaN;
       } else if (count > 1) {
         double distance = value * count - sum;
-        squares = Numerics.checkFloat(squares + distance * distance / (count * (count - 1)), false, true);
+        squares =
+            Numerics.checkFloat(squares + distance * distance / (count * (count - 1)), false, true);
       }
     }
 

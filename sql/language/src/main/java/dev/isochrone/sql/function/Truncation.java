@@ -1,29 +1,41 @@
 package dev.isochrone.sql.function;
 
+import dev.isochrone.sql.error.SqlException;
+import dev.isochrone.sql.type.Interval;
+import dev.isochrone.sql.type.IntervalUnit;
+import dev.isochrone.sql.type.Times;
+import dev.isochrone.sql.type.Types;
+import dev.isochrone.sql.type.Zones;
 import java.time.DayOfWeek;
+import java.time.Instant;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
-import java.time.Instant;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.time.temporal.ChronoField;
 import java.time.temporal.ChronoUnit;
-import dev.isochrone.sql.error.SqlException;
-import dev.isochrone.sql.type.Types;
-import dev.isochrone.sql.type.Times;
-import dev.isochrone.sql.type.Zones;
-import dev.isochrone.sql.type.Interval;
-import dev.isochrone.sql.type.IntervalUnit;
 
 /** The function {@code date_trunc}. */
 final class Truncation {
   private Truncation() {}
 
   static void define(Overloads overloads) {
-    overloads.scalar("date_trunc(text, interval) interval", call -> truncate(Extraction.unit(call.text(0), Types.INTERVAL), call.get(1)));
-    overloads.add("date_trunc(text, timestamp) timestamp", (String unit, LocalDateTime local) -> Times.toLocal(truncate(unit, Times.toInstant(local, ZoneOffset.UTC), ZoneOffset.UTC), ZoneOffset.UTC));
-    overloads.scalar("date_trunc(text, timestamptz) timestamptz", call -> truncate(call.text(0), call.get(1), call.environment().timeZone()));
-    overloads.add("date_trunc(text, timestamptz, text) timestamptz", (String unit, Instant instant, String zone) -> truncate(unit, instant, Zones.abbreviatedOrNamed(zone)));
+    overloads.scalar(
+        "date_trunc(text, interval) interval",
+        call -> truncate(Extraction.unit(call.text(0), Types.INTERVAL), call.get(1)));
+    overloads.add(
+        "date_trunc(text, timestamp) timestamp",
+        (String unit, LocalDateTime local) ->
+            Times.toLocal(
+                truncate(unit, Times.toInstant(local, ZoneOffset.UTC), ZoneOffset.UTC),
+                ZoneOffset.UTC));
+    overloads.scalar(
+        "date_trunc(text, timestamptz) timestamptz",
+        call -> truncate(call.text(0), call.get(1), call.environment().timeZone()));
+    overloads.add(
+        "date_trunc(text, timestamptz, text) timestamptz",
+        (String unit, Instant instant, String zone) ->
+            truncate(unit, instant, Zones.abbreviatedOrNamed(zone)));
   }
 
   private static Instant truncate(String word, Instant instant, ZoneId zone) {
@@ -35,7 +47,8 @@ final class Truncation {
     long micros = unit.length().micros();
     if (micros != 0) {
       // Within a day the offset stays, even if the clocks were changed.
-      return Times.check(instant.minus(Times.toMicros(local.toLocalTime()) % micros, ChronoUnit.MICROS));
+      return Times.check(
+          instant.minus(Times.toMicros(local.toLocalTime()) % micros, ChronoUnit.MICROS));
     }
     return Times.toInstant(firstDay(unit, local.toLocalDate()).atStartOfDay(), zone);
   }

@@ -38,7 +38,7 @@ public enum IntervalUnit {
   /** Finds the unit for a word in lower case. Only its first ten letters count. */
   public static Optional<IntervalUnit> named(String word) {
     String start = Ascii.truncate(word, 10, "");
- return Arrays.stream(values()).filter(unit -> unit.words.contains(start)).findFirst();
+    return Arrays.stream(values()).filter(unit -> unit.words.contains(start)).findFirst();
   }
 
   /** One of this unit. Exactly one part of it is not zero. */
@@ -51,6 +51,7 @@ public enum IntervalUnit {
     if (months != 0) {
       return new Interval(value.months() / months * months, 0, 0);
     }
-    return new Interval(value.months(), value.days(), micros == 0 ? 0 : value.micros() / micros * micros);
+    return new Interval(
+        value.months(), value.days(), micros == 0 ? 0 : value.micros() / micros * micros);
   }
 }

@@ -37,7 +37,8 @@ public final class Zones {
   private static final Pattern POSIX =
       Pattern.compile("(?:[a-z]*|<[^>]*>)([+-]?)(\\d{1,2})(?::([0-5]?\\d)(?::([0-5]?\\d))?)?");
 
-  private static final Pattern ISO = Pattern.compile("([+-])(\\d{1,9})(?::(\\d{1,9})(?::(\\d{1,9}))?)?");
+  private static final Pattern ISO =
+      Pattern.compile("([+-])(\\d{1,9})(?::(\\d{1,9})(?::(\\d{1,9}))?)?");
 
   private Zones() {}
 
@@ -68,7 +69,8 @@ public final class Zones {
   /** Checks the parts of an offset in a value. */
   public static ZoneId displacement(int sign, long hours, long minutes, long seconds) {
     if (hours < 0 || hours > 15 || minutes < 0 || minutes > 59 || seconds > 59) {
-      throw SqlState.INVALID_TIME_ZONE_DISPLACEMENT_VALUE.error("time zone displacement out of range");
+      throw SqlState.INVALID_TIME_ZONE_DISPLACEMENT_VALUE.error(
+          "time zone displacement out of range");
     }
     return offset(sign * (3600 * hours + 60 * minutes + seconds));
   }

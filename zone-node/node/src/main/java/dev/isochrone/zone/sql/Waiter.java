@@ -25,7 +25,7 @@ public record Waiter(Ticker ticker, Runnable checkCancelled) {
 
   private static final Duration PER_ROW = Duration.ofMillis(2);
 
-private static final long POLL_MILLIS = 20;
+  private static final long POLL_MILLIS = 20;
 
   /** One attempt of a request. */
   @FunctionalInterface
@@ -43,11 +43,11 @@ private static final long POLL_MILLIS = 20;
   }
 
   /** The same for a request that writes so many rows. */
-TimeLimit deadline(long rows) {
-return TimeLimit.in(ATTEMPTS_MAX.plus(PER_ROW.multipliedBy(rows)), ticker);
-}
+  TimeLimit deadline(long rows) {
+    return TimeLimit.in(ATTEMPTS_MAX.plus(PER_ROW.multipliedBy(rows)), ticker);
+  }
 
-public <T> T await(CompletableFuture<T> future) {
+  public <T> T await(CompletableFuture<T> future) {
     while (!isDoneSoon(future)) {
       checkCancelled.run();
     }

@@ -297,11 +297,11 @@ public final class Transaction {
   }
 
   /** The rows that its commit must write or validate. */
-public long rowCount() {
-return Math.max(writes.all().size(), isReadOnly() ? 0 : reads.count());
-}
+  public long rowCount() {
+    return Math.max(writes.all().size(), isReadOnly() ? 0 : reads.count());
+  }
 
-public Region callerRegion() {
+  public Region callerRegion() {
     return statements.caller();
   }
 
