@@ -118,6 +118,7 @@ final class SampleCommands {
           "logout",
           "restore",
           "shell",
+          "sql",
           "table undrop");
 
   private SampleCommands() {}
