@@ -181,15 +181,15 @@ final class RegexFunctions {
     String text = call.text(0);
     Regex.Search search = search(call, flags.replace("g", ""), from);
     StringBuilder out = new StringBuilder();
-    int end = 0;
+    int copied = 0;
     for (int number = 1; (wanted == 0 || number <= wanted) && search.next(); number++) {
       if (number >= wanted) {
         call.environment().checkCancelled();
-        expand(call.text(2), search, out.append(text, end, search.start()));
-        end = search.end();
+        expand(call.text(2), search, out.append(text, copied, search.start()));
+        copied = search.end();
       }
     }
-    return out.append(text, end, text.length()).toString();
+    return out.append(text, copied, text.length()).toString();
   }
 
   private static void expand(String replacement, Regex.Search match, StringBuilder out) {
