@@ -45,6 +45,9 @@ public final class Transactions {
   /** The transactions that a node coordinates at once. */
   public static final int OPEN_MAX = 4_096;
 
+  /** Small transactions always have room. A large one of SQL needs them, as for its sequences. */
+  private static final long SMALL_BYTES_MAX = 8 << 10;
+
   private static final Duration RETRY_AFTER = Duration.ofMillis(100);
 
   /** The network, timers and threads. No future completes exceptionally. */
@@ -106,7 +109,7 @@ public final class Transactions {
    * Starts no threads.
    *
    * @param random supplies the ids of write sessions
-   * @param bytesMax a transaction grows only while all others together use less memory
+   * @param bytesMax a large transaction grows only while all others together use less memory
    */
   public Transactions(
       LocalNode self,
@@ -274,7 +277,7 @@ public final class Transactions {
   }
 
   Optional<Refusal> checkMemory(long own) {
-    return bytes.get() - own < bytesMax
+    return own < SMALL_BYTES_MAX || bytes.get() - own < bytesMax
         ? Optional.empty()
         : Optional.of(
             Refusal.later(
