@@ -185,7 +185,8 @@ final class RegexFunctions {
     for (int number = 1; (wanted == 0 || number <= wanted) && search.next(); number++) {
       if (number >= wanted) {
         call.environment().checkCancelled();
-        expand(call.text(2), search, out.append(text, copied, search.start()));
+        out.append(text, /* start= */ copied, /* end= */ search.start());
+        expand(call.text(2), search, out);
         copied = search.end();
       }
     }
