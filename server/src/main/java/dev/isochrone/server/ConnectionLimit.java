@@ -35,7 +35,7 @@ public final class ConnectionLimit {
   @GuardedBy("this") private final Set<Runnable> silent = new LinkedHashSet<>();
 
   /**
-   * Creates the limit of a port without connections.
+   * Creates the limit of one port, whose count of connections starts at zero.
    *
    * @param port its name in the log and in metrics
    */

@@ -27,7 +27,7 @@ record Setting(String name, String initial, UnaryOperator<String> normalize) {
   /** These last for one transaction, and begin with the value of their {@code default_} setting. */
   static final Set<String> MODES = Set.of(ISOLATION, READ_ONLY, DEFERRABLE);
 
-  /** The client is told their values, and each change. */
+  /** The server reports these settings at the login, and after each change. */
   static final List<String> REPORTED =
       List.of(
           "application_name",

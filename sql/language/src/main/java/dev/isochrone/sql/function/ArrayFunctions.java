@@ -137,7 +137,7 @@ final class ArrayFunctions {
     return element;
   }
 
-  /** Compares with the second argument. NULL finds NULL. */
+  /** Tests whether an element equals the SQL call's second argument. NULL matches NULL. */
   private static Predicate<@Nullable Object> isSought(Call call) {
     Type type = comparableElement(call);
     Object sought = call.orNull(1);
@@ -163,7 +163,7 @@ final class ArrayFunctions {
         .orElse(null);
   }
 
-  /** Tells for each element of one argument whether the other argument has it. NULL is in none. */
+  /** Tells for each element of one array whether the other contains it. NULL never matches. */
   private static Stream<Boolean> areIn(Call call, int index, int otherIndex) {
     Type type = comparableElement(call);
     Set<Object> others = new TreeSet<>(type::compare);

@@ -121,9 +121,8 @@ public final class Postgres implements AutoCloseable {
   private static void run(Path directory, String program, String... arguments) throws IOException {
     List<String> command = new ArrayList<>();
     if (Files.getAttribute(directory, "unix:uid").equals(0)) {
-      // PostgreSQL refuses to run as root, and .ci/run drops the capability to change the user. In
-      // a
-      // user namespace of its own the server is "nobody", and has no capabilities.
+      // PostgreSQL refuses to run as root, and .ci/run drops the capability to change the user.
+      // So the server runs in a new user namespace, as "nobody" and without capabilities.
       command.addAll(List.of("unshare", "--user"));
     }
     command.addAll(List.of(program(program).toString(), "--pgdata=" + directory));

@@ -36,7 +36,7 @@ public final class SqlErrors {
     }
   }
 
-  /** Clients repeat what fails with 40001, so no outcome that may have had an effect gets it. */
+  /** Clients repeat after 40001, so a request that may have taken effect never gets 40001. */
   static SqlState state(RefusalCode code) {
     return switch (code) {
       case DEADLOCK -> SqlState.DEADLOCK_DETECTED;
