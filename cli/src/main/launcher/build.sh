@@ -50,15 +50,15 @@ compile() {
   mkdir -p "$classes" "$target/lib"
   tr : '\n' <"$target/libraries" | grep '\.jar$' | grep -vF "$root/" >"$target/jars"
   xargs -d '\n' cp -t "$target/lib" <"$target/jars"
-  shopt -s nullglob
-  find "$root"/{*,{chaos,client,zone-node}/*}/{src/main/java,target/generated-sources/protobuf} -name '*.java' | sed 's/.*/"&"/' >"$target/sources"
+  local modules module version
+  mapfile -t modules < <(sed -n '/<\/modules>/q; s|.*<module>\(.*\)</module>.*|\1|p' "$root/pom.xml")
+  for module in "${modules[@]}"; do
+    [ ! -d "$root/$module/src/main/resources" ] || cp -R "$root/$module/src/main/resources/." "$classes"
+    find "$root/$module"/{src/main/java,target/generated-sources/protobuf} -name '*.java' 2>/dev/null || true
+  done | sed 's/.*/"&"/' >"$target/sources"
   # For such a short run, the JVM is faster with only its first compiler (C1).
   "$java_home/bin/javac" -J-XX:TieredStopAtLevel=1 -J-XX:+UseSerialGC --release 17 -encoding UTF-8 -parameters -proc:none -nowarn \
     -cp "$target/lib/*" -d "$classes" "@$target/sources"
-  local resources version
-  for resources in "$root"/{*,{chaos,client,zone-node}/*}/src/main/resources; do
-    [ ! -d "$resources" ] || cp -R "$resources/." "$classes"
-  done
   version=$(sed -n 's|.*<version>\(.*\)</version>.*|\1|p' "$root/pom.xml" | head -n 1)
   echo "Implementation-Version: $version" >"$target/manifest"
   "$java_home/bin/jar" --create --no-compress --file "$target/isochrone-cli-$version.jar" --manifest "$target/manifest" -C "$classes" .

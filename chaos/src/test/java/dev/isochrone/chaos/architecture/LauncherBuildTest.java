@@ -35,6 +35,19 @@ class LauncherBuildTest extends LauncherFixture {
   }
 
   @Test
+  void start_moduleInAnyDirectory_compilesItUnlessOnlyAProfileHasIt() throws Exception {
+    Files.writeString(
+        checkout.resolve("pom.xml"),
+        "<module>new/part</module>\n</modules>\n<module>hlc</module>\n");
+    Path sources = Files.createDirectories(checkout.resolve("new/part/src/main/java"));
+    Path part = Files.createFile(sources.resolve("Part.java"));
+
+    assertThat(isochrone(Map.of(), "get").status()).isZero();
+
+    assertThat(checkout.resolve("target/launcher-build/sources")).hasContent("\"" + part + "\"");
+  }
+
+  @Test
   void start_threeAtOnce_buildOnceAndAllRun() throws Exception {
     Map<String, String> gated = Map.of("FAKE_GATE", createGate().toString());
     Started first = startAndAwait("collecting libraries", gated);

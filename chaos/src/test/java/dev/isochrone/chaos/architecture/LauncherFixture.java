@@ -74,7 +74,7 @@ abstract class LauncherFixture {
     Path sources = Files.createDirectories(checkout.resolve("hlc/src/main/java"));
     Files.writeString(sources.resolve("Clock.java"), "class Clock {}");
     script("bin/java", JAVA_17);
-    Files.writeString(checkout.resolve("pom.xml"), "<version>1</version>");
+    Files.writeString(checkout.resolve("pom.xml"), "<version>1</version>\n<module>hlc</module>\n");
     Files.createDirectories(checkout.resolve(SCRIPTS));
     for (String script : List.of("build.sh", "install.sh")) {
       Files.copy(
