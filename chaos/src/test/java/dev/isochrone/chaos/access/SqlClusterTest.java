@@ -121,6 +121,33 @@ class SqlClusterTest {
   }
 
   @Test
+  void commit_ofAChild_failsIfItsParentIsGone_butNotIfItHasChanged() throws Exception {
+    eu.run(
+        "CREATE TABLE shops (id int PRIMARY KEY, name text UNIQUE, visits int)",
+        "CREATE TABLE sales (shop int REFERENCES shops, name text REFERENCES shops (name))",
+        "INSERT INTO shops VALUES (1, 'a', 0), (2, 'b', 0), (3, 'c', 0), (4, 'd', 0)");
+    try (Sql other = connect(EU, "root")) {
+      eu.run("BEGIN", "INSERT INTO sales VALUES (1, 'a')");
+      other.run("UPDATE shops SET visits = 1");
+      assertThat(eu.state("COMMIT")).isEqualTo(DONE);
+
+      eu.run("BEGIN", "INSERT INTO sales VALUES (2, NULL)");
+      other.run("DELETE FROM shops WHERE id = 2");
+      assertThat(eu.state("COMMIT")).isEqualTo("40001");
+
+      eu.run("BEGIN", "INSERT INTO sales VALUES (NULL, 'c')");
+      other.run("UPDATE shops SET name = 'x' WHERE id = 3");
+      assertThat(eu.state("COMMIT")).isEqualTo("40001");
+
+      eu.run("BEGIN", "INSERT INTO sales VALUES (4, NULL)");
+      other.run("DELETE FROM shops WHERE id = 4");
+      assertThat(eu.state("UPDATE shops SET visits = 2 WHERE id = 4")).isEqualTo("40001");
+      eu.run("ROLLBACK");
+    }
+    assertThat(eu.rows("SELECT * FROM sales")).containsExactly("1 a");
+  }
+
+  @Test
   @Tag("full")
   void createIndex_whileAnotherNodeWrites_agreesWithItsTable() throws Exception {
     eu.run(
@@ -241,6 +268,46 @@ class SqlClusterTest {
     await()
         .atMost(DEADLINE)
         .until(() -> eu.state("INSERT INTO tags VALUES (2, 'a')"), "23505"::equals);
+  }
+
+  @Test
+  @Tag("full")
+  void operations_thatCouldTearAnIndex_areRefusedOrNameItsTable() throws Exception {
+    us.run("CREATE TABLE books (id int PRIMARY KEY, title text UNIQUE)");
+    Table books = client.table("books");
+    await().atMost(DEADLINE).until(() -> eu.state("TABLE books"), DONE::equals);
+
+    assertThat(
+            refusalOf(
+                () ->
+                    client.transact(
+                        Transaction.Options.WAIVE_STANDBYS,
+                        tx -> tx.put(books, KeyForm.of(1), Document.EMPTY))))
+        .contains(RefusalCode.NOT_SUPPORTED);
+    Path key = Files.writeString(passwordFile.resolveSibling("key"), "A".repeat(43) + "=");
+    assertThat(cluster.runAs(LOCAL, "subject create s --rows books/1 --key file:" + key).output())
+        .contains("a subject does not go together with the indexes");
+    assertThat(cluster.runAs(LOCAL, "conflicts replay books 00 --overwrite").output())
+        .contains("SQL defines default.books");
+    assertThat(cluster.administer("region failover us-east --dry-run --keep-all"))
+        .containsPattern("drop and create those of .*default.books");
+  }
+
+  @Test
+  @Tag("full")
+  void select_rowWithSiblings_isACardinalityViolation() throws Exception {
+    cluster.administer("table create carts --key id:int64 --columns n:int64 --policy vector");
+    await().atMost(DEADLINE).until(() -> us.state("TABLE carts"), DONE::equals);
+    cluster.administer(
+        "replication pause --from eu-west --to us-east",
+        "put carts 1 {\"n\":1} --region eu-west",
+        "put carts 1 {\"n\":2} --region us-east",
+        "replication resume --from eu-west --to us-east");
+
+    await()
+        .atMost(DEADLINE)
+        .until(() -> us.state("SELECT n FROM carts WHERE id = 1"), "21000"::equals);
+    assertThat(us.state("TABLE carts")).isEqualTo("21000");
   }
 
   @Test

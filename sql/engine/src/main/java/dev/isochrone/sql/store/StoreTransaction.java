@@ -33,6 +33,8 @@ public interface StoreTransaction {
   enum Guard {
     /** Nothing beyond the isolation level. */
     NONE,
+    /** Reads the present, and the commit fails if a row that was found is gone. Only for gets. */
+    PRESENCE,
     /** The commit fails if the rows have changed, at any isolation level. */
     VALIDATE,
     /** Waits for the rows' locks, and reads their newest versions. Only for gets. */

@@ -24,8 +24,9 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Enforces foreign keys at the end of a statement. A new child validates its parent, and a removed
- * parent validates the range of its children. So if two transactions race, the later commit fails.
+ * Enforces foreign keys at the end of a statement. A new child needs its parent at the commit, and
+ * a removed parent validates the range of its children. So if two transactions race, the later
+ * commit fails.
  */
 final class ForeignKeys {
   /** So many new children are checked before the statement ends, to bound the memory of COPY. */
@@ -93,7 +94,7 @@ final class ForeignKeys {
       return;
     }
     ReferenceReader references = new ReferenceReader(reference);
-    for (@Nullable Object[] orphan : references.orphans(children, reader(), Guard.VALIDATE)) {
+    for (@Nullable Object[] orphan : references.orphans(children, reader(), Guard.PRESENCE)) {
       if (isStillThere(reference, references, orphan)) {
         throw Violations.noParent(reference, orphan, context);
       }

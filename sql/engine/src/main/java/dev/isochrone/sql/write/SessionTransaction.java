@@ -254,7 +254,7 @@ public final class SessionTransaction implements StoreTransaction {
 
   @Override
   public List<Optional<Document>> get(TableSpec table, List<Key> keys, Guard guard) {
-    rows += guard == Guard.VALIDATE ? keys.size() : 0;
+    rows += guard == Guard.VALIDATE || guard == Guard.PRESENCE ? keys.size() : 0;
     return onRead(table, guard)
         ? Collections.nCopies(keys.size(), Optional.empty())
         : inner.get(table, keys, guard);

@@ -44,6 +44,7 @@ final class MemoryTransaction implements StoreTransaction {
   private final Map<Integer, NavigableMap<Bytes, Optional<Row>>> writes = new HashMap<>();
   private final Set<TableSpec> used = Sets.newIdentityHashSet();
   private final List<Read> reads = new ArrayList<>();
+  private final List<RowId> needed = new ArrayList<>();
   private final List<RowId> locked = new ArrayList<>();
   private final Deque<Runnable> undo = new ArrayDeque<>();
   private final Deque<Savepoint> savepoints = new ArrayDeque<>();
@@ -80,7 +81,11 @@ final class MemoryTransaction implements StoreTransaction {
         if (guard == Guard.LOCK) {
           lock(new RowId(table.id(), bytes));
         }
-        found.add(read(table, bytes, above(bytes), guard).stream().findFirst().map(Row::document));
+        Optional<Row> row = read(table, bytes, above(bytes), guard).stream().findFirst();
+        if (guard == Guard.PRESENCE && row.isPresent() && !writes(table).containsKey(bytes)) {
+          needed.add(new RowId(table.id(), bytes));
+        }
+        found.add(row.map(Row::document));
       }
       return found;
     }
@@ -88,7 +93,7 @@ final class MemoryTransaction implements StoreTransaction {
 
   @Override
   public Iterator<Row> scan(TableSpec table, ScanRange range, Guard guard) {
-    Preconditions.checkArgument(guard != Guard.LOCK);
+    Preconditions.checkArgument(guard == Guard.NONE || guard == Guard.VALIDATE);
     Bytes prefix = range.prefix().map(KeyTuple::encode).orElse(Bytes.EMPTY);
     Bytes from = range.from().map(KeyTuple::encode).orElse(prefix);
     Bytes to = range.to().map(KeyTuple::encode).orElse(above(prefix));
@@ -115,7 +120,7 @@ final class MemoryTransaction implements StoreTransaction {
     if (guard != Guard.NONE) {
       used.add(table);
     }
-    if (guard != Guard.NONE || !options.isReadCommitted()) {
+    if (guard == Guard.VALIDATE || guard == Guard.LOCK || !options.isReadCommitted()) {
       reads.add(new Read(table.id(), from, to, time));
     }
     NavigableMap<Bytes, Row> rows = new TreeMap<>();
@@ -266,11 +271,16 @@ final class MemoryTransaction implements StoreTransaction {
   }
 
   private void validate() {
-    if (!reads.stream().allMatch(this::isValid)) {
+    if (!reads.stream().allMatch(this::isValid) || !needed.stream().allMatch(this::exists)) {
       rollBack();
       throw SqlState.SERIALIZATION_FAILURE.error(
           "could not serialize access due to concurrent update");
     }
+  }
+
+  private boolean exists(RowId row) {
+    Version newest = store.rows(row.table()).get(row.key());
+    return newest != null && newest.at(store.time).isPresent();
   }
 
   private boolean isValid(Read read) {

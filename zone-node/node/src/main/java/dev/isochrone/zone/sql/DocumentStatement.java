@@ -58,7 +58,7 @@ final class DocumentStatement {
 
   /** Puts rows, and deletes those without a document. If that fails, it has no effect. */
   void write(TableSpec table, Map<Key, Optional<Document>> rows) {
-    SqlErrors.require(transaction.savepoint(SAVEPOINT));
+    SqlErrors.throwIfRefused(transaction.savepoint(SAVEPOINT));
     transaction.dependOn(table);
     boolean isDone = false;
     try {

@@ -63,7 +63,7 @@ record HiddenTables(
     Map<StoredKey, StoreTransaction.Row> byKey = new HashMap<>();
     for (StoreTransaction.Row row : rows) {
       RowPlace place = SqlErrors.valueOf(context.place(table, row.key()));
-      SqlErrors.require(
+      SqlErrors.throwIfRefused(
           RowRouter.checkResidency(
               context.directory(),
               table,

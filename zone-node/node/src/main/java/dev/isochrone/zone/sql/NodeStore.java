@@ -192,7 +192,8 @@ final class NodeStore implements Store {
 
   /** Runs a change if the caller may make it, once the audit log has it on the disk. */
   private void audited(List<Need> needs, Waiter waiter, Runnable change) {
-    needs.forEach(need -> SqlErrors.require(grants.caller().admit(need.call(), need.demand())));
+    needs.forEach(
+        need -> SqlErrors.throwIfRefused(grants.caller().admit(need.call(), need.demand())));
     if (!waiter.await(record(needs, AuditEvent.STARTED))) {
       throw SqlErrors.of(NOT_RECORDED);
     }
@@ -220,7 +221,7 @@ final class NodeStore implements Store {
   }
 
   private void checkHistory(TableSpec table) {
-    SqlErrors.require(
+    SqlErrors.throwIfRefused(
         context.node().config().retention().checkHistory(table.attributes().history()));
   }
 

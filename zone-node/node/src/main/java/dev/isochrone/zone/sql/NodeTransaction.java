@@ -197,17 +197,17 @@ final class NodeTransaction implements StoreTransaction {
 
   @Override
   public void savepoint(String name) {
-    SqlErrors.require(held().transaction().savepoint(name));
+    SqlErrors.throwIfRefused(held().transaction().savepoint(name));
   }
 
   @Override
   public void rollBackTo(String savepoint) {
-    SqlErrors.require(rows().transaction().rollBackTo(savepoint));
+    SqlErrors.throwIfRefused(rows().transaction().rollBackTo(savepoint));
   }
 
   @Override
   public void release(String savepoint) {
-    SqlErrors.require(rows().transaction().release(savepoint));
+    SqlErrors.throwIfRefused(rows().transaction().release(savepoint));
   }
 
   @Override

@@ -30,7 +30,7 @@ public final class SqlErrors {
     return ((Outcome.Done<T>) outcome).value();
   }
 
-  public static void require(Optional<Refusal> refusal) {
+  public static void throwIfRefused(Optional<Refusal> refusal) {
     if (refusal.isPresent()) {
       throw of(refusal.get());
     }

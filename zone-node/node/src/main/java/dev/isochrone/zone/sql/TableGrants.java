@@ -140,7 +140,7 @@ record TableGrants(
   }
 
   private void admit(String call, Demand demand) {
-    SqlErrors.require(caller.admit(call, demand));
+    SqlErrors.throwIfRefused(caller.admit(call, demand));
   }
 
   RowDemands demands() {

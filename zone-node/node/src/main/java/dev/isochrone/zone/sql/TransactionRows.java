@@ -65,7 +65,14 @@ final class TransactionRows {
       if (isRefused(read, RefusalCode.TOO_LARGE) && names.size() > 1) {
         count = Math.max(1, names.size() / 8);
       } else {
-        SqlErrors.valueOf(read).forEach(row -> rows.add(row.document()));
+        for (Transaction.Row row : SqlErrors.valueOf(read)) {
+          rows.add(row.document());
+          if (guard == Guard.PRESENCE && row.document().isPresent()) {
+            SqlErrors.throwIfRefused(
+                row.version()
+                    .flatMap(version -> transaction.dependOn(name(table, row.key()), version)));
+          }
+        }
       }
     }
     return rows;
@@ -101,7 +108,10 @@ final class TransactionRows {
       transaction.dependOn(table);
     }
     boolean needsPresent = isReadCommitted ? guard == Guard.VALIDATE : isNewIndex(table);
-    return needsPresent ? transaction.renewedView() : ofStatement;
+    if (needsPresent) {
+      return transaction.renewedView();
+    }
+    return guard == Guard.PRESENCE ? transaction.newView() : ofStatement;
   }
 
   /** An index lacks entries at moments before it was built. */

@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
@@ -50,6 +51,14 @@ record CommitPlan(
       return mutations.stream().filter(each -> !each.isCheck()).toList();
     }
 
+    private void checkOnlyPresence(Set<StoredKey> keys) {
+      mutations.replaceAll(
+          each ->
+              each.isCheck() && keys.contains(each.key())
+                  ? Mutation.presenceCheck(each.key(), each.routedBy())
+                  : each);
+    }
+
     /** One written row of each table. */
     Collection<Mutation> samples() {
       Map<Integer, Mutation> byTable = new TreeMap<>();
@@ -70,7 +79,9 @@ record CommitPlan(
         partition ->
             shares.computeIfAbsent(
                 partition, any -> new Share(new ArrayList<>(), new ArrayList<>()));
-    for (StoredKey key : Sets.union(writes.all().keySet(), reads.rows().keySet())) {
+    for (StoredKey key :
+        Sets.union(
+            writes.all().keySet(), Sets.union(reads.rows().keySet(), reads.needed().keySet()))) {
       LocatedRow row = routes.locate(key);
       WriteBuffer.Write write = writes.all().get(key);
       shareOf
@@ -99,6 +110,10 @@ record CommitPlan(
         shares.keySet().stream()
             .filter(each -> !waivesStandbys && !each.origin().equals(primary.origin()))
             .findFirst();
+    // A cut could revert the return of a deleted row, so over regions the version must hold.
+    if (deputy.isEmpty()) {
+      shares.values().forEach(share -> share.checkOnlyPresence(reads.needed().keySet()));
+    }
     return new CommitPlan(
         shares,
         new Deciders(primary, deputy, routes.homeVersion()),

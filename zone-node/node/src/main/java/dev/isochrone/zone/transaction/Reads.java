@@ -14,6 +14,7 @@ import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.request.Condition;
 import dev.isochrone.model.row.OriginPartition;
+import dev.isochrone.model.row.RecordCodec;
 import dev.isochrone.model.row.RowKey;
 import dev.isochrone.zone.partition.rows.Mutation;
 import dev.isochrone.zone.store.record.Digest;
@@ -65,6 +66,9 @@ final class Reads {
 
   /** The version of each row that was read; empty if the row was never written. */
   private final SortedMap<StoredKey, Optional<Version>> rows = new TreeMap<>();
+
+  /** The rows that must still exist at the commit, with the versions that were found. */
+  private final SortedMap<StoredKey, Version> needed = new TreeMap<>();
 
   private final SortedSet<StoredKey> unlocked = new TreeSet<>();
   private final List<ScannedRange> ranges = new ArrayList<>();
@@ -124,6 +128,19 @@ final class Reads {
   /** Notes a row that must not exist at the commit, without reading it. */
   void expectAbsent(StoredKey key) {
     rows.put(key, Optional.empty());
+  }
+
+  /** Notes a row that must exist at the commit. Another view has found this version of it. */
+  void expectPresent(StoredKey key, Version found) {
+    if (!rows.containsKey(key) && needed.put(key, found) == null) {
+      count++;
+      bytes += ROW_BYTES + key.bytes().length();
+    }
+  }
+
+  /** The rows that must exist, but were not read. */
+  Map<StoredKey, Version> needed() {
+    return needed;
   }
 
   /** Reads rows at the snapshot. */
@@ -230,10 +247,11 @@ final class Reads {
     replies.forEach(reply -> reply.rows().forEach(row -> found.put(row.key(), row.row())));
     for (StoredKey key : keys) {
       Optional<Version> version = Optional.ofNullable(found.get(key)).map(StoredRow::version);
-      if (rows.containsKey(key) && !rows.get(key).equals(version)) {
+      if (rows.containsKey(key) ? !rows.get(key).equals(version) : isGone(key, found)) {
         throw Refusals.CHANGED.asException();
       } else if (!rows.containsKey(key) && hasRoomFor(1)) {
         rows.put(key, version);
+        needed.remove(key);
         bytes += ROW_BYTES + key.bytes().length();
         if (!isLocked) {
           unlocked.add(key);
@@ -241,6 +259,11 @@ final class Reads {
       }
     }
     return cover(replies, deadline).map(any -> found);
+  }
+
+  private boolean isGone(StoredKey key, Map<StoredKey, StoredRow> found) {
+    StoredRow row = found.get(key);
+    return needed.containsKey(key) && (row == null || RecordCodec.isTombstone(row.record()));
   }
 
   private Step<Scanned> remember(
@@ -303,6 +326,9 @@ final class Reads {
 
   /** The condition that a row is as it was read; none if it was not read. */
   Condition condition(StoredKey key) {
+    if (needed.containsKey(key)) {
+      return new Condition.IsVersion(needed.get(key));
+    }
     return rows.containsKey(key) ? Condition.on(rows.get(key)) : Condition.None.NONE;
   }
 

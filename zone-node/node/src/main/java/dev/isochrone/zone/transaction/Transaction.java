@@ -296,6 +296,16 @@ public final class Transaction {
     writes.schemas().add(table);
   }
 
+  /** Lets the commit fail if a row that a view has found no longer exists. */
+  public Optional<Refusal> dependOn(RowName row, Version found) {
+    try {
+      reads.expectPresent(statements.key(row), found);
+      return Optional.empty();
+    } catch (RefusedException e) {
+      return Optional.of(e.refusal());
+    }
+  }
+
   /** The rows that its commit must write or validate. */
   public long rowCount() {
     return Math.max(writes.all().size(), isReadOnly() ? 0 : reads.count());

@@ -201,7 +201,7 @@ final class GrpcDirectoryChanges implements DirectoryChanges {
     void open(LoadAnswer begun) {
       List<TableName> names = Lists.transform(begun.getHiddenTableList(), TableName::parse);
       awaitRegions();
-      SqlErrors.require(
+      SqlErrors.throwIfRefused(
           waiter.await(
               spread.awaitHere(() -> node.directory().get().tables().keySet().containsAll(names))));
       hidden =

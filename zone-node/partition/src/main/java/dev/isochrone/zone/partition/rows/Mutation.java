@@ -31,6 +31,8 @@ public record Mutation(
     WRITE,
     /** It stays as it is. */
     CHECK,
+    /** It stays as it is, and must also exist. */
+    PRESENCE_CHECK,
     /** It is deleted with the cause {@link Cause#ERASURE}. */
     ERASURE
   }
@@ -54,8 +56,20 @@ public record Mutation(
         key, Optional.empty(), condition, routedBy, NOT_WRITTEN, Optional.empty(), Effect.CHECK);
   }
 
+  /** A check that the row exists, in any version. */
+  public static Mutation presenceCheck(StoredKey key, RoutedBy routedBy) {
+    return new Mutation(
+        key,
+        Optional.empty(),
+        Condition.None.NONE,
+        routedBy,
+        NOT_WRITTEN,
+        Optional.empty(),
+        Effect.PRESENCE_CHECK);
+  }
+
   public boolean isCheck() {
-    return effect == Effect.CHECK;
+    return effect == Effect.CHECK || effect == Effect.PRESENCE_CHECK;
   }
 
   RowVersion.CauseOf cause() {

@@ -20,6 +20,7 @@ public final class MutationCodec {
   private static final int DELETE = 2;
   private static final int CHECK = 3;
   private static final int ERASE = 4;
+  private static final int PRESENCE_CHECK = 5;
   private static final int CONTEXT_GIVEN = 1;
   private static final int HAS_HOME_VERSION = 2;
   private static final int NONE = 0;
@@ -44,6 +45,7 @@ public final class MutationCodec {
     return switch (mutation.effect()) {
       case WRITE -> mutation.document().isPresent() ? PUT : DELETE;
       case CHECK -> CHECK;
+      case PRESENCE_CHECK -> PRESENCE_CHECK;
       case ERASURE -> ERASE;
     };
   }
@@ -51,6 +53,7 @@ public final class MutationCodec {
   private static Mutation.Effect effect(int kind) {
     return switch (kind) {
       case CHECK -> Mutation.Effect.CHECK;
+      case PRESENCE_CHECK -> Mutation.Effect.PRESENCE_CHECK;
       case ERASE -> Mutation.Effect.ERASURE;
       default -> Mutation.Effect.WRITE;
     };
@@ -79,7 +82,7 @@ public final class MutationCodec {
   static Mutation decode(ByteReader in) throws FormatException {
     int kind = in.u8();
     int flags = in.u8();
-    if (kind < PUT || kind > ERASE || (flags & ~(CONTEXT_GIVEN | HAS_HOME_VERSION)) != 0) {
+    if (kind < PUT || kind > PRESENCE_CHECK || (flags & ~(CONTEXT_GIVEN | HAS_HOME_VERSION)) != 0) {
       throw new FormatException(
           Problem.NEWER_FORMAT, "mutation of kind " + kind + ", flags " + flags);
     }

@@ -111,7 +111,7 @@ public record RowApplier(PartitionRows rows, OutboxAppender outbox, RowLocks loc
     if (refusal.isPresent()) {
       return Optional.of(new ApplyResult.Refused(refusal.get()));
     }
-    if (!isMet(mutation.condition(), key, newest)) {
+    if (!isMet(mutation, newest)) {
       return Optional.of(conditionFailed(write, mutationIndex, newest));
     }
     ActiveRule rule = rules.forRow(key).orElseThrow();
@@ -159,7 +159,7 @@ public record RowApplier(PartitionRows rows, OutboxAppender outbox, RowLocks loc
     Optional<StoredRow> newest = rows.newest(mutation.key());
     Optional<Refusal> refusal =
         checkWritable(mutation, rules.versionAt(mutation, at), newest, rules, others);
-    return refusal.isPresent() || isMet(mutation.condition(), mutation.key(), newest)
+    return refusal.isPresent() || isMet(mutation, newest)
         ? refusal
         : Optional.of(
             Refusal.of(RefusalCode.CONDITION_FAILED, "the row is not the expected version"));
@@ -461,16 +461,19 @@ public record RowApplier(PartitionRows rows, OutboxAppender outbox, RowLocks loc
     return Optional.of(Refusal.of(RefusalCode.INVALID_REQUEST, message));
   }
 
-  private static boolean isMet(Condition condition, StoredKey key, Optional<StoredRow> newest) {
-    if (condition == Condition.None.NONE) {
-      return true;
-    }
-    if (condition instanceof Condition.IsVersion is) {
+  private static boolean isMet(Mutation mutation, Optional<StoredRow> newest) {
+    if (mutation.condition() instanceof Condition.IsVersion is) {
       return newest.isPresent()
           && (newest.get().version().equals(is.version())
-              || RepeatedVersions.isRewriteOf(key, newest.get(), is.version()));
+              || RepeatedVersions.isRewriteOf(mutation.key(), newest.get(), is.version()));
+    } else if (mutation.condition() == Condition.Absent.ABSENT) {
+      return !exists(newest);
     }
-    return newest.isEmpty() || RecordCodec.isTombstone(newest.get().record());
+    return mutation.effect() != Mutation.Effect.PRESENCE_CHECK || exists(newest);
+  }
+
+  private static boolean exists(Optional<StoredRow> newest) {
+    return newest.isPresent() && !RecordCodec.isTombstone(newest.get().record());
   }
 
   private static ApplyResult.Refused conditionFailed(
