@@ -226,6 +226,22 @@ final class CutSurvey {
                 warnings.add(
                     "the failover of %s has not ended, so transactions can tear"
                         .formatted(region)));
+    String linked = linkedTables();
+    if (!warnings.isEmpty() && !linked.isEmpty()) {
+      warnings.add(
+          "indexes and foreign keys can then disagree with their rows. Afterwards, drop and create those of "
+              + linked);
+    }
     return warnings;
+  }
+
+  private String linkedTables() {
+    return inherited.values().stream()
+        .flatMap(Collection::stream)
+        .filter(survey.directory().sqlTables()::isLinked)
+        .map(table -> table.visibleName().toString())
+        .distinct()
+        .sorted()
+        .collect(Collectors.joining(", "));
   }
 }
