@@ -155,7 +155,7 @@ final class PlanText {
     return Sets.difference(homes(scan), Set.of(store.region())).size();
   }
 
-  /** Values that are known without reading a row can name one home. */
+  /** Values that are known without reading a row can narrow the homes. */
   private SortedSet<Region> homes(Scan scan) {
     boolean isKnown =
         scan.scalars().stream()
@@ -164,11 +164,11 @@ final class PlanText {
                     !value.isVolatile()
                         && Scalars.parts(value)
                             .noneMatch(part -> part instanceof Subquery || part instanceof Slot));
-    return store.homes(
-        scan.table().spec(),
-        scan.path()
-            .filter(any -> isKnown)
-            .flatMap(path -> TableReader.partitionKey(scan.table(), path.evaluate(run))));
+    return scan.path()
+        .filter(any -> isKnown)
+        .map(path -> TableReader.homes(store, path.evaluate(run)))
+        .filter(homes -> !homes.isEmpty())
+        .orElseGet(() -> store.homes(scan.table().spec(), Optional.empty()));
   }
 
   private String names(SortedSet<Region> all) {

@@ -3,6 +3,7 @@ package dev.isochrone.sql.read;
 import com.google.common.collect.Iterators;
 import com.google.common.collect.Lists;
 import com.google.common.collect.Streams;
+import dev.isochrone.model.Region;
 import dev.isochrone.model.document.Document;
 import dev.isochrone.model.key.Key;
 import dev.isochrone.model.key.KeyPart;
@@ -13,6 +14,7 @@ import dev.isochrone.sql.schema.Index;
 import dev.isochrone.sql.schema.KeyValues;
 import dev.isochrone.sql.schema.RowCodec;
 import dev.isochrone.sql.schema.Table;
+import dev.isochrone.sql.store.Store;
 import dev.isochrone.sql.store.StoreTransaction;
 import dev.isochrone.sql.store.StoreTransaction.Guard;
 import dev.isochrone.sql.store.StoreTransaction.Row;
@@ -26,6 +28,8 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -90,17 +94,22 @@ public final class TableReader {
     return rows;
   }
 
-  /** The partition key of the rows, if the lookup has exactly one. */
-  public static Optional<Key> partitionKey(Table table, Lookup lookup) {
+  /** The homes of the rows that a lookup can find. */
+  public static SortedSet<Region> homes(Store store, Lookup lookup) {
     Index index = lookup.index();
-    if (!index.isKey()
-        || lookup.prefixes().stream().anyMatch(each -> each.size() < index.prefixMin())) {
-      return Optional.empty();
+    TableSpec rows = index.table().spec();
+    if (index.prefixMin() == 0) {
+      return store.homes(rows, Optional.empty());
     }
-    int length = table.spec().partitionKeyColumns();
-    List<Key> keys =
-        lookup.prefixes().stream().map(each -> key(index, each).prefix(length)).distinct().toList();
-    return keys.size() == 1 ? Optional.of(keys.get(0)) : Optional.empty();
+    SortedSet<Region> homes = new TreeSet<>();
+    for (List<Object> prefix : lookup.prefixes()) {
+      homes.addAll(
+          index.isKey()
+              ? store.homes(rows, Optional.of(key(index, prefix).prefix(index.prefixMin())))
+              : store.homes(
+                  index.entries().spec(), Optional.of(index.entries().partitionKey(prefix))));
+    }
+    return homes;
   }
 
   private Iterator<@Nullable Object[]> findByKey(Table table, Lookup lookup, Guard guard) {

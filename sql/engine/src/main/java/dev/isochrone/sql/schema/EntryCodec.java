@@ -121,6 +121,11 @@ public final class EntryCodec {
     return key(values, bucket(values), encode(values).toBytes(), Bytes.EMPTY);
   }
 
+  /** A partition key with the home of the entries that begin with these values. */
+  public Key partitionKey(List<Object> prefix) {
+    return key(prefix, hashed < prefix.size() ? bucket(prefix) : 0);
+  }
+
   /** Whether no other row may have an entry with this key. */
   public static boolean isUnique(Key entry) {
     return rowBytes(entry).isEmpty();

@@ -87,6 +87,18 @@ Round trips between regions: 0, and 1 for each row""");
   }
 
   @Test
+  void explain_lookupWithTheHomeColumn_namesOnlyThatHome() throws SQLException {
+    run(
+        "CREATE TABLE visits (region text, id int, page text, PRIMARY KEY (region, id)) WITH (home_column = 'region')");
+    run("CREATE INDEX ON visits (region, page)");
+
+    assertThat(run("EXPLAIN SELECT id FROM visits WHERE region = 'eu-west' AND page = 'a'"))
+        .endsWith("Regions: eu-west (here)\nRound trips between regions: 0");
+    assertThat(run("EXPLAIN SELECT page FROM visits WHERE region = 'us-east' AND id IN (1, 2)"))
+        .endsWith("Regions: us-east\nRound trips between regions: 1");
+  }
+
+  @Test
   void explain_write_runsOnlyWithAnalyze() throws SQLException {
     run("EXPLAIN INSERT INTO customers VALUES (1)");
     assertThat(run("EXPLAIN ANALYZE INSERT INTO customers VALUES (2)")).contains("1 rows");
