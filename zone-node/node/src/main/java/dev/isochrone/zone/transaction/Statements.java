@@ -30,8 +30,8 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Optional;
-import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
@@ -156,10 +156,17 @@ record Statements(
       throws RefusedException {
     Map<StoredKey, StoredRow> found = new HashMap<>();
     scanned.rows().forEach(row -> found.put(row.key(), row.row()));
-    SortedSet<StoredKey> keys = new TreeSet<>(found.keySet());
+    NavigableSet<StoredKey> keys = new TreeSet<>(found.keySet());
+    Optional<StoredKey> cutAfter = scanned.cutAfter();
+    int ownCount = 0;
     for (StoredKey own : writes.within(scanned.covered()).keySet()) {
       if (calls.routes().locate(own).home().region().equals(cursor.home().region())) {
         keys.add(own);
+      }
+      if (++ownCount > Transaction.ROWS_PER_STATEMENT_MAX) { // Or each page would pass them all.
+        keys.tailSet(own, /* inclusive= */ false).clear();
+        cutAfter = Optional.of(own);
+        break;
       }
     }
     keys.removeIf(key -> !cursor.location().contains(key));
@@ -173,7 +180,7 @@ record Statements(
       }
     }
     return new Transaction.Page(
-        rows, scanned.cutAfter().map(cursor::afterRow).orElseGet(cursor::afterSegment));
+        rows, cutAfter.map(cursor::afterRow).orElseGet(cursor::afterSegment));
   }
 
   private Transaction.Row row(StoredKey key, Map<StoredKey, StoredRow> found)

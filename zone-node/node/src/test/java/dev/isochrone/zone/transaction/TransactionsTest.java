@@ -140,6 +140,22 @@ class TransactionsTest extends BankFixture {
   }
 
   @Test
+  void scan_moreOwnWritesThanAPagePasses_showsEachOnce() {
+    Transaction writer = banks.eu.begin();
+    for (int id = 0; id < 20_000; id++) {
+      String account = TwoRegions.EU + "/" + (1_000 + id);
+      put(writer, account, 1);
+      if (id % 2 == 0) {
+        done(writer.write(name(account), Optional.empty(), banks.deadline()));
+      }
+    }
+
+    assertThat(scan(writer, /* pageRows= */ 0).stream().mapToLong(amount -> amount).sum())
+        .isEqualTo(10_040);
+    writer.rollBack();
+  }
+
+  @Test
   void get_afterOthersHaveCommitted_staysAtItsSnapshotAndLogsNothing() {
     Transaction reader = banks.eu.begin();
     done(get(reader, false, amy, chen));
