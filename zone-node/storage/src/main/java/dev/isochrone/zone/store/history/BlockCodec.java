@@ -15,8 +15,10 @@ import dev.isochrone.server.encryption.DataKey;
 import dev.isochrone.server.encryption.Keyring;
 import dev.isochrone.zone.store.record.StoredRow;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /** Encodes entries as the blocks of a segment: docs/formats.md, section 24. */
 record BlockCodec(Keyring keys) {
@@ -44,16 +46,17 @@ record BlockCodec(Keyring keys) {
   }
 
   /**
-   * Decodes the next block, which begins at this offset of the segment.
+   * Decodes some rows' entries in the next block, which begins at this offset of the segment.
    *
    * @throws IOException if its key is missing, which is no damage
    */
-  List<OldVersion> decode(Segment segment, int offset, ByteReader in)
+  List<OldVersion> decode(Segment segment, int offset, ByteReader in, Predicate<StoredKey> isWanted)
       throws FormatException, IOException {
     ByteReader block = FORMAT.decode(in.bytes());
     return switch (block.u8()) {
-      case PLAIN -> decodeEntries(block);
-      case ENCRYPTED -> decodeEntries(decrypt(block.rest().shared(), place(segment, offset)));
+      case PLAIN -> decodeEntries(block, isWanted);
+      case ENCRYPTED ->
+          decodeEntries(decrypt(block.rest().shared(), place(segment, offset)), isWanted);
       default -> throw new FormatException(FormatException.Problem.NEWER_FORMAT, FORMAT.name());
     };
   }
@@ -84,13 +87,18 @@ record BlockCodec(Keyring keys) {
     return out.toBytes();
   }
 
-  static List<OldVersion> decodeEntries(ByteReader in) throws FormatException {
-    List<OldVersion> entries = in.list(ENTRY_BYTES_MIN, BlockCodec::decodeEntry);
+  static List<OldVersion> decodeEntries(ByteReader in, Predicate<StoredKey> isWanted)
+      throws FormatException {
+    List<OldVersion> entries = new ArrayList<>();
+    for (int left = in.count(ENTRY_BYTES_MIN); left > 0; left--) {
+      decodeEntry(in, isWanted).ifPresent(entries::add);
+    }
     in.checkEnd(FORMAT.name());
     return entries;
   }
 
-  private static OldVersion decodeEntry(ByteReader in) throws FormatException {
+  private static Optional<OldVersion> decodeEntry(ByteReader in, Predicate<StoredKey> isWanted)
+      throws FormatException {
     int flags = in.u8();
     if ((flags & ~(OVERTAKEN | ERASED)) != 0) {
       throw new FormatException(FormatException.Problem.NEWER_FORMAT, "flags " + flags);
@@ -98,7 +106,11 @@ record BlockCodec(Keyring keys) {
     HlcTimestamp until = in.hlc();
     Version greater = decodeVersion(until, in);
     StoredKey key = StoredKey.decode(in.bytes());
-    Bytes record = in.bytes();
+    ByteReader stored = in.slice(in.count(1));
+    if (!isWanted.test(key)) {
+      return Optional.empty();
+    }
+    Bytes record = stored.rest();
     Optional<StoredRow> row =
         record.isEmpty()
             ? Optional.empty()
@@ -107,7 +119,8 @@ record BlockCodec(Keyring keys) {
     if (isOvertaken && row.isEmpty()) {
       throw FormatException.malformed("an overtaken version has no record");
     }
-    return new OldVersion(key, row, greater, until, isOvertaken, (flags & ERASED) != 0);
+    return Optional.of(
+        new OldVersion(key, row, greater, until, isOvertaken, (flags & ERASED) != 0));
   }
 
   private static Version decodeVersion(HlcTimestamp time, ByteReader in) throws FormatException {

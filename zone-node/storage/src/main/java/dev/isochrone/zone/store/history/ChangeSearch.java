@@ -78,6 +78,8 @@ public final class ChangeSearch {
               .thenComparing(arrival -> arrival.entry.arrived())
               .thenComparing(arrival -> arrival.entry.key()));
 
+  private final Set<StoredKey> changedRows = new HashSet<>();
+
   /** The rows of the entries that were read. Most changes of a backlog find their new row here. */
   private final Map<RowAndVersion, StoredRow> replaced = new HashMap<>();
 
@@ -102,7 +104,7 @@ public final class ChangeSearch {
   /** Searches once. The caller then checks the table's floor. */
   Found run() {
     for (Located each : chooseBlocks()) {
-      read(each.segment, each.block).forEach(this::add);
+      read(each.segment, each.block, any -> true).forEach(this::add);
     }
     view.buffered().forEach(this::keepRow);
     view.buffered().forEach(this::add);
@@ -154,12 +156,13 @@ public final class ChangeSearch {
     return span.endsAfter(query.after.wholeUpTo()) && !span.earliest().isAfter(upTo);
   }
 
-  private List<OldVersion> read(Segment segment, SegmentIndex.Block block) {
+  private List<OldVersion> read(
+      Segment segment, SegmentIndex.Block block, Predicate<StoredKey> isWanted) {
     if (!readBlocks.add(Map.entry(segment.number(), block.offset()))) {
       return List.of();
     }
     readBytes += block.bytes();
-    List<OldVersion> entries = segments.read(segment, block);
+    List<OldVersion> entries = segments.read(segment, block, isWanted);
     entries.forEach(this::keepRow);
     return entries;
   }
@@ -179,6 +182,7 @@ public final class ChangeSearch {
       seen = seen.max(position);
       if (entry.arrivedAt().isAfter(query.since) && query.isWanted.test(entry.key())) {
         arrivals.add(new Arrival(position, entry));
+        changedRows.add(entry.key());
       }
     }
   }
@@ -224,7 +228,7 @@ public final class ChangeSearch {
       if (!replaced.containsKey(wanted) && isLater.test(segment.span())) {
         for (SegmentIndex.Block block : segments.index(segment).blocksOf(wanted.key)) {
           if (!replaced.containsKey(wanted) && isLater.test(block.span())) {
-            var unusedEntries = read(segment, block);
+            var unusedEntries = read(segment, block, changedRows::contains);
           }
         }
       }

@@ -91,7 +91,7 @@ public record HistoryPage(
       floors.put(in.nonNegativeInt("table id"), in.hlc());
     }
     List<List<OldVersion>> blocks =
-        in.list(1, each -> BlockCodec.decodeEntries(each.slice(each.count(1))));
+        in.list(1, each -> BlockCodec.decodeEntries(each.slice(each.count(1)), any -> true));
     Optional<Start> next =
         in.u8() == 0
             ? Optional.empty()

@@ -97,7 +97,7 @@ final class SegmentIndex {
     ByteReader in = new ByteReader(following);
     for (int offset = end(); in.remaining() > 0; ) {
       int before = in.remaining();
-      List<OldVersion> entries = codec.decode(segment, offset, in);
+      List<OldVersion> entries = codec.decode(segment, offset, in, any -> true);
       entries.forEach(entry -> added.add(posting(entry.key(), all.size())));
       all.add(Block.of(offset, before - in.remaining(), entries));
       offset += before - in.remaining();

@@ -3,6 +3,7 @@ package dev.isochrone.zone.store.history;
 import dev.isochrone.model.bytes.ByteReader;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.bytes.FormatException;
+import dev.isochrone.model.key.StoredKey;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -11,6 +12,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
 
 /**
  * Writes and reads the segment files of a replica. Thread-safe, but each segment has one writer.
@@ -88,11 +90,16 @@ final class Segments {
   }
 
   List<OldVersion> read(Segment segment, SegmentIndex.Block block) {
+    return read(segment, block, any -> true);
+  }
+
+  /** The entries of some rows. This is several times faster than reading all. */
+  List<OldVersion> read(Segment segment, SegmentIndex.Block block, Predicate<StoredKey> isWanted) {
     return read(
         segment,
         block.offset(),
         block.bytes(),
-        bytes -> codec.decode(segment, block.offset(), new ByteReader(bytes)));
+        bytes -> codec.decode(segment, block.offset(), new ByteReader(bytes), isWanted));
   }
 
   private interface Decoder<T> {
