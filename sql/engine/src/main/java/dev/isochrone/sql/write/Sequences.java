@@ -150,6 +150,14 @@ public final class Sequences {
       transaction.commit();
       block.next = first;
       block.left = further + 1;
+    } catch (SqlException e) {
+      // Only the block is in doubt. The caller's statement has certainly failed.
+      throw e.state() == SqlState.STATEMENT_COMPLETION_UNKNOWN
+          ? SqlState.SYSTEM_ERROR
+              .error("could not reserve values of sequence \"%s\"", sequence.name())
+              .withDetail(String.valueOf(e.getMessage()))
+              .withHint("Try again; 'isochrone status' shows whether a standby is down.")
+          : e;
     } finally {
       transaction.rollBack();
     }

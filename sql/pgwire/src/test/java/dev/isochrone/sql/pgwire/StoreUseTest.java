@@ -169,4 +169,12 @@ class StoreUseTest {
     failures.addAll(Collections.nCopies(100, SqlState.SERIALIZATION_FAILURE));
     assertThat(client.query("DELETE FROM t")).isEqualTo("E(40001) Z(I)");
   }
+
+  @Test
+  void nextval_blockIsUnconfirmed_failsWithoutDoubt() throws IOException {
+    client.query("CREATE SEQUENCE s");
+    failures.add(SqlState.STATEMENT_COMPLETION_UNKNOWN);
+
+    assertThat(client.query("INSERT INTO t VALUES (nextval('s'))")).isEqualTo("E(58000) Z(I)");
+  }
 }
