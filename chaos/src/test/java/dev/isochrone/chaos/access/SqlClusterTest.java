@@ -9,6 +9,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import com.google.protobuf.ByteString;
+import dev.isochrone.api.v1.ConflictsGrpc;
+import dev.isochrone.api.v1.SettleConflictRequest;
+import dev.isochrone.api.v1.Settlement;
 import dev.isochrone.client.IsochroneClient;
 import dev.isochrone.client.RowScan;
 import dev.isochrone.client.ScanOptions;
@@ -26,6 +30,7 @@ import dev.isochrone.model.scan.ScanRange;
 import dev.isochrone.model.scan.ScannedRow;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.wire.grpc.Channels;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
@@ -33,6 +38,7 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -62,6 +68,7 @@ class SqlClusterTest {
         "user create root --password-file " + passwordFile,
         "grant admin to root",
         "grant admin to cert:local",
+        "grant admin to cert:operator",
         "auth enable");
     client = cluster.connect(LOCAL);
     eu = connect(EU, "root");
@@ -102,13 +109,17 @@ class SqlClusterTest {
   void insert_racesTheDeletionOfItsParent_oneWins() throws Exception {
     eu.run(
         "CREATE TABLE parents (id int PRIMARY KEY)",
-        "INSERT INTO parents SELECT generate_series(0, 3)");
+        "INSERT INTO parents SELECT generate_series(0, 4)");
     us.run("CREATE TABLE children (id int PRIMARY KEY, parent int REFERENCES parents)");
 
     eu.run("BEGIN", "DELETE FROM parents WHERE id = 0");
-    CompletableFuture<String> late = us.start("INSERT INTO children VALUES (0, 0)");
-    eu.run("COMMIT");
-    assertThat(late.get()).isEqualTo("23503");
+    us.run("INSERT INTO children VALUES (0, 0)");
+    assertThat(eu.state("COMMIT")).isEqualTo("40001");
+
+    us.run("BEGIN", "INSERT INTO children VALUES (4, 4)");
+    eu.run("DELETE FROM parents WHERE id = 4");
+    assertThat(us.state("COMMIT")).isEqualTo("40001");
+
     for (int i = 1; i <= 3; i++) {
       CompletableFuture<String> insert =
           us.start("INSERT INTO children VALUES (%s, %1$s)".formatted(i));
@@ -287,8 +298,17 @@ class SqlClusterTest {
     Path key = Files.writeString(passwordFile.resolveSibling("key"), "A".repeat(43) + "=");
     assertThat(cluster.runAs(LOCAL, "subject create s --rows books/1 --key file:" + key).output())
         .contains("a subject does not go together with the indexes");
-    assertThat(cluster.runAs(LOCAL, "conflicts replay books 00 --overwrite").output())
-        .contains("SQL defines default.books");
+    try (Channels channels =
+        cluster.channels(Optional.of(cluster.issue("operator", Optional.empty())), "")) {
+      var conflicts = ConflictsGrpc.newBlockingStub(channels.to(cluster.node(US).client()));
+      var replay =
+          SettleConflictRequest.newBuilder()
+              .setTable("books")
+              .setId(ByteString.copyFromUtf8("any"))
+              .setSettlement(Settlement.SETTLEMENT_REPLAY);
+      assertThat(refusalOf(() -> conflicts.settle(replay.build())))
+          .contains(RefusalCode.NOT_SUPPORTED);
+    }
     assertThat(cluster.administer("region failover us-east --dry-run --keep-all"))
         .containsPattern("drop and create those of .*default.books");
   }
