@@ -335,14 +335,25 @@ public final class IsochroneClient implements AutoCloseable {
     return ask(dispatcher.directories().servers(), method, request, parser);
   }
 
-  /** Asks the servers in order until one answers. The call must be safe to repeat. */
+  /**
+   * Asks the servers in order until one answers. The call must be safe to repeat. If none does,
+   * they may have been replaced, so the client fetches the directory for its next call.
+   */
   <Q, A, V> V ask(
       List<Address> servers,
       MethodDescriptor<Q, A> method,
       Q request,
       Function<A, Outcome<V>> parser)
       throws RefusedException {
-    return join(failoverCall(method, request, parser, newDeadline()).send(servers));
+    try {
+      return join(failoverCall(method, request, parser, newDeadline()).send(servers));
+    } catch (RefusedException e) {
+      if (e.refusal().code() == RefusalCode.HOME_UNREACHABLE && !dispatcher.isClosed()) {
+        ClientDirectoryCache directories = dispatcher.directories();
+        var unused = directories.fetch(directories.servers().get(0), newDeadline());
+      }
+      throw e;
+    }
   }
 
   <Q, A, V> V askRegion(

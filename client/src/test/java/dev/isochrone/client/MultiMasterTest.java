@@ -5,6 +5,7 @@ import static dev.isochrone.client.FakeCluster.LYON;
 import static dev.isochrone.client.FakeCluster.US;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
+import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
 import dev.isochrone.api.v1.Operation;
@@ -29,6 +30,7 @@ import dev.isochrone.model.request.ReadAnswer;
 import dev.isochrone.model.request.RowWrite;
 import dev.isochrone.model.request.Sibling;
 import dev.isochrone.model.table.ConflictPolicy;
+import dev.isochrone.testing.TestPorts;
 import dev.isochrone.wire.conflict.Conflict;
 import dev.isochrone.wire.conflict.ConflictPage;
 import java.io.IOException;
@@ -274,6 +276,24 @@ class MultiMasterTest {
       assertThat(second.next()).isEqualTo(Bytes.EMPTY);
       assertThat(visits.conflict(secondConflict.id())).contains(secondConflict);
       assertThat(visits.conflict(Bytes.wrap(new byte[] {9}))).isEmpty();
+    }
+  }
+
+  @Test
+  void conflicts_allKnownNodesOfTheRegionAreGone_areListedByALaterCall() throws Exception {
+    List<String> america = List.of("us-1", "us-2");
+    america.forEach(node -> cluster.move(node, TestPorts.free()));
+    cluster.publish(2, 1);
+
+    try (IsochroneClient client = connect(cluster.config().withRegion(US))) {
+      Table visits = client.table("visits");
+      america.forEach(node -> cluster.move(node, cluster.node(node).endpoint().port()));
+      cluster.publish(3, 1);
+
+      await()
+          .atMost(FakeCluster.TIMEOUT)
+          .ignoreException(RefusedException.class)
+          .until(() -> visits.conflicts(Bytes.EMPTY, 0).conflicts().isEmpty());
     }
   }
 
