@@ -172,6 +172,7 @@ final class IndexWorkload implements WorkloadDefinition {
     // First, because the tables are read one after the other.
     List<CheckResult> results = new ArrayList<>(List.of(LeftTransactions.check(context)));
     for (Region region : context.remainingRegions()) {
+      context.refreshDirectory(region); // Its client was idle, and may know only former nodes.
       IndexedCopy copy = IndexedCopy.read(context, region);
       copy.serials().forEach((item, serial) -> onSerial(serial, item));
       Set<String> recorded = new TreeSet<>(copy.serials().keySet());

@@ -9,6 +9,7 @@ import dev.isochrone.chaos.result.TransactionFigures;
 import dev.isochrone.client.IsochroneClient;
 import dev.isochrone.hlc.Ticker;
 import dev.isochrone.hlc.TimeLimit;
+import dev.isochrone.model.Region;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.RefusedException;
 import java.time.Duration;
@@ -26,8 +27,9 @@ final class LeftTransactions {
 
   /** Waits for the commits that are under way now. Other users of the cluster may begin more. */
   static CheckResult check(WorkloadContext context) throws RefusedException {
-    IsochroneClient client = context.client(context.remainingRegions().get(0));
-    forgetRemovedNodes(client);
+    Region region = context.remainingRegions().get(0);
+    context.refreshDirectory(region);
+    IsochroneClient client = context.client(region);
     TimeLimit deadline = TimeLimit.in(WAIT_MAX, Ticker.system());
     SortedMap<String, String> left = committing(client);
     while (!left.isEmpty() && !deadline.isExpired()) {
@@ -41,15 +43,6 @@ final class LeftTransactions {
             context.name(),
             Optional.of("these have not ended: " + left).filter(problem -> !left.isEmpty()),
             Figures.NONE.with(TransactionFigures.IN_DOUBT, left.size())));
-  }
-
-  /** A client fetches the directory only when it needs to. */
-  private static void forgetRemovedNodes(IsochroneClient client) {
-    try {
-      var unusedSilent = client.schema().awaitPropagation(directory -> true);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
   }
 
   /** The state of each transaction by its id. A node that does not answer counts as one. */

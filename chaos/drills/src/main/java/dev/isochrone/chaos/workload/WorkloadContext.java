@@ -151,6 +151,15 @@ final class WorkloadContext implements AutoCloseable {
     return client.client();
   }
 
+  /** Lets the region's client forget removed nodes. It fetches the directory only when it must. */
+  void refreshDirectory(Region from) throws RefusedException {
+    try {
+      var unusedSilent = client(from).schema().awaitPropagation(directory -> true);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
   Table table(Region from) throws RefusedException {
     return client(from).table(table().toString());
   }
