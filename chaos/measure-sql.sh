@@ -37,11 +37,21 @@ for i in 1 2 3; do
   "${owner[@]}" pg_ctl -D postgres/$i -l postgres/$i.log -o "-p 1543$i" start >>log
 done
 
-# The servers of a local cluster have small heaps and no optimizing compiler, unless this variable overrides that.
-_JAVA_OPTIONS='-XX:TieredStopAtLevel=4 -Xmx1g -Xmn256m' "$isochrone" local up --dir cluster --regions eu-west --zones 3 >>log 2>&1
+# The servers of a local cluster have small heaps and no optimizing compiler. This gives them the options of the launcher.
+options='-XX:TieredStopAtLevel=4 -Xmx1g -XX:-UseSerialGC -XX:+UseG1GC -Xmn32m -XX:MaxTenuringThreshold=0 -XX:MaxHeapFreeRatio=100'
+options+=' -XX:MaxInlineLevel=6 -XX:FreqInlineSize=100 -XX:InlineSmallCode=700 -XX:LoopOptsCount=8 -XX:+UseTransparentHugePages'
+_JAVA_OPTIONS=$options "$isochrone" local up --dir cluster --regions eu-west --zones 3 >>log 2>&1
 # shellcheck source=/dev/null
 . cluster/env
-declare -A servers=([postgres]="host=127.0.0.1 port=15431 user=postgres dbname=postgres" [isochrone]="host=$PGHOST")
+declare -A servers=([postgres]="host=127.0.0.1 port=15431 user=postgres dbname=postgres")
+
+find_leader() {
+  local name term
+  read -r name term < <("$isochrone" status | awk '$4 == "leader" { print $1, $5 }')
+  PGHOST=$("$isochrone" local status --dir cluster | awk -v name="$name" '$1 == name { sub(/:.*/, "", $5); print $5 }')
+  servers[isochrone]="host=$PGHOST"
+  echo "leader: $name, in term $term"
+}
 
 # bench SERVER OPTION...
 bench() {
@@ -51,11 +61,13 @@ rate() {
   bench "$@" -n -M prepared -j 2 | awk '/^tps/ { tps = $3 } /^number of failed/ { failed = $5 } END { printf "%.0f/s, %s failed", tps, failed }'
 }
 
+find_leader
 for server in postgres isochrone; do
   begun=$SECONDS
   bench $server -i -q -s "$scale" >/dev/null
   echo "load of scale $scale, $server: $((SECONDS - begun)) s"
 done
+find_leader
 for script in select-only simple-update tpcb-like; do
   rate postgres -b $script -c 16 -T 3 >/dev/null
   rate isochrone -b $script -c 16 -T "$warm" >/dev/null
