@@ -86,10 +86,12 @@ final class SqlBankWorkload extends BankWorkload {
               id(transfer.from()),
               transfer.wanted());
       long amount = debited.isEmpty() ? 0 : transfer.wanted();
+      // With a list of keys, the update reads its row first, and locks it afterwards.
       sql.execute(
-          "UPDATE bank SET balance = balance + ?" + OF_KEY,
+          "UPDATE bank SET balance = balance + ? WHERE region = ? AND id IN (?, ?)",
           amount,
           region(transfer.to()),
+          id(transfer.to()),
           id(transfer.to()));
       return amount;
     }
