@@ -122,7 +122,7 @@ public final class Postgres implements AutoCloseable {
     List<String> command = new ArrayList<>();
     if (Files.getAttribute(directory, "unix:uid").equals(0)) {
       // PostgreSQL refuses to run as root, and .ci/run drops the capability to change the user.
-      // So the server runs in a new user namespace, as "nobody" and without capabilities.
+      // A new user namespace gives the server an unprivileged user instead.
       command.addAll(List.of("unshare", "--user"));
     }
     command.addAll(List.of(program(program).toString(), "--pgdata=" + directory));
