@@ -196,6 +196,18 @@ public final class ByteReader {
     return raw(remaining());
   }
 
+  /** Passes over the next {@code length} bytes. */
+  public void skip(int length) throws FormatException {
+    requireRemaining(length);
+    next += length;
+  }
+
+  /** Compares the next {@code length} bytes with others, unsigned, and does not consume them. */
+  public int compareNext(int length, Bytes other) throws FormatException {
+    requireRemaining(length);
+    return Arrays.compareUnsigned(buffer, next, next + length, other.shared(), 0, other.length());
+  }
+
   /** Returns a reader for the next {@code length} bytes and skips them in this one. */
   public ByteReader slice(int length) throws FormatException {
     requireRemaining(length);

@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 
 /** Encodes documents: docs/formats.md, section 7. */
 public final class DocumentCodec {
@@ -77,6 +78,34 @@ public final class DocumentCodec {
   /** Decodes the value of one field. */
   public static Value decodeValue(ByteReader in) throws FormatException {
     return value(in, 0);
+  }
+
+  /**
+   * Decodes only some fields of a document from a verified record. An absent field is null.
+   *
+   * @param names in UTF-8, ascending
+   */
+  public static @Nullable Value[] decodeSome(Bytes document, List<Bytes> names)
+      throws FormatException {
+    ByteReader in = new ByteReader(document);
+    in.checkFormat(FORMAT, "document");
+    @Nullable Value[] values = new Value[names.size()];
+    int wanted = 0;
+    for (int left = in.count(1); left > 0 && wanted < values.length; left--) {
+      int length = in.count(1);
+      int order = in.compareNext(length, names.get(wanted));
+      while (order > 0 && ++wanted < values.length) {
+        order = in.compareNext(length, names.get(wanted));
+      }
+      in.skip(length);
+      if (order == 0) {
+        values[wanted++] = value(in, 0);
+      } else {
+        in.skip(1);
+        in.skip(in.count(1));
+      }
+    }
+    return values;
   }
 
   static SortedMap<String, Value> decodeFields(Bytes checked) {

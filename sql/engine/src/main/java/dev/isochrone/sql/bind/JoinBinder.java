@@ -59,7 +59,7 @@ record JoinBinder(FromBinder from) {
     return new Source(node, all);
   }
 
-  private static Node node(From.Join.Kind kind, Node left, Node right, List<Scalar> conditions) {
+  private Node node(From.Join.Kind kind, Node left, Node right, List<Scalar> conditions) {
     if ((kind == From.Join.Kind.RIGHT || kind == From.Join.Kind.FULL)
         && !Collections.disjoint(right.outerSlots(), left.outputs())) {
       throw SqlState.INVALID_COLUMN_REFERENCE.error(
@@ -69,7 +69,12 @@ record JoinBinder(FromBinder from) {
       case INNER -> Filter.of(new Join(left, right, /* isOuter= */ false), conditions);
       case LEFT -> new Join(left, Filter.of(right, conditions), /* isOuter= */ true);
       case RIGHT -> new Join(right, Filter.of(left, conditions), /* isOuter= */ true);
-      case FULL -> new FullJoin(left, new Probe(right, List.of(), List.of()), conditions);
+      case FULL ->
+          new FullJoin(
+              left,
+              new Probe(right, List.of(), List.of()),
+              conditions,
+              from.binding().slot(Types.INT8, "position"));
     };
   }
 

@@ -5,6 +5,7 @@ import dev.isochrone.sql.operator.Filter;
 import dev.isochrone.sql.operator.Limit;
 import dev.isochrone.sql.operator.Project;
 import dev.isochrone.sql.operator.Scan;
+import dev.isochrone.sql.operator.Scans;
 import dev.isochrone.sql.plan.Command;
 import dev.isochrone.sql.plan.Context;
 import dev.isochrone.sql.plan.Execution;
@@ -30,6 +31,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record PlannedQuery(
     Node node,
+    Scans scans,
     List<ResultColumn> resultColumns,
     List<Type> parameterTypes,
     int slotCount,
@@ -55,6 +57,7 @@ public record PlannedQuery(
   @Override
   public Result run(Context context, @Nullable Object[] parameters) {
     Execution run = new Execution(context, parameters, slotCount);
+    scans.announce(run);
     Node.Cursor cursor = node.open(run);
     Iterator<@Nullable Object[]> rows =
         new AbstractIterator<>() {

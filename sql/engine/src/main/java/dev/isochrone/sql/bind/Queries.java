@@ -1,5 +1,6 @@
 package dev.isochrone.sql.bind;
 
+import dev.isochrone.sql.operator.Scans;
 import dev.isochrone.sql.plan.Context;
 import dev.isochrone.sql.plan.Library;
 import dev.isochrone.sql.plan.Node;
@@ -25,6 +26,7 @@ public final class Queries {
           Node node = binding.planner().plan(rows.node());
           return new PlannedQuery(
               node,
+              Scans.of(node),
               rows.columns().stream().map(NamedValue::toResultColumn).toList(),
               binding.coercions().parameterTypes(),
               binding.slotCount(),

@@ -2,6 +2,7 @@ package dev.isochrone.sql.bind;
 
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.operator.Filter;
+import dev.isochrone.sql.optimize.Planner;
 import dev.isochrone.sql.plan.Node;
 import dev.isochrone.sql.plan.Scalar;
 import dev.isochrone.sql.plan.Scalars;
@@ -72,7 +73,11 @@ record SubqueryBinder(ExprBinder exprs) {
 
   private Scalar plan(Subquery.Kind kind, Rows oneColumn) {
     Rows projected = oneColumn.project(exprs.binding(), "");
-    Node plan = exprs.binding().planner().plan(projected.node());
+    Planner planner = exprs.binding().planner();
+    Node plan =
+        kind == Subquery.Kind.EXISTS
+            ? planner.planPresence(projected.node())
+            : planner.plan(projected.node());
     return Subquery.of(kind, plan, plan.outputs().get(0));
   }
 }

@@ -1,18 +1,22 @@
 package dev.isochrone.sql.dml;
 
 import com.google.common.collect.Iterators;
+import dev.isochrone.model.Region;
 import dev.isochrone.sql.bind.PlannedQuery;
 import dev.isochrone.sql.plan.Command;
 import dev.isochrone.sql.plan.Context;
 import dev.isochrone.sql.plan.Execution;
 import dev.isochrone.sql.plan.Result;
 import dev.isochrone.sql.plan.ResultColumn;
+import dev.isochrone.sql.store.StoreTransaction;
+import dev.isochrone.sql.store.Traffic;
 import dev.isochrone.sql.type.Type;
 import dev.isochrone.sql.type.Types;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
@@ -48,7 +52,7 @@ record Explain(Command command, boolean isAnalyze) implements Command {
                 ? text.of(write)
                 : text.of(((PlannedQuery) command).node()));
     if (isAnalyze) {
-      lines.add(measure(context, parameters));
+      lines.addAll(measure(context, parameters));
     }
     return new Result(
         lines.stream().<@Nullable Object[]>map(line -> new Object[] {line}).iterator(),
@@ -56,15 +60,76 @@ record Explain(Command command, boolean isAnalyze) implements Command {
         OptionalLong.empty());
   }
 
-  private String measure(Context context, @Nullable Object[] parameters) {
-    int roundTripsBefore = context.transaction().roundTrips();
+  private List<String> measure(Context context, @Nullable Object[] parameters) {
+    StoreTransaction transaction = context.transaction();
+    Traffic traffic = new Traffic();
+    transaction.measure(Optional.of(traffic));
+    int roundTripsBefore = transaction.roundTrips();
     Instant start = context.now();
-    Result result = command.run(context, parameters);
-    long returned = Iterators.size(result.rows());
-    return "Ran, without a commit: %s rows, %s ms, %s round trips between regions"
-        .formatted(
-            result.count().orElse(returned),
-            Duration.between(start, context.now()).toMillis(),
-            context.transaction().roundTrips() - roundTripsBefore);
+    long rows;
+    try {
+      Result result = command.run(context, parameters);
+      rows = result.count().orElse(Iterators.size(result.rows()));
+    } finally {
+      transaction.measure(Optional.empty());
+    }
+    List<String> lines = new ArrayList<>();
+    lines.add(
+        "Ran, without a commit: %s rows, %s ms, %s round trips between regions"
+            .formatted(
+                rows,
+                Duration.between(start, context.now()).toMillis(),
+                transaction.roundTrips() - roundTripsBefore));
+    lines.addAll(describe(traffic, context.store().region()));
+    lines.add(
+        "Memory: %s at most, and %s on disk"
+            .formatted(size(context.memory().peakBytes()), size(context.memory().spilledBytes())));
+    lines.add(
+        "Age: "
+            + (transaction.isStrong()
+                ? "none; a strong read has all earlier commits"
+                : transaction
+                    .moment()
+                    .map(
+                        at ->
+                            "%s ms, as of %s"
+                                .formatted(Math.max(0, start.toEpochMilli() - at.millis()), at))
+                    .orElse("unknown; the copies were read as they were")));
+    return lines;
+  }
+
+  private static List<String> describe(Traffic traffic, Region here) {
+    List<String> lines = new ArrayList<>();
+    Traffic.Usage crossed = Traffic.Usage.NONE;
+    for (Map.Entry<Region, Traffic.Usage> each : traffic.byRegion().entrySet()) {
+      Traffic.Usage usage = each.getValue();
+      boolean isHere = each.getKey().equals(here);
+      lines.add(
+          "  %s%s: read %s rows, returned %s in %s; %s requests took %s ms"
+              .formatted(
+                  each.getKey(),
+                  isHere ? " (here)" : "",
+                  usage.rowsRead(),
+                  usage.rowsReturned(),
+                  size(usage.bytesReceived()),
+                  usage.requests(),
+                  usage.waited().toMillis()));
+      crossed = isHere ? crossed : crossed.plus(usage);
+    }
+    lines.add(
+        crossed.requests() == 0
+            ? "Between regions: nothing"
+            : "Between regions: sent %s, received %s rows in %s"
+                .formatted(
+                    size(crossed.bytesSent()),
+                    crossed.rowsReturned(),
+                    size(crossed.bytesReceived())));
+    return lines;
+  }
+
+  private static String size(long bytes) {
+    return bytes < 10_000
+        ? bytes + " B"
+        : bytes < 10_000_000 ? bytes / 1_000 + " kB" : bytes / 1_000_000 + " MB";
   }
 }

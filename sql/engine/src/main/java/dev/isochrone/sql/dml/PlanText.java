@@ -1,14 +1,18 @@
 package dev.isochrone.sql.dml;
 
-import com.google.common.collect.Iterables;
 import com.google.common.collect.Sets;
 import dev.isochrone.model.Region;
+import dev.isochrone.sql.fragment.Colocation;
+import dev.isochrone.sql.fragment.Remote;
 import dev.isochrone.sql.operator.CommonTable;
 import dev.isochrone.sql.operator.Join;
+import dev.isochrone.sql.operator.KeyLookup;
 import dev.isochrone.sql.operator.Lock;
 import dev.isochrone.sql.operator.Probe;
+import dev.isochrone.sql.operator.ReadAhead;
 import dev.isochrone.sql.operator.Recursion;
 import dev.isochrone.sql.operator.Scan;
+import dev.isochrone.sql.operator.Scans;
 import dev.isochrone.sql.plan.Execution;
 import dev.isochrone.sql.plan.Node;
 import dev.isochrone.sql.plan.ScalarText;
@@ -41,6 +45,13 @@ final class PlanText {
   private final Set<Object> shown = new HashSet<>();
   private int roundTrips;
   private int roundTripsPerRow;
+  private int roundTripsPerBatch;
+
+  /** Whether other regions must name their times before the first fragment can run. */
+  private boolean needsSurvey;
+
+  /** The nodes whose outer rows are read ahead. */
+  private final Set<Node> batched = Sets.newIdentityHashSet();
 
   PlanText(Execution run) {
     this.run = run;
@@ -49,7 +60,7 @@ final class PlanText {
   }
 
   List<String> of(Node query) {
-    add(query, 0, /* isPerRow= */ false);
+    add(query, Place.TOP);
     return finish("");
   }
 
@@ -57,13 +68,8 @@ final class PlanText {
     Table table = write.target().table();
     Node source = write.change().source();
     SortedSet<Region> homes =
-        source
-            .allNodes()
-            .flatMap(
-                node ->
-                    node instanceof Scan scan && scan.outputs().equals(write.target().outputs())
-                        ? Stream.of(homes(scan))
-                        : Stream.empty())
+        scansOf(source, write.target())
+            .map(this::homes)
             .findAny()
             .orElseGet(() -> store.homes(table.spec(), Optional.empty()));
     lines.add(
@@ -72,7 +78,7 @@ final class PlanText {
             + table.name()
             + (homes.size() > 1 ? "  at each row's home, of " : "  at ")
             + names(homes));
-    add(source, 1, /* isPerRow= */ false);
+    add(source, Place.TOP.below(/* isRepeated= */ false));
     regions.addAll(homes);
     roundTrips += !homes.contains(store.region()) && write.change() instanceof Insert ? 1 : 0;
     if (homes.size() > 1) {
@@ -86,69 +92,129 @@ final class PlanText {
     lines.add("Regions: " + (regions.isEmpty() ? "none" : names(regions)));
     lines.add(
         "Round trips between regions: "
-            + roundTrips
+            + (roundTrips + (needsSurvey ? 1 : 0))
+            + (roundTripsPerBatch == 0
+                ? ""
+                : ", and " + roundTripsPerBatch + " for each batch of rows")
             + (roundTripsPerRow == 0 ? "" : ", and " + roundTripsPerRow + " for each row")
             + commit);
     return lines;
   }
 
-  /** Adds a node with all that it runs, which may be once for each row of another node. */
-  private void add(Node node, int depth, boolean isPerRow) {
-    String line = node.describe(scalars);
-    if (node instanceof Scan scan) {
-      line += "  at " + names(homes(scan));
-      count(scan, isPerRow);
-    } else if (node instanceof Lock lock
-        && node.allNodes()
-            .anyMatch(
-                each ->
-                    each instanceof Scan scan
-                        && scan.outputs().equals(lock.scan().outputs())
-                        && remoteCount(scan) > 0)) {
-      roundTrips++;
+  /**
+   * Where and how often a node runs.
+   *
+   * @param isPerRow whether it runs for each row of another node
+   * @param chain the fragment that it is a part of, if any
+   */
+  private record Place(int depth, boolean isPerRow, Optional<Node> chain) {
+    static final Place TOP = new Place(0, /* isPerRow= */ false, Optional.empty());
+
+    Place below(boolean isRepeated) {
+      return new Place(depth + 1, isRepeated, chain);
     }
-    if (!line.isEmpty()) {
-      lines.add("  ".repeat(depth) + line);
-    }
-    int inner = line.isEmpty() ? depth : depth + 1;
-    for (Node input : node.inputs()) {
-      boolean isRepeated =
-          isPerRow
-              || (node instanceof Join join && input.equals(join.right()))
-              || node instanceof Recursion;
-      add(input, inner, isRepeated && !(node instanceof Probe));
-    }
-    if (node instanceof CommonTable.Use use && shown.add(use.table())) {
-      add(use.table().plan(), inner, !use.scalars().isEmpty());
-    }
-    for (Subquery subquery :
-        Iterables.filter(
-            node.scalars().stream().flatMap(Scalars::parts).toList(), Subquery.class)) {
-      if (shown.add(subquery)) {
-        lines.add(
-            "  ".repeat(inner)
-                + (subquery.outerSlots().isEmpty() ? "Subquery, once" : "Subquery, for each row"));
-        add(subquery.plan(), inner + 1, !subquery.outerSlots().isEmpty());
-      }
+
+    Place in(Optional<Node> other) {
+      return new Place(depth, isPerRow, other);
     }
   }
 
-  /**
-   * A lookup by an index reads its entries, and then their rows. A scan asks one home after
-   * another.
-   */
-  private void count(Scan scan, boolean isPerRow) {
-    regions.addAll(homes(scan));
-    int remote = scan.isGet() ? Math.min(1, remoteCount(scan)) : remoteCount(scan);
-    int trips =
-        remote > 0 && scan.path().filter(path -> !path.index().isKey()).isPresent()
-            ? remote + 1
-            : remote;
-    if (isPerRow) {
-      roundTripsPerRow += trips;
+  /** Adds a node with all that it runs. */
+  private void add(Node node, Place place) {
+    if (node instanceof ReadAhead ahead) {
+      batched.add(ahead.prefetcher());
+      add(ahead.input(), place);
+    } else if (node instanceof Remote remote && !remote.canTravel(run)) {
+      add(remote.input(), place);
+    } else if (node instanceof Remote remote) {
+      print(remote.describe(scalars), place);
+      add(remote.input(), place.below(place.isPerRow()).in(Optional.of(remote.input())));
+    } else if (node instanceof KeyLookup lookup) {
+      lookup(lookup, place);
+    } else if (node instanceof Probe probe) {
+      print(probe.describe(scalars) + (place.chain().isPresent() ? ", broadcast" : ""), place);
+      add(probe.input(), place.below(/* isRepeated= */ false).in(Optional.empty()));
+      addSubqueries(node, place.below(place.isPerRow()));
     } else {
-      roundTrips += trips;
+      addOther(node, place);
     }
+  }
+
+  private void lookup(KeyLookup lookup, Place place) {
+    boolean isColocated =
+        place.chain().filter(chain -> Colocation.of(chain).holdsFor(lookup, store)).isPresent();
+    if (place.chain().isPresent() && !isColocated) {
+      add(lookup.byHash(), place);
+      return;
+    }
+    print("Filter " + scalars.of(lookup.conditions(), " AND "), place);
+    Place below = place.below(place.isPerRow());
+    print(
+        lookup.describe(scalars)
+            + (isColocated ? "  in the same partition" : "  at " + names(homes(lookup.scan()))),
+        below);
+    if (!isColocated) {
+      int trips = count(lookup.scan(), /* isAtOnce= */ batched.contains(lookup));
+      roundTripsPerBatch += batched.contains(lookup) ? trips : 0;
+      roundTripsPerRow += batched.contains(lookup) ? 0 : trips;
+    }
+    addSubqueries(lookup, below);
+  }
+
+  private void addOther(Node node, Place place) {
+    String line = node.describe(scalars);
+    if (node instanceof Scan scan) {
+      line += "  at " + names(homes(scan));
+      int trips = count(scan, /* isAtOnce= */ place.chain().isPresent());
+      needsSurvey |= trips > 0 && scan.isWhole() && place.chain().isPresent();
+      roundTripsPerRow += place.isPerRow() ? trips : 0;
+      roundTrips += place.isPerRow() ? 0 : trips;
+    } else if (node instanceof Lock lock
+        && scansOf(node, lock.scan()).anyMatch(scan -> remoteCount(scan) > 0)) {
+      roundTrips++;
+    }
+    Place inner = line.isEmpty() ? place : place.below(place.isPerRow());
+    if (!line.isEmpty()) {
+      print(line, place);
+    }
+    for (int i = 0; i < node.inputs().size(); i++) {
+      boolean isRepeated = (node instanceof Join && i == 1) || node instanceof Recursion;
+      add(node.inputs().get(i), isRepeated ? place.below(/* isRepeated= */ true) : inner);
+    }
+    if (node instanceof CommonTable.Use use && shown.add(use.table())) {
+      add(use.table().plan(), place.below(!use.scalars().isEmpty()));
+    }
+    addSubqueries(node, inner);
+  }
+
+  private void addSubqueries(Node node, Place place) {
+    for (Subquery subquery : Scalars.subqueries(node.scalars()).filter(shown::add).toList()) {
+      boolean isOnce = subquery.outerSlots().isEmpty();
+      print(isOnce ? "Subquery, once" : "Subquery, for each row", place);
+      add(subquery.plan(), place.below(!isOnce).in(place.chain().filter(any -> !isOnce)));
+    }
+  }
+
+  private void print(String line, Place place) {
+    lines.add("  ".repeat(place.depth()) + line);
+  }
+
+  /** The scans of a plan that fill the slots of a table. */
+  private static Stream<Scan> scansOf(Node plan, Scan table) {
+    return Scans.of(plan).all().stream().filter(scan -> scan.outputs().equals(table.outputs()));
+  }
+
+  /**
+   * The round trips of a scan. A lookup by an index reads its entries, and then their rows.
+   *
+   * @param isAtOnce whether it asks its homes together
+   */
+  private int count(Scan scan, boolean isAtOnce) {
+    regions.addAll(homes(scan));
+    int remote = scan.isGet() || isAtOnce ? Math.min(1, remoteCount(scan)) : remoteCount(scan);
+    return remote > 0 && scan.path().filter(path -> !path.index().isKey()).isPresent()
+        ? remote + 1
+        : remote;
   }
 
   private int remoteCount(Scan scan) {
@@ -157,6 +223,9 @@ final class PlanText {
 
   /** Values that are known without reading a row can narrow the homes. */
   private SortedSet<Region> homes(Scan scan) {
+    if (run.context().transaction().readsCopy(scan.table().spec(), store)) {
+      return new TreeSet<>(Set.of(store.region()));
+    }
     boolean isKnown =
         scan.scalars().stream()
             .allMatch(
@@ -168,7 +237,7 @@ final class PlanText {
         .filter(any -> isKnown)
         .map(path -> TableReader.homes(store, path.evaluate(run)))
         .filter(homes -> !homes.isEmpty())
-        .orElseGet(() -> store.homes(scan.table().spec(), Optional.empty()));
+        .orElseGet(() -> scan.homes(run));
   }
 
   private String names(SortedSet<Region> all) {

@@ -3,6 +3,7 @@ package dev.isochrone.sql.dml;
 import com.google.common.collect.Lists;
 import dev.isochrone.sql.bind.NamedValue;
 import dev.isochrone.sql.operator.Scan;
+import dev.isochrone.sql.operator.Scans;
 import dev.isochrone.sql.plan.Command;
 import dev.isochrone.sql.plan.Context;
 import dev.isochrone.sql.plan.Execution;
@@ -25,6 +26,7 @@ record PlannedWrite(
     Library library,
     Scan target,
     Change change,
+    Scans scans,
     List<NamedValue> returning,
     List<Type> parameterTypes,
     int slotCount)
@@ -49,6 +51,7 @@ record PlannedWrite(
   @Override
   public Result run(Context context, @Nullable Object[] parameters) {
     Execution run = new Execution(context, parameters, slotCount);
+    scans.announce(run);
     RowWriter writer = new RowWriter(library, context);
     ChangedRows changed = new ChangedRows(target.outputs(), NamedValue.values(returning), run);
     change.apply(run, writer, changed);

@@ -13,6 +13,7 @@ import dev.isochrone.sql.bind.Scope;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.operator.Filter;
 import dev.isochrone.sql.operator.Project;
+import dev.isochrone.sql.operator.Scans;
 import dev.isochrone.sql.operator.Values;
 import dev.isochrone.sql.plan.Node;
 import dev.isochrone.sql.plan.Scalar;
@@ -72,6 +73,7 @@ final class WriteBinder {
         binding.resolver().library(),
         target.scan(),
         change,
+        Scans.of(change.source()),
         returning,
         binding.coercions().parameterTypes(),
         binding.slotCount());

@@ -1,7 +1,5 @@
 package dev.isochrone.sql.operator;
 
-import com.google.common.collect.Iterators;
-import com.google.common.collect.ObjectArrays;
 import dev.isochrone.sql.plan.Execution;
 import dev.isochrone.sql.plan.Memory;
 import dev.isochrone.sql.plan.Node;
@@ -10,67 +8,92 @@ import dev.isochrone.sql.plan.ScalarText;
 import dev.isochrone.sql.plan.Scalars;
 import dev.isochrone.sql.plan.Slot;
 import dev.isochrone.sql.plan.Stage;
-import java.util.Arrays;
-import java.util.LinkedHashMap;
+import dev.isochrone.sql.type.Environment;
 import java.util.List;
-import java.util.Map;
-import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
+import java.util.Set;
 
 /**
- * Groups rows in a hash table. Without keys, it returns one row even for no input.
+ * Groups rows. Without keys, it returns one row even for no input. It can work in phases, between
+ * which the slots of its calls hold their states.
  *
  * @param dependents values that the keys determine; those of a group's first row stand for all
  * @param outputs for the keys, the dependents and the calls
+ * @param readsStates whether its input is the output of an earlier phase
+ * @param givesStates whether a later phase follows
  */
 public record Aggregate(
     Node input,
     List<Scalar> keys,
     List<Slot> dependents,
     List<AggregateCall> calls,
-    List<Slot> outputs)
+    List<Slot> outputs,
+    boolean readsStates,
+    boolean givesStates)
     implements Stage {
-  private record Group(List<@Nullable Object> values, List<AggregateCall.State> states) {
-    @Nullable Object[] finish() {
-      return Stream.concat(values.stream(), states.stream().map(AggregateCall.State::result))
-          .toArray();
-    }
+  public Aggregate(
+      Node input,
+      List<Scalar> keys,
+      List<Slot> dependents,
+      List<AggregateCall> calls,
+      List<Slot> outputs) {
+    this(
+        input,
+        keys,
+        dependents,
+        calls,
+        outputs,
+        /* readsStates= */ false,
+        /* givesStates= */ false);
+  }
+
+  public boolean isMergeable(Environment environment) {
+    return calls.stream().allMatch(call -> call.isMergeable(environment));
+  }
+
+  /** The phase for a part of the rows. */
+  public Aggregate firstPhase() {
+    return new Aggregate(
+        input, keys, dependents, calls, outputs, readsStates, /* givesStates= */ true);
+  }
+
+  /** The phase that merges the outputs of first phases, and gives what this node gives. */
+  public Aggregate lastPhase(Node states) {
+    return new Aggregate(
+        states,
+        List.copyOf(outputs.subList(0, keys.size())),
+        dependents,
+        calls,
+        outputs,
+        /* readsStates= */ true,
+        givesStates);
+  }
+
+  /** The outputs for the calls. */
+  public List<Slot> results() {
+    return outputs.subList(outputs.size() - calls.size(), outputs.size());
   }
 
   @Override
   public Cursor open(Execution run) {
     Memory.Account memory = run.memory().open(this);
-    Map<List<@Nullable Object>, Group> groups = new LinkedHashMap<>();
-    if (keys.isEmpty()) {
-      groups.put(List.of(), start(new Object[0], run, memory));
-    }
-    for (Cursor rows = input.open(run); rows.next(); ) {
-      Object[] values = run.evaluate(keys);
-      groups
-          .computeIfAbsent(Scalars.hashKey(keys, values), any -> start(values, run, memory))
-          .states()
-          .forEach(AggregateCall.State::add);
-    }
-    return Cursors.over(
-        Iterators.transform(groups.values().iterator(), Group::finish), outputs, run);
-  }
-
-  private Group start(@Nullable Object[] values, Execution run, Memory.Account memory) {
-    Object[] row = ObjectArrays.concat(values, run.evaluate(dependents), Object.class);
-    memory.add(2 * SeenRows.ENTRY_BYTES);
-    return new Group(
-        Arrays.asList(memory.hold(row)),
-        calls.stream().map(call -> call.start(run, memory)).toList());
+    return Cursors.over(new Groups(this, run, memory).of(input.open(run)), outputs, run, memory);
   }
 
   @Override
   public List<Scalar> scalars() {
-    return Cursors.concat(keys, calls.stream().flatMap(call -> call.scalars().stream()).toList());
+    return Cursors.concat(
+        keys,
+        readsStates ? results() : calls.stream().flatMap(call -> call.scalars().stream()).toList());
+  }
+
+  @Override
+  public Set<Slot> readSlots() {
+    return Scalars.slots(Cursors.concat(scalars(), dependents));
   }
 
   @Override
   public Node withInput(Node other) {
-    return new Aggregate(other, keys, dependents, calls, outputs);
+    return new Aggregate(other, keys, dependents, calls, outputs, readsStates, givesStates);
   }
 
   @Override

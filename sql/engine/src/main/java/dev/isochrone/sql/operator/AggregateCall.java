@@ -5,8 +5,9 @@ import dev.isochrone.sql.function.Routine;
 import dev.isochrone.sql.plan.Execution;
 import dev.isochrone.sql.plan.Memory;
 import dev.isochrone.sql.plan.Scalar;
-import java.util.ArrayList;
+import dev.isochrone.sql.type.Environment;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -29,47 +30,70 @@ public record AggregateCall(
         : Cursors.concat(call.operands(), SortKey.values(order));
   }
 
+  /** Whether its rows can be divided, and the states of the parts merged. */
+  public boolean isMergeable(Environment environment) {
+    return order.isEmpty() && accumulator(environment) instanceof Accumulator.Mergeable;
+  }
+
+  private Accumulator accumulator(Environment environment) {
+    return ((Routine.Aggregate) call.routine().body()).start(environment);
+  }
+
   State start(Execution run, Memory.Account memory) {
     memory.add(STATE_BYTES);
     return new State(run, memory);
   }
 
   /**
-   * The call for one group. With an order or {@code DISTINCT}, it keeps its rows until the result
-   * is asked for.
+   * The call for one group. With an order or {@code DISTINCT}, it sorts its rows, so a call has
+   * only one such state at a time.
    */
   final class State {
     private final Execution run;
     private final Memory.Account memory;
     private final Accumulator accumulator;
-    private final List<@Nullable Object[]> waiting = new ArrayList<>(0);
-    private final @Nullable SeenRows seen;
+    private final @Nullable Sorter waiting;
 
     private State(Execution run, Memory.Account memory) {
       this.run = run;
       this.memory = memory;
-      this.accumulator = ((Routine.Aggregate) call.routine().body()).start(run.context());
-      this.seen = isDistinct ? new SeenRows(memory) : null;
+      this.accumulator = accumulator(run.environment());
+      this.waiting =
+          order.isEmpty() ? null : new Sorter(rowOrder(), run.memory().open(AggregateCall.this));
+    }
+
+    /** With {@code DISTINCT}, the order covers all arguments. */
+    private Comparator<@Nullable Object[]> rowOrder() {
+      return SortKey.order(order, call.operands().size(), run);
     }
 
     /** Adds the current row. */
     void add() {
       if (!Boolean.TRUE.equals(filter.evaluate(run))) {
         return;
-      }
-      Object[] row = run.evaluate(columns());
-      if (order.isEmpty()) {
-        accumulate(row);
-      } else if (seen == null || seen.add(call.operands(), row)) {
-        waiting.add(memory.hold(row));
+      } else if (waiting == null) {
+        accumulate(run.evaluate(call.operands()));
+      } else {
+        waiting.add(run.evaluate(columns()));
       }
     }
 
+    void merge(@Nullable Object state) {
+      if (state != null) {
+        ((Accumulator.Mergeable) accumulator).merge(state);
+      }
+    }
+
+    @Nullable Object state() {
+      return ((Accumulator.Mergeable) accumulator).state();
+    }
+
+    /** Ends the group. */
     @Nullable Object result() {
-      int width = call.operands().size();
-      waiting.sort(SortKey.order(order, width, run));
-      waiting.forEach(row -> accumulate(Arrays.copyOf(row, width)));
-      waiting.clear();
+      if (waiting != null) {
+        (isDistinct ? Cursors.firsts(waiting.sorted(), rowOrder()) : waiting.sorted())
+            .forEachRemaining(row -> accumulate(Arrays.copyOf(row, call.operands().size())));
+      }
       return accumulator.result();
     }
 
@@ -77,7 +101,9 @@ public record AggregateCall(
       if (!Scalar.Call.isSkipped(call.routine(), arguments)) {
         long before = accumulator.bytes();
         accumulator.add(arguments);
-        memory.add(accumulator.bytes() - before);
+        if (accumulator.bytes() != before) {
+          memory.add(accumulator.bytes() - before);
+        }
       }
     }
   }

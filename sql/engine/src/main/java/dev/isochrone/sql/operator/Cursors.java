@@ -1,12 +1,17 @@
 package dev.isochrone.sql.operator;
 
 import com.google.common.collect.ImmutableList;
+import com.google.common.collect.Iterators;
+import com.google.common.collect.PeekingIterator;
 import dev.isochrone.sql.plan.Execution;
 import dev.isochrone.sql.plan.Memory;
 import dev.isochrone.sql.plan.Node;
 import dev.isochrone.sql.plan.Node.Cursor;
 import dev.isochrone.sql.plan.Slot;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.Deque;
 import java.util.Iterator;
 import java.util.List;
 import java.util.function.BooleanSupplier;
@@ -14,13 +19,13 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** What several operators do with cursors. */
-final class Cursors {
+public final class Cursors {
   private Cursors() {}
 
   /** Loads rows that are in memory, or are produced on demand. */
-  static Cursor over(Iterator<@Nullable Object[]> rows, List<Slot> slots, Execution run) {
+  public static Cursor over(Iterator<@Nullable Object[]> rows, List<Slot> slots, Execution run) {
     return () -> {
-      run.context().checkCancelled();
+      run.environment().checkCancelled();
       if (!rows.hasNext()) {
         return false;
       }
@@ -29,7 +34,24 @@ final class Cursors {
     };
   }
 
-  static Cursor where(Cursor rows, BooleanSupplier test) {
+  /** The same for rows whose memory is free after the last one. */
+  static Cursor over(
+      Iterator<@Nullable Object[]> rows, List<Slot> slots, Execution run, Memory.Account memory) {
+    return chain(
+        over(rows, slots, run),
+        () -> {
+          memory.clear();
+          return () -> false;
+        });
+  }
+
+  /** The rows of one cursor, and then those of another, which is opened only then. */
+  static Cursor chain(Cursor first, Supplier<Cursor> second) {
+    Deque<Supplier<Cursor>> both = new ArrayDeque<>(List.of(() -> first, second));
+    return flatten(() -> both.isEmpty() ? null : both.remove().get());
+  }
+
+  public static Cursor where(Cursor rows, BooleanSupplier test) {
     return () -> {
       while (rows.next()) {
         if (test.getAsBoolean()) {
@@ -65,7 +87,21 @@ final class Cursors {
     return rows;
   }
 
-  static <T> List<T> concat(List<? extends T> first, List<? extends T> second) {
+  public static <T> List<T> concat(List<? extends T> first, List<? extends T> second) {
     return ImmutableList.<T>builder().addAll(first).addAll(second).build();
+  }
+
+  /** The first of each run of equal rows. */
+  static Iterator<@Nullable Object[]> firsts(
+      Iterator<@Nullable Object[]> sorted, Comparator<@Nullable Object[]> order) {
+    PeekingIterator<@Nullable Object[]> rows = Iterators.peekingIterator(sorted);
+    return Iterators.transform(
+        rows,
+        first -> {
+          while (rows.hasNext() && order.compare(first, rows.peek()) == 0) {
+            rows.next();
+          }
+          return first;
+        });
   }
 }

@@ -35,7 +35,7 @@ public record Expand(Node input, List<Scalar> scalars, List<Slot> results, Slot 
         scalars.stream().map(scalar -> generate(scalar, run)).toList();
     run.set(ordinality, 0L);
     return () -> {
-      run.context().checkCancelled();
+      run.environment().checkCancelled();
       boolean hasRow = false;
       for (int i = 0; i < generators.size(); i++) {
         hasRow |= generators.get(i).hasNext();
@@ -52,7 +52,7 @@ public record Expand(Node input, List<Scalar> scalars, List<Slot> results, Slot 
       Object[] arguments = run.evaluate(call.operands());
       return Scalar.Call.isSkipped(call.routine(), arguments)
           ? Collections.<@Nullable Object>emptyIterator()
-          : generator.generate(arguments, run.context());
+          : generator.generate(arguments, run.environment());
     }
     return Iterators.<@Nullable Object>singletonIterator(scalar.evaluate(run));
   }

@@ -1,28 +1,32 @@
 package dev.isochrone.sql.operator;
 
-import com.google.common.collect.Iterators;
+import static java.util.Objects.requireNonNull;
+
 import dev.isochrone.sql.plan.Execution;
+import dev.isochrone.sql.plan.Memory;
 import dev.isochrone.sql.plan.Node;
 import dev.isochrone.sql.plan.Scalar;
 import dev.isochrone.sql.plan.ScalarText;
+import dev.isochrone.sql.plan.Scalars;
 import dev.isochrone.sql.plan.Slot;
-import java.util.Collections;
-import java.util.IdentityHashMap;
-import java.util.Iterator;
+import java.util.BitSet;
 import java.util.List;
+import java.util.PrimitiveIterator;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
+import java.util.stream.LongStream;
 
 /**
  * A join that keeps the rows without a partner of both sides.
  *
  * @param scalars the conditions
+ * @param position numbers the right rows, of which it notes those with a partner
  */
-public record FullJoin(Node left, Probe right, List<Scalar> scalars) implements Node {
+public record FullJoin(Node left, Probe right, List<Scalar> scalars, Slot position)
+    implements Node {
   @Override
   public Cursor open(Execution run) {
-    Probe.HashTable table = right.build(run);
-    Set<@Nullable Object[]> matched = Collections.newSetFromMap(new IdentityHashMap<>());
+    HashTable table = build(run);
+    BitSet matched = new BitSet();
     Cursor lefts = left.open(run);
     Cursor joined =
         Cursors.flatten(
@@ -31,39 +35,55 @@ public record FullJoin(Node left, Probe right, List<Scalar> scalars) implements 
                     ? Join.orNulls(partners(table, matched, run), table.slots(), run)
                     : null);
     List<Slot> leftSlots = left.outputs();
-    Cursor rest =
-        Cursors.over(
-            Iterators.filter(table.rows().iterator(), row -> !matched.contains(row)),
-            table.slots(),
-            run);
-    return () -> {
-      if (joined.next()) {
-        return true;
-      }
-      run.clear(leftSlots);
-      return rest.next();
-    };
+    return Cursors.chain(
+        joined,
+        () ->
+            Cursors.where(
+                table.all(run),
+                () -> {
+                  run.clear(leftSlots);
+                  return !matched.get(position(run));
+                }));
   }
 
-  private Cursor partners(Probe.HashTable table, Set<@Nullable Object[]> matched, Execution run) {
-    Iterator<@Nullable Object[]> candidates = right.find(table, run).iterator();
-    return () -> {
-      while (candidates.hasNext()) {
-        run.context().checkCancelled();
-        Object[] row = candidates.next();
-        run.load(table.slots(), row);
-        if (run.holds(scalars)) {
-          matched.add(row);
-          return true;
-        }
-      }
-      return false;
-    };
+  private HashTable build(Execution run) {
+    Memory.Account memory = run.memory().open(this);
+    PrimitiveIterator.OfLong positions = LongStream.range(0, Long.MAX_VALUE).iterator();
+    Cursor numbered =
+        Cursors.where(
+            right.input().open(run),
+            () -> {
+              run.set(position, positions.next());
+              return true;
+            });
+    return HashTable.build(
+        numbered, Cursors.concat(right.outputs(), List.of(position)), right.keys(), run, memory);
+  }
+
+  private Cursor partners(HashTable table, BitSet matched, Execution run) {
+    return Cursors.where(
+        table.find(right.values(), run),
+        () -> {
+          boolean isPartner = run.holds(scalars);
+          if (isPartner) {
+            matched.set(position(run));
+          }
+          return isPartner;
+        });
+  }
+
+  private int position(Execution run) {
+    return Math.toIntExact((Long) requireNonNull(position.evaluate(run)));
   }
 
   @Override
   public List<Slot> outputs() {
     return Cursors.concat(left.outputs(), right.outputs());
+  }
+
+  @Override
+  public Set<Slot> readSlots() {
+    return Scalars.slots(scalars());
   }
 
   @Override
@@ -73,7 +93,7 @@ public record FullJoin(Node left, Probe right, List<Scalar> scalars) implements 
 
   @Override
   public Node withInputs(List<Node> inputs) {
-    return new FullJoin(inputs.get(0), (Probe) inputs.get(1), scalars);
+    return new FullJoin(inputs.get(0), (Probe) inputs.get(1), scalars, position);
   }
 
   @Override

@@ -30,7 +30,7 @@ public record IndexPath(
 
   /** A column equals a value, or any element of it. */
   public record Equality(Scalar value, boolean isAny) {
-    private List<Object> values(Execution run) {
+    List<Object> values(Execution run) {
       Object result = value.evaluate(run);
       if (!isAny || result == null) {
         return result == null ? List.of() : List.of(result);

@@ -6,6 +6,7 @@ import dev.isochrone.sql.plan.Scalar;
 import dev.isochrone.sql.plan.ScalarText;
 import dev.isochrone.sql.plan.Slot;
 import java.util.List;
+import java.util.Set;
 
 /**
  * Runs its right side for each row of its left side. The conditions are part of the right side,
@@ -50,6 +51,11 @@ public record Join(Node left, Node right, boolean isOuter) implements Node {
   @Override
   public List<Scalar> scalars() {
     return List.of();
+  }
+
+  @Override
+  public Set<Slot> readSlots() {
+    return right.outerSlots();
   }
 
   @Override

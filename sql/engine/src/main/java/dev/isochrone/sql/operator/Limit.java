@@ -30,7 +30,8 @@ public record Limit(Node input, Bounds bounds) implements Stage {
       return count;
     }
 
-    long end(Execution run) {
+    /** The number of rows that the input must give. */
+    public long end(Execution run) {
       return LongMath.saturatedAdd(start(run), count(run));
     }
   }

@@ -5,6 +5,7 @@ import dev.isochrone.sql.plan.Memory;
 import dev.isochrone.sql.plan.Node;
 import dev.isochrone.sql.plan.Scalar;
 import dev.isochrone.sql.plan.ScalarText;
+import dev.isochrone.sql.plan.Scalars;
 import dev.isochrone.sql.plan.Slot;
 import dev.isochrone.sql.plan.Stage;
 import dev.isochrone.sql.read.TableReader;
@@ -13,6 +14,7 @@ import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -62,6 +64,11 @@ public record Lock(Node input, Scan scan, List<Scalar> scalars, int batchRowsMax
           row.ifPresent(values -> run.load(scan.outputs(), values));
           return row.isPresent() && (Arrays.equals(row.get(), seen) || run.holds(scalars));
         });
+  }
+
+  @Override
+  public Set<Slot> readSlots() {
+    return Scalars.slots(Cursors.concat(scalars, scan.outputs()));
   }
 
   @Override

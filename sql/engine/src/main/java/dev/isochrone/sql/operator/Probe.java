@@ -1,69 +1,120 @@
 package dev.isochrone.sql.operator;
 
+import static java.util.Objects.requireNonNull;
+
+import dev.isochrone.sql.function.Routines;
 import dev.isochrone.sql.plan.Execution;
 import dev.isochrone.sql.plan.Memory;
 import dev.isochrone.sql.plan.Node;
+import dev.isochrone.sql.plan.Quantified;
 import dev.isochrone.sql.plan.Scalar;
 import dev.isochrone.sql.plan.ScalarText;
 import dev.isochrone.sql.plan.Scalars;
 import dev.isochrone.sql.plan.Slot;
 import dev.isochrone.sql.plan.Stage;
+import dev.isochrone.sql.type.SqlArray;
+import dev.isochrone.sql.type.Type;
 import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
+import java.util.Set;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps the rows of its input in a hash table, which it builds once in a run. Each cursor returns
- * the rows whose keys equal the current values. This is the right side of a hash join, and makes
- * correlated subqueries cheap.
+ * the rows whose keys equal the current values. This is the right side of a hash join, and turns a
+ * correlated subquery into one.
  *
  * @param input reads no outer slot
+ * @param outputs those of the input that its keys or later nodes read
+ * @param canNarrow whether the keys may become a filter on the scan at the bottom of the input
  */
-public record Probe(Node input, List<Scalar> keys, List<Scalar> values) implements Stage {
-  private static final int BUCKET_BYTES = 96;
+public record Probe(
+    Node input, List<Scalar> keys, List<Scalar> values, List<Slot> outputs, boolean canNarrow)
+    implements Stage, Prefetcher {
+  /** The tables of one run. */
+  private static final class Tables {
+    @Nullable HashTable whole;
 
-  /**
-   * The rows of the input, in their order and by their keys. A row with a null key has no bucket.
-   */
-  record HashTable(
-      List<Slot> slots,
-      List<@Nullable Object[]> rows,
-      Map<List<@Nullable Object>, List<@Nullable Object[]>> buckets) {}
+    /** Has the rows for these keys. */
+    @Nullable HashTable narrow;
+
+    final Set<List<@Nullable Object>> narrowKeys = new HashSet<>();
+  }
+
+  public Probe(Node input, List<Scalar> keys, List<Scalar> values) {
+    this(input, keys, values, input.outputs(), /* canNarrow= */ false);
+  }
 
   @Override
   public Cursor open(Execution run) {
-    HashTable table = run.once(this, () -> build(run));
-    return Cursors.over(find(table, run).iterator(), table.slots(), run);
+    Tables tables = run.once(this, Tables::new);
+    boolean isNarrow =
+        tables.whole == null
+            && tables.narrow != null
+            && tables.narrowKeys.contains(Scalars.hashKey(keys, run.evaluate(values)));
+    return (isNarrow ? requireNonNull(tables.narrow) : table(run)).find(values, run);
   }
 
-  HashTable build(Execution run) {
-    Memory.Account memory = run.memory().open(this);
-    HashTable table = new HashTable(input.outputs(), new ArrayList<>(), new HashMap<>());
-    for (Cursor rows = input.open(run); rows.next(); ) {
-      Object[] row = memory.hold(run.evaluate(table.slots()));
-      table.rows().add(row);
-      List<@Nullable Object> key = Scalars.hashKey(keys, run.evaluate(keys));
-      if (!key.contains(null)) {
-        table
-            .buckets()
-            .computeIfAbsent(
-                key,
-                any -> {
-                  memory.add(BUCKET_BYTES + Memory.sizeOf(key));
-                  return new ArrayList<>(1);
-                })
-            .add(row);
-      }
+  /** The table with all rows. */
+  public HashTable table(Execution run) {
+    Tables tables = run.once(this, Tables::new);
+    if (tables.whole == null) {
+      tables.narrow = null;
+      tables.whole = build(input, run);
     }
-    return table;
+    return tables.whole;
   }
 
-  List<@Nullable Object[]> find(HashTable table, Execution run) {
-    return table.rows().isEmpty()
-        ? List.of()
-        : table.buckets().getOrDefault(Scalars.hashKey(keys, run.evaluate(values)), List.of());
+  private HashTable build(Node source, Execution run) {
+    Memory.Account memory = run.memory().open(this);
+    return HashTable.build(source.open(run), outputs, keys, run, memory);
+  }
+
+  @Override
+  public int firstBatchRows(Execution run) {
+    Tables tables = run.once(this, Tables::new);
+    return canNarrow && tables.whole == null && tables.narrow == null ? BATCH_ROWS_MAX : 0;
+  }
+
+  /** If these are all outer rows, it reads only their partners: a semi-join. */
+  @Override
+  public boolean prefetch(Cursor outer, boolean isLast, Execution run) {
+    if (isLast) {
+      Tables tables = run.once(this, Tables::new);
+      List<@Nullable Object[]> wanted = new ArrayList<>();
+      while (outer.next()) {
+        @Nullable Object[] row = run.evaluate(values);
+        if (tables.narrowKeys.add(Scalars.hashKey(keys, row))) {
+          wanted.add(row);
+        }
+      }
+      tables.narrow =
+          build(
+              filtered(
+                  input,
+                  IntStream.range(0, keys.size()).mapToObj(i -> isAmong(i, wanted)).toList()),
+              run);
+    }
+    return false;
+  }
+
+  private Scalar isAmong(int position, List<@Nullable Object[]> wanted) {
+    Type type = keys.get(position).type();
+    return new Quantified(
+        Routines.BUILT_IN.operator("=", List.of(type, type)),
+        /* isAll= */ false,
+        keys.get(position),
+        new Scalar.Constant(
+            type.array(), SqlArray.of(wanted.stream().map(row -> row[position]).toList())));
+  }
+
+  private static Node filtered(Node node, List<Scalar> conditions) {
+    if (node instanceof Scan) {
+      return new Filter(node, conditions);
+    }
+    return node.withFirstInput(filtered(node.inputs().get(0), conditions));
   }
 
   @Override
@@ -73,13 +124,13 @@ public record Probe(Node input, List<Scalar> keys, List<Scalar> values) implemen
 
   @Override
   public Node withInput(Node other) {
-    return new Probe(other, keys, values);
+    return new Probe(other, keys, values, outputs, canNarrow);
   }
 
   @Override
   public String describe(ScalarText text) {
     return keys.isEmpty()
-        ? "Keep in memory"
+        ? "Keep rows"
         : "Hash (" + text.of(keys, ", ") + ") = (" + text.of(values, ", ") + ")";
   }
 }

@@ -2,7 +2,6 @@ package dev.isochrone.sql.operator;
 
 import static java.util.Objects.requireNonNull;
 
-import com.google.common.collect.Iterators;
 import dev.isochrone.sql.plan.Execution;
 import dev.isochrone.sql.plan.Memory;
 import dev.isochrone.sql.plan.Node;
@@ -10,7 +9,6 @@ import dev.isochrone.sql.plan.Scalar;
 import dev.isochrone.sql.plan.ScalarText;
 import dev.isochrone.sql.plan.Slot;
 import java.util.ArrayList;
-import java.util.Iterator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -61,8 +59,7 @@ public record Recursion(Node seed, Node step, Slot work, boolean isAll, List<Slo
               memory.clear();
               return round(step, seen, found, memory, run);
             });
-    Iterator<Cursor> both = List.of(first, later).iterator();
-    return Cursors.flatten(() -> Iterators.getNext(both, null));
+    return Cursors.chain(first, () -> later);
   }
 
   private Cursor round(

@@ -1,5 +1,7 @@
 package dev.isochrone.sql.operator;
 
+import dev.isochrone.model.Region;
+import dev.isochrone.model.scan.ScanRange;
 import dev.isochrone.sql.plan.Execution;
 import dev.isochrone.sql.plan.Node;
 import dev.isochrone.sql.plan.Scalar;
@@ -11,29 +13,72 @@ import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.store.StoreTransaction.Guard;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeSet;
 
 /**
  * Reads a table: all of it, or by an index. It may return more rows than its conditions allow, so a
  * filter follows.
  *
  * @param outputs one for each column, and one for the row's key
+ * @param homeValues what the conditions say about the {@link Table#homeColumn}
  */
-public record Scan(Table table, List<Slot> outputs, Optional<IndexPath> path, Guard guard)
+public record Scan(
+    Table table,
+    List<Slot> outputs,
+    Optional<IndexPath> path,
+    Optional<IndexPath.Equality> homeValues,
+    Guard guard)
     implements Node {
+  /** Without push-down, each value of the home column costs a scan of its home. */
+  private static final int HOME_VALUES_MAX = 16;
+
   public Scan(Table table, List<Slot> outputs) {
-    this(table, outputs, Optional.empty(), Guard.NONE);
+    this(table, outputs, Optional.empty(), Optional.empty(), Guard.NONE);
   }
 
   @Override
   public Cursor open(Execution run) {
-    TableReader reader = new TableReader(run.context().transaction(), run.context());
-    Optional<Lookup> lookup = path.map(index -> index.evaluate(run));
-    if (lookup.isEmpty()) {
-      return Cursors.over(reader.scan(table, guard), outputs, run);
-    }
-    return lookup.get().prefixes().isEmpty()
+    return path.isPresent()
+        ? open(path.get().evaluate(run), run)
+        : Cursors.over(reader(run).scan(table, homeRanges(run), guard), outputs, run);
+  }
+
+  Cursor open(Lookup lookup, Execution run) {
+    return lookup.prefixes().isEmpty()
         ? () -> false
-        : Cursors.over(reader.find(table, lookup.get(), guard), outputs, run);
+        : Cursors.over(reader(run).find(table, lookup, guard), outputs, run);
+  }
+
+  private static TableReader reader(Execution run) {
+    return new TableReader(run.context().transaction(), run.context());
+  }
+
+  /** Whether it reads all rows of some homes. */
+  public boolean isWhole() {
+    return path.isEmpty();
+  }
+
+  /** Ranges that contain its rows. Its path, if it has one, must be that of the table's key. */
+  public List<ScanRange> ranges(Execution run) {
+    return path.map(index -> TableReader.ranges(index.evaluate(run)))
+        .orElseGet(() -> homeRanges(run));
+  }
+
+  /** Ranges that name the homes of its rows, whatever its path. */
+  public List<ScanRange> homeRanges(Execution run) {
+    return homeValues
+        .map(equality -> equality.values(run))
+        .filter(values -> values.size() <= HOME_VALUES_MAX)
+        .map(values -> TableReader.homeRanges(table, values))
+        .orElse(List.of(ScanRange.ALL));
+  }
+
+  public SortedSet<Region> homes(Execution run) {
+    SortedSet<Region> homes = new TreeSet<>();
+    homeRanges(run)
+        .forEach(range -> homes.addAll(run.context().store().homes(table.spec(), range.prefix())));
+    return homes;
   }
 
   /** Whether it gets rows by their whole keys. */
@@ -47,12 +92,12 @@ public record Scan(Table table, List<Slot> outputs, Optional<IndexPath> path, Gu
     return isGet() && path.orElseThrow().equalities().stream().noneMatch(IndexPath.Equality::isAny);
   }
 
-  public Scan through(Optional<IndexPath> other) {
-    return new Scan(table, outputs, other, guard);
+  public Scan through(Optional<IndexPath> other, Optional<IndexPath.Equality> otherHomes) {
+    return new Scan(table, outputs, other, otherHomes, guard);
   }
 
   public Scan locking() {
-    return new Scan(table, outputs, path, Guard.LOCK);
+    return new Scan(table, outputs, path, homeValues, Guard.LOCK);
   }
 
   @Override

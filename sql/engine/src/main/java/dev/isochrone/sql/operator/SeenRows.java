@@ -19,6 +19,10 @@ final class SeenRows {
     this.memory = memory;
   }
 
+  boolean contains(List<? extends Scalar> columns, @Nullable Object[] row) {
+    return keys.contains(Scalars.hashKey(columns, row));
+  }
+
   /** Returns whether the row is new. */
   boolean add(List<? extends Scalar> columns, @Nullable Object[] row) {
     List<@Nullable Object> key = Scalars.hashKey(columns, row);

@@ -19,10 +19,15 @@ public record SortKey(Scalar value, boolean isDescending, boolean areNullsFirst)
     return keys.stream().map(SortKey::value).toList();
   }
 
+  /** An order in which equal values are next to each other. */
+  static List<SortKey> ascending(List<? extends Scalar> values) {
+    return values.stream().map(value -> new SortKey(value, false, false)).toList();
+  }
+
   /** Orders rows that have the values of these keys from a position on. */
   static Comparator<@Nullable Object[]> order(List<SortKey> keys, int offset, Execution run) {
     return (left, right) -> {
-      run.context().checkCancelled();
+      run.environment().checkCancelled();
       int order = 0;
       for (int i = 0; order == 0 && i < keys.size(); i++) {
         order = keys.get(i).compare(left[offset + i], right[offset + i]);

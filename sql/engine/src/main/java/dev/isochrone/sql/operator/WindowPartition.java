@@ -62,12 +62,12 @@ final class WindowPartition {
   private @Nullable Object aggregate(int start, int end) {
     Routine routine = call.aggregate().orElseThrow();
     if (accumulator == null || start != from || end < to) {
-      accumulator = ((Routine.Aggregate) routine.body()).start(run.context());
+      accumulator = ((Routine.Aggregate) routine.body()).start(run.environment());
       from = start;
       to = start;
     }
     for (; to < end; to++) {
-      run.context().checkCancelled();
+      run.environment().checkCancelled();
       if (Boolean.TRUE.equals(evaluate(to, call.filter()))) {
         Object[] arguments = run.evaluate(call.arguments());
         if (!Scalar.Call.isSkipped(routine, arguments)) {
@@ -132,7 +132,7 @@ final class WindowPartition {
     if (offset == null) {
       throw SqlState.NULL_VALUE_NOT_ALLOWED.error("frame offset must not be null");
     }
-    if (scalar.type().compare(offset, scalar.type().parse("0", run.context())) < 0) {
+    if (scalar.type().compare(offset, scalar.type().parse("0", run.environment())) < 0) {
       throw SqlState.INVALID_PRECEDING_OR_FOLLOWING_SIZE.error("frame offset must not be negative");
     }
     return offset;

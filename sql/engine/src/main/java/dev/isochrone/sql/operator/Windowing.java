@@ -36,8 +36,7 @@ public record Windowing(Node input, List<WindowCall> calls, List<Slot> results) 
       List<Slot> slots,
       Execution run,
       Memory.Account memory) {
-    List<SortKey> partitionKeys =
-        call.partitionBy().stream().map(value -> new SortKey(value, false, false)).toList();
+    List<SortKey> partitionKeys = SortKey.ascending(call.partitionBy());
     List<SortKey> keys = Cursors.concat(partitionKeys, call.order());
     List<Scalar> keyValues = SortKey.values(keys);
     Memory.Account keyMemory = run.memory().open(results);

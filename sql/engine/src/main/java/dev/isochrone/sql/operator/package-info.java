@@ -1,4 +1,4 @@
-/** The nodes of plans. Each pulls rows from its inputs, on the thread of the session. */
+/** The nodes of plans. Each pulls rows from its inputs, on the thread of its run. */
 @NullMarked
 package dev.isochrone.sql.operator;
 

@@ -93,10 +93,7 @@ record Comparison(Scalar own, String symbol, Scalar other, boolean isAny) {
    * ignores trailing spaces.
    */
   boolean isOf(Slot column) {
-    Scalar value = own;
-    while (value instanceof Scalar.Conversion conversion && conversion.cast().isRelabel()) {
-      value = conversion.operand();
-    }
-    return value.equals(column) && own.type().is(Types.BPCHAR) == column.type().is(Types.BPCHAR);
+    return Scalars.withoutRelabels(own).equals(column)
+        && own.type().is(Types.BPCHAR) == column.type().is(Types.BPCHAR);
   }
 }

@@ -34,6 +34,22 @@ final class IndexChoice {
     this.distantTables = distantTables;
   }
 
+  /** The scan with the best index, and without the homes that the conditions rule out. */
+  Scan apply(Scan scan, List<Scalar> conditions) {
+    Optional<IndexPath.Equality> homes =
+        scan.table().homeColumn().stream()
+            .mapToObj(scan.outputs()::get)
+            .flatMap(
+                column ->
+                    conditions.stream()
+                        .flatMap(condition -> Comparison.impliedBy(condition, scan.outputs()))
+                        .filter(found -> found.isOf(column)))
+            .filter(found -> found.symbol().equals("=") && isFreeOfRows(found.other()))
+            .map(found -> new IndexPath.Equality(found.other(), found.isAny()))
+            .findFirst();
+    return scan.through(choose(scan, conditions), homes);
+  }
+
   Optional<IndexPath> choose(Scan scan, List<Scalar> conditions) {
     List<Comparison> usable = new ArrayList<>();
     for (Scalar condition : conditions) {
@@ -56,9 +72,17 @@ final class IndexChoice {
     return path.equalities().isEmpty() ? Reach.RANGE : Reach.INDEX_PREFIX;
   }
 
+  /** Whether values from rows must not be sent to a table's homes. */
+  boolean isDistant(Table table) {
+    return distantTables.contains(table.oid());
+  }
+
   private boolean maySend(Table table, Scalar value) {
-    return !distantTables.contains(table.oid())
-        || Scalars.parts(value).noneMatch(part -> part instanceof Slot || part instanceof Subquery);
+    return !isDistant(table) || isFreeOfRows(value);
+  }
+
+  static boolean isFreeOfRows(Scalar value) {
+    return Scalars.parts(value).noneMatch(part -> part instanceof Slot || part instanceof Subquery);
   }
 
   private static Optional<IndexPath> path(Scan scan, Index index, List<Comparison> comparisons) {

@@ -18,12 +18,13 @@ import java.util.Set;
 import java.util.function.BinaryOperator;
 
 /**
- * Orders the inputs of inner joins greedily: next comes the input that the rows so far narrow most.
- * Among equals, it prefers the one that the others could narrow least, and then the written order.
+ * Orders the inputs of inner joins by rules, without statistics: next comes the input that the rows
+ * so far narrow most. Among equals, it prefers the one that the others could narrow least, and then
+ * the written order.
  */
 final class JoinOrder {
   /** An input, and the conditions that can be tested once it is joined. */
-  record Step(Node input, List<Scalar> conditions) {}
+  record Step(Node input, List<Scalar> conditions, boolean isByKey) {}
 
   private record Input(Node node, Set<Slot> outputs, Set<Slot> needs) {}
 
@@ -51,19 +52,29 @@ final class JoinOrder {
   List<Step> steps() {
     List<Step> steps = new ArrayList<>();
     while (!inputs.isEmpty()) {
-      Input next =
-          inputs.stream()
-              .filter(input -> Collections.disjoint(missing, input.needs()))
-              .reduce(BinaryOperator.maxBy(worth()))
-              .orElseThrow();
-      List<Condition> ready = readyWith(next);
-      steps.add(new Step(next.node(), ready.stream().map(Condition::scalar).toList()));
-      inputs.remove(next);
-      conditions.removeAll(new HashSet<>(ready));
-      missing.removeAll(next.outputs());
-      joined.addAll(next.outputs());
+      steps.add(
+          join(
+              inputs.stream()
+                  .filter(input -> Collections.disjoint(missing, input.needs()))
+                  .reduce(BinaryOperator.maxBy(worth()))
+                  .orElseThrow()));
     }
     return steps;
+  }
+
+  /** The steps for the inputs in the order in which they were given. */
+  List<Step> stepsAsGiven() {
+    return List.copyOf(inputs).stream().map(this::join).toList();
+  }
+
+  private Step join(Input next) {
+    List<Condition> ready = readyWith(next);
+    boolean isByKey = reach(next.node(), ready).compareTo(Reach.INDEX_PREFIX) >= 0;
+    inputs.remove(next);
+    conditions.removeAll(new HashSet<>(ready));
+    missing.removeAll(next.outputs());
+    joined.addAll(next.outputs());
+    return new Step(next.node(), ready.stream().map(Condition::scalar).toList(), isByKey);
   }
 
   /** An input that depends on outer rows can't be hashed, so it comes as early as possible. */

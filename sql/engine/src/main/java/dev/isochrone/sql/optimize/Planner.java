@@ -8,6 +8,7 @@ import dev.isochrone.sql.operator.Distinct;
 import dev.isochrone.sql.operator.Filter;
 import dev.isochrone.sql.operator.FullJoin;
 import dev.isochrone.sql.operator.Join;
+import dev.isochrone.sql.operator.KeyLookup;
 import dev.isochrone.sql.operator.Lock;
 import dev.isochrone.sql.operator.Probe;
 import dev.isochrone.sql.operator.Project;
@@ -15,20 +16,24 @@ import dev.isochrone.sql.operator.Scan;
 import dev.isochrone.sql.operator.Sort;
 import dev.isochrone.sql.operator.Union;
 import dev.isochrone.sql.operator.Values;
+import dev.isochrone.sql.plan.Context;
 import dev.isochrone.sql.plan.Node;
 import dev.isochrone.sql.plan.Scalar;
 import dev.isochrone.sql.plan.Scalars;
 import dev.isochrone.sql.plan.Slot;
 import dev.isochrone.sql.plan.Stage;
-import dev.isochrone.sql.type.Environment;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Moves each condition down to the first node that can test it. There it becomes a lookup in an
@@ -36,19 +41,41 @@ import java.util.function.Predicate;
  * so joins and correlated subqueries are planned alike.
  */
 public final class Planner {
+  /** The setting without which plans run as they were written. */
+  public static final String REWRITE = "isochrone.rewrite";
+
   /** A condition moves through a projection only while it stays this small. */
   private static final int PARTS_MAX = 256;
 
+  private final Context context;
   private final IndexChoice indexes;
-  private final Environment environment;
+  private final Estimates estimates;
 
-  /** Values from rows are never sent as keys to the tables with these OIDs. */
-  public Planner(Set<Integer> distantTables, Environment environment) {
-    this.environment = environment;
+  /** Values from rows are never sent to the tables with these OIDs. */
+  public Planner(Set<Integer> distantTables, Context context) {
+    this.context = context;
     this.indexes = new IndexChoice(distantTables);
+    this.estimates = new Estimates(context);
   }
 
+  /** Plans a query or subquery. */
   public Node plan(Node node) {
+    return plan(node, UnaryOperator.identity());
+  }
+
+  /** Plans a query of which it only matters whether it has a row. */
+  public Node planPresence(Node node) {
+    return plan(node, Unnesting::forPresence);
+  }
+
+  private Node plan(Node node, UnaryOperator<Node> adapt) {
+    return context.setting(REWRITE).equals(Optional.of("off"))
+        ? node
+        : new Pruning(indexes)
+            .of(new PushDown(context, indexes, estimates).of(adapt.apply(arrange(node))));
+  }
+
+  private Node arrange(Node node) {
     return plan(node, List.of(), /* isRepeated= */ !node.outerSlots().isEmpty());
   }
 
@@ -58,7 +85,7 @@ public final class Planner {
    * @param isRepeated whether it runs for each row of another node
    */
   private Node plan(Node node, List<Scalar> conditions, boolean isRepeated) {
-    environment.checkCancelled();
+    context.checkCancelled();
     if (node instanceof Filter filter) {
       return filter(filter, conditions, isRepeated);
     } else if (node instanceof Join join) {
@@ -72,10 +99,23 @@ public final class Planner {
       return plan(
           new Project(inner, use.outputs(), List.copyOf(inner.outputs())), conditions, isRepeated);
     } else if (node instanceof Scan scan) {
-      return leaf(scan.through(indexes.choose(scan, conditions)), conditions, isRepeated);
+      return scan(scan, conditions, isRepeated);
     }
     List<Scalar> rest = new ArrayList<>(conditions);
-    return leaf(planInputs(narrow(node, rest)), rest, isRepeated);
+    return leaf(Unnesting.aggregate(planInputs(narrow(node, rest)), context), rest, isRepeated);
+  }
+
+  private Node scan(Scan scan, List<Scalar> conditions, boolean isRepeated) {
+    Scan chosen = indexes.apply(scan, conditions);
+    if (!isRepeated || !KeyLookup.canRun(chosen)) {
+      return leaf(chosen, conditions, isRepeated);
+    }
+    List<Scalar> local =
+        conditions.stream()
+            .filter(condition -> scan.outputs().containsAll(Scalars.slots(condition)))
+            .toList();
+    return new KeyLookup(
+        chosen, conditions, leaf(indexes.apply(scan, local), conditions, /* isRepeated= */ true));
   }
 
   /**
@@ -84,6 +124,7 @@ public final class Planner {
   private Node filter(Filter filter, List<Scalar> conditions, boolean isRepeated) {
     List<Scalar> all = new ArrayList<>(Simplifier.conditions(filter.scalars()));
     all.addAll(conditions);
+    all.replaceAll(condition -> Unnesting.membership(condition, estimates));
     List<Scalar> first = take(all, Scalars::isFixed);
     List<Scalar> last = take(all, Scalar::isVolatile);
     Node rows = Filter.of(plan(filter.input(), all, isRepeated), last);
@@ -138,17 +179,19 @@ public final class Planner {
     } else if (node instanceof FullJoin join) {
       Probe right =
           probe(
-              plan(join.right().input()), new ArrayList<>(join.scalars()), join.right().outputs());
-      return new FullJoin(plan(join.left()), right, join.scalars());
+              arrange(join.right().input()),
+              new ArrayList<>(join.scalars()),
+              join.right().outputs());
+      return new FullJoin(arrange(join.left()), right, join.scalars(), join.position());
     } else if (node instanceof Lock lock) {
-      return lock(lock, plan(lock.input()));
+      return lock(lock, arrange(lock.input()));
     }
     boolean isCorrelated = node.inputs().size() > 1 && !node.outerSlots().isEmpty();
     return node.withInputs(
         node.inputs().stream()
             .map(
                 input ->
-                    isCorrelated ? plan(input, List.of(), /* isRepeated= */ true) : plan(input))
+                    isCorrelated ? plan(input, List.of(), /* isRepeated= */ true) : arrange(input))
             .toList());
   }
 
@@ -237,12 +280,44 @@ public final class Planner {
     join.inputs().forEach(input -> flatten(input, inputs, conditions));
     conditions.addAll(outerConditions);
     List<Scalar> last = take(conditions, Scalar::isVolatile);
+    List<JoinOrder.Step> byRules = new JoinOrder(indexes, context, inputs, conditions).steps();
+    List<Scalar> early = new ArrayList<>(conditions);
+    List<Scalar> costly = take(early, Scalars::isCorrelated);
+    Optional<JoinSearch.Order> cheapest =
+        isRepeated || byRules.stream().allMatch(JoinOrder.Step::isByKey)
+            ? Optional.empty()
+            : new JoinSearch(context, indexes, estimates, early).best(inputs);
+    if (cheapest.isPresent()) {
+      return Filter.of(inOrder(cheapest.get(), early, costly), last);
+    }
     Node joined = null;
-    for (JoinOrder.Step step : new JoinOrder(indexes, environment, inputs, conditions).steps()) {
-      Node next = plan(step.input(), step.conditions(), isRepeated || joined != null);
-      joined = joined == null ? next : new Join(joined, next, /* isOuter= */ false);
+    for (JoinOrder.Step step : byRules) {
+      joined = extend(joined, step, isRepeated);
     }
     return Filter.of(requireNonNull(joined), last);
+  }
+
+  /** Costly conditions wait for the step with the fewest rows. */
+  private Node inOrder(JoinSearch.Order order, List<Scalar> early, List<Scalar> costly) {
+    List<JoinOrder.Step> steps =
+        new JoinOrder(indexes, context, order.inputs(), early).stepsAsGiven();
+    Set<Slot> missing = new HashSet<>();
+    order.inputs().forEach(input -> missing.addAll(input.outputs()));
+    Node joined = null;
+    for (int i = 0; i < steps.size(); i++) {
+      joined = extend(joined, steps.get(i), /* isRepeated= */ false);
+      steps.get(i).input().outputs().forEach(missing::remove);
+      if (order.rows().get(i) <= Collections.min(order.rows().subList(i, steps.size()))) {
+        joined =
+            Filter.of(joined, take(costly, condition -> !Scalars.readsAny(condition, missing)));
+      }
+    }
+    return requireNonNull(joined);
+  }
+
+  private Node extend(@Nullable Node joined, JoinOrder.Step step, boolean isRepeated) {
+    Node next = plan(step.input(), step.conditions(), isRepeated || joined != null);
+    return joined == null ? next : new Join(joined, next, /* isOuter= */ false);
   }
 
   private static void flatten(Node node, List<Node> inputs, List<Scalar> conditions) {

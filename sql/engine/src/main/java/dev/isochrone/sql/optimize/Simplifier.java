@@ -1,12 +1,17 @@
 package dev.isochrone.sql.optimize;
 
 import dev.isochrone.sql.plan.Form;
+import dev.isochrone.sql.plan.Quantified;
 import dev.isochrone.sql.plan.Scalar;
 import dev.isochrone.sql.plan.Scalar.Constant;
 import dev.isochrone.sql.plan.Scalars;
 import dev.isochrone.sql.plan.Slot;
 import dev.isochrone.sql.type.Types;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * Removes the parts of scalars that constants make irrelevant, as in {@code 1 / x < NULL}.
@@ -47,7 +52,35 @@ final class Simplifier {
   static List<Scalar> conditions(List<Scalar> conditions) {
     Scalar all =
         junction(Form.AND, conditions.stream().map(each -> nullAsFalse(value(each))).toList());
-    return all.equals(Constant.TRUE) ? List.of() : Scalars.conjuncts(all);
+    return all.equals(Constant.TRUE)
+        ? List.of()
+        : Scalars.conjuncts(all).stream().flatMap(Simplifier::withCommonParts).toList();
+  }
+
+  /**
+   * Adds the comparisons that all alternatives of an {@code OR} have. They may be keys of joins.
+   */
+  private static Stream<Scalar> withCommonParts(Scalar condition) {
+    if (!(condition instanceof Scalar.Special or) || or.form() != Form.OR) {
+      return Stream.of(condition);
+    }
+    Set<Scalar> common = new LinkedHashSet<>(Scalars.conjuncts(or.operands().get(0)));
+    or.operands()
+        .forEach(alternative -> common.retainAll(new HashSet<>(Scalars.conjuncts(alternative))));
+    return Stream.concat(common.stream().filter(Simplifier::cannotFail), Stream.of(condition));
+  }
+
+  private static boolean cannotFail(Scalar condition) {
+    return (Estimates.isEquality(condition)
+            || (condition instanceof Quantified each && each.operator().name().equals("=")))
+        && condition.operands().stream()
+            .flatMap(Scalars::parts)
+            .allMatch(
+                part ->
+                    part instanceof Slot
+                        || part instanceof Constant
+                        || part instanceof Scalar.Special
+                        || Scalars.withoutRelabels(part) instanceof Slot);
   }
 
   private static Scalar nullAsFalse(Scalar condition) {

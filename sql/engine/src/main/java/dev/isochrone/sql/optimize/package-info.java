@@ -1,4 +1,4 @@
-/** Rewrites a plan as it was written into one that reads less. It uses rules, not statistics. */
+/** Rewrites a plan as it was written into one that reads and moves less. */
 @NullMarked
 package dev.isochrone.sql.optimize;
 

@@ -2,6 +2,7 @@ package dev.isochrone.sql.plan;
 
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.schema.Schema;
+import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.store.Store;
 import dev.isochrone.sql.store.StoreTransaction;
 import dev.isochrone.sql.type.Environment;
@@ -33,6 +34,9 @@ public interface Context extends Environment {
 
   /** The last value that the session got from each sequence, by its OID. */
   Map<Integer, Long> currentValues();
+
+  /** A recent sample. Empty unless this region has all rows, and the user may read them. */
+  Optional<Sample> sample(Table table);
 
   /** The memory of the statement that is starting. */
   Memory memory();

@@ -1,6 +1,7 @@
 package dev.isochrone.sql.plan;
 
 import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.sql.type.Environment;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.function.Supplier;
@@ -8,21 +9,31 @@ import org.jspecify.annotations.Nullable;
 
 /** One run of a plan. Not thread-safe. */
 public final class Execution {
-  private final Context context;
+  private final Environment environment;
   private final @Nullable Object[] parameters;
   private final @Nullable Object[] slots;
   private final IdentityHashMap<Object, Object> kept = new IdentityHashMap<>(2);
   private final Memory memory;
 
   public Execution(Context context, @Nullable Object[] parameters, int slotCount) {
-    this.context = context;
+    this(context, context.memory(), parameters, slotCount);
+  }
+
+  /** A run outside a session, as at a partition. Its plan must not need a {@link #context}. */
+  public Execution(
+      Environment environment, Memory memory, @Nullable Object[] parameters, int slotCount) {
+    this.environment = environment;
+    this.memory = memory;
     this.parameters = parameters;
     this.slots = new Object[slotCount];
-    this.memory = context.memory();
+  }
+
+  public Environment environment() {
+    return environment;
   }
 
   public Context context() {
-    return context;
+    return (Context) environment;
   }
 
   public Memory memory() {

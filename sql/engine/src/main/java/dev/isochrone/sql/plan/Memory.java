@@ -4,6 +4,7 @@ import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.key.Key;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.spill.SpillFile;
 import dev.isochrone.sql.type.Json;
 import dev.isochrone.sql.type.SqlArray;
 import java.math.BigDecimal;
@@ -11,11 +12,12 @@ import java.util.Arrays;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.concurrent.Semaphore;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Estimates the memory that the parts of one statement hold. It fails the statement above its
- * limit, or if the node has no more.
+ * Estimates the memory that the parts of one statement hold, and tells them when to spill. It fails
+ * the statement above its limit, or if the node has no more.
  */
 public final class Memory {
   public static final long BYTES_MAX = 32 << 20;
@@ -26,31 +28,71 @@ public final class Memory {
   private static final int REFERENCE_BYTES = 8;
   private static final int OBJECT_BYTES = 24;
 
+  /** If the node has fewer blocks left, its statements spill early. */
+  private static final int SCARCE_BLOCKS = 128;
+
   private final Semaphore blocks;
+  private final long workBytes;
+  private final Supplier<SpillFile> files;
   private final IdentityHashMap<Object, Account> accounts = new IdentityHashMap<>(2);
+  private @Nullable SpillFile file;
   private long total;
+  private long peak;
   private int taken;
 
-  /** Takes its blocks from those of a node. */
-  public Memory(Semaphore blocks) {
+  /**
+   * Takes its blocks from those of a node.
+   *
+   * @param workBytes what the parts that can spill share; at most {@link #BYTES_MAX}
+   */
+  public Memory(Semaphore blocks, long workBytes, Supplier<SpillFile> files) {
     this.blocks = blocks;
+    this.workBytes = workBytes;
+    this.files = files;
   }
 
-  /** Returns all blocks to the node, when the statement has ended. */
+  /** For work whose caller limits its size. It never spills. */
+  public static Memory withoutFile() {
+    return new Memory(
+        new Semaphore(Integer.MAX_VALUE),
+        Long.MAX_VALUE,
+        () -> {
+          throw new IllegalStateException("no account is ever full");
+        });
+  }
+
+  public long bytes() {
+    return total;
+  }
+
+  public long peakBytes() {
+    return peak;
+  }
+
+  public long spilledBytes() {
+    return file == null ? 0 : file.size();
+  }
+
+  /** Returns all blocks to the node and deletes the file, when the statement has ended. */
   public void release() {
+    accounts.values().forEach(Account::clear);
+    accounts.clear();
     if (taken > 0) {
       blocks.release(taken);
+      taken = 0;
     }
-    accounts.clear();
-    taken = 0;
-    total = 0;
+    if (file != null) {
+      file.close();
+      file = null;
+    }
   }
 
   private void grow() {
     int more = (int) (total / BLOCK_BYTES) - taken;
     if (total > BYTES_MAX) {
-      throw tooMuch("sort, group or join its rows")
-          .withHint("Read fewer rows or columns, add a LIMIT, or index the columns of the join.");
+      throw tooMuch("keep its rows")
+          .withHint(
+              "Read fewer rows or columns, or add a LIMIT. docs/queries.md lists what can't spill.");
     } else if (!blocks.tryAcquire(more)) {
       throw SqlState.OUT_OF_MEMORY
           .error("the statements at this node have used up its memory for rows")
@@ -67,10 +109,12 @@ public final class Memory {
   /** The share of one part of the plan. */
   public final class Account {
     private long bytes;
+    private Runnable onClear = () -> {};
 
     public void add(long more) {
       bytes += more;
       total += more;
+      peak = Math.max(peak, total);
       if (total / BLOCK_BYTES > taken) {
         grow();
       }
@@ -86,12 +130,37 @@ public final class Memory {
       return bytes;
     }
 
+    /** Whether its part should spill: it has half of the memory that the other parts leave. */
+    public boolean isFull() {
+      return bytes > Math.max(workBytes / 256, (workBytes - total + bytes) / 2)
+          || (bytes > BLOCK_BYTES && blocks.availablePermits() < SCARCE_BLOCKS);
+    }
+
+    /** The file of the statement. */
+    public SpillFile file() {
+      if (file == null) {
+        file = files.get();
+      }
+      return file;
+    }
+
+    /** Runs an action once, when the part starts again or the statement ends. */
+    public void onClear(Runnable action) {
+      onClear = action;
+    }
+
     public void clear() {
-      add(-bytes);
+      total -= bytes;
+      bytes = 0;
+      onClear.run();
+      onClear = () -> {};
     }
   }
 
-  /** The emptied account of a part. A part that starts again has dropped what it held. */
+  /**
+   * The emptied account of a part. A part that starts again has dropped what it held. A part that
+   * needs another account names its first one as the owner.
+   */
   public Account open(Object owner) {
     Account account = accounts.computeIfAbsent(owner, any -> new Account());
     account.clear();

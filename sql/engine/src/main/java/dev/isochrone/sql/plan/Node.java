@@ -69,4 +69,18 @@ public interface Node {
   default Stream<Node> allNodes() {
     return Streams.stream(Traverser.forTree(Node::inputs).depthFirstPreOrder(this));
   }
+
+  /** A copy with another first input. */
+  default Node withFirstInput(Node first) {
+    List<Node> others = new ArrayList<>(inputs());
+    others.set(0, first);
+    return withInputs(others);
+  }
+
+  /** The slots that it reads of its inputs' rows, besides those that it passes on. */
+  default Set<Slot> readSlots() {
+    Set<Slot> read = Scalars.slots(scalars());
+    inputs().forEach(input -> read.addAll(input.outputs()));
+    return read;
+  }
 }

@@ -39,10 +39,10 @@ public record Quantified(
     }
     boolean hasNull = false;
     for (Object element : elements.elements()) {
-      run.context().checkCancelled();
+      run.environment().checkCancelled();
       Object[] arguments = {value, element};
       if (Call.isSkipped(operator, arguments)
-          || !(((Routine.Scalar) operator.body()).apply(arguments, run.context())
+          || !(((Routine.Scalar) operator.body()).apply(arguments, run.environment())
               instanceof Boolean result)) {
         hasNull = true;
       } else if (result != isAll) {

@@ -57,7 +57,7 @@ public interface Scalar {
       Object[] arguments = run.evaluate(operands);
       return isSkipped(routine, arguments)
           ? null
-          : ((Routine.Scalar) routine.body()).apply(arguments, run.context());
+          : ((Routine.Scalar) routine.body()).apply(arguments, run.environment());
     }
 
     /** Whether the routine is strict, and an argument is null. */
@@ -99,7 +99,7 @@ public interface Scalar {
     @Override
     public @Nullable Object evaluate(Execution run) {
       Object value = operand.evaluate(run);
-      return value == null ? null : cast.apply(value, run.context());
+      return value == null ? null : cast.apply(value, run.environment());
     }
 
     @Override

@@ -98,4 +98,24 @@ public final class Scalars {
     }
     return Arrays.asList(key);
   }
+
+  /** The scalar below the conversions that leave its value the same. */
+  public static Scalar withoutRelabels(Scalar scalar) {
+    return scalar instanceof Scalar.Conversion conversion && conversion.cast().isRelabel()
+        ? withoutRelabels(conversion.operand())
+        : scalar;
+  }
+
+  /** The subqueries in scalars, without those in other subqueries. */
+  public static Stream<Subquery> subqueries(Collection<? extends Scalar> scalars) {
+    return scalars.stream()
+        .flatMap(Scalars::parts)
+        .filter(Subquery.class::isInstance)
+        .map(Subquery.class::cast);
+  }
+
+  /** Whether a subquery in it runs for each row. */
+  public static boolean isCorrelated(Scalar scalar) {
+    return subqueries(List.of(scalar)).anyMatch(subquery -> !subquery.outerSlots().isEmpty());
+  }
 }

@@ -1,6 +1,7 @@
 package dev.isochrone.sql.plan;
 
 import java.util.List;
+import java.util.Set;
 
 /** A node with one input, whose slots it passes on unless it says otherwise. */
 public interface Stage extends Node {
@@ -16,6 +17,11 @@ public interface Stage extends Node {
   @Override
   default Node withInputs(List<Node> inputs) {
     return withInput(inputs.get(0));
+  }
+
+  @Override
+  default Set<Slot> readSlots() {
+    return Scalars.slots(scalars());
   }
 
   @Override

@@ -63,17 +63,29 @@ public final class TableReader {
     }
     Index index = lookup.index();
     int length = lookup.prefixes().get(0).size();
-    Lookup bounded =
-        length < index.columns().size() && KeyValues.keepsOrder(type(index, length))
-            ? lookup
-            : Lookup.of(index, lookup.prefixes());
+    Lookup bounded = bounded(lookup);
     boolean hasBound = bounded.from().isPresent() || bounded.to().isPresent();
-    // Entries agree with their rows only in a strong snapshot.
-    boolean isUsable = index.isKey() || transaction.isStrong();
-    if (!isUsable || length < index.prefixMin() || (length == 0 && !hasBound)) {
+    if (!canUse(index, transaction) || length < index.prefixMin() || (length == 0 && !hasBound)) {
       return scan(table, guard);
+    } else if (!index.isKey()) {
+      return findByEntries(table, bounded, guard);
     }
-    return index.isKey() ? findByKey(table, bounded, guard) : findByEntries(table, bounded, guard);
+    return length == index.columns().size()
+        ? fetch(table, keys(lookup, each -> key(index, each)).iterator(), guard)
+        : scan(table, ranges(lookup), guard);
+  }
+
+  /** Entries agree with their rows only in a strong snapshot. */
+  public static boolean canUse(Index index, StoreTransaction transaction) {
+    return index.isKey() || transaction.isStrong();
+  }
+
+  private static Lookup bounded(Lookup lookup) {
+    int length = lookup.prefixes().get(0).size();
+    return length < lookup.index().columns().size()
+            && KeyValues.keepsOrder(type(lookup.index(), length))
+        ? lookup
+        : Lookup.of(lookup.index(), lookup.prefixes());
   }
 
   /** Locks rows, and returns their newest versions in the same order. */
@@ -112,16 +124,22 @@ public final class TableReader {
     return homes;
   }
 
-  private Iterator<@Nullable Object[]> findByKey(Table table, Lookup lookup, Guard guard) {
-    Index index = lookup.index();
-    if (lookup.prefixes().get(0).size() == index.columns().size()) {
-      return fetch(table, keys(lookup, each -> key(index, each)).iterator(), guard);
-    }
-    List<ScanRange> ranges =
-        keys(lookup, each -> key(index, each)).stream()
-            .flatMap(prefix -> range(lookup, prefix).stream())
-            .toList();
-    return scan(table, ranges, guard);
+  /** The ranges of a lookup by a part of the table's key. */
+  public static List<ScanRange> ranges(Lookup lookup) {
+    return keys(lookup, each -> key(lookup.index(), each)).stream()
+        .flatMap(prefix -> range(bounded(lookup), prefix).stream())
+        .toList();
+  }
+
+  /** The ranges of the rows with these values of the {@link Table#homeColumn}. */
+  public static List<ScanRange> homeRanges(Table table, List<Object> values) {
+    Type type = table.columns().get(table.homeColumn().orElseThrow()).type();
+    return values.stream()
+        .map(value -> Key.of(KeyValues.encode(type, value)))
+        .filter(KeyValues::fits)
+        .distinct()
+        .map(ScanRange::of)
+        .toList();
   }
 
   private static Optional<ScanRange> range(Lookup lookup, Key prefix) {
@@ -209,7 +227,8 @@ public final class TableReader {
     return read(codec.spec(), isStorable ? ranges : List.of(ScanRange.ALL), guard);
   }
 
-  private Iterator<@Nullable Object[]> scan(Table table, List<ScanRange> ranges, Guard guard) {
+  /** Reads at least the rows of these ranges, each once. */
+  public Iterator<@Nullable Object[]> scan(Table table, List<ScanRange> ranges, Guard guard) {
     if (guard == Guard.LOCK) {
       return fetch(
           table, Iterators.transform(read(table.spec(), ranges, Guard.NONE), Row::key), guard);
@@ -220,8 +239,7 @@ public final class TableReader {
 
   private Iterator<Row> read(TableSpec table, List<ScanRange> ranges, Guard guard) {
     return Iterators.transform(
-        Iterators.concat(
-            Iterators.transform(ranges.iterator(), range -> transaction.scan(table, range, guard))),
+        transaction.scan(table, ranges, guard),
         row -> {
           environment.checkCancelled();
           return row;

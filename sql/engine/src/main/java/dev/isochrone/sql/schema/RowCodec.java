@@ -8,6 +8,7 @@ import dev.isochrone.model.document.ValueType;
 import dev.isochrone.model.key.Key;
 import dev.isochrone.model.key.KeyPart;
 import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.sql.schema.ColumnReader.Form;
 import dev.isochrone.sql.store.StoreTransaction;
 import dev.isochrone.sql.type.Json;
 import dev.isochrone.sql.type.Types;
@@ -25,17 +26,9 @@ import org.jspecify.annotations.Nullable;
  * followed by its {@link Key}.
  */
 public final class RowCodec {
-  /** Where and how a column is stored. */
-  private enum Form {
-    KEY,
-    FIELD,
-    /** A list or map that was declared outside SQL, and is shown as {@code jsonb}. */
-    JSON_FIELD,
-    DOCUMENT
-  }
-
   private final List<Column> columns;
   private final List<Form> forms;
+  private final List<ColumnReader.Source> sources = new ArrayList<>();
 
   /** For each component of the key, the position of its column; -1 for the hidden one. */
   private final List<Integer> keyColumns;
@@ -45,6 +38,17 @@ public final class RowCodec {
     List<String> fields = columns.stream().map(Column::field).toList();
     this.keyColumns = spec.key().stream().map(key -> fields.indexOf(key.name())).toList();
     this.forms = IntStream.range(0, columns.size()).mapToObj(i -> form(spec, i)).toList();
+    for (Column column : columns) {
+      int i = sources.size();
+      sources.add(
+          new ColumnReader.Source(
+              column.type(),
+              forms.get(i),
+              keyColumns.indexOf(i),
+              column.field(),
+              column.missing()));
+    }
+    sources.add(new ColumnReader.Source(Types.BOOL, Form.ROW_KEY, -1, "", Value.Null.NULL));
   }
 
   private Form form(TableSpec spec, int position) {
@@ -129,21 +133,23 @@ public final class RowCodec {
     return new StoreTransaction.Row(keyOf(row), new Document(fields));
   }
 
+  /** Where the value at a position of a row comes from. */
+  public ColumnReader.Source source(int position) {
+    return sources.get(position);
+  }
+
   public @Nullable Object[] decode(Key key, Document document) {
-    @Nullable Object[] row = new Object[columns.size() + 1];
+    @Nullable Object[] row = new Object[sources.size()];
     SortedMap<String, Value> fields = document.fields();
-    for (int i = 0; i < columns.size(); i++) {
-      Column column = columns.get(i);
-      Value value = fields.getOrDefault(column.field(), column.missing());
+    for (int i = 0; i < row.length; i++) {
+      ColumnReader.Source source = sources.get(i);
       row[i] =
-          switch (forms.get(i)) {
-            case KEY -> KeyValues.decode(column.type(), key.parts().get(keyColumns.indexOf(i)));
-            case FIELD -> StoredValues.decode(column.type(), value);
-            case JSON_FIELD -> value == Value.Null.NULL ? null : JsonValues.toJson(value);
-            case DOCUMENT -> JsonValues.toJson(new Value.Mapping(fields));
-          };
+          source.decode(
+              key,
+              source.form() == Form.DOCUMENT
+                  ? new Value.Mapping(fields)
+                  : fields.get(source.field()));
     }
-    row[columns.size()] = key;
     return row;
   }
 }

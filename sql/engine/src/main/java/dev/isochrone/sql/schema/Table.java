@@ -1,14 +1,17 @@
 package dev.isochrone.sql.schema;
 
+import dev.isochrone.model.table.KeyColumn;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.sql.type.Type;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** A table. Equal only to itself; each {@link Schema} has its own. */
@@ -172,5 +175,14 @@ public final class Table implements Relation {
   /** Caches one value of each class that depends only on the schema, such as bound checks. */
   public <T> T derived(Class<T> type, Supplier<T> compute) {
     return type.cast(derived.computeIfAbsent(type, unused -> compute.get()));
+  }
+
+  /** The position of the key's first column, if its value alone decides a row's home. */
+  public OptionalInt homeColumn() {
+    KeyColumn first = spec().key().get(0);
+    return IntStream.range(0, columns().size())
+        .filter(i -> columns().get(i).field().equals(first.name()))
+        .filter(any -> spec().placement().rule().columns().equals(List.of(first)))
+        .findAny();
   }
 }

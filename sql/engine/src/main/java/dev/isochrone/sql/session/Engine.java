@@ -8,6 +8,8 @@ import dev.isochrone.sql.plan.Context;
 import dev.isochrone.sql.plan.Library;
 import dev.isochrone.sql.plan.Memory;
 import dev.isochrone.sql.schema.Schema;
+import dev.isochrone.sql.spill.SpillFile;
+import dev.isochrone.sql.spill.SpillSpace;
 import dev.isochrone.sql.store.Store;
 import dev.isochrone.sql.store.StoreTransaction;
 import dev.isochrone.sql.store.StoredTables;
@@ -23,6 +25,8 @@ public final class Engine {
   private final PhysicalClock clock;
   private final Ticker ticker;
   private final LongSupplier random;
+  private final SpillSpace spillSpace;
+  private final Samples samples;
   private final Library library = Catalog.library(Routines.BUILT_IN.with(new Sequences()::define));
 
   /** An eighth of the heap, but enough for one statement. */
@@ -39,7 +43,9 @@ public final class Engine {
    *
    * @param random thread-safe and secure
    */
-  public Engine(PhysicalClock clock, Ticker ticker, LongSupplier random) {
+  public Engine(PhysicalClock clock, Ticker ticker, LongSupplier random, SpillSpace spillSpace) {
+    this.spillSpace = spillSpace;
+    this.samples = new Samples(ticker);
     this.clock = clock;
     this.ticker = ticker;
     this.random = random;
@@ -63,8 +69,17 @@ public final class Engine {
         store, this, new Settings("", Map.of()), () -> transaction, (notice, isWarning) -> {});
   }
 
-  Memory newMemory() {
-    return new Memory(memoryBlocks);
+  Memory newMemory(long workBytes) {
+    return new Memory(memoryBlocks, workBytes, () -> new SpillFile(spillSpace, random));
+  }
+
+  /** Call it every few seconds. */
+  public void tick() {
+    samples.forgetExpired();
+  }
+
+  Samples samples() {
+    return samples;
   }
 
   Instant now() {

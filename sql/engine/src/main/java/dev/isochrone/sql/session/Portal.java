@@ -158,7 +158,7 @@ public final class Portal {
       }
       return false;
     } catch (SqlException e) {
-      if (!e.state().code().startsWith("2")) { // It concerns the transaction, not the data.
+      if (!e.isOfData()) {
         throw e;
       }
       abandon(e);

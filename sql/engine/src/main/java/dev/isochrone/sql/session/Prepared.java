@@ -1,5 +1,6 @@
 package dev.isochrone.sql.session;
 
+import dev.isochrone.hlc.TimeLimit;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.plan.Command;
@@ -16,12 +17,16 @@ public final class Prepared {
    * What planning a statement yields.
    *
    * @param command that of a query or write, also within {@code DECLARE} or {@code COPY}
+   * @param expiry that of the samples on which it rests
    */
   record Plan(
-      List<Type> parameterTypes, Optional<List<ResultColumn>> columns, Optional<Command> command) {}
+      List<Type> parameterTypes,
+      Optional<List<ResultColumn>> columns,
+      Optional<Command> command,
+      Optional<TimeLimit> expiry) {}
 
   /** What a plan depends on. Schemas are equal only if they are the same object. */
-  record Basis(Schema schema, List<String> searchPath) {}
+  record Basis(Schema schema, List<String> searchPath, Optional<String> rewrite) {}
 
   private final String text;
   private final Optional<Statement> statement;
@@ -59,7 +64,9 @@ public final class Prepared {
 
   /** A plan without a command depends on cursors and other statements, and costs nothing. */
   boolean isCurrent(Basis now) {
-    return basis.equals(now) && (plan.command().isPresent() || plan.columns().isEmpty());
+    return basis.equals(now)
+        && plan.expiry().filter(TimeLimit::isExpired).isEmpty()
+        && (plan.command().isPresent() || plan.columns().isEmpty());
   }
 
   void replace(Plan next, Basis now) {

@@ -1,8 +1,10 @@
 package dev.isochrone.sql.session;
 
+import dev.isochrone.hlc.TimeLimit;
 import dev.isochrone.sql.dml.Commands;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.optimize.Planner;
 import dev.isochrone.sql.plan.Command;
 import dev.isochrone.sql.plan.ResultColumn;
 import dev.isochrone.sql.syntax.Control;
@@ -49,7 +51,7 @@ final class PreparedStatements {
     return new Prepared(text, statement, plan(statement.orElse(null), parameterTypes), basis);
   }
 
-  /** Plans a statement again if the schema or the search path have changed. */
+  /** Plans a statement again if its basis has changed, or its samples have expired. */
   void refresh(Prepared prepared) {
     Prepared.Basis basis = basis();
     if (!prepared.isCurrent(basis)) {
@@ -62,7 +64,8 @@ final class PreparedStatements {
   }
 
   private Prepared.Basis basis() {
-    return new Prepared.Basis(context.schema(), context.searchPath());
+    return new Prepared.Basis(
+        context.schema(), context.searchPath(), context.setting(Planner.REWRITE));
   }
 
   private Prepared.Plan plan(@Nullable Statement statement, List<Type> types) {
@@ -73,17 +76,21 @@ final class PreparedStatements {
     } else if (statement == null
         || statement instanceof Control
         || statement instanceof Definition) {
-      return new Prepared.Plan(types, columns(statement), Optional.empty());
+      return new Prepared.Plan(types, columns(statement), Optional.empty(), Optional.empty());
     }
     return planCommand(statement, types, /* returnsRows= */ true);
   }
 
   private Prepared.Plan planCommand(Statement statement, List<Type> types, boolean returnsRows) {
+    long sampleUses = context.sampleUses();
     Command command = Commands.plan(context.library(), context, statement, types);
     return new Prepared.Plan(
         command.parameterTypes(),
         returnsRows ? command.columns() : Optional.empty(),
-        Optional.of(command));
+        Optional.of(command),
+        context.sampleUses() == sampleUses
+            ? Optional.empty()
+            : Optional.of(TimeLimit.in(Samples.AGE_MAX, context.engine().ticker())));
   }
 
   private Optional<List<ResultColumn>> columns(@Nullable Statement statement) {

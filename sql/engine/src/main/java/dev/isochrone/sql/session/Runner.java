@@ -194,6 +194,7 @@ record Runner(
       checkAlone("VACUUM");
     }
     maintain.tables().forEach(resolver::relation);
+    context.engine().samples().forgetAll();
     return maintain.tag();
   }
 

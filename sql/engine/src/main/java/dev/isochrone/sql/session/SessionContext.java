@@ -6,7 +6,9 @@ import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.plan.Context;
 import dev.isochrone.sql.plan.Library;
 import dev.isochrone.sql.plan.Memory;
+import dev.isochrone.sql.plan.Sample;
 import dev.isochrone.sql.schema.Schema;
+import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.store.Store;
 import dev.isochrone.sql.store.StoreTransaction;
 import java.time.Duration;
@@ -33,6 +35,7 @@ final class SessionContext implements Context {
   private final Map<Integer, Long> currentValues = new HashMap<>();
   private final AtomicReference<@Nullable SqlException> interruption = new AtomicReference<>();
   private Memory memory;
+  private long sampleUses;
   private Instant statementStart;
   private Instant transactionStart;
   private OptionalLong deadlineNanos = OptionalLong.empty();
@@ -53,7 +56,7 @@ final class SessionContext implements Context {
     this.settings = settings;
     this.transaction = transaction;
     this.notices = notices;
-    this.memory = engine.newMemory();
+    this.memory = engine.newMemory(settings.workBytes());
     this.statementStart = engine.now();
     this.transactionStart = statementStart;
   }
@@ -170,13 +173,28 @@ final class SessionContext implements Context {
   }
 
   @Override
+  public Optional<Sample> sample(Table table) {
+    sampleUses++;
+    return engine.samples().of(table, store);
+  }
+
+  /** How often the session has asked for a sample. */
+  long sampleUses() {
+    return sampleUses;
+  }
+
+  Engine engine() {
+    return engine;
+  }
+
+  @Override
   public Memory memory() {
     return memory;
   }
 
   /** Gives a statement that starts its own memory. */
   Memory renewMemory() {
-    memory = engine.newMemory();
+    memory = engine.newMemory(settings.workBytes());
     return memory;
   }
 

@@ -5,6 +5,7 @@ import com.google.common.collect.Maps;
 import dev.isochrone.model.request.WriteConcern;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.optimize.Planner;
 import dev.isochrone.sql.syntax.Names;
 import java.util.List;
 import java.util.Map;
@@ -22,6 +23,8 @@ record Setting(String name, String initial, UnaryOperator<String> normalize) {
   static final String DEFERRABLE = "transaction_deferrable";
   static final String CONSISTENCY = "isochrone.consistency";
   static final String MAX_STALENESS = "isochrone.max_staleness";
+  static final String PUSH_DOWN = "isochrone.push_down";
+  static final String REGIONS = "isochrone.regions";
   static final String WRITE_CONCERN = "isochrone.write_concern";
 
   /** These last for one transaction, and begin with the value of their {@code default_} setting. */
@@ -86,6 +89,9 @@ record Setting(String name, String initial, UnaryOperator<String> normalize) {
               choice(CONSISTENCY, "strong", "bounded-staleness", "snapshot", "eventual"),
               new Setting(MAX_STALENESS, "10s", SettingValues::staleness),
               flag("isochrone.plain_keys", "off"),
+              flag(PUSH_DOWN, "on"),
+              choice(REGIONS, "all", "local"),
+              flag(Planner.REWRITE, "on"),
               new Setting(WRITE_CONCERN, "home", value -> WriteConcern.parse(value).toString()),
               only("jit", "off"),
               fixed("lc_collate", "C"),
@@ -115,7 +121,7 @@ record Setting(String name, String initial, UnaryOperator<String> normalize) {
               only(DEFERRABLE, "off"),
               choice(ISOLATION, ISOLATIONS),
               flag(READ_ONLY, "off"),
-              only("work_mem", "32MB"),
+              new Setting("work_mem", "32MB", SettingValues::workMemory),
               choice("xmloption", "content", "document")),
           setting -> Ascii.toLowerCase(setting.name()));
 

@@ -8,6 +8,7 @@ import com.google.common.base.CharMatcher;
 import com.google.common.base.Splitter;
 import dev.isochrone.model.request.ReadLevel;
 import dev.isochrone.sql.error.SqlException;
+import dev.isochrone.sql.plan.Memory;
 import dev.isochrone.sql.syntax.Names;
 import dev.isochrone.sql.type.Zones;
 import java.time.Duration;
@@ -24,6 +25,7 @@ import java.util.regex.Pattern;
  * message is the hint; one that only PostgreSQL can honor throws 0A000.
  */
 final class SettingValues {
+  private static final Pattern SIZE = Pattern.compile("\\s*(\\d{1,9})\\s*(kB|MB|)\\s*");
   private static final Pattern DURATION =
       Pattern.compile("\\s*(\\d{1,10}(?:\\.\\d{1,9})?)\\s*([a-z]*)\\s*");
   private static final Pattern LISTED_NAME =
@@ -144,5 +146,22 @@ final class SettingValues {
       }
     }
     throw new IllegalArgumentException("Write up to 24 days, as a number with ms, s, min, h or d.");
+  }
+
+  static String workMemory(String value) {
+    long kilobytes = workBytes(value) >> 10;
+    return kilobytes % 1_024 == 0 ? kilobytes / 1_024 + "MB" : kilobytes + "kB";
+  }
+
+  static long workBytes(String value) {
+    Matcher form = SIZE.matcher(value);
+    long bytes =
+        form.matches()
+            ? Long.parseLong(form.group(1)) << (form.group(2).equals("MB") ? 20 : 10)
+            : 0;
+    if (bytes < 1 || bytes > Memory.BYTES_MAX) {
+      throw new IllegalArgumentException("Write 1kB to 32MB.");
+    }
+    return bytes;
   }
 }

@@ -6,6 +6,7 @@ import com.google.common.base.Ascii;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.type.Zones;
+import dev.isochrone.sql.write.SessionTransaction;
 import java.time.Duration;
 import java.time.ZoneId;
 import java.util.HashMap;
@@ -28,7 +29,7 @@ final class Settings {
   private static final int CHARACTERS_MAX = 16 << 10;
 
   /**
-   * The settings at one moment, by their names in lower case. The last three are parsed from {@code
+   * The settings at one moment, by their names in lower case. The last five are parsed from {@code
    * current}.
    *
    * @param committed those that differ from the defaults after a commit
@@ -39,7 +40,9 @@ final class Settings {
       Map<String, String> current,
       ZoneId timeZone,
       List<String> searchPath,
-      Duration statementTimeout) {}
+      Duration statementTimeout,
+      long workBytes,
+      SessionTransaction.Reach reach) {}
 
   private final String user;
   private final Map<String, String> initial = new HashMap<>();
@@ -80,6 +83,14 @@ final class Settings {
 
   Duration statementTimeout() {
     return now.statementTimeout();
+  }
+
+  long workBytes() {
+    return now.workBytes();
+  }
+
+  SessionTransaction.Reach reach() {
+    return now.reach();
   }
 
   Optional<String> find(String name) {
@@ -202,7 +213,11 @@ final class Settings {
         SettingValues.names(valueIn(current, "search_path")).stream()
             .map(schema -> schema.equals("$user") ? user : schema)
             .toList(),
-        SettingValues.duration(valueIn(current, "statement_timeout")));
+        SettingValues.duration(valueIn(current, "statement_timeout")),
+        SettingValues.workBytes(valueIn(current, "work_mem")),
+        new SessionTransaction.Reach(
+            valueIn(current, Setting.PUSH_DOWN).equals("on"),
+            valueIn(current, Setting.REGIONS).equals("local")));
   }
 
   private static String valueIn(Map<String, String> values, String key) {

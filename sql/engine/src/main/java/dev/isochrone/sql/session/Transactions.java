@@ -141,7 +141,8 @@ final class Transactions {
     if (open == null) {
       Runnable check = context::checkCancelled;
       open =
-          new SessionTransaction(context.store(), context.store().begin(options(), check), check);
+          new SessionTransaction(
+              context.store(), context.store().begin(options(), check), settings::reach, check);
       store = open;
       settings.freeze(STORE_SETTINGS);
       for (Savepoint savepoint : savepoints) {

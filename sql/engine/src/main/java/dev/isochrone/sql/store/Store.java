@@ -3,6 +3,7 @@ package dev.isochrone.sql.store;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.key.Key;
 import dev.isochrone.model.table.TableSpec;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedSet;
@@ -55,8 +56,29 @@ public interface Store {
   StoreLoad load(StoredTables basis, Map<Integer, TableSpec> successors, Runnable checkCancelled);
 
   /**
-   * The regions that a strong read asks for rows of a table: all homes, or that of a known
-   * partition key.
+   * The regions that a strong read asks for the rows whose keys begin with a prefix, or for all.
    */
-  SortedSet<Region> homes(TableSpec table, Optional<Key> partitionKey);
+  SortedSet<Region> homes(TableSpec table, Optional<Key> prefix);
+
+  /** Whether this region stores all rows of a table. */
+  boolean hasCopy(TableSpec table);
+
+  /** Whether rows of these tables with equal partition keys are now in the same partitions. */
+  boolean areColocated(TableSpec first, TableSpec second);
+
+  /** Whether the caller may read all rows of a table. */
+  boolean canRead(TableSpec table);
+
+  /** Whether the caller may see what other callers do. */
+  boolean canMonitor();
+
+  /**
+   * The first rows of a table's partitions, which are a random choice of its partition keys.
+   *
+   * @param share of all rows, as an estimate
+   */
+  record FirstRows(List<StoreTransaction.Row> rows, double share) {}
+
+  /** Reads from the local copy. Empty if that fails. */
+  Optional<FirstRows> sample(TableSpec table, int rowsMax);
 }

@@ -1,5 +1,7 @@
 package dev.isochrone.sql.store;
 
+import com.google.common.collect.Iterators;
+import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.document.Document;
 import dev.isochrone.model.key.Key;
 import dev.isochrone.model.request.ReadLevel;
@@ -8,6 +10,7 @@ import dev.isochrone.model.scan.ScanRange;
 import dev.isochrone.model.table.TableSpec;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /** Reads and writes that take effect together. Reads see earlier writes of the transaction. */
@@ -48,6 +51,11 @@ public interface StoreTransaction {
     return true;
   }
 
+  /** Whether it reads a table from the copy in the store's region. */
+  default boolean readsCopy(TableSpec table, Store store) {
+    return !(isStrong() && table.placement().locality().isHomed()) && store.hasCopy(table);
+  }
+
   /** Begins a statement. With READ COMMITTED, it gets a new snapshot. */
   void nextStatement();
 
@@ -56,6 +64,30 @@ public interface StoreTransaction {
 
   /** Reads a range lazily, in no useful order. It is cheap only within a partition key. */
   Iterator<Row> scan(TableSpec table, ScanRange range, Guard guard);
+
+  /** Reads at least the rows of disjoint ranges, each once. */
+  default Iterator<Row> scan(TableSpec table, List<ScanRange> ranges, Guard guard) {
+    return Iterators.concat(
+        Iterators.transform(ranges.iterator(), range -> scan(table, range, guard)));
+  }
+
+  /** Whether the commit validates all reads. */
+  boolean isValidated();
+
+  /** Lets the statement's snapshot suit all these rows. Call it before its first read. */
+  void announce(Map<TableSpec, List<ScanRange>> reads);
+
+  /** Whether the partitions have the table's rows as this transaction sees them. */
+  boolean canCompute(TableSpec table);
+
+  /** Runs a fragment at the partitions. It needs {@link #canCompute} for all its tables. */
+  Computation.Pages compute(Computation computation);
+
+  /** The time of the statement's snapshot, once it has read at one. */
+  Optional<HlcTimestamp> moment();
+
+  /** Adds the requests from now on to these figures, or to none. */
+  void measure(Optional<Traffic> traffic);
 
   void put(TableSpec table, Row row);
 

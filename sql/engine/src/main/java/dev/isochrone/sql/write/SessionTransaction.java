@@ -1,8 +1,11 @@
 package dev.isochrone.sql.write;
 
+import com.google.common.base.Joiner;
 import com.google.common.collect.Iterators;
 import com.google.common.collect.Lists;
 import com.google.common.collect.Sets;
+import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.Region;
 import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.model.document.Document;
 import dev.isochrone.model.document.DocumentCodec;
@@ -16,8 +19,10 @@ import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.schema.Schema;
 import dev.isochrone.sql.schema.Table;
+import dev.isochrone.sql.store.Computation;
 import dev.isochrone.sql.store.Store;
 import dev.isochrone.sql.store.StoreTransaction;
+import dev.isochrone.sql.store.Traffic;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -27,6 +32,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -53,9 +59,17 @@ public final class SessionTransaction implements StoreTransaction {
 
   private static final int COPIED_ROWS_MAX = 5_000;
 
+  /**
+   * What the session's settings allow.
+   *
+   * @param isLocal whether a request to another region is an error
+   */
+  public record Reach(boolean pushesDown, boolean isLocal) {}
+
   private final Store store;
   private final Runnable checkCancelled;
   private final StoreTransaction inner;
+  private final Supplier<Reach> reach;
   private @Nullable TableLoad load;
 
   /** The ids of the tables that were written or locked. */
@@ -71,7 +85,9 @@ public final class SessionTransaction implements StoreTransaction {
   private long rows;
   private long bytes;
 
-  public SessionTransaction(Store store, StoreTransaction inner, Runnable checkCancelled) {
+  public SessionTransaction(
+      Store store, StoreTransaction inner, Supplier<Reach> reach, Runnable checkCancelled) {
+    this.reach = reach;
     this.store = store;
     this.inner = inner;
     this.checkCancelled = checkCancelled;
@@ -243,7 +259,8 @@ public final class SessionTransaction implements StoreTransaction {
     return load.has(table);
   }
 
-  private void onWrite(TableSpec table) {
+  private void onWrite(TableSpec table, Key key) {
+    checkLocal(table, List.of(ScanRange.of(key)));
     if (load != null) {
       throw refusal("UPDATE or DELETE");
     }
@@ -254,6 +271,7 @@ public final class SessionTransaction implements StoreTransaction {
 
   @Override
   public List<Optional<Document>> get(TableSpec table, List<Key> keys, Guard guard) {
+    checkLocal(table, Lists.transform(keys, ScanRange::of));
     rows += guard == Guard.VALIDATE || guard == Guard.PRESENCE ? keys.size() : 0;
     return onRead(table, guard)
         ? Collections.nCopies(keys.size(), Optional.empty())
@@ -262,12 +280,71 @@ public final class SessionTransaction implements StoreTransaction {
 
   @Override
   public Iterator<Row> scan(TableSpec table, ScanRange range, Guard guard) {
+    checkLocal(table, List.of(range));
     return onRead(table, guard) ? Collections.emptyIterator() : inner.scan(table, range, guard);
   }
 
   @Override
+  public Iterator<Row> scan(TableSpec table, List<ScanRange> ranges, Guard guard) {
+    checkLocal(table, ranges);
+    return onRead(table, guard) ? Collections.emptyIterator() : inner.scan(table, ranges, guard);
+  }
+
+  @Override
+  public void announce(Map<TableSpec, List<ScanRange>> reads) {
+    reads.forEach(this::checkLocal);
+    inner.announce(reads);
+  }
+
+  @Override
+  public boolean canCompute(TableSpec table) {
+    return reach.get().pushesDown()
+        && (load == null || !load.has(table))
+        && inner.canCompute(table);
+  }
+
+  @Override
+  public Computation.Pages compute(Computation computation) {
+    checkLocal(computation.table(), computation.ranges());
+    return inner.compute(computation);
+  }
+
+  private void checkLocal(TableSpec table, List<ScanRange> ranges) {
+    if (!reach.get().isLocal() || readsCopy(table, store)) {
+      return;
+    }
+    for (ScanRange range : ranges) {
+      Set<Region> others =
+          Sets.difference(store.homes(table, range.prefix()), Set.of(store.region()));
+      if (!others.isEmpty()) {
+        throw SqlState.INSUFFICIENT_PRIVILEGE
+            .error(
+                "isochrone.regions is 'local', but the statement needs %s for %s",
+                Joiner.on(", ").join(others), table.visibleName())
+            .withHint(
+                "Name the home in its conditions, or read the local copies with SET isochrone.consistency = 'snapshot'.");
+      }
+    }
+  }
+
+  @Override
+  public boolean isValidated() {
+    return inner.isValidated();
+  }
+
+  @Override
+  public Optional<HlcTimestamp> moment() {
+    return inner.moment();
+  }
+
+  @Override
+  public void measure(Optional<Traffic> traffic) {
+    inner.measure(traffic);
+  }
+
+  @Override
   public void put(TableSpec table, Row row) {
-    onWrite(table);
+    onWrite(table, row.key());
     inner.put(table, row);
     try {
       bytes += DocumentCodec.encode(row.document()).length(); // The document keeps these bytes.
@@ -278,7 +355,7 @@ public final class SessionTransaction implements StoreTransaction {
 
   @Override
   public void delete(TableSpec table, Key key) {
-    onWrite(table);
+    onWrite(table, key);
     inner.delete(table, key);
   }
 

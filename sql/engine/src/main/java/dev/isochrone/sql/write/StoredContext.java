@@ -5,8 +5,10 @@ import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.plan.Context;
 import dev.isochrone.sql.plan.Memory;
+import dev.isochrone.sql.plan.Sample;
 import dev.isochrone.sql.schema.Relation;
 import dev.isochrone.sql.schema.Schema;
+import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.store.Store;
 import dev.isochrone.sql.store.StoreTransaction;
 import dev.isochrone.sql.syntax.Names;
@@ -124,6 +126,11 @@ public final class StoredContext implements Context {
   @Override
   public Map<Integer, Long> currentValues() {
     return session.currentValues();
+  }
+
+  @Override
+  public Optional<Sample> sample(Table table) {
+    return session.sample(table);
   }
 
   @Override

@@ -3,10 +3,12 @@ package dev.isochrone.sql.store;
 import static java.util.Objects.requireNonNull;
 
 import com.google.common.base.Preconditions;
+import com.google.common.collect.Lists;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.bytes.FormatException;
+import dev.isochrone.model.bytes.Murmur3;
 import dev.isochrone.model.document.DocumentCodec;
 import dev.isochrone.model.key.Key;
 import dev.isochrone.model.key.KeyPart;
@@ -18,8 +20,11 @@ import dev.isochrone.model.table.LoadState;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.store.StoreTransaction.Row;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -28,6 +33,7 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -61,6 +67,7 @@ public final class MemoryStore implements Store {
   private volatile StoredTables tables = new StoredTables(1, List.of());
   private int lastId;
   private int waiting;
+  private volatile double sampledShare = 1;
   private volatile Runnable interleaved = () -> {};
 
   /** A cluster of the regions eu-west, which has this node, and us-east. */
@@ -147,6 +154,52 @@ public final class MemoryStore implements Store {
       return new TreeSet<>(homeOf(table, partitionKey.get()).stream().toList());
     }
     return rule.homes().isEmpty() ? new TreeSet<>(regions) : rule.homes();
+  }
+
+  @Override
+  public boolean hasCopy(TableSpec table) {
+    return true;
+  }
+
+  @Override
+  public boolean areColocated(TableSpec first, TableSpec second) {
+    return first.placement().rule().equals(second.placement().rule())
+        && Lists.transform(first.partitionKey(), KeyColumn::type)
+            .equals(Lists.transform(second.partitionKey(), KeyColumn::type));
+  }
+
+  @Override
+  public boolean canRead(TableSpec table) {
+    return true;
+  }
+
+  @Override
+  public boolean canMonitor() {
+    return false;
+  }
+
+  /** Makes the planner take all tables for so many times larger. */
+  public void inflate(double factor) {
+    sampledShare = 1 / factor;
+  }
+
+  @Override
+  public synchronized Optional<FirstRows> sample(TableSpec table, int rowsMax) {
+    List<Row> all =
+        rows.getOrDefault(table.id(), new TreeMap<>()).values().stream()
+            .flatMap(version -> version.row().stream())
+            .collect(Collectors.toCollection(ArrayList::new));
+    Map<Row, Long> hashes = new IdentityHashMap<>();
+    all.forEach(
+        row ->
+            hashes.put(
+                row,
+                Murmur3.of(KeyTuple.encode(row.key().prefix(table.partitionKeyColumns()))).low()));
+    all.sort(Comparator.comparing(hashes::get));
+    int count = Math.min(rowsMax, all.size());
+    return Optional.of(
+        new FirstRows(
+            all.subList(0, count), sampledShare * (count == 0 ? 1 : (double) count / all.size())));
   }
 
   private Optional<Region> homeOf(TableSpec table, Key key) {

@@ -2,6 +2,7 @@ package dev.isochrone.sql.store;
 
 import com.google.common.base.Preconditions;
 import com.google.common.collect.Sets;
+import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.bytes.ByteWriter;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.document.Document;
@@ -102,6 +103,32 @@ final class MemoryTransaction implements StoreTransaction {
       return read(table, from, to, guard).iterator();
     }
   }
+
+  @Override
+  public boolean isValidated() {
+    return isStrong() && !options.isReadCommitted();
+  }
+
+  @Override
+  public void announce(Map<TableSpec, List<ScanRange>> announced) {}
+
+  @Override
+  public boolean canCompute(TableSpec table) {
+    return isStrong() && writes(table).isEmpty();
+  }
+
+  @Override
+  public Computation.Pages compute(Computation computation) {
+    return new MemoryPages(this, computation);
+  }
+
+  @Override
+  public Optional<HlcTimestamp> moment() {
+    return snapshot < 0 ? Optional.empty() : Optional.of(new HlcTimestamp(snapshot));
+  }
+
+  @Override
+  public void measure(Optional<Traffic> traffic) {}
 
   private static Bytes above(Bytes prefix) {
     return new ByteWriter().raw(prefix).u8(0xFF).toBytes();

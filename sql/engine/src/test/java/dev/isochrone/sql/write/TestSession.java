@@ -9,10 +9,12 @@ import dev.isochrone.sql.session.Client;
 import dev.isochrone.sql.session.Engine;
 import dev.isochrone.sql.session.Formats;
 import dev.isochrone.sql.session.Session;
+import dev.isochrone.sql.spill.SpillSpace;
 import dev.isochrone.sql.store.Store;
 import dev.isochrone.sql.syntax.Parser;
 import dev.isochrone.sql.syntax.Statement;
 import dev.isochrone.sql.type.Environment;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -33,7 +35,11 @@ public final class TestSession implements Client {
 
   /** What the sessions of one node share. */
   public static Engine node(long seed) {
-    return new Engine(() -> 0, Ticker.system(), new Random(seed)::nextLong);
+    return new Engine(
+        () -> 0,
+        Ticker.system(),
+        new Random(seed)::nextLong,
+        new SpillSpace(Path.of(System.getProperty("java.io.tmpdir"))));
   }
 
   /** Runs each statement by itself, and returns the rows of the last one. */

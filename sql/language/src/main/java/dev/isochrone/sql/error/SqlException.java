@@ -43,6 +43,11 @@ public final class SqlException extends RuntimeException {
     return state;
   }
 
+  /** Whether the values of rows have caused it, and not the transaction or the cluster. */
+  public boolean isOfData() {
+    return state.code().startsWith("2");
+  }
+
   public Map<Field, String> fields() {
     return Collections.unmodifiableMap(fields);
   }

@@ -14,4 +14,13 @@ public interface Accumulator {
   default long bytes() {
     return 0;
   }
+
+  /** An aggregate whose rows can be divided among accumulators. Its state does not grow. */
+  interface Mergeable extends Accumulator {
+    /** A value, or a list of values. */
+    @Nullable Object state();
+
+    /** Adds the rows behind the state of another accumulator. */
+    void merge(Object state);
+  }
 }

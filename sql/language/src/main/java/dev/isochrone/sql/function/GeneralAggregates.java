@@ -85,7 +85,7 @@ final class GeneralAggregates {
         text -> JsonBuilders.as(result, "{ " + text + " }"));
   }
 
-  private static final class Count implements Accumulator {
+  private static final class Count implements Accumulator.Mergeable {
     private long count;
 
     @Override
@@ -97,10 +97,20 @@ final class GeneralAggregates {
     public Object result() {
       return count;
     }
+
+    @Override
+    public Object state() {
+      return count;
+    }
+
+    @Override
+    public void merge(Object state) {
+      count += (Long) state;
+    }
   }
 
   /** Combines each value with the result so far. */
-  private static final class Fold implements Accumulator {
+  private static final class Fold implements Accumulator.Mergeable {
     private final BinaryOperator<Object> operator;
     private @Nullable Object result;
 
@@ -110,7 +120,16 @@ final class GeneralAggregates {
 
     @Override
     public void add(@Nullable Object[] arguments) {
-      Object value = requireNonNull(arguments[0]);
+      merge(requireNonNull(arguments[0]));
+    }
+
+    @Override
+    public @Nullable Object state() {
+      return result;
+    }
+
+    @Override
+    public void merge(Object value) {
       result = result == null ? value : operator.apply(result, value);
     }
 

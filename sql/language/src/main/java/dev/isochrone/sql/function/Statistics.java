@@ -104,7 +104,7 @@ final class Statistics {
   }
 
   /** A sum and a count. Without rows the result is NULL. */
-  private static final class Total<T> implements Accumulator {
+  private static final class Total<T> implements Accumulator.Mergeable {
     private final Function<Object, T> read;
     private final BinaryOperator<T> plus;
     private final BiFunction<T, Long, Object> finish;
@@ -119,19 +119,33 @@ final class Statistics {
 
     @Override
     public void add(@Nullable Object[] arguments) {
-      T value = read.apply(Objects.requireNonNull(arguments[0]));
-      sum = sum == null ? value : plus.apply(sum, value);
-      count++;
+      add(Objects.requireNonNull(arguments[0]), 1);
+    }
+
+    private void add(Object value, long rows) {
+      sum = sum == null ? read.apply(value) : plus.apply(sum, read.apply(value));
+      count += rows;
+    }
+
+    @Override
+    public @Nullable Object state() {
+      return sum == null || count == 0 ? null : List.of(sum, count);
+    }
+
+    @Override
+    public void merge(Object state) {
+      List<?> parts = (List<?>) state;
+      add(parts.get(0), (Long) parts.get(1));
     }
 
     @Override
     public @Nullable Object result() {
-      return sum == null ? null : finish.apply(sum, count);
+      return sum == null || count == 0 ? null : finish.apply(sum, count);
     }
   }
 
   /** The exact sums of the values and of their squares. */
-  private static final class ExactMoments implements Accumulator {
+  private static final class ExactMoments implements Accumulator.Mergeable {
     private final int lost;
     private final UnaryOperator<BigDecimal> fromVariance;
     private long count;
@@ -152,6 +166,19 @@ final class Statistics {
     }
 
     @Override
+    public Object state() {
+      return List.of(count, sum, squares);
+    }
+
+    @Override
+    public void merge(Object state) {
+      List<?> parts = (List<?>) state;
+      count += (Long) parts.get(0);
+      sum = sum.add((BigDecimal) parts.get(1));
+      squares = squares.add((BigDecimal) parts.get(2));
+    }
+
+    @Override
     public @Nullable Object result() {
       if (count <= lost) {
         return null;
@@ -166,7 +193,7 @@ final class Statistics {
   }
 
   /** The sum, and the squared distances from the mean by the method of Youngs and Cramer. */
-  private static final class FloatMoments implements Accumulator {
+  private static final class FloatMoments implements Accumulator.Mergeable {
     private final Function<FloatMoments, @Nullable Double> finish;
     private double count;
     private double sum;
@@ -193,6 +220,27 @@ final class Statistics {
     @Override
     public @Nullable Object result() {
       return finish.apply(this);
+    }
+
+    @Override
+    public @Nullable Object state() {
+      return count == 0 ? null : List.of(count, sum, squares);
+    }
+
+    /** By the formula of Chan, Golub and LeVeque. */
+    @Override
+    public void merge(Object state) {
+      List<?> parts = (List<?>) state;
+      double otherCount = (Double) parts.get(0);
+      double otherSum = (Double) parts.get(1);
+      double distance = count == 0 ? 0 : sum / count - otherSum / otherCount;
+      double between = count * otherCount * distance * distance / (count + otherCount);
+      count += otherCount;
+      sum = FloatFunctions.calculate(sum, '+', otherSum);
+      squares =
+          Double.isFinite(sum)
+              ? Numerics.checkFloat(squares + (Double) parts.get(2) + between, false, true)
+              : Double.NaN;
     }
   }
 }

@@ -223,7 +223,7 @@ final class ControlParser {
     return new Control.Discard(Ascii.toUpperCase(in.label()));
   }
 
-  /** The options and columns are dropped, because neither command has work to do. */
+  /** The options and columns are dropped, because both commands only renew the samples. */
   private static Control maintain(Tokens in, String tag) {
     in.optionalList(ControlParser::option);
     while (VACUUM_OPTIONS.contains(in.peek().key())) {

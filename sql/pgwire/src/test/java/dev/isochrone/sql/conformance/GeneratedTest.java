@@ -1,5 +1,6 @@
 package dev.isochrone.sql.conformance;
 
+import dev.isochrone.sql.store.MemoryStore;
 import dev.isochrone.sql.testing.Postgres;
 import dev.isochrone.testing.ForSeeds;
 import java.io.IOException;
@@ -11,13 +12,17 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestInstance;
 
 /**
- * Compares generated statements with PostgreSQL in rows, names, types and SQLSTATE. {@code
+ * Compares generated statements with PostgreSQL in rows, names, types and SQLSTATE: as planned for
+ * tables of several sizes, without push-down, without rewriting, and spilling. {@code
  * -Dstatements=N} sets their number for each seed.
  */
 @Tag("ci")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class GeneratedTest {
   private static final int STATEMENTS = Integer.getInteger("statements", 200);
+
+  private static final List<String> OTHER_WAYS =
+      List.of("isochrone.push_down = off", "isochrone.rewrite = off", "work_mem = '1kB'");
 
   @AutoClose private final Postgres postgres;
 
@@ -31,14 +36,27 @@ class GeneratedTest {
     QueryGenerator queries = new QueryGenerator(choose);
     WriteGenerator writes = new WriteGenerator(choose, queries);
     Tally tally = new Tally();
-    try (Pair pair = new Pair(postgres)) {
+    MemoryStore store = new MemoryStore();
+    store.inflate(List.of(1, 50, 2_000, 20_000).get((int) (seed % 4)));
+    try (Pair pair = new Pair(postgres, store)) {
       pair.require(QueryGenerator.SCHEMA);
       boolean isAlike = true;
       for (int i = 0; i < STATEMENTS && isAlike; i++) {
         boolean isWrite = i < 40 || choose.oneIn(5);
         String sql = !isWrite ? queries.query() : i < 40 ? writes.insert() : writes.write();
-        tally.add(sql, comparable(sql, pair.postgres(sql)), comparable(sql, pair.ours(sql)));
+        Answer theirs = comparable(sql, pair.postgres(sql));
+        tally.add(sql, theirs, comparable(sql, pair.ours(sql)));
+        for (String setting : isWrite || theirs.isError() ? List.<String>of() : OTHER_WAYS) {
+          pair.ours("SET " + setting);
+          Answer other = comparable(sql, pair.ours(sql));
+          pair.ours("RESET " + setting.split(" ", -1)[0]);
+          // As written, a plan also computes parts that can fail, and that nothing needs.
+          if (!other.isError() || !setting.startsWith("isochrone.rewrite")) {
+            tally.add(setting + ": " + sql, theirs, other);
+          }
+        }
         if (isWrite) {
+          pair.ours("ANALYZE");
           String content = "TABLE a; TABLE b; TABLE c";
           Answer expected = pair.postgres(content);
           Answer ours = pair.ours(content);

@@ -3,7 +3,9 @@ package dev.isochrone.sql.conformance;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.base.Ascii;
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import dev.isochrone.sql.pgwire.TestServer;
+import dev.isochrone.sql.store.MemoryStore;
 import dev.isochrone.sql.testing.Postgres;
 import java.io.IOException;
 import java.sql.Connection;
@@ -16,12 +18,17 @@ final class Pair implements AutoCloseable {
   private final Connection theirs;
 
   Pair(Postgres postgres) throws IOException, SQLException {
+    this(postgres, new MemoryStore());
+  }
+
+  Pair(Postgres postgres, MemoryStore store) throws IOException, SQLException {
     theirs = postgres.connect();
-    server = TestServer.start();
+    server = TestServer.start(store);
     ours = server.connect();
     require("SET TIME ZONE 'UTC'");
   }
 
+  @CanIgnoreReturnValue
   Answer ours(String sql) {
     return Answer.of(ours, sql);
   }

@@ -81,7 +81,7 @@ DELETE FROM customers WHERE city = 'x' | Lock rows of customers
         .endsWith(
 """
 Regions: eu-west (here), us-east
-Round trips between regions: 0, and 1 for each row""");
+Round trips between regions: 0, and 1 for each batch of rows""");
     assertThat(run("EXPLAIN UPDATE orders SET customer = 1 WHERE id = 1"))
         .endsWith("Round trips between regions: 1, and 1 for the commit");
   }
@@ -123,15 +123,11 @@ Round trips between regions: 0, and 1 for each row""");
   @ParameterizedTest
   @ValueSource(
       strings = {
-        "SELECT * FROM %s ORDER BY 1",
-        "SELECT DISTINCT * FROM %s",
-        "SELECT count(*) FROM %s GROUP BY s",
         "SELECT array_agg(s) FROM %s",
         "SELECT rank() OVER (), s FROM %s",
-        "SELECT * FROM customers RIGHT JOIN (VALUES ('')) v (s) ON true LEFT JOIN %s USING (s)",
         "WITH w AS (SELECT * FROM %s) SELECT count(*) FROM w, w v"
       })
-  void rowsBeyondTheMemoryLimit_areRefused(String query) {
+  void rowsThatCannotSpill_beyondTheMemoryLimit_areRefused(String query) {
     assertFails(
         query.formatted(
             "(SELECT repeat('x', 100000) || g AS s FROM generate_series(1, 1000) g LIMIT ALL) q"),
@@ -147,7 +143,7 @@ Round trips between regions: 0, and 1 for each row""");
   @Test
   void cursors_shareTheMemoryOfTheirNode() throws SQLException {
     String cursor =
-        "DECLARE c%s CURSOR FOR SELECT g FROM generate_series(1, 30) g ORDER BY repeat('x', 1000000)";
+        "DECLARE c%s CURSOR FOR SELECT g, count(*) OVER (PARTITION BY repeat('x', 1000000)) FROM generate_series(1, 30) g";
     long fitting = Math.max(Runtime.getRuntime().maxMemory() / 8, Memory.BYTES_MAX) / 30_000_000;
     String all =
         LongStream.rangeClosed(0, fitting)

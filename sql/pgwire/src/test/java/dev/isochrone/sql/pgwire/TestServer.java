@@ -4,11 +4,13 @@ import dev.isochrone.hlc.PhysicalClock;
 import dev.isochrone.hlc.Ticker;
 import dev.isochrone.server.ListenConfig;
 import dev.isochrone.sql.session.Engine;
+import dev.isochrone.sql.spill.SpillSpace;
 import dev.isochrone.sql.store.MemoryStore;
 import dev.isochrone.sql.store.Store;
 import dev.isochrone.testing.TestPorts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.sql.DriverManager;
 import java.sql.SQLException;
@@ -34,7 +36,12 @@ public final class TestServer implements AutoCloseable {
   }
 
   static TestServer start(int port, int sessionsMax, Ticker ticker, Authenticator authenticator) {
-    Engine engine = new Engine(PhysicalClock.system(), ticker, new SecureRandom()::nextLong);
+    Engine engine =
+        new Engine(
+            PhysicalClock.system(),
+            ticker,
+            new SecureRandom()::nextLong,
+            new SpillSpace(Path.of(System.getProperty("java.io.tmpdir"))));
     try {
       return new TestServer(
           SqlServer.listen(ListenConfig.loopback(port), sessionsMax, engine, authenticator));

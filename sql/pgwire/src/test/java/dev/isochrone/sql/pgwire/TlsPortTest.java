@@ -9,6 +9,7 @@ import dev.isochrone.server.certificate.Authority;
 import dev.isochrone.server.certificate.CertificateFiles;
 import dev.isochrone.server.certificate.Subject;
 import dev.isochrone.sql.session.Engine;
+import dev.isochrone.sql.spill.SpillSpace;
 import dev.isochrone.sql.store.MemoryStore;
 import dev.isochrone.testing.TestPorts;
 import dev.isochrone.wire.tls.Credentials;
@@ -54,7 +55,11 @@ class TlsPortTest {
             ListenConfig.loopback(TestPorts.free())
                 .withTls(Optional.of(node), ListenConfig.Callers.CLIENTS),
             SqlServer.SESSIONS_MAX,
-            new Engine(PhysicalClock.system(), Ticker.system(), () -> 1),
+            new Engine(
+                PhysicalClock.system(),
+                Ticker.system(),
+                () -> 1,
+                new SpillSpace(Path.of(System.getProperty("java.io.tmpdir")))),
             (user, peer, tls, password) ->
                 new Authenticator.Login(user, new MemoryStore(), () -> {}));
   }

@@ -7,10 +7,12 @@ import dev.isochrone.model.access.Target;
 import dev.isochrone.model.key.Key;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.model.request.ReadLevel;
 import dev.isochrone.model.request.SessionToken;
 import dev.isochrone.model.scan.ScanRange;
 import dev.isochrone.model.table.LoadState;
 import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.placement.TableHomes;
 import dev.isochrone.server.access.Demand;
 import dev.isochrone.server.audit.AuditEvent;
 import dev.isochrone.server.audit.AuditTrail;
@@ -104,8 +106,39 @@ final class NodeStore implements Store {
   }
 
   @Override
-  public SortedSet<Region> homes(TableSpec table, Optional<Key> partitionKey) {
-    return context.homes(table, partitionKey.map(ScanRange::of).orElse(ScanRange.ALL));
+  public SortedSet<Region> homes(TableSpec table, Optional<Key> prefix) {
+    return context.homes(table, prefix.map(ScanRange::of).orElse(ScanRange.ALL));
+  }
+
+  @Override
+  public boolean hasCopy(TableSpec table) {
+    return context.hasCopy(table);
+  }
+
+  @Override
+  public boolean areColocated(TableSpec first, TableSpec second) {
+    return TableHomes.areColocated(context.directory(), first, second);
+  }
+
+  @Override
+  public boolean canRead(TableSpec table) {
+    return grants.canScan(table);
+  }
+
+  @Override
+  public boolean canMonitor() {
+    return grants.caller().meets(Demand.toInspect(Action.MONITOR));
+  }
+
+  @Override
+  public Optional<FirstRows> sample(TableSpec table, int rowsMax) {
+    try {
+      context.requireCurrent(table);
+      grants.scan(table, List.of(ScanRange.ALL), StoreTransaction.Guard.NONE, ReadLevel.EVENTUAL);
+      return Optional.of(new PlainRows(context, waiter(() -> {}), seen).sample(table, rowsMax));
+    } catch (SqlException e) {
+      return Optional.empty();
+    }
   }
 
   @Override

@@ -1,7 +1,9 @@
 package dev.isochrone.zone.sql;
 
+import com.google.common.collect.Maps;
 import com.google.common.collect.Streams;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.document.Document;
 import dev.isochrone.model.key.Key;
 import dev.isochrone.model.refusal.Outcome;
@@ -13,7 +15,9 @@ import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.RowPlace;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.store.Computation;
 import dev.isochrone.sql.store.StoreTransaction;
+import dev.isochrone.sql.store.Traffic;
 import dev.isochrone.zone.transaction.Transaction;
 import java.util.Collections;
 import java.util.HashMap;
@@ -44,6 +48,7 @@ final class NodeTransaction implements StoreTransaction {
   private final AtomicReference<SessionToken> seen;
   private final PlainRows plain;
   private @Nullable TransactionRows begun;
+  private Optional<Traffic> traffic = Optional.empty();
 
   /**
    * Whether {@link #begun} has more than reads of READ COMMITTED. Until then, it may end by its age
@@ -84,6 +89,7 @@ final class NodeTransaction implements StoreTransaction {
               options.isReadCommitted());
       join(SqlErrors.valueOf(context.transactions().begin(wanted)));
       isHeld = !options.isReadCommitted();
+      Objects.requireNonNull(begun).transaction().measure(traffic);
     }
     return Objects.requireNonNull(begun);
   }
@@ -130,7 +136,7 @@ final class NodeTransaction implements StoreTransaction {
 
   @Override
   public Iterator<Row> scan(TableSpec table, ScanRange range, Guard guard) {
-    grants.scan(table, range, guard, options.level());
+    grants.scan(table, List.of(range), guard, options.level());
     if (context.homes(table, range).isEmpty()) {
       return Collections.emptyIterator();
     }
@@ -138,6 +144,75 @@ final class NodeTransaction implements StoreTransaction {
       return plain.scan(table, range, chosenLevel());
     }
     return (guard == Guard.NONE ? rows() : held()).scan(table, range, guard);
+  }
+
+  @Override
+  public Iterator<Row> scan(TableSpec table, List<ScanRange> ranges, Guard guard) {
+    return ranges.size() > 1 && guard == Guard.NONE && canCompute(table)
+        ? rows().scan(table, admitted(table, ranges))
+        : StoreTransaction.super.scan(table, ranges, guard);
+  }
+
+  /** Checks the grants for ranges, and returns those that can have rows. */
+  private List<ScanRange> admitted(TableSpec table, List<ScanRange> ranges) {
+    grants.scan(table, ranges, Guard.NONE, options.level());
+    return possible(table, ranges);
+  }
+
+  private List<ScanRange> possible(TableSpec table, List<ScanRange> ranges) {
+    context.requireCurrent(table);
+    return ranges.stream().filter(range -> !context.homes(table, range).isEmpty()).toList();
+  }
+
+  @Override
+  public boolean isValidated() {
+    return isStrong() && !options.isReadCommitted();
+  }
+
+  @Override
+  public void announce(Map<TableSpec, List<ScanRange>> reads) {
+    if (!isStrong()) {
+      plain.chooseMoment(reads.keySet(), options.level());
+      return;
+    }
+    Map<TableSpec, List<ScanRange>> transactional =
+        Maps.filterKeys(reads, table -> table.attributes().isTransactional());
+    if (!transactional.isEmpty()) {
+      rows().announce(Map.copyOf(Maps.transformEntries(transactional, this::possible)));
+    }
+  }
+
+  @Override
+  public boolean canCompute(TableSpec table) {
+    return isStrong()
+        && table.attributes().isTransactional()
+        && (begun == null || !begun.transaction().hasWritten(table));
+  }
+
+  @Override
+  public Computation.Pages compute(Computation wanted) {
+    List<ScanRange> ranges = admitted(wanted.table(), wanted.ranges());
+    wanted.colocated().forEach(table -> grants.scanBeside(table, wanted.table(), ranges));
+    return rows()
+        .compute(
+            new Computation(
+                wanted.table(), ranges, wanted.colocated(), wanted.fragment(), wanted.rowsMax()));
+  }
+
+  @Override
+  public Optional<HlcTimestamp> moment() {
+    return isStrong()
+        ? Optional.ofNullable(begun).flatMap(rows -> rows.view().snapshot())
+        : options.level().moment().or(plain::moment);
+  }
+
+  @Override
+  public void measure(Optional<Traffic> figures) {
+    traffic = figures;
+    plain.measure(figures);
+    if (begun != null) {
+      begun.transaction().measure(figures);
+    }
   }
 
   private boolean isPlainRead(TableSpec table) {

@@ -2,10 +2,13 @@ package dev.isochrone.zone.sql;
 
 import com.google.common.collect.Lists;
 import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.Region;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.model.document.Document;
+import dev.isochrone.model.document.DocumentCodec;
 import dev.isochrone.model.key.Key;
+import dev.isochrone.model.key.Slot;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.request.AnswerHeader;
 import dev.isochrone.model.request.Condition;
@@ -29,19 +32,25 @@ import dev.isochrone.model.scan.ScannedRow;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.store.Store;
 import dev.isochrone.sql.store.StoreTransaction.Row;
+import dev.isochrone.sql.store.Traffic;
 import dev.isochrone.zone.routing.Moments;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -63,6 +72,7 @@ final class PlainRows {
   /** The moment of all reads of the past, once one has chosen it. */
   private Optional<HlcTimestamp> moment = Optional.empty();
 
+  private Optional<Traffic> traffic = Optional.empty();
   private int roundTrips;
 
   /** Reads of copies include the connection's writes, which {@code seen} collects. */
@@ -74,6 +84,56 @@ final class PlainRows {
 
   int roundTrips() {
     return roundTrips;
+  }
+
+  Optional<HlcTimestamp> moment() {
+    return moment;
+  }
+
+  void measure(Optional<Traffic> figures) {
+    traffic = figures;
+  }
+
+  /** Chooses a moment that the local copies of all these tables have reached. */
+  void chooseMoment(Set<TableSpec> tables, ReadLevel level) {
+    List<TableSpec> copied =
+        tables.stream()
+            .filter(table -> context.hasCopy(table) && Moments.check(table).isEmpty())
+            .toList();
+    if (!copied.isEmpty()) {
+      ReadLevel unused =
+          atOneMoment(
+              copied.get(0),
+              level,
+              () ->
+                  copied.stream()
+                      .map(table -> safeTime(table, ScanRange.ALL))
+                      .reduce(HlcTimestamp::min)
+                      .orElseThrow());
+    }
+  }
+
+  private HlcTimestamp safeTime(TableSpec table, ScanRange range) {
+    return page(table, range, ReadLevel.SNAPSHOT, Bytes.EMPTY, 1).header().at();
+  }
+
+  /** The first rows of the local copy, without those that have siblings. */
+  Store.FirstRows sample(TableSpec table, int rowsMax) {
+    var request =
+        new ScanRequest(
+            context.newHeader(),
+            table.name(),
+            ScanRange.ALL,
+            Optional.of(ReadLevel.EVENTUAL),
+            new ScanRequest.Limits(rowsMax, 0),
+            Optional.empty());
+    ScanPage<ScannedRow> page = SqlErrors.valueOf(waiter.await(context.scans().apply(request)));
+    return new Store.FirstRows(
+        page.rows().stream().filter(row -> row.document().isPresent()).map(PlainRows::row).toList(),
+        token(page.resume())
+            .flatMap(ResumeToken::slot)
+            .map(slot -> (slot.number() + 0.5) / Slot.COUNT)
+            .orElse(1.0));
   }
 
   boolean hasWrites() {
@@ -118,6 +178,7 @@ final class PlainRows {
 
   private List<ReadAnswer> readAll(TableSpec table, List<Key> keys, Optional<ReadLevel> level) {
     RequestHeader header = header(level);
+    long start = waiter.ticker().nanos();
     List<ReadAnswer> answers =
         SqlErrors.valueOf(
             waiter.repeat(
@@ -137,6 +198,13 @@ final class PlainRows {
                                             deadline))
                             .toList())));
     count(answers.stream().map(answer -> answer.header().served()));
+    if (traffic.isPresent()) {
+      answers.stream()
+          .collect(Collectors.groupingBy(answer -> answer.header().served().region()))
+          .forEach(
+              (region, some) ->
+                  note(region, some.stream().flatMap(answer -> answer.document().stream()), start));
+    }
     return answers;
   }
 
@@ -164,12 +232,7 @@ final class PlainRows {
     boolean hasWritten = !Objects.requireNonNull(seen.get()).seen().equals(CausalContext.EMPTY);
     ReadLevel level =
         wanted
-            .map(
-                asked ->
-                    atOneMoment(
-                        table,
-                        asked,
-                        () -> page(table, range, ReadLevel.SNAPSHOT, Bytes.EMPTY, 1).header().at()))
+            .map(asked -> atOneMoment(table, asked, () -> safeTime(table, range)))
             .orElse(
                 byDefault.equals(ReadLevel.EVENTUAL) && hasWritten
                     ? ReadLevel.of(Consistency.SESSION)
@@ -192,9 +255,14 @@ final class PlainRows {
             Optional.of(level),
             new ScanRequest.Limits(rowsMax, 0),
             token(resume));
+    long start = waiter.ticker().nanos();
     ScanPage<ScannedRow> page =
         SqlErrors.valueOf(waiter.repeat(deadline -> context.scans().apply(request)));
     count(Stream.of(page.header().served()));
+    note(
+        page.header().served().region(),
+        page.rows().stream().flatMap(row -> row.document().stream()),
+        start);
     return page;
   }
 
@@ -278,6 +346,31 @@ final class PlainRows {
         servers.anyMatch(served -> !served.region().equals(context.gateway().localRegion()))
             ? 1
             : 0;
+  }
+
+  /** Measures an answer by its documents. */
+  private void note(Region region, Stream<Document> documents, long startNanos) {
+    traffic.ifPresent(
+        figures -> {
+          LongSummaryStatistics sizes = documents.mapToLong(PlainRows::sizeOf).summaryStatistics();
+          figures.add(
+              region,
+              new Traffic.Usage(
+                  1,
+                  sizes.getCount(),
+                  sizes.getCount(),
+                  0,
+                  sizes.getSum(),
+                  Duration.ofNanos(waiter.ticker().nanos() - startNanos)));
+        });
+  }
+
+  private static long sizeOf(Document document) {
+    try {
+      return DocumentCodec.encode(document).length();
+    } catch (FormatException e) {
+      throw new IllegalStateException("the document was stored", e);
+    }
   }
 
   static SqlException notTransactional(TableSpec table, String what) {

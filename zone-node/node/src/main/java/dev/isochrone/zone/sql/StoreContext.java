@@ -16,6 +16,7 @@ import dev.isochrone.placement.Placement;
 import dev.isochrone.placement.RangeLocation;
 import dev.isochrone.placement.RangePlacement;
 import dev.isochrone.placement.RowPlace;
+import dev.isochrone.placement.TableHomes;
 import dev.isochrone.zone.feature.NodeParts;
 import dev.isochrone.zone.gateway.Gateway;
 import dev.isochrone.zone.transaction.Transactions;
@@ -71,11 +72,18 @@ public record StoreContext(
         && refused.refusal().code() == RefusalCode.NO_HOME) {
       return new TreeSet<>();
     }
-    return SqlErrors.valueOf(location)
-        .partitionKey()
-        .filter(any -> table.placement().locality().isHomed())
-        .<SortedSet<Region>>map(key -> new TreeSet<>(Set.of(key.home().region())))
-        .orElseGet(() -> directory.homes(table));
+    Optional<RangeLocation.PartitionKey> key = SqlErrors.valueOf(location).partitionKey();
+    if (!table.placement().locality().isHomed()) {
+      return directory.homes(table);
+    }
+    return key.isPresent()
+        ? new TreeSet<>(Set.of(key.get().home().region()))
+        : TableHomes.ofRange(directory, table, range).toOptional().orElseGet(TreeSet::new);
+  }
+
+  boolean hasCopy(TableSpec table) {
+    return !table.placement().isResidentByHome()
+        && directory().holdsDomain(table, gateway.localRegion());
   }
 
   /** Fails with 40001 unless the name still leads to this table, because requests go by name. */

@@ -55,15 +55,30 @@ record TableGrants(
     }
   }
 
-  void scan(TableSpec table, ScanRange range, Guard guard, ReadLevel level) {
+  void scan(TableSpec table, List<ScanRange> ranges, Guard guard, ReadLevel level) {
     if (!isImplied(table, guard != Guard.NONE)) {
-      Target target = target(table, () -> context.homes(table, range));
-      admit(
-          "Data/Scan",
-          at(
-              level,
-              new Demand(Set.of(Action.READ), target, AuditLevel.ALL, max -> List.of(), detail)));
+      admit("Data/Scan", at(level, toScan(table, table, ranges)));
     }
+  }
+
+  /** The same for the rows of a table that are at the homes of another one's ranges. */
+  void scanBeside(TableSpec table, TableSpec scanned, List<ScanRange> ranges) {
+    admit("Data/Scan", toScan(table, scanned, ranges));
+  }
+
+  boolean canScan(TableSpec table) {
+    return caller.meets(toScan(table, table, List.of(ScanRange.ALL)));
+  }
+
+  private Demand toScan(TableSpec table, TableSpec scanned, List<ScanRange> ranges) {
+    Target target =
+        target(
+            table,
+            () ->
+                ranges.stream()
+                    .flatMap(range -> context.homes(scanned, range).stream())
+                    .collect(Collectors.toSet()));
+    return new Demand(Set.of(Action.READ), target, AuditLevel.ALL, max -> List.of(), detail);
   }
 
   void put(TableSpec table, List<Key> keys) {

@@ -1,8 +1,17 @@
 package dev.isochrone.zone.sql;
 
+import static java.util.Objects.requireNonNull;
+
+import com.google.common.collect.AbstractIterator;
+import com.google.common.collect.Iterators;
 import com.google.common.collect.Lists;
+import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.model.document.Document;
+import dev.isochrone.model.document.DocumentCodec;
 import dev.isochrone.model.key.Key;
+import dev.isochrone.model.key.KeyTuple;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.request.KeyForm;
@@ -11,14 +20,23 @@ import dev.isochrone.model.table.Links;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.Directory;
 import dev.isochrone.sql.error.SqlException;
+import dev.isochrone.sql.fragment.Fragment;
+import dev.isochrone.sql.fragment.Outputs;
+import dev.isochrone.sql.store.Computation;
 import dev.isochrone.sql.store.StoreTransaction.Guard;
 import dev.isochrone.sql.store.StoreTransaction.Row;
+import dev.isochrone.zone.scan.Scan;
+import dev.isochrone.zone.transaction.Gather;
 import dev.isochrone.zone.transaction.Transaction;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /** What one transaction of SQL does with a {@link Transaction} of its node. Not thread-safe. */
 final class TransactionRows {
@@ -101,6 +119,64 @@ final class TransactionRows {
               Lists.transform(page.rows(), row -> new Row(row.key(), row.document().orElseThrow())),
               page.resume());
         });
+  }
+
+  void announce(Map<TableSpec, List<ScanRange>> reads) {
+    HlcTimestamp unused =
+        SqlErrors.valueOf(await(transaction.prepare(ofStatement, reads, waiter.deadline())));
+  }
+
+  Computation.Pages compute(Computation computation) {
+    return new Pages(view(computation.table(), Guard.NONE), computation);
+  }
+
+  private final class Pages extends AbstractIterator<Bytes> implements Computation.Pages {
+    private final Transaction.View view;
+    private final Gather gather;
+    private final Deque<Bytes> ready = new ArrayDeque<>();
+
+    Pages(Transaction.View view, Computation computation) {
+      this.view = view;
+      this.gather = SqlErrors.valueOf(transaction.gather(view, computation));
+    }
+
+    @Override
+    protected @Nullable Bytes computeNext() {
+      boolean hasNext = false;
+      try {
+        hasNext =
+            !ready.isEmpty()
+                || ready.addAll(
+                    SqlErrors.valueOf(await(transaction.next(view, gather, waiter.deadline()))));
+        return hasNext ? ready.remove() : endOfData();
+      } finally {
+        if (!hasNext) {
+          close();
+        }
+      }
+    }
+
+    @Override
+    public void close() {
+      gather.close();
+    }
+  }
+
+  /** Reads many ranges at once. */
+  Iterator<Row> scan(TableSpec table, List<ScanRange> ranges) {
+    return Iterators.transform(
+        Outputs.read(
+            compute(new Computation(table, ranges, List.of(), Fragment.ALL_ROWS, Long.MAX_VALUE)),
+            2),
+        row -> decode((Bytes) requireNonNull(row[0]), (Bytes) requireNonNull(row[1])));
+  }
+
+  private static Row decode(Bytes key, Bytes document) {
+    try {
+      return new Row(KeyTuple.decode(key), DocumentCodec.fromVerifiedRecord(document));
+    } catch (FormatException e) {
+      throw SqlErrors.of(Scan.corrupt());
+    }
   }
 
   private Transaction.View view(TableSpec table, Guard guard) {

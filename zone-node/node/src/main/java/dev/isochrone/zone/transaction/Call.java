@@ -2,6 +2,7 @@ package dev.isochrone.zone.transaction;
 
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.Version;
+import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.model.key.StoredKeyRange;
 import dev.isochrone.model.request.WriteConcern;
@@ -11,6 +12,7 @@ import dev.isochrone.zone.partition.rows.RowCommand;
 import dev.isochrone.zone.partition.transaction.TransactionCommand;
 import dev.isochrone.zone.store.record.Digest;
 import java.util.List;
+import java.util.Optional;
 
 /** A request to the leader of a partition, or to the coordinator of a transaction. */
 public sealed interface Call {
@@ -39,6 +41,47 @@ public sealed interface Call {
 
   /** A range, with the digest of the keys and versions that a scan found there. */
   record RangeRead(Range range, Digest digest) {}
+
+  /** Names a fragment, which nodes keep for its next pages. */
+  record FragmentId(TransactionId transaction, int number) {}
+
+  /**
+   * What all calls of one fragment share.
+   *
+   * @param colocated the ids of the tables in which it looks up rows
+   * @param rowsMax an output may end after so many rows
+   */
+  record Job(FragmentId id, HomesVersion homes, List<Integer> colocated, long rowsMax) {}
+
+  /**
+   * Runs a fragment over the first rows of some pieces. Answers with {@link Reply.Computed}, or
+   * with {@link Reply.Unknown} if the call lacks a fragment that the node does not have.
+   */
+  record Compute(
+      Job job,
+      Optional<Bytes> fragment,
+      List<Piece> pieces,
+      Moment moment,
+      boolean needsDigests,
+      Scope scope)
+      implements Call {
+    /** How much the node does. */
+    public enum Scope {
+      /** One page of its own partition. */
+      PAGE,
+      /** One page of several pieces of its region at once. */
+      ROUND,
+      /** Rounds until their merged output is large, or seconds have passed. */
+      ROUNDS
+    }
+
+    Compute withFragment(Optional<Bytes> other) {
+      return new Compute(job, other, pieces, moment, needsDigests, scope);
+    }
+  }
+
+  /** Stops the pages of a fragment on the leader's node, and lets it forget the fragment. */
+  record Cancel(FragmentId id) implements Call {}
 
   /** Reads rows without locks. Answers with {@link Reply.Rows}. */
   record Get(List<StoredKey> keys, Moment moment) implements Call {}

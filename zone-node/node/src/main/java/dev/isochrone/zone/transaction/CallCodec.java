@@ -52,6 +52,10 @@ public final class CallCodec {
       out.u8(12).raw(intend.command().encode());
     } else if (call instanceof Call.AwaitStandbys await) {
       out.u8(13).hlc(await.upTo());
+    } else if (call instanceof Call.Compute compute) {
+      ComputeCodec.write(out.u8(14), compute);
+    } else if (call instanceof Call.Cancel cancel) {
+      ComputeCodec.write(out.u8(15), cancel.id());
     } else {
       ((Call.Status) call).id().write(out.u8(11));
     }
@@ -82,6 +86,8 @@ public final class CallCodec {
           case 11 -> new Call.Status(TransactionId.read(in));
           case 12 -> new Call.Intend(command(in, TransactionCommand.Intent.class));
           case 13 -> new Call.AwaitStandbys(in.hlc());
+          case 14 -> ComputeCodec.readCall(in);
+          case 15 -> new Call.Cancel(ComputeCodec.readId(in));
           default ->
               throw new FormatException(
                   FormatException.Problem.NEWER_FORMAT, "call of kind " + kind);
@@ -102,6 +108,8 @@ public final class CallCodec {
                   write(out.bytes(row.key().bytes()), row.row().version())
                       .bytes(row.row().record()));
       rows.cutAfter().ifPresent(key -> out.bytes(key.bytes()));
+    } else if (reply instanceof Reply.Computed computed) {
+      ComputeCodec.write(out.u8(6), computed);
     } else if (reply instanceof Reply.Done done) {
       out.u8(2).hlc(done.at());
     } else if (reply instanceof Reply.Waiting waiting) {
@@ -130,6 +138,7 @@ public final class CallCodec {
           case 3 -> new Reply.Waiting(last(in, TransactionId::read));
           case 4 -> new Reply.Aborted();
           case 5 -> new Reply.Unknown();
+          case 6 -> ComputeCodec.readReply(in);
           default ->
               throw new FormatException(
                   FormatException.Problem.NEWER_FORMAT, "reply of kind " + kind);

@@ -52,6 +52,10 @@ final class Calls {
     return new Routes(gateway.directory());
   }
 
+  Origin origin() {
+    return origin;
+  }
+
   boolean isLocal(Origin region) {
     return origin.equals(region);
   }

@@ -204,7 +204,7 @@ final class Reads {
         batch.partition(), new Call.Get(batch.keys(), moment(batch.partition(), at)));
   }
 
-  private Call.Moment moment(OriginPartition partition, HlcTimestamp at) {
+  Call.Moment moment(OriginPartition partition, HlcTimestamp at) {
     return new Call.Moment(at, /* isFirst= */ !firstTimes.containsKey(partition));
   }
 
@@ -215,12 +215,49 @@ final class Reads {
   private List<Reply.Rows> noteFirstTimes(List<RoundTrips.Request> requests, List<Reply> replies) {
     List<Reply.Rows> all = replies.stream().map(Reply.Rows.class::cast).toList();
     for (int i = 0; i < all.size(); i++) {
-      for (int confirmed : all.get(i).confirmed()) {
-        firstTimes.putIfAbsent(
-            new OriginPartition(requests.get(i).to().origin(), confirmed), all.get(i).at());
-      }
+      noteFirstTime(requests.get(i).to().origin(), all.get(i).confirmed(), all.get(i).at());
     }
     return all;
+  }
+
+  private void noteFirstTime(Origin region, List<Integer> confirmed, HlcTimestamp at) {
+    confirmed.forEach(
+        partition -> firstTimes.putIfAbsent(new OriginPartition(region, partition), at));
+  }
+
+  /** Raises a snapshot that is not fixed yet above the writes of partitions that it will read. */
+  Step<HlcTimestamp> prepare(Set<OriginPartition> partitions, TimeLimit deadline) {
+    return survey(partitions, deadline)
+        .map(
+            at -> {
+              adopt(at);
+              return snapshot;
+            });
+  }
+
+  /**
+   * Notes the rows that a fragment has read. Without their digests, they can't be checked again.
+   */
+  Step<?> remember(Origin region, HomesVersion homes, Reply.Computed reply, TimeLimit deadline) {
+    noteFirstTime(region, reply.confirmed(), reply.at());
+    adopt(reply.at());
+    if (hasRoomFor(
+        reply.covered().isEmpty()
+            ? Transaction.ROWS_MAX + 1
+            : Math.max(reply.covered().size(), reply.rowsRead()))) {
+      reply
+          .covered()
+          .forEach(
+              each ->
+                  addRange(
+                      region, each.first(), new Call.Range(each.keys(), homes), each.digest()));
+    }
+    return cover(reply.since(), deadline);
+  }
+
+  private void addRange(Origin region, Slot first, Call.Range range, Digest digest) {
+    ranges.add(new ScannedRange(region, first, new Call.RangeRead(range, digest)));
+    bytes += ROW_BYTES + range.keys().from().length() + range.keys().to().length();
   }
 
   /** The first read without a lock fixes the snapshot. */
@@ -232,7 +269,7 @@ final class Reads {
     return !unlocked.isEmpty() || !ranges.isEmpty() || count > Transaction.ROWS_MAX;
   }
 
-  private boolean hasRoomFor(int more) {
+  private boolean hasRoomFor(long more) {
     count += more;
     return count <= Transaction.ROWS_MAX;
   }
@@ -258,7 +295,9 @@ final class Reads {
         }
       }
     }
-    return cover(replies, deadline).map(any -> found);
+    return cover(
+            replies.stream().map(Reply.Rows::since).reduce(latest, HlcTimestamp::max), deadline)
+        .map(any -> found);
   }
 
   private boolean isGone(StoredKey key, Map<StoredKey, StoredRow> found) {
@@ -273,19 +312,17 @@ final class Reads {
     StoredKeyRange covered =
         page.cutAfter().map(last -> all.below(all.after(last).from())).orElse(all);
     if (hasRoomFor(Math.max(1, page.rows().size()))) {
-      Call.Range read = new Call.Range(covered, range.homes());
-      ranges.add(new ScannedRange(region, first, new Call.RangeRead(read, digest(page.rows()))));
-      bytes += ROW_BYTES + covered.from().length() + covered.to().length();
+      addRange(region, first, new Call.Range(covered, range.homes()), digest(page.rows()));
     }
-    return cover(List.of(page), deadline)
+    return cover(page.since(), deadline)
         .map(any -> new Scanned(page.rows(), covered, page.cutAfter()));
   }
 
   /**
-   * Moves the snapshot to a time at which these replies hold, too. Otherwise the transaction ends.
+   * Moves the snapshot to a time from which on a reply holds, too. Otherwise the transaction ends.
    */
-  private Step<?> cover(List<Reply.Rows> replies, TimeLimit deadline) {
-    latest = replies.stream().map(Reply.Rows::since).reduce(latest, HlcTimestamp::max);
+  private Step<?> cover(HlcTimestamp since, TimeLimit deadline) {
+    latest = latest.max(since);
     boolean isCovered = !latest.isAfter(snapshot) || !isFixed();
     snapshot = snapshot.max(latest);
     if (isCovered) {
@@ -336,9 +373,12 @@ final class Reads {
   static Digest digest(List<KeyedRow> rows) {
     Digest digest = Digest.ZERO;
     for (KeyedRow row : rows) {
-      digest =
-          digest.plus(Digest.of(new RowKey(row.key(), row.row().version()).encode(), Bytes.EMPTY));
+      digest = digest.plus(digest(row.key(), row.row()));
     }
     return digest;
+  }
+
+  static Digest digest(StoredKey key, StoredRow row) {
+    return Digest.of(new RowKey(key, row.version()).encode(), Bytes.EMPTY);
   }
 }

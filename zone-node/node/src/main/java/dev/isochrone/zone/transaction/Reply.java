@@ -1,8 +1,12 @@
 package dev.isochrone.zone.transaction;
 
 import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.model.key.Slot;
 import dev.isochrone.model.key.StoredKey;
+import dev.isochrone.model.key.StoredKeyRange;
 import dev.isochrone.model.row.TransactionId;
+import dev.isochrone.zone.store.record.Digest;
 import dev.isochrone.zone.store.record.KeyedRow;
 import java.util.List;
 import java.util.Optional;
@@ -23,6 +27,25 @@ public sealed interface Reply {
       List<KeyedRow> rows,
       Optional<StoredKey> cutAfter)
       implements Reply {}
+
+  /**
+   * The outputs of a fragment for a part of its pieces. The times are as in {@link Rows}.
+   *
+   * @param covered that part, if the call needs digests
+   * @param rest the other part
+   */
+  record Computed(
+      HlcTimestamp at,
+      HlcTimestamp since,
+      List<Integer> confirmed,
+      long rowsRead,
+      List<Covered> covered,
+      List<Piece> rest,
+      List<Bytes> outputs)
+      implements Reply {}
+
+  /** A range that begins at a slot, with the digest of its keys and versions. */
+  record Covered(Slot first, StoredKeyRange keys, Digest digest) {}
 
   /** The call took effect at this time. */
   record Done(HlcTimestamp at) implements Reply {}

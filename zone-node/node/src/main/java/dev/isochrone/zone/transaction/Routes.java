@@ -11,6 +11,7 @@ import dev.isochrone.model.key.Slot;
 import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.row.OriginPartition;
+import dev.isochrone.model.scan.ScanRange;
 import dev.isochrone.model.table.HomeVersions;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.Departure;
@@ -18,17 +19,21 @@ import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.HomeOverrides;
 import dev.isochrone.placement.Layout;
 import dev.isochrone.placement.Placement;
+import dev.isochrone.placement.RangeLocation;
 import dev.isochrone.placement.RegionEntry;
 import dev.isochrone.placement.RowPlace;
 import dev.isochrone.placement.Standbys;
+import dev.isochrone.placement.TableHomes;
 import dev.isochrone.zone.partition.rows.Mutation;
 import dev.isochrone.zone.routing.LocatedRow;
 import dev.isochrone.zone.scan.Scan;
 import dev.isochrone.zone.scan.ScanSegment;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -223,5 +228,18 @@ record Routes(Directory directory) {
         .formatted(
             partition.partition(),
             directory.regionName(partition.origin()).map(Region::name).orElse("a new region"));
+  }
+
+  /** The homes of a range, by their origins. */
+  List<RegionEntry> homes(TableSpec table, ScanRange range, RangeLocation location)
+      throws RefusedException {
+    Set<Region> homes =
+        location.partitionKey().isPresent()
+            ? Set.of(location.partitionKey().get().home().region())
+            : TableHomes.ofRange(directory, table, range).orThrow();
+    return homes.stream()
+        .map(this::region)
+        .sorted(Comparator.comparing(RegionEntry::origin))
+        .toList();
   }
 }

@@ -13,13 +13,10 @@ import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.row.OriginPartition;
 import dev.isochrone.model.scan.ScanRange;
 import dev.isochrone.model.table.TableSpec;
-import dev.isochrone.placement.Home;
 import dev.isochrone.placement.RangeLocation;
 import dev.isochrone.placement.RangePlacement;
 import dev.isochrone.placement.RegionEntry;
-import dev.isochrone.placement.TableHomes;
 import dev.isochrone.zone.scan.ScanSegment;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -44,16 +41,7 @@ record ScanCursor(
   static ScanCursor of(Routes routes, TableSpec table, ScanRange range, Bytes resume)
       throws RefusedException {
     RangeLocation location = RangePlacement.place(routes.directory(), table, range).orThrow();
-    List<Home> all =
-        location
-            .partitionKey()
-            .map(key -> List.of(key.home()))
-            .orElseGet(() -> TableHomes.of(routes.directory(), table));
-    List<RegionEntry> homes =
-        all.stream()
-            .map(home -> routes.region(home.region()))
-            .sorted(Comparator.comparing(RegionEntry::origin))
-            .toList();
+    List<RegionEntry> homes = routes.homes(table, range, location);
     Slot first = location.partitionKey().map(RangeLocation.PartitionKey::slot).orElse(Slot.FIRST);
     ByteReader in =
         new ByteReader(

@@ -11,7 +11,6 @@ import dev.isochrone.model.request.Condition;
 import dev.isochrone.model.request.Consistency;
 import dev.isochrone.model.row.RecordCodec;
 import dev.isochrone.placement.PartitionEntry;
-import dev.isochrone.placement.TableHomes;
 import dev.isochrone.zone.partition.OwnSlots;
 import dev.isochrone.zone.partition.replica.PartitionReplica;
 import dev.isochrone.zone.partition.rows.Mutation;
@@ -53,7 +52,7 @@ record SnapshotReads(Homes homes, LocalReplicas replicas, Transactions.Environme
    * @param floor the least time for which history can answer
    * @param confirmed the partitions that have no later acknowledged write
    */
-  private record View(HlcTimestamp at, HlcTimestamp floor, List<Integer> confirmed) {
+  record View(HlcTimestamp at, HlcTimestamp floor, List<Integer> confirmed) {
     static final View NEWEST = new View(HlcTimestamp.MAX, HlcTimestamp.MIN, List.of());
 
     Reply reply(List<KeyedRow> rows, Optional<StoredKey> cutAfter) {
@@ -91,7 +90,8 @@ record SnapshotReads(Homes homes, LocalReplicas replicas, Transactions.Environme
     return locked.isEmpty() ? Step.OK : onDiskThread(() -> compare(leader, newest, newest.at()));
   }
 
-  private Step<View> open(
+  /** Makes rows and ranges readable at a moment. */
+  Step<View> open(
       PartitionReplica leader, Call.Moment moment, List<StoredKey> keys, List<Call.Range> ranges) {
     Step<View> first =
         moment.isFirst()
@@ -238,7 +238,7 @@ record SnapshotReads(Homes homes, LocalReplicas replicas, Transactions.Environme
   }
 
   /** A new transaction has a later snapshot, so missing history is only a conflict. */
-  private static Optional<StoredRow> asOf(
+  static Optional<StoredRow> asOf(
       PartitionReplica leader, StoredKey key, Optional<StoredRow> newest, HlcTimestamp at)
       throws RefusedException {
     Outcome<Optional<StoredRow>> row = leader.store().history().asOf(key, newest, at);
@@ -257,8 +257,8 @@ record SnapshotReads(Homes homes, LocalReplicas replicas, Transactions.Environme
       PartitionReplica leader, Call.Range range, HlcTimestamp at, int rowsMax, List<KeyedRow> rows)
       throws RefusedException {
     Routes routes = homes.admit(range, leader);
-    boolean hasOtherHomes =
-        TableHomes.of(routes.directory(), routes.table(range.keys().tableId())).size() > 1;
+    HomeFilter atHome =
+        HomeFilter.of(routes, range.keys().tableId(), homes.gateway().localRegion());
     try (StoreSnapshot snapshot = leader.store().snapshot()) {
       Step.require(OwnSlots.check(snapshot.metadata(), range.keys()));
       Iterator<KeyedRow> stored = snapshot.rows(range.keys());
@@ -271,10 +271,7 @@ record SnapshotReads(Homes homes, LocalReplicas replicas, Transactions.Environme
         StoredKey key = newest.key();
         last = Optional.of(key);
         Optional<StoredRow> row =
-            hasOtherHomes
-                    && !routes.locate(key).home().region().equals(homes.gateway().localRegion())
-                ? Optional.empty()
-                : asOf(leader, key, Optional.of(newest.row()), at);
+            atHome.test(key) ? asOf(leader, key, Optional.of(newest.row()), at) : Optional.empty();
         if (row.isPresent()) {
           rows.add(new KeyedRow(key, row.get()));
           live += RecordCodec.isTombstone(row.get().record()) ? 0 : 1;

@@ -1,5 +1,6 @@
 package dev.isochrone.zone.transaction;
 
+import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.hlc.TimeLimit;
 import dev.isochrone.model.Endpoint;
 import dev.isochrone.model.Region;
@@ -11,6 +12,7 @@ import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.model.row.OriginPartition;
 import dev.isochrone.model.row.RecordCodec;
 import dev.isochrone.model.row.RowVersion;
 import dev.isochrone.model.scan.ScanRange;
@@ -18,6 +20,7 @@ import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.Placement;
+import dev.isochrone.placement.RegionEntry;
 import dev.isochrone.placement.RowPlace;
 import dev.isochrone.zone.gateway.Gateway;
 import dev.isochrone.zone.routing.RowRouter;
@@ -32,6 +35,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeSet;
 
 /**
@@ -96,6 +100,27 @@ record Statements(
     }
   }
 
+  void requireResident(TableSpec table, ScanRange range, List<RegionEntry> homes)
+      throws RefusedException {
+    if (table.placement().isResidentByHome()
+        && (range.prefix().isEmpty()
+            || homes.stream()
+                    .map(home -> gateway.directory().domain(table, home.region()))
+                    .distinct()
+                    .count()
+                > 1)) {
+      throw Refusal.of(
+              RefusalCode.NOT_RESIDENT,
+              "a transaction runs in one domain of "
+                  + table.name()
+                  + ", so a scan must name the home of its rows")
+          .asException();
+    }
+    for (RegionEntry home : homes) {
+      requireResident(table, home.region());
+    }
+  }
+
   WriteBuffer.Write write(StoredKey key, Optional<Document> document) throws RefusedException {
     TableSpec table = calls.routes().table(key.tableId());
     writes.schemas().add(table);
@@ -122,21 +147,25 @@ record Statements(
     return rows;
   }
 
+  Step<HlcTimestamp> prepare(Map<TableSpec, List<ScanRange>> ranges, TimeLimit deadline)
+      throws RefusedException {
+    Set<OriginPartition> partitions = new TreeSet<>();
+    for (Map.Entry<TableSpec, List<ScanRange>> each : ranges.entrySet()) {
+      TableSpec table = table(each.getKey().name());
+      for (ScanRange range : each.getValue()) {
+        partitions.addAll(ScanCursor.of(calls.routes(), table, range, Bytes.EMPTY).allPartitions());
+      }
+    }
+    return reads.prepare(partitions, deadline);
+  }
+
   /** Reads a page of a scan, from one partition. It can be empty although others follow. */
   Step<Transaction.Page> scan(
       TableName name, ScanRange range, Bytes resume, int rowsMax, TimeLimit deadline)
       throws RefusedException {
     TableSpec table = table(name);
     ScanCursor cursor = ScanCursor.of(calls.routes(), table, range, resume);
-    if (table.placement().isResidentByHome() && cursor.location().partitionKey().isEmpty()) {
-      throw Refusal.of(
-              RefusalCode.NOT_RESIDENT,
-              "a transaction runs in one domain of "
-                  + name
-                  + ", so it can scan only within a partition key")
-          .asException();
-    }
-    requireResident(table, cursor.home().region());
+    requireResident(table, range, cursor.homes());
     if (cursor.range().keys().isEmpty()) {
       return Step.done(new Transaction.Page(List.of(), cursor.afterSegment()));
     }

@@ -9,6 +9,7 @@ import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.document.Document;
 import dev.isochrone.model.key.Key;
 import dev.isochrone.model.key.StoredKey;
+import dev.isochrone.model.key.StoredKeyRange;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
@@ -20,6 +21,8 @@ import dev.isochrone.model.row.TransactionId;
 import dev.isochrone.model.scan.ScanRange;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.sql.store.Computation;
+import dev.isochrone.sql.store.Traffic;
 import dev.isochrone.zone.store.record.StoredRow;
 import dev.isochrone.zone.transaction.Transactions.Ending;
 import java.time.Duration;
@@ -115,6 +118,12 @@ public final class Transaction {
     private View(Statements statements) {
       this.statements = statements;
     }
+
+    /** The time of its reads so far; empty before the first. */
+    public Optional<HlcTimestamp> snapshot() {
+      return Optional.of(statements.reads().snapshot())
+          .filter(any -> statements.reads().count() > 0);
+    }
   }
 
   private enum State {
@@ -142,6 +151,7 @@ public final class Transaction {
   /** That of the last scan, or of the last get that was given one. */
   private View lastView;
 
+  private int fragmentCount;
   private volatile TimeLimit expiry;
   private volatile Refusal ended = Refusals.ENDED;
 
@@ -283,6 +293,51 @@ public final class Transaction {
                   () -> scan.scan(table, range, resume, limit, deadline))
               .map(page -> seen(scan, page));
         });
+  }
+
+  /**
+   * Asks the partitions of all these ranges at once for the time of a view that has yet to read.
+   */
+  public CompletableFuture<Outcome<HlcTimestamp>> prepare(
+      View view, Map<TableSpec, List<ScanRange>> ranges, TimeLimit deadline) {
+    return statement(
+        () ->
+            node.calls()
+                .repeat(
+                    Refusals::isTransient,
+                    deadline,
+                    () -> view.statements.prepare(ranges, deadline)));
+  }
+
+  /** Begins to run a fragment over rows that the transaction has not written. Close the result. */
+  public Outcome<Gather> gather(View view, Computation computation) {
+    try {
+      return Outcome.done(
+          new Gather(
+              view.statements, trips, new Call.FragmentId(id, ++fragmentCount), computation));
+    } catch (RefusedException e) {
+      return Outcome.refused(e.refusal());
+    }
+  }
+
+  /** The next outputs of a fragment in its view; none at its end. */
+  public CompletableFuture<Outcome<List<Bytes>>> next(
+      View view, Gather gather, TimeLimit deadline) {
+    lastView = view;
+    return statement(
+        () -> {
+          requireRoom(1, 0, /* willWrite= */ false);
+          return gather.next(deadline).map(outputs -> seen(view.statements, outputs));
+        });
+  }
+
+  public boolean hasWritten(TableSpec table) {
+    return !writes.within(StoredKeyRange.ofTable(table.id())).isEmpty();
+  }
+
+  /** Adds the requests from now on to these figures, or to none. */
+  public void measure(Optional<Traffic> traffic) {
+    trips.measure(traffic);
   }
 
   /** Puts a row, or deletes it if there is no document. Returns its complete key. */

@@ -68,6 +68,15 @@ public final class Transactions {
 
     /** Runs reads that may block on the disk. It may reject them. */
     Executor disk();
+
+    /** Runs the pages of fragments. It may reject them. */
+    default Executor fragments() {
+      return disk();
+    }
+
+    default int fragmentThreads() {
+      return 1;
+    }
   }
 
   /** How a transaction has ended. */
@@ -97,6 +106,7 @@ public final class Transactions {
   private final long bytesMax;
   private final Calls calls;
   private final Participant participant;
+  private final Fragments fragments;
   private final Recovery recovery;
   private final Cuts cuts;
   private final WriteSessions sessions;
@@ -124,6 +134,7 @@ public final class Transactions {
     this.bytesMax = bytesMax;
     this.calls = new Calls(self, gateway, replicas, environment, this::answer);
     this.participant = new Participant(homes, replicas, environment);
+    this.fragments = new Fragments(homes, replicas, calls, environment, bytesMax);
     this.recovery = new Recovery(calls, self, replicas, gateway.writes().locks());
     this.cuts = new Cuts(homes, replicas, new Verdicts(calls), environment);
     this.sessions = new WriteSessions(clock, random);
@@ -201,6 +212,10 @@ public final class Transactions {
       Transaction transaction = open.get(status.id());
       return Step.done(
           transaction == null ? new Reply.Unknown() : new Reply.Waiting(transaction.awaited()));
+    } else if (call instanceof Call.Compute compute) {
+      return fragments.serve(partition, compute, deadline);
+    } else if (call instanceof Call.Cancel cancel) {
+      return fragments.cancel(partition, cancel.id());
     }
     return participant.serve(partition, call, deadline);
   }
@@ -212,6 +227,7 @@ public final class Transactions {
   public void tick() {
     open.values().forEach(Transaction::rollBackIfExpired);
     recovery.tick();
+    fragments.tick();
   }
 
   /**

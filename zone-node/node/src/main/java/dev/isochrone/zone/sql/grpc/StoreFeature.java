@@ -4,6 +4,7 @@ import dev.isochrone.server.Services;
 import dev.isochrone.server.access.Caller;
 import dev.isochrone.server.audit.AuditTrail;
 import dev.isochrone.sql.session.Engine;
+import dev.isochrone.sql.spill.SpillSpace;
 import dev.isochrone.sql.store.Store;
 import dev.isochrone.wire.cluster.ForwardingGateway;
 import dev.isochrone.zone.feature.NodeFeature;
@@ -51,7 +52,9 @@ public final class StoreFeature implements NodeFeature {
             request -> ScanChunk.read(scans, scanForwarder, node.stats().clients(), request),
             () -> "sql-" + requests.incrementAndGet());
     this.stores = new NodeStores(context, changes, audit);
-    this.engine = new Engine(node.physicalClock(), node.ticker(), node.random());
+    this.engine =
+        new Engine(
+            node.physicalClock(), node.ticker(), node.random(), new SpillSpace(node.data().root()));
     this.defined = new DefinedTables(stores, engine);
   }
 
@@ -75,7 +78,7 @@ public final class StoreFeature implements NodeFeature {
 
   @Override
   public void schedule(NodeTasks tasks) {
-    tasks.every(LOAD_RENEWAL, changes::renewLoads);
+    tasks.every(LOAD_RENEWAL, changes::renewLoads, engine::tick);
   }
 
   @Override

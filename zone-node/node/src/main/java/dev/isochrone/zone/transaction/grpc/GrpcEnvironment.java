@@ -39,16 +39,21 @@ final class GrpcEnvironment implements Transactions.Environment, AutoCloseable {
   private static final Refusal STOPPING =
       Refusal.later(RefusalCode.NOT_READY, "this server is stopping", Duration.ZERO);
 
+  private static final int FRAGMENT_THREADS = Runtime.getRuntime().availableProcessors();
+
   private final NodeParts node;
   private final PartitionLeaders leaders;
   private final ScheduledExecutorService timer;
   private final ExecutorService disk;
+  private final ExecutorService fragments;
 
   GrpcEnvironment(NodeParts node) {
     this.node = node;
     this.leaders = new PartitionLeaders(node.directory(), node.self().id());
     this.timer = Threads.scheduler("pauses-" + node.self().id());
     this.disk = Threads.worker("snapshots-" + node.self().id(), Transactions.OPEN_MAX);
+    this.fragments =
+        Threads.workers("fragments-" + node.self().id(), FRAGMENT_THREADS, Transactions.OPEN_MAX);
   }
 
   @Override
@@ -144,11 +149,23 @@ final class GrpcEnvironment implements Transactions.Environment, AutoCloseable {
     return disk;
   }
 
+  @Override
+  public Executor fragments() {
+    return fragments;
+  }
+
+  @Override
+  public int fragmentThreads() {
+    return FRAGMENT_THREADS;
+  }
+
   /** Waits for the reads, because a store can't close before them. */
   @Override
   public void close() {
     timer.shutdownNow();
     disk.shutdown();
+    fragments.shutdown();
     Threads.awaitEnd(disk, CLOSE_WAIT, () -> {});
+    Threads.awaitEnd(fragments, CLOSE_WAIT, () -> {});
   }
 }

@@ -1,0 +1,78 @@
+package dev.isochrone.sql.fragment;
+
+import dev.isochrone.sql.operator.IndexPath;
+import dev.isochrone.sql.operator.Join;
+import dev.isochrone.sql.operator.KeyLookup;
+import dev.isochrone.sql.operator.Scan;
+import dev.isochrone.sql.plan.Node;
+import dev.isochrone.sql.plan.Scalar;
+import dev.isochrone.sql.plan.Scalars;
+import dev.isochrone.sql.plan.Slot;
+import dev.isochrone.sql.schema.Table;
+import dev.isochrone.sql.store.Store;
+import dev.isochrone.sql.type.Types;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.IntStream;
+
+/**
+ * The partition key of the rows that a chain scans.
+ *
+ * @param positions in that key, for the slots that hold one of its values
+ */
+public record Colocation(Table table, Map<Slot, Integer> positions) {
+  public static Colocation of(Node chain) {
+    if (chain instanceof Scan scan) {
+      return new Colocation(scan.table(), Map.of()).with(scan);
+    }
+    Colocation below = of(chain.inputs().get(0));
+    return chain instanceof Join join
+            && join.right() instanceof KeyLookup lookup
+            && below.covers(lookup)
+        ? below.with(lookup.scan())
+        : below;
+  }
+
+  private Colocation with(Scan scan) {
+    Map<Slot, Integer> more = new HashMap<>(positions);
+    List<Integer> key = scan.table().primary().columns();
+    for (int i = 0; i < Math.min(key.size(), table.spec().partitionKeyColumns()); i++) {
+      more.put(scan.outputs().get(key.get(i)), i);
+    }
+    return new Colocation(table, more);
+  }
+
+  /** Whether a lookup is by the same partition key, whose rows may still have other homes. */
+  private boolean covers(KeyLookup lookup) {
+    int length = table.spec().partitionKeyColumns();
+    List<Scalar> prefix = prefix(lookup);
+    return lookup.path().index().isKey()
+        && lookup.scan().table().spec().partitionKeyColumns() == length
+        && prefix.size() >= length
+        && IntStream.range(0, length)
+            .allMatch(
+                i ->
+                    Objects.equals(positions.get(Scalars.withoutRelabels(prefix.get(i))), i)
+                        && isPadded(Scalars.withoutRelabels(prefix.get(i)))
+                            == isPadded(prefix.get(i)));
+  }
+
+  private static boolean isPadded(Scalar value) {
+    return value.type().is(Types.BPCHAR);
+  }
+
+  /** Whether each row that a lookup finds is in the partition of the scanned row. */
+  public boolean holdsFor(KeyLookup lookup, Store store) {
+    return covers(lookup) && store.areColocated(table.spec(), lookup.scan().table().spec());
+  }
+
+  /** The values of the first columns of the key. */
+  static List<Scalar> prefix(KeyLookup lookup) {
+    return lookup.path().equalities().stream()
+        .takeWhile(each -> !each.isAny())
+        .map(IndexPath.Equality::value)
+        .toList();
+  }
+}

@@ -1,0 +1,350 @@
+package dev.isochrone.sql.fragment;
+
+import com.google.common.collect.Iterators;
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import dev.isochrone.model.Region;
+import dev.isochrone.model.bytes.ByteWriter;
+import dev.isochrone.model.bytes.FormatException;
+import dev.isochrone.model.document.DocumentCodec;
+import dev.isochrone.model.scan.ScanRange;
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.sql.error.SqlException;
+import dev.isochrone.sql.fragment.Tags.OfNode;
+import dev.isochrone.sql.fragment.Tags.OfScalar;
+import dev.isochrone.sql.fragment.Tags.OfType;
+import dev.isochrone.sql.function.Routine;
+import dev.isochrone.sql.operator.Aggregate;
+import dev.isochrone.sql.operator.AggregateCall;
+import dev.isochrone.sql.operator.Distinct;
+import dev.isochrone.sql.operator.Filter;
+import dev.isochrone.sql.operator.HashTable;
+import dev.isochrone.sql.operator.Join;
+import dev.isochrone.sql.operator.KeyLookup;
+import dev.isochrone.sql.operator.Limit;
+import dev.isochrone.sql.operator.Probe;
+import dev.isochrone.sql.operator.Project;
+import dev.isochrone.sql.operator.ReadAhead;
+import dev.isochrone.sql.operator.Scan;
+import dev.isochrone.sql.operator.Sort;
+import dev.isochrone.sql.operator.Values;
+import dev.isochrone.sql.plan.Context;
+import dev.isochrone.sql.plan.Execution;
+import dev.isochrone.sql.plan.Node;
+import dev.isochrone.sql.plan.Quantified;
+import dev.isochrone.sql.plan.Scalar;
+import dev.isochrone.sql.plan.Scalars;
+import dev.isochrone.sql.plan.Slot;
+import dev.isochrone.sql.plan.Stage;
+import dev.isochrone.sql.plan.Subquery;
+import dev.isochrone.sql.schema.ColumnReader;
+import dev.isochrone.sql.schema.Table;
+import dev.isochrone.sql.spill.ValueCodec;
+import dev.isochrone.sql.store.Computation;
+import dev.isochrone.sql.type.Type;
+import dev.isochrone.sql.type.Types;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/**
+ * Encodes a chain for one run. It computes all that does not depend on the scanned rows, and sends
+ * the results: parameters, subqueries, and the hash tables of joins.
+ */
+final class FragmentWriter {
+  /** With the ranges of a call, it must fit a message. */
+  static final int BYTES_MAX = 5 << 19;
+
+  /** The chain can't travel in this run. */
+  private static final class Unfit extends RuntimeException {
+    Unfit() {
+      super(null, null, /* enableSuppression= */ false, /* writableStackTrace= */ false);
+    }
+  }
+
+  private final Execution run;
+  private final Scan source;
+  private final Colocation colocation;
+  private final Set<Slot> read;
+  private final ByteWriter out = new ByteWriter(256);
+  private final Set<Slot> filled = new HashSet<>();
+  private final Set<TableSpec> colocated = new LinkedHashSet<>();
+
+  private FragmentWriter(Node top, List<Slot> outputs, Execution run) {
+    this.run = run;
+    this.source = Remote.source(top);
+    this.colocation = Colocation.of(top);
+    this.read = new HashSet<>(outputs);
+    addReads(top);
+  }
+
+  private void addReads(Node top) {
+    top.allNodes()
+        .forEach(
+            node -> {
+              read.addAll(node.readSlots());
+              Scalars.subqueries(node.scalars())
+                  .filter(each -> !each.outerSlots().isEmpty())
+                  .forEach(each -> addReads(each.plan()));
+            });
+  }
+
+  /**
+   * Empty if the fragment is too large, or if computing its parts fails. The plan may never need
+   * such a part, so the error is left to its ordinary run.
+   */
+  static Optional<Computation> write(Node top, List<Slot> outputs, long rowsMax, Execution run) {
+    FragmentWriter writer = new FragmentWriter(top, outputs, run);
+    List<ScanRange> ranges = writer.source.ranges(run);
+    try {
+      writer.fragment(top, outputs);
+    } catch (Unfit e) {
+      return Optional.empty();
+    } catch (SqlException e) {
+      if (e.isOfData()) {
+        return Optional.empty();
+      }
+      throw e;
+    }
+    return Optional.of(
+        new Computation(
+            writer.source.table().spec(),
+            ranges,
+            List.copyOf(writer.colocated),
+            writer.out.toBytes(),
+            rowsMax));
+  }
+
+  private void fragment(Node top, List<Slot> outputs) {
+    out.u8(Tags.FORMAT).string(run.environment().timeZone().getId());
+    ValueCodec.write(out, run.environment().transactionStart());
+    boolean isReduced = Reduction.of(top).isPresent() && !(top instanceof Limit);
+    flag(isReduced);
+    if (top instanceof Aggregate aggregate) {
+      node(aggregate.firstPhase());
+    } else if (top instanceof Sort sort) {
+      node(new Sort(sort.input(), sort.keys(), outputs, sort.top()));
+    } else {
+      node(top instanceof Limit limit ? limit.input() : top);
+    }
+    slots(outputs);
+  }
+
+  private void node(Node node) {
+    if (node instanceof Scan scan) {
+      tag(OfNode.SCAN).columns(scan);
+    } else if (node instanceof KeyLookup lookup) {
+      lookup(lookup);
+    } else if (node instanceof Probe probe) {
+      broadcast(probe);
+    } else if (node instanceof ReadAhead) {
+      node(node.inputs().get(0));
+    } else if (node instanceof Values values) {
+      tag(OfNode.VALUES).slots(values.outputs()).list(values.rows(), this::scalars);
+    } else if (node instanceof Join join) {
+      tag(OfNode.JOIN).node(join.left());
+      node(join.right());
+      flag(join.isOuter());
+    } else {
+      stage((Stage) node);
+    }
+    filled.addAll(node.outputs());
+  }
+
+  private void stage(Stage stage) {
+    if (stage instanceof Filter filter) {
+      begin(OfNode.FILTER, stage).scalars(filter.scalars());
+    } else if (stage instanceof Project project) {
+      begin(OfNode.PROJECT, stage).slots(project.outputs()).scalars(project.scalars());
+    } else if (stage instanceof Aggregate aggregate) {
+      begin(OfNode.AGGREGATE, stage).scalars(aggregate.keys()).slots(aggregate.dependents());
+      list(aggregate.calls(), call -> call(call, aggregate.readsStates()))
+          .slots(aggregate.outputs());
+      flag(aggregate.readsStates()).flag(aggregate.givesStates());
+    } else if (stage instanceof Sort sort) {
+      begin(OfNode.SORT, stage)
+          .list(
+              sort.keys(),
+              key -> scalar(key.value()).flag(key.isDescending()).flag(key.areNullsFirst()));
+      slots(sort.outputs())
+          .scalar(new Scalar.Constant(Types.INT8, sort.top().orElseThrow().end(run)));
+    } else if (stage instanceof Distinct distinct) {
+      begin(OfNode.DISTINCT, stage).scalars(distinct.scalars());
+    } else {
+      begin(OfNode.LIMIT, stage).scalars(stage.scalars());
+    }
+  }
+
+  private FragmentWriter begin(OfNode tag, Stage stage) {
+    tag(tag).node(stage.input());
+    return this;
+  }
+
+  /** A phase that merges states needs no arguments. */
+  private void call(AggregateCall call, boolean readsStates) {
+    routine(call.call().routine());
+    scalars(readsStates ? List.of() : call.call().operands())
+        .scalar(readsStates ? Scalar.Constant.TRUE : call.filter());
+  }
+
+  private void lookup(KeyLookup lookup) {
+    Context context = run.context();
+    Table table = lookup.scan().table();
+    if (context
+        .transaction()
+        .isValidated()) { // The commit would validate no lookup, or the whole table.
+      throw new Unfit();
+    } else if (colocation.holdsFor(lookup, context.store())
+        && context.transaction().canCompute(table.spec())) {
+      colocated.add(table.spec());
+      tag(OfNode.LOOKUP).columns(lookup.scan());
+      out.u32(table.spec().id());
+      List<Scalar> prefix = Colocation.prefix(lookup);
+      scalars(prefix)
+          .list(
+              table.primary().columns().subList(0, prefix.size()),
+              at -> type(table.columns().get(at).type()));
+      scalars(lookup.conditions());
+      return;
+    }
+    Set<Region> homes = lookup.scan().homes(run);
+    if (homes.size() > 1 && !source.homes(run).containsAll(homes)) { // Its lookups might ask fewer.
+      throw new Unfit();
+    }
+    node(lookup.byHash());
+  }
+
+  private void columns(Scan scan) {
+    List<Slot> wanted = scan.outputs().stream().filter(read::contains).toList();
+    filled.addAll(scan.outputs());
+    slots(wanted)
+        .list(
+            wanted,
+            slot -> {
+              ColumnReader.Source from = scan.table().codec().source(scan.outputs().indexOf(slot));
+              type(from.type()).tag(from.form());
+              out.u32(from.keyPart()).string(from.field());
+              try {
+                DocumentCodec.encode(out, from.missing());
+              } catch (FormatException e) {
+                throw new AssertionError("the definition has encoded this value", e);
+              }
+            });
+  }
+
+  private void broadcast(Probe probe) {
+    HashTable table = probe.table(run);
+    if (!table.rows().isInMemory()) {
+      throw new Unfit();
+    }
+    filled.addAll(table.slots());
+    tag(OfNode.BROADCAST).slots(table.slots()).scalars(table.keys()).scalars(probe.values());
+    out.varint(Iterators.size(table.rows().all()));
+    table
+        .rows()
+        .all()
+        .forEachRemaining(
+            row -> {
+              out.raw(row);
+              checkSize();
+            });
+  }
+
+  private void checkSize() {
+    if (out.size() > BYTES_MAX) {
+      throw new Unfit();
+    }
+  }
+
+  @CanIgnoreReturnValue
+  private FragmentWriter scalar(Scalar scalar) {
+    if (Portable.isFolded(scalar, filled)) {
+      tag(OfScalar.CONSTANT).type(scalar.type());
+      ValueCodec.write(out, scalar.evaluate(run));
+      checkSize();
+    } else if (scalar instanceof Slot slot) {
+      tag(OfScalar.SLOT).slot(slot);
+    } else if (scalar instanceof Scalar.Call call) {
+      tag(OfScalar.CALL).routine(call.routine()).scalars(call.operands());
+    } else if (scalar instanceof Scalar.Conversion conversion) {
+      tag(OfScalar.CONVERSION)
+          .type(conversion.type())
+          .scalar(conversion.operand())
+          .flag(conversion.isExplicit());
+    } else if (scalar instanceof Scalar.Special special) {
+      tag(OfScalar.SPECIAL).type(special.type()).tag(special.form()).scalars(special.operands());
+    } else if (scalar instanceof Scalar.Let let) {
+      filled.add(let.slot());
+      tag(OfScalar.LET).slot(let.slot()).scalar(let.value()).scalar(let.body());
+    } else if (scalar instanceof Quantified each) {
+      tag(OfScalar.QUANTIFIED)
+          .routine(each.operator())
+          .flag(each.isAll())
+          .scalar(each.left())
+          .scalar(each.array());
+    } else {
+      Subquery subquery = (Subquery) scalar;
+      tag(OfScalar.SUBQUERY).tag(subquery.kind()).node(subquery.plan());
+      slot(subquery.value());
+    }
+    return this;
+  }
+
+  @CanIgnoreReturnValue
+  private FragmentWriter routine(Routine routine) {
+    out.string(routine.name());
+    return list(routine.parameters(), this::type);
+  }
+
+  @CanIgnoreReturnValue
+  private FragmentWriter type(Type type) {
+    if (type.category() == 'E') {
+      tag(OfType.ENUM).out.u32(type.oid()).u32(type.arrayOid()).string(type.name());
+      return list(type.labels(), out::string);
+    } else if (type.is(Types.RECORD)) {
+      return tag(OfType.RECORD)
+          .list(type.fields(), field -> type(field.type()).out.string(field.name()));
+    } else if (type.element().isPresent() && type.arrayOid() == 0) {
+      return tag(OfType.ARRAY).type(type.element().get());
+    }
+    tag(OfType.BUILT_IN).out.u32(type.oid()).u32(type.modifier());
+    return this;
+  }
+
+  @CanIgnoreReturnValue
+  private FragmentWriter slot(Slot slot) {
+    out.varint(slot.id());
+    return type(slot.type());
+  }
+
+  @CanIgnoreReturnValue
+  private FragmentWriter slots(List<Slot> slots) {
+    return list(slots, this::slot);
+  }
+
+  @CanIgnoreReturnValue
+  private FragmentWriter scalars(List<? extends Scalar> scalars) {
+    return list(scalars, this::scalar);
+  }
+
+  @CanIgnoreReturnValue
+  private <T> FragmentWriter list(List<? extends T> elements, Consumer<T> write) {
+    out.varint(elements.size());
+    elements.forEach(write);
+    return this;
+  }
+
+  @CanIgnoreReturnValue
+  private FragmentWriter tag(Enum<?> constant) {
+    out.u8(constant.ordinal());
+    return this;
+  }
+
+  @CanIgnoreReturnValue
+  private FragmentWriter flag(boolean value) {
+    out.u8(value ? 1 : 0);
+    return this;
+  }
+}

@@ -1,0 +1,28 @@
+package dev.isochrone.sql.fragment;
+
+import dev.isochrone.sql.plan.Execution;
+import dev.isochrone.sql.plan.Node;
+import dev.isochrone.sql.plan.Node.Cursor;
+import dev.isochrone.sql.plan.Scalar;
+import dev.isochrone.sql.plan.ScalarText;
+import dev.isochrone.sql.plan.Slot;
+import java.util.List;
+import java.util.function.Supplier;
+
+/** Rows that come from outside the plan. */
+record Given(List<Slot> outputs, Supplier<Cursor> rows) implements Node {
+  @Override
+  public Cursor open(Execution run) {
+    return rows.get();
+  }
+
+  @Override
+  public List<Scalar> scalars() {
+    return List.of();
+  }
+
+  @Override
+  public String describe(ScalarText text) {
+    return "";
+  }
+}

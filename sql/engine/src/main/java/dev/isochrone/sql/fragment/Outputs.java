@@ -1,0 +1,90 @@
+package dev.isochrone.sql.fragment;
+
+import com.google.common.collect.Iterators;
+import dev.isochrone.model.bytes.ByteReader;
+import dev.isochrone.model.bytes.ByteWriter;
+import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.model.bytes.FormatException;
+import dev.isochrone.sql.error.SqlException;
+import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.spill.ValueCodec;
+import java.util.Iterator;
+import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
+
+/** What a fragment returns for some rows: rows of its own, or an error. */
+public final class Outputs {
+  private static final int ROWS = 0;
+  private static final int ERROR = 1;
+
+  private final ByteWriter rows = new ByteWriter();
+  private int count;
+
+  void add(@Nullable Object[] row) {
+    ValueCodec.writeRow(rows, row);
+    count++;
+  }
+
+  int count() {
+    return count;
+  }
+
+  int size() {
+    return rows.size();
+  }
+
+  Bytes toBytes() {
+    return new ByteWriter(rows.size() + 8).u8(ROWS).varint(count).raw(rows.toBytes()).toBytes();
+  }
+
+  /** An error can quote values, so it travels like rows, and not as a refusal. */
+  static Bytes of(SqlException error) {
+    ByteWriter out =
+        new ByteWriter()
+            .u8(ERROR)
+            .string(error.state().name())
+            .string(String.valueOf(error.getMessage()));
+    error.fields().forEach((field, text) -> out.string(field.name()).string(text));
+    return out.toBytes();
+  }
+
+  public static boolean isError(Bytes output) {
+    return output.at(0) == ERROR;
+  }
+
+  /** The number of rows. */
+  public static int count(Bytes output) {
+    try {
+      return isError(output) ? 0 : (int) open(output).varint();
+    } catch (FormatException e) {
+      throw ValueCodec.damaged();
+    }
+  }
+
+  /** Returns the rows of outputs, or throws an error. */
+  public static Iterator<@Nullable Object[]> read(Iterator<Bytes> outputs, int width) {
+    return Iterators.concat(Iterators.transform(outputs, output -> read(output, width)));
+  }
+
+  private static Iterator<@Nullable Object[]> read(Bytes output, int width) {
+    try {
+      ByteReader in = open(output);
+      return Iterators.transform(
+          LongStream.range(0, in.varint()).iterator(), any -> ValueCodec.readRow(in, width));
+    } catch (FormatException e) {
+      throw ValueCodec.damaged();
+    }
+  }
+
+  private static ByteReader open(Bytes output) throws FormatException {
+    ByteReader in = new ByteReader(output);
+    if (in.u8() == ERROR) {
+      SqlException error = SqlState.valueOf(in.string()).error("%s", in.string());
+      while (in.remaining() > 0) {
+        error.with(SqlException.Field.valueOf(in.string()), in.string());
+      }
+      throw error;
+    }
+    return in;
+  }
+}

@@ -1,0 +1,70 @@
+package dev.isochrone.sql.fragment;
+
+import dev.isochrone.sql.error.SqlException;
+import dev.isochrone.sql.function.Routine;
+import dev.isochrone.sql.function.Routines;
+import dev.isochrone.sql.plan.Quantified;
+import dev.isochrone.sql.plan.Scalar;
+import dev.isochrone.sql.plan.Scalars;
+import dev.isochrone.sql.plan.Slot;
+import dev.isochrone.sql.plan.Subquery;
+import dev.isochrone.sql.type.Type;
+import dev.isochrone.sql.type.Types;
+import java.util.List;
+import java.util.Set;
+
+/** Tells what another node can compute, without the session and the schema. */
+public final class Portable {
+  /** Their input and output need the catalog. */
+  private static final List<Type> REFERENCES =
+      List.of(Types.REGCLASS, Types.REGTYPE, Types.REGPROC, Types.REGNAMESPACE);
+
+  private Portable() {}
+
+  public static boolean is(Type type) {
+    return REFERENCES.stream().noneMatch(type::is)
+        && type.element().stream().allMatch(Portable::is)
+        && type.fields().stream().allMatch(field -> is(field.type()));
+  }
+
+  /** Whether its name and the types of its parameters lead to it among the built-in routines. */
+  public static boolean is(Routine routine) {
+    try {
+      Routine found = resolve(routine.name(), routine.parameters());
+      return !routine.isVolatile()
+          && found.result().is(routine.result())
+          && found.parameters().equals(routine.parameters());
+    } catch (SqlException e) {
+      return false;
+    }
+  }
+
+  static Routine resolve(String name, List<Type> parameters) {
+    return Character.isLetter(name.charAt(0)) || name.charAt(0) == '_'
+        ? Routines.BUILT_IN.function(name, parameters)
+        : Routines.BUILT_IN.operator(name, parameters);
+  }
+
+  /** Whether a scalar can travel, provided that its operands and its subquery can. */
+  public static boolean isByItself(Scalar scalar) {
+    boolean isKnown =
+        scalar instanceof Scalar.Call call
+            ? is(call.routine())
+            : scalar instanceof Quantified each
+                ? is(each.operator())
+                : scalar instanceof Slot
+                    || scalar instanceof Scalar.Constant
+                    || scalar instanceof Scalar.Conversion
+                    || scalar instanceof Scalar.Special
+                    || scalar instanceof Scalar.Let
+                    || scalar instanceof Subquery;
+    return isKnown && is(scalar.type());
+  }
+
+  /**
+   * Whether the gateway computes a scalar once, because it reads no slot that the fragment fills.
+   */
+  public static boolean isFolded(Scalar scalar, Set<Slot> filled) {
+    return !scalar.isVolatile() && !Scalars.readsAny(scalar, filled);
+  }
+}

@@ -1,0 +1,43 @@
+package dev.isochrone.sql.fragment;
+
+import com.google.common.collect.Sets;
+import dev.isochrone.sql.operator.Aggregate;
+import dev.isochrone.sql.operator.Distinct;
+import dev.isochrone.sql.operator.Limit;
+import dev.isochrone.sql.operator.Sort;
+import dev.isochrone.sql.plan.Node;
+import dev.isochrone.sql.plan.Slot;
+import dev.isochrone.sql.plan.Stage;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * A node that can run on parts of its rows, and then once more on their outputs: an aggregate, a
+ * top N, {@code DISTINCT} or a limit.
+ */
+public record Reduction(Stage node) {
+  public static Optional<Reduction> of(Node node) {
+    return node instanceof Aggregate
+            || node instanceof Sort
+            || node instanceof Distinct
+            || node instanceof Limit
+        ? Optional.of(new Reduction((Stage) node))
+        : Optional.empty();
+  }
+
+  /** The slots that the parts return, given those that later nodes read. */
+  List<Slot> shipped(Set<Slot> needed) {
+    Set<Slot> read = Sets.union(needed, node.readSlots());
+    return node instanceof Aggregate
+        ? node.outputs()
+        : node.input().outputs().stream().filter(read::contains).toList();
+  }
+
+  /** The node that combines their outputs. */
+  Node merging(Node outputs) {
+    return node instanceof Aggregate aggregate
+        ? aggregate.lastPhase(outputs)
+        : node.withInput(outputs);
+  }
+}

@@ -1,0 +1,88 @@
+package dev.isochrone.sql.fragment;
+
+import com.google.common.collect.Sets;
+import dev.isochrone.sql.operator.Cursors;
+import dev.isochrone.sql.operator.Limit;
+import dev.isochrone.sql.operator.ReadAhead;
+import dev.isochrone.sql.operator.Scan;
+import dev.isochrone.sql.plan.Execution;
+import dev.isochrone.sql.plan.Node;
+import dev.isochrone.sql.plan.Node.Cursor;
+import dev.isochrone.sql.plan.Scalar;
+import dev.isochrone.sql.plan.ScalarText;
+import dev.isochrone.sql.plan.Slot;
+import dev.isochrone.sql.plan.Stage;
+import dev.isochrone.sql.store.Computation;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Runs its input at the partitions of the table that it scans, and merges their outputs. The input
+ * is a chain of filters, projections and joins above a {@link Scan}, with at most one {@link
+ * Reduction} on top. If the whole chain can't travel at this moment, a shorter one does, and the
+ * gateway runs the rest.
+ *
+ * @param needed the slots that later nodes read; it leaves the others unset
+ */
+public record Remote(Node input, Set<Slot> needed) implements Stage {
+  /** The scan at the bottom of a chain. */
+  public static Scan source(Node chain) {
+    return chain instanceof Scan scan ? scan : source(chain.inputs().get(0));
+  }
+
+  /** Whether partitions can do any of its work. */
+  public boolean canTravel(Execution run) {
+    return run.context().transaction().canCompute(source(input).table().spec());
+  }
+
+  @Override
+  public Cursor open(Execution run) {
+    if (!canTravel(run)) {
+      return input.open(run);
+    }
+    long rowsMax = input instanceof Limit limit ? limit.bounds().end(run) : Long.MAX_VALUE;
+    Optional<Reduction> reduction = Reduction.of(input);
+    List<Slot> shipped =
+        reduction
+            .map(each -> each.shipped(needed))
+            .orElseGet(() -> input.outputs().stream().filter(needed::contains).toList());
+    Optional<Computation> computation =
+        input instanceof ReadAhead
+            ? Optional.empty()
+            : FragmentWriter.write(input, shipped, rowsMax, run);
+    if (computation.isEmpty()) {
+      return shorter().open(run);
+    }
+    Node outputs = new Given(shipped, () -> read(computation.get(), shipped, run));
+    return reduction.map(each -> each.merging(outputs)).orElse(outputs).open(run);
+  }
+
+  private Node shorter() {
+    return input instanceof Scan
+        ? input
+        : input.withFirstInput(
+            new Remote(input.inputs().get(0), Sets.union(needed, input.readSlots())));
+  }
+
+  private Cursor read(Computation computation, List<Slot> shipped, Execution run) {
+    Computation.Pages pages = run.context().transaction().compute(computation);
+    run.memory().open(source(input)).onClear(pages::close);
+    return Cursors.over(Outputs.read(pages, shipped.size()), shipped, run);
+  }
+
+  @Override
+  public List<Scalar> scalars() {
+    return List.of();
+  }
+
+  @Override
+  public Node withInput(Node other) {
+    return new Remote(other, needed);
+  }
+
+  @Override
+  public String describe(ScalarText text) {
+    return "At the partitions";
+  }
+}

@@ -1,0 +1,44 @@
+package dev.isochrone.sql.fragment;
+
+import dev.isochrone.sql.error.SqlException;
+import dev.isochrone.sql.type.Environment;
+import java.time.Instant;
+import java.time.ZoneId;
+
+/** All that a fragment has of its session. */
+record Surroundings(ZoneId timeZone, Instant transactionStart, Runnable onCheck)
+    implements Environment {
+  @Override
+  public void checkCancelled() {
+    onCheck.run();
+  }
+
+  @Override
+  public Instant statementStart() {
+    throw onlyAtGateway();
+  }
+
+  @Override
+  public Instant now() {
+    throw onlyAtGateway();
+  }
+
+  @Override
+  public long random() {
+    throw onlyAtGateway();
+  }
+
+  @Override
+  public long oidOf(int regTypeOid, String name) {
+    throw onlyAtGateway();
+  }
+
+  @Override
+  public String nameOf(int regTypeOid, long oid) {
+    throw onlyAtGateway();
+  }
+
+  private static SqlException onlyAtGateway() {
+    return SqlException.notSupported("this expression at a partition").withHint(Fragment.HINT);
+  }
+}

@@ -1,0 +1,43 @@
+package dev.isochrone.sql.fragment;
+
+/**
+ * The kinds of the parts of a fragment. Their positions are their numbers: docs/formats.md,
+ * "Fragments".
+ */
+final class Tags {
+  static final int FORMAT = 1;
+
+  enum OfNode {
+    SCAN,
+    LOOKUP,
+    BROADCAST,
+    VALUES,
+    FILTER,
+    PROJECT,
+    JOIN,
+    AGGREGATE,
+    SORT,
+    DISTINCT,
+    LIMIT
+  }
+
+  enum OfScalar {
+    CONSTANT,
+    SLOT,
+    CALL,
+    CONVERSION,
+    SPECIAL,
+    LET,
+    QUANTIFIED,
+    SUBQUERY
+  }
+
+  enum OfType {
+    BUILT_IN,
+    ENUM,
+    ARRAY,
+    RECORD
+  }
+
+  private Tags() {}
+}

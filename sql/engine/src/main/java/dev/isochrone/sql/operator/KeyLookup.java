@@ -1,0 +1,204 @@
+package dev.isochrone.sql.operator;
+
+import com.google.common.collect.Lists;
+import com.google.common.collect.Streams;
+import dev.isochrone.model.Region;
+import dev.isochrone.sql.plan.Context;
+import dev.isochrone.sql.plan.Costs;
+import dev.isochrone.sql.plan.Execution;
+import dev.isochrone.sql.plan.Memory;
+import dev.isochrone.sql.plan.Node;
+import dev.isochrone.sql.plan.Node.Cursor;
+import dev.isochrone.sql.plan.Scalar;
+import dev.isochrone.sql.plan.ScalarText;
+import dev.isochrone.sql.plan.Scalars;
+import dev.isochrone.sql.plan.Slot;
+import dev.isochrone.sql.read.Lookup;
+import dev.isochrone.sql.read.TableReader;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalDouble;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds the partners of an outer row by a key or index, for many outer rows in one request. Once
+ * its lookups have cost as much as reading the whole table would, it does that instead.
+ *
+ * @param conditions all that the rows must meet
+ * @param byHash gives the same rows from a hash table
+ */
+public record KeyLookup(Scan scan, List<Scalar> conditions, Node byHash)
+    implements Node, Prefetcher {
+  private static final int FIRST_BATCH_ROWS = 125;
+
+  /** Batches end if their keys have more rows, because the query may need only the first ones. */
+  private static final int FETCHED_ROWS_MAX = 20_000;
+
+  /** Cheaper lookups are not worth a sample. */
+  private static final double COST_MIN = 5_000;
+
+  /** What the lookups of one run have done. */
+  private static final class Progress {
+    final Set<Region> homes = new HashSet<>();
+    Map<List<@Nullable Object>, List<@Nullable Object[]>> fetched = Map.of();
+    double cost;
+    OptionalDouble scanCost = OptionalDouble.empty();
+    boolean isHashed;
+  }
+
+  /** Whether a scan depends on outer rows, and only by plain equalities. */
+  public static boolean canRun(Scan scan) {
+    return !scan.outerSlots().isEmpty()
+        && scan.path().stream()
+            .flatMap(
+                path ->
+                    Streams.concat(
+                        path.from().stream(),
+                        path.to().stream(),
+                        path.equalities().stream()
+                            .filter(IndexPath.Equality::isAny)
+                            .map(IndexPath.Equality::value)))
+            .allMatch(Scalars::isFixed);
+  }
+
+  @Override
+  public Cursor open(Execution run) {
+    Progress progress = run.once(this, Progress::new);
+    if (!progress.isHashed) {
+      Lookup lookup = path().evaluate(run);
+      List<@Nullable Object[]> fetched =
+          lookup.prefixes().size() == 1
+              ? progress.fetched.get(hashKey(lookup.prefixes().get(0)))
+              : null;
+      if (fetched != null || !turnsToHash(lookup, progress, run)) {
+        Cursor rows =
+            fetched == null
+                ? scan.open(lookup, run)
+                : Cursors.over(fetched.iterator(), outputs(), run);
+        return Cursors.where(rows, () -> run.holds(conditions));
+      }
+    }
+    return byHash.open(run);
+  }
+
+  @Override
+  public int firstBatchRows(Execution run) {
+    boolean isOneKey = path().equalities().stream().noneMatch(IndexPath.Equality::isAny);
+    return isOneKey && !run.once(this, Progress::new).isHashed ? FIRST_BATCH_ROWS : 0;
+  }
+
+  @Override
+  public boolean prefetch(Cursor outer, boolean isLast, Execution run) {
+    Map<List<@Nullable Object>, List<Object>> prefixes = new LinkedHashMap<>();
+    Lookup last = Lookup.of(path().index(), List.of());
+    while (outer.next()) {
+      last = path().evaluate(run);
+      last.prefixes().forEach(prefix -> prefixes.put(hashKey(prefix), prefix));
+    }
+    Lookup all = new Lookup(last.index(), List.copyOf(prefixes.values()), last.from(), last.to());
+    Progress progress = run.once(this, Progress::new);
+    return !progress.isHashed
+        && ((isLast && prefixes.size() < 2)
+            || (!turnsToHash(all, progress, run) && fetch(all, progress, run)));
+  }
+
+  /** Returns whether the rows fit. */
+  private boolean fetch(Lookup lookup, Progress progress, Execution run) {
+    Memory.Account memory = run.memory().open(this);
+    Map<List<@Nullable Object>, List<@Nullable Object[]>> fetched = new HashMap<>();
+    lookup.prefixes().forEach(prefix -> fetched.put(hashKey(prefix), new ArrayList<>(1)));
+    progress.fetched = Map.of();
+    Cursor rows = scan.open(lookup, run);
+    List<Slot> columns = keyColumns();
+    for (int count = 0; rows.next(); count++) {
+      if (count == FETCHED_ROWS_MAX || memory.isFull()) {
+        memory.clear();
+        return false;
+      }
+      fetched
+          .getOrDefault(Scalars.hashKey(columns, run.evaluate(columns)), new ArrayList<>())
+          .add(memory.hold(run.evaluate(outputs())));
+      progress.cost += Costs.ROW;
+    }
+    progress.fetched = fetched;
+    return true;
+  }
+
+  /**
+   * Counts a lookup, and decides whether a scan takes its place. That must ask no other homes than
+   * the lookups have, and must not widen what a commit validates.
+   */
+  private boolean turnsToHash(Lookup lookup, Progress progress, Execution run) {
+    Context context = run.context();
+    Set<Region> homes = TableReader.homes(context.store(), lookup);
+    double trip =
+        homes.stream().allMatch(context.store().region()::equals)
+                || !context.transaction().isStrong()
+            ? 0
+            : Costs.ROUND_TRIP;
+    progress.homes.addAll(homes);
+    progress.cost += Costs.REQUEST + trip + Costs.KEY * lookup.prefixes().size();
+    if (progress.cost > COST_MIN + trip && progress.scanCost.isEmpty()) {
+      progress.scanCost =
+          OptionalDouble.of(
+              context
+                  .sample(scan.table())
+                  .map(sample -> 2 * trip + Costs.HASHED_ROW * sample.rowCount())
+                  .orElse(Double.MAX_VALUE));
+    }
+    progress.isHashed =
+        !TableReader.canUse(lookup.index(), context.transaction())
+            || (progress.cost > progress.scanCost.orElse(Double.MAX_VALUE)
+                && !context.transaction().isValidated()
+                && progress.homes.containsAll(scan.homes(run)));
+    return progress.isHashed;
+  }
+
+  public IndexPath path() {
+    return scan.path().orElseThrow();
+  }
+
+  private List<Slot> keyColumns() {
+    return Lists.transform(
+        path().index().columns().subList(0, path().equalities().size()), outputs()::get);
+  }
+
+  private List<@Nullable Object> hashKey(List<Object> prefix) {
+    return Scalars.hashKey(keyColumns(), prefix.toArray());
+  }
+
+  @Override
+  public List<Slot> outputs() {
+    return scan.outputs();
+  }
+
+  @Override
+  public List<Scalar> scalars() {
+    return conditions;
+  }
+
+  @Override
+  public Set<Slot> readSlots() {
+    return Scalars.slots(scalars());
+  }
+
+  @Override
+  public List<Node> inputs() {
+    return List.of(byHash);
+  }
+
+  @Override
+  public Node withInputs(List<Node> inputs) {
+    return new KeyLookup(scan, conditions, inputs.get(0));
+  }
+
+  @Override
+  public String describe(ScalarText text) {
+    return scan.describe(text);
+  }
+}

@@ -1,0 +1,119 @@
+package dev.isochrone.sql.operator;
+
+import dev.isochrone.sql.plan.Execution;
+import dev.isochrone.sql.plan.Memory;
+import dev.isochrone.sql.plan.Node;
+import dev.isochrone.sql.plan.Node.Cursor;
+import dev.isochrone.sql.plan.Scalar;
+import dev.isochrone.sql.plan.ScalarText;
+import dev.isochrone.sql.plan.Scalars;
+import dev.isochrone.sql.plan.Slot;
+import dev.isochrone.sql.plan.Stage;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads the rows of its input in batches, and shows each batch to a node that will run for each of
+ * them. That turns many small requests into few.
+ *
+ * @param inner a join's right side or a subquery, whose first leaf is a {@link Prefetcher}
+ */
+public record ReadAhead(Node input, Node inner) implements Stage {
+  private static final int GROWTH = 8;
+  private static final int BATCH_BYTES_MAX = 1 << 20;
+
+  /** The outer node, reading ahead if the inner one gains by that. */
+  public static Node of(Node outer, Node inner) {
+    Node leaf = firstLeaf(inner);
+    boolean gains =
+        (leaf instanceof KeyLookup || (leaf instanceof Probe probe && probe.canNarrow()))
+            && leaf.scalars().stream().noneMatch(Scalars::isCorrelated);
+    boolean isOneRow =
+        outer
+                .allNodes()
+                .allMatch(
+                    node -> node instanceof Stage || (node instanceof Scan scan && scan.isOneRow()))
+            && leaf instanceof KeyLookup;
+    return gains && !isOneRow && !outer.isVolatile() ? new ReadAhead(outer, inner) : outer;
+  }
+
+  /** The node that sees the batches. */
+  public Node prefetcher() {
+    return firstLeaf(inner);
+  }
+
+  private static Node firstLeaf(Node node) {
+    boolean isAbove =
+        node instanceof Join || (node instanceof Stage && !(node instanceof Prefetcher));
+    return isAbove ? firstLeaf(node.inputs().get(0)) : node;
+  }
+
+  @Override
+  public Cursor open(Execution run) {
+    return new Batches(run);
+  }
+
+  private final class Batches implements Cursor {
+    private final Execution run;
+    private final Prefetcher prefetcher = (Prefetcher) prefetcher();
+    private final List<Slot> slots = input.outputs();
+    private final Cursor source;
+    private final List<@Nullable Object[]> batch = new ArrayList<>();
+    private Cursor replay = () -> false;
+
+    /** The size of the next batch; 0 once the prefetcher wants no more. */
+    private int batchRows;
+
+    Batches(Execution run) {
+      this.run = run;
+      this.source = input.open(run);
+      this.batchRows = prefetcher.firstBatchRows(run);
+    }
+
+    @Override
+    public boolean next() {
+      if (replay.next()) {
+        return true;
+      } else if (!batch.isEmpty()) { // The input continues from the row that it gave last.
+        run.load(slots, batch.get(batch.size() - 1));
+        batch.clear();
+        replay = () -> false;
+      }
+      return batchRows == 0 ? source.next() : fill();
+    }
+
+    private boolean fill() {
+      Memory.Account memory = run.memory().open(ReadAhead.this);
+      boolean isLast = false;
+      while (!isLast && batch.size() < batchRows && memory.bytes() < BATCH_BYTES_MAX) {
+        isLast = !source.next();
+        if (!isLast) {
+          batch.add(memory.hold(run.evaluate(slots)));
+        }
+      }
+      boolean wantsMore =
+          !batch.isEmpty()
+              && prefetcher.prefetch(Cursors.over(batch.iterator(), slots, run), isLast, run);
+      batchRows =
+          wantsMore && !isLast ? Math.min(GROWTH * batchRows, Prefetcher.BATCH_ROWS_MAX) : 0;
+      replay = Cursors.over(batch.iterator(), slots, run);
+      return replay.next();
+    }
+  }
+
+  @Override
+  public List<Scalar> scalars() {
+    return List.of();
+  }
+
+  @Override
+  public Node withInput(Node other) {
+    return new ReadAhead(other, inner);
+  }
+
+  @Override
+  public String describe(ScalarText text) {
+    return "";
+  }
+}

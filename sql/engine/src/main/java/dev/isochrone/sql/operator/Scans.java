@@ -1,0 +1,62 @@
+package dev.isochrone.sql.operator;
+
+import com.google.common.collect.Sets;
+import dev.isochrone.model.scan.ScanRange;
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.sql.plan.Execution;
+import dev.isochrone.sql.plan.Node;
+import dev.isochrone.sql.plan.Scalars;
+import dev.isochrone.sql.store.StoreTransaction;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/** All scans of a plan, also those of its subqueries and {@code WITH} queries. */
+public record Scans(List<Scan> all) {
+  public static Scans of(Node plan) {
+    List<Scan> all = new ArrayList<>();
+    add(plan, Sets.newIdentityHashSet(), all);
+    return new Scans(all);
+  }
+
+  private static void add(Node node, Set<Node> seen, List<Scan> all) {
+    if (!seen.add(node)) {
+      return;
+    } else if (node instanceof Scan scan) {
+      all.add(scan);
+    } else if (node instanceof KeyLookup lookup) {
+      all.add(lookup.scan());
+    } else if (node instanceof CommonTable.Use use) {
+      add(use.table().plan(), seen, all);
+    } else {
+      node.inputs().forEach(input -> add(input, seen, all));
+    }
+    Scalars.subqueries(node.scalars()).forEach(subquery -> add(subquery.plan(), seen, all));
+  }
+
+  /**
+   * Tells the transaction what a statement with several scans will read. A large scan can't be
+   * checked again, so a strong snapshot must not have to move after it. Lookups name their homes
+   * only later.
+   */
+  public void announce(Execution run) {
+    if (all.size() < 2) {
+      return;
+    }
+    StoreTransaction transaction = run.context().transaction();
+    if (transaction.isStrong() && all.stream().noneMatch(Scan::isWhole)) {
+      return;
+    }
+    Map<TableSpec, List<ScanRange>> reads = new HashMap<>();
+    for (Scan scan : all) {
+      if (!transaction.isStrong() || scan.isWhole() || scan.homes(run).size() == 1) {
+        reads
+            .computeIfAbsent(scan.table().spec(), any -> new ArrayList<>())
+            .addAll(scan.homeRanges(run));
+      }
+    }
+    transaction.announce(reads);
+  }
+}

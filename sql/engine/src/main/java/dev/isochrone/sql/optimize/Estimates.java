@@ -1,0 +1,261 @@
+package dev.isochrone.sql.optimize;
+
+import com.google.common.collect.HashMultiset;
+import com.google.common.collect.ImmutableSet;
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Multiset;
+import com.google.common.collect.Streams;
+import dev.isochrone.sql.error.SqlException;
+import dev.isochrone.sql.operator.Aggregate;
+import dev.isochrone.sql.operator.Filter;
+import dev.isochrone.sql.operator.Join;
+import dev.isochrone.sql.operator.Limit;
+import dev.isochrone.sql.operator.Probe;
+import dev.isochrone.sql.operator.Project;
+import dev.isochrone.sql.operator.Scan;
+import dev.isochrone.sql.operator.Values;
+import dev.isochrone.sql.plan.Context;
+import dev.isochrone.sql.plan.Execution;
+import dev.isochrone.sql.plan.Memory;
+import dev.isochrone.sql.plan.Node;
+import dev.isochrone.sql.plan.Quantified;
+import dev.isochrone.sql.plan.Sample;
+import dev.isochrone.sql.plan.Scalar;
+import dev.isochrone.sql.plan.Scalars;
+import dev.isochrone.sql.plan.Slot;
+import dev.isochrone.sql.plan.Subquery;
+import dev.isochrone.sql.schema.Table;
+import dev.isochrone.sql.type.Type;
+import java.util.BitSet;
+import java.util.HashMap;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Estimates numbers of rows. It tests conditions on the samples of tables, so it needs no
+ * histograms, and knows when conditions are correlated.
+ */
+final class Estimates {
+  private static final double UNKNOWN_TABLE_ROWS = 10_000;
+  private static final double UNKNOWN_ROWS = 100;
+  private static final double UNKNOWN_SELECTIVITY = 1.0 / 3;
+
+  /** A column of a scan. */
+  private record Origin(Scan scan, int position) {}
+
+  private final Context context;
+  private final Map<Slot, Origin> origins = new HashMap<>();
+  private final Map<Table, Sample> samples = new HashMap<>();
+  private final Map<Slot, Double> distinct = new HashMap<>();
+  private final Map<Scalar, Optional<BitSet>> matches = new IdentityHashMap<>();
+  private final Map<Node, Double> rows = new IdentityHashMap<>();
+
+  Estimates(Context context) {
+    this.context = context;
+  }
+
+  double tableRows(Table table) {
+    return Math.max(1, sample(table).rowCount());
+  }
+
+  private Sample sample(Table table) {
+    return samples.computeIfAbsent(
+        table, any -> context.sample(table).orElse(new Sample(List.of(), UNKNOWN_TABLE_ROWS)));
+  }
+
+  /** The rows of one cursor. Afterwards, conditions on the node's slots can be estimated. */
+  double rows(Node node) {
+    Double known = rows.get(node);
+    if (known == null) {
+      known = compute(node);
+      rows.put(node, known);
+    }
+    return known;
+  }
+
+  private double compute(Node node) {
+    List<Double> inputs = node.inputs().stream().map(this::rows).toList();
+    if (node instanceof Scan scan) {
+      IntStream.range(0, scan.table().columns().size())
+          .forEach(i -> origins.put(scan.outputs().get(i), new Origin(scan, i)));
+      return tableRows(scan.table());
+    } else if (node instanceof Project project) {
+      Streams.forEachPair(
+          project.outputs().stream(),
+          project.scalars().stream(),
+          (slot, value) -> origin(value).ifPresent(found -> origins.put(slot, found)));
+    } else if (node instanceof Filter filter) {
+      return inputs.get(0) * selectivity(filter.scalars());
+    } else if (node instanceof Probe probe) {
+      double tableRows =
+          probe.keys().stream()
+              .flatMap(key -> origin(key).stream())
+              .mapToDouble(each -> tableRows(each.scan().table()))
+              .max()
+              .orElse(inputs.get(0));
+      return inputs.get(0) / Math.max(1, Math.min(tableRows, combinations(probe.keys())));
+    } else if (node instanceof Join join) {
+      return inputs.get(0) * (join.isOuter() ? Math.max(1, inputs.get(1)) : inputs.get(1));
+    } else if (node instanceof Aggregate aggregate) {
+      return Math.min(Math.max(1, inputs.get(0)), combinations(aggregate.keys()));
+    } else if (node instanceof Limit limit
+        && Scalars.withoutRelabels(limit.bounds().limit()) instanceof Scalar.Constant count
+        && count.value() instanceof Long most) {
+      return Math.min(inputs.get(0), Math.max(0, most));
+    } else if (node instanceof Values values) {
+      return values.rows().size();
+    }
+    return inputs.isEmpty() ? UNKNOWN_ROWS : inputs.stream().mapToDouble(each -> each).sum();
+  }
+
+  /** The share of rows that meet all conditions. */
+  double selectivity(List<Scalar> conditions) {
+    Map<Scan, BitSet> matching = new IdentityHashMap<>();
+    Map<Set<Table>, Double> joins = new HashMap<>();
+    double others = 1;
+    for (Scalar condition : conditions) {
+      Optional<BitSet> tested = matches.computeIfAbsent(condition, this::test);
+      List<Origin> sides =
+          isEquality(condition)
+              ? condition.operands().stream().flatMap(each -> origin(each).stream()).toList()
+              : List.of();
+      if (tested.isPresent()) {
+        matching
+            .computeIfAbsent(scanOf(condition).orElseThrow(), any -> (BitSet) tested.get().clone())
+            .and(tested.get());
+      } else if (sides.size() == 2) {
+        // The columns of one join are mostly a key together, and not independent.
+        Set<Table> both = ImmutableSet.of(sides.get(0).scan().table(), sides.get(1).scan().table());
+        double least = 1 / both.stream().mapToDouble(this::tableRows).min().orElseThrow();
+        joins.merge(
+            both,
+            guess(condition),
+            (first, next) -> Math.min(first, Math.max(least, first * next)));
+      } else {
+        others *= guess(condition);
+      }
+    }
+    return Stream.concat(
+            joins.values().stream(),
+            matching.entrySet().stream()
+                .map(
+                    each ->
+                        Math.max(0.5, each.getValue().cardinality())
+                            / sample(each.getKey().table()).rows().size()))
+        .sorted()
+        .reduce(others, (first, next) -> first * next);
+  }
+
+  private double guess(Scalar condition) {
+    if (isEquality(condition)) {
+      return 1
+          / condition.operands().stream()
+              .filter(each -> !Scalars.isFixed(each))
+              .mapToDouble(this::distinct)
+              .max()
+              .orElse(1);
+    } else if (condition instanceof Quantified each
+        && !each.isAll()
+        && each.array() instanceof Subquery subquery) {
+      return Math.min(UNKNOWN_SELECTIVITY, rows(subquery.plan()) / distinct(each.left()));
+    }
+    return UNKNOWN_SELECTIVITY;
+  }
+
+  static boolean isEquality(Scalar condition) {
+    return condition instanceof Scalar.Call call && call.routine().name().equals("=");
+  }
+
+  private Optional<Origin> origin(Scalar value) {
+    return Optional.ofNullable(origins.get(Scalars.withoutRelabels(value)));
+  }
+
+  /** The scan whose slots are all that a condition reads. */
+  private Optional<Scan> scanOf(Scalar condition) {
+    Set<Slot> read = Scalars.slots(condition);
+    return read.stream()
+        .findAny()
+        .flatMap(this::origin)
+        .map(Origin::scan)
+        .filter(scan -> scan.outputs().containsAll(read));
+  }
+
+  /** The rows of a sample that meet a condition; empty if that can't be known yet. */
+  private Optional<BitSet> test(Scalar condition) {
+    Scan scan = scanOf(condition).orElse(null);
+    if (scan == null
+        || sample(scan.table()).rows().isEmpty()
+        || condition.isVolatile()
+        || Scalars.parts(condition)
+            .anyMatch(
+                part ->
+                    part instanceof Subquery
+                        || part instanceof Scalar.Parameter
+                        || part instanceof Scalar.Let)) {
+      return Optional.empty();
+    }
+    Execution run =
+        new Execution(
+            context,
+            Memory.withoutFile(),
+            new Object[0],
+            1 + Iterables.getLast(scan.outputs()).id());
+    List<@Nullable Object[]> sampled = sample(scan.table()).rows();
+    BitSet found = new BitSet();
+    try {
+      for (int i = 0; i < sampled.size(); i++) {
+        run.load(scan.outputs(), sampled.get(i));
+        found.set(i, Boolean.TRUE.equals(condition.evaluate(run)));
+      }
+    } catch (SqlException e) {
+      context.checkCancelled();
+      return Optional.empty();
+    }
+    return Optional.of(found);
+  }
+
+  private double combinations(List<Scalar> values) {
+    return values.stream().mapToDouble(this::distinct).reduce(1, (first, next) -> first * next);
+  }
+
+  private double distinct(Scalar value) {
+    return origin(value)
+        .map(
+            origin ->
+                distinct.computeIfAbsent(
+                    origin.scan().outputs().get(origin.position()), any -> count(origin)))
+        .orElse(UNKNOWN_ROWS);
+  }
+
+  /**
+   * The number of a column's values, by the estimator Duj1 of Haas and Stokes, as in PostgreSQL.
+   */
+  private double count(Origin origin) {
+    Table table = origin.scan().table();
+    List<@Nullable Object[]> sampled = sample(table).rows();
+    Type type = table.columns().get(origin.position()).type();
+    if (table.uniqueIndex(List.of(table.columns().get(origin.position()).number())).isPresent()) {
+      return tableRows(table);
+    } else if (sampled.isEmpty() || !type.isOrdered()) {
+      return Math.min(tableRows(table), UNKNOWN_ROWS);
+    }
+    Multiset<Optional<Object>> values = HashMultiset.create();
+    sampled.forEach(
+        row -> values.add(Optional.ofNullable(row[origin.position()]).map(type::hashKey)));
+    double seen = values.elementSet().size();
+    double share = Math.min(1, sampled.size() / tableRows(table));
+    // A sample has whole partition keys, so it has all rows of each value of their last column.
+    if (table.primary().columns().indexOf(origin.position())
+        == table.spec().partitionKeyColumns() - 1) {
+      return seen / share;
+    }
+    double once = values.entrySet().stream().filter(each -> each.getCount() == 1).count();
+    return seen / (1 - (1 - share) * once / sampled.size());
+  }
+}

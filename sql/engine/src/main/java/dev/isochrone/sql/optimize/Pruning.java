@@ -1,0 +1,110 @@
+package dev.isochrone.sql.optimize;
+
+import com.google.common.collect.Streams;
+import dev.isochrone.sql.fragment.Portable;
+import dev.isochrone.sql.fragment.Remote;
+import dev.isochrone.sql.operator.Filter;
+import dev.isochrone.sql.operator.Join;
+import dev.isochrone.sql.operator.Limit;
+import dev.isochrone.sql.operator.Probe;
+import dev.isochrone.sql.operator.Project;
+import dev.isochrone.sql.operator.ReadAhead;
+import dev.isochrone.sql.operator.Scan;
+import dev.isochrone.sql.operator.Sort;
+import dev.isochrone.sql.plan.Form;
+import dev.isochrone.sql.plan.Node;
+import dev.isochrone.sql.plan.Scalar;
+import dev.isochrone.sql.plan.Scalars;
+import dev.isochrone.sql.plan.Slot;
+import dev.isochrone.sql.plan.Subquery;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * The last pass over a plan. It drops the values that no node reads from what is hashed, sorted and
+ * shipped. On its way back, it lets outer rows be read ahead for joins and subqueries.
+ */
+record Pruning(IndexChoice indexes) {
+  Node of(Node plan) {
+    return prune(plan, Set.copyOf(plan.outputs()));
+  }
+
+  private Node prune(Node node, Set<Slot> needed) {
+    Node own = node instanceof Project project ? withoutUnread(project, needed) : node;
+    Set<Slot> read = new HashSet<>(needed);
+    read.addAll(own.readSlots());
+    List<Node> inputs = own.inputs().stream().map(input -> prune(input, read)).toList();
+    if (own instanceof Remote) {
+      return new Remote(inputs.get(0), needed);
+    } else if (own instanceof Sort sort) {
+      return new Sort(inputs.get(0), sort.keys(), among(sort.outputs(), needed), sort.top());
+    } else if (own instanceof Probe probe) {
+      return new Probe(
+          inputs.get(0),
+          probe.keys(),
+          probe.values(),
+          among(probe.outputs(), read),
+          canNarrow(probe));
+    } else if (own instanceof Join join) {
+      return new Join(ReadAhead.of(inputs.get(0), inputs.get(1)), inputs.get(1), join.isOuter());
+    } else if (own instanceof Filter || own instanceof Project) {
+      Node outer = inputs.get(0);
+      List<? extends Scalar> always =
+          own instanceof Filter ? own.scalars().subList(0, 1) : own.scalars();
+      for (Subquery subquery : always.stream().flatMap(Pruning::alwaysRun).toList()) {
+        outer = ReadAhead.of(outer, subquery.plan());
+      }
+      return own.withFirstInput(outer);
+    }
+    return own.withInputs(inputs);
+  }
+
+  private static List<Slot> among(List<Slot> slots, Set<Slot> wanted) {
+    return slots.stream().filter(wanted::contains).toList();
+  }
+
+  private static Project withoutUnread(Project project, Set<Slot> needed) {
+    return new Project(
+        project.input(),
+        project.outputs(),
+        Streams.zip(
+                project.outputs().stream(),
+                project.scalars().stream(),
+                (slot, value) ->
+                    needed.contains(slot) || value.isVolatile()
+                        ? value
+                        : new Scalar.Constant(slot.type(), null))
+            .toList());
+  }
+
+  /** The correlated subqueries that no other part of a scalar can skip. */
+  private static Stream<Subquery> alwaysRun(Scalar scalar) {
+    if (scalar instanceof Subquery subquery) {
+      return Stream.of(subquery).filter(each -> !each.outerSlots().isEmpty());
+    }
+    boolean maySkip =
+        scalar instanceof Scalar.Let
+            || (scalar instanceof Scalar.Special special && special.form() != Form.NOT);
+    return maySkip ? Stream.empty() : scalar.operands().stream().flatMap(Pruning::alwaysRun);
+  }
+
+  /** Whether the keys are columns of a scan whose partitions may be sent values from other rows. */
+  private boolean canNarrow(Probe probe) {
+    if (!(probe.input() instanceof Remote remote) || probe.keys().isEmpty()) {
+      return false;
+    }
+    Scan scan = Remote.source(remote.input());
+    boolean isOpen =
+        remote.input().allNodes().noneMatch(node -> node instanceof Limit || node instanceof Sort);
+    return isOpen
+        && !indexes.isDistant(scan.table())
+        && probe.keys().stream()
+            .allMatch(
+                key ->
+                    scan.outputs().contains(Scalars.withoutRelabels(key))
+                        && key.type().arrayOid() != 0
+                        && Portable.is(key.type()));
+  }
+}

@@ -1,0 +1,231 @@
+package dev.isochrone.sql.optimize;
+
+import static java.util.Objects.requireNonNull;
+
+import dev.isochrone.sql.fragment.Colocation;
+import dev.isochrone.sql.fragment.Portable;
+import dev.isochrone.sql.fragment.Reduction;
+import dev.isochrone.sql.fragment.Remote;
+import dev.isochrone.sql.operator.Aggregate;
+import dev.isochrone.sql.operator.Cursors;
+import dev.isochrone.sql.operator.Distinct;
+import dev.isochrone.sql.operator.Filter;
+import dev.isochrone.sql.operator.Join;
+import dev.isochrone.sql.operator.KeyLookup;
+import dev.isochrone.sql.operator.Limit;
+import dev.isochrone.sql.operator.Probe;
+import dev.isochrone.sql.operator.Project;
+import dev.isochrone.sql.operator.ReadAhead;
+import dev.isochrone.sql.operator.Scan;
+import dev.isochrone.sql.operator.Sort;
+import dev.isochrone.sql.operator.Values;
+import dev.isochrone.sql.plan.Context;
+import dev.isochrone.sql.plan.Costs;
+import dev.isochrone.sql.plan.Node;
+import dev.isochrone.sql.plan.Scalar;
+import dev.isochrone.sql.plan.Scalars;
+import dev.isochrone.sql.plan.Slot;
+import dev.isochrone.sql.plan.Subquery;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * Decides what runs at the partitions. Each scan begins a chain, which takes the nodes above it
+ * while they can travel and gain by it. A {@link Remote} marks its end.
+ */
+final class PushDown {
+  /** The hash table of a broadcast should stay within a message. */
+  static final double BROADCAST_ROWS_MAX = 150_000;
+
+  /** A table of this size always travels, and so few outer rows send their keys instead. */
+  private static final double FEW_ROWS = 1_000;
+
+  private final Context context;
+  private final IndexChoice indexes;
+  private final Estimates estimates;
+
+  PushDown(Context context, IndexChoice indexes, Estimates estimates) {
+    this.context = context;
+    this.indexes = indexes;
+    this.estimates = estimates;
+  }
+
+  Node of(Node node) {
+    return end(grow(node));
+  }
+
+  /** Returns a {@link Remote} as long as the chain is open. */
+  private Node grow(Node node) {
+    if (node instanceof Scan scan) {
+      boolean isRange =
+          scan.outerSlots().isEmpty()
+              && !scan.isGet()
+              && scan.path().stream().allMatch(path -> path.index().isKey());
+      return isRange ? new Remote(scan, Set.of()) : scan;
+    } else if (node.inputs().isEmpty()) {
+      return node;
+    }
+    Node below = grow(node.inputs().get(0));
+    if (node instanceof Filter filter) {
+      return filter(filter.scalars(), below);
+    }
+    return add(
+        node.withInputs(
+            Cursors.concat(List.of(below), node.inputs().stream().skip(1).map(this::of).toList())));
+  }
+
+  /** Conditions that can travel come first, and each subquery gets a filter of its own. */
+  private Node filter(List<Scalar> conditions, Node below) {
+    List<Scalar> plain = conditions.stream().filter(each -> !Scalars.isCorrelated(each)).toList();
+    Map<Boolean, List<Scalar>> byTravel =
+        plain.stream()
+            .collect(
+                Collectors.partitioningBy(
+                    each ->
+                        below instanceof Remote remote
+                            && canTake(remote.input(), new Filter(below, List.of(each)))));
+    Node node = below;
+    for (List<Scalar> some :
+        List.of(requireNonNull(byTravel.get(true)), requireNonNull(byTravel.get(false)))) {
+      node = some.isEmpty() ? node : add(new Filter(node, some));
+    }
+    for (Scalar condition : conditions) {
+      node = Scalars.isCorrelated(condition) ? add(new Filter(node, List.of(condition))) : node;
+    }
+    return node;
+  }
+
+  /** Adds a node to the chain below it, or else ends that. */
+  private Node add(Node node) {
+    Node below = node.inputs().get(0);
+    return below instanceof Remote remote && canTake(remote.input(), node)
+        ? remote.withInput(node.withFirstInput(remote.input()))
+        : node.withFirstInput(end(below));
+  }
+
+  /** Takes nodes off the top of a chain if they would not make its output smaller. */
+  private Node end(Node node) {
+    if (!(node instanceof Remote remote)) {
+      return node;
+    }
+    Node top = remote.input();
+    if (top instanceof Limit limit) {
+      return withLimit(limit, end(remote.withInput(limit.input())));
+    } else if (top instanceof Project || (top instanceof Join join && !isWorthIt(join))) {
+      return top.withFirstInput(end(remote.withInput(top.inputs().get(0))));
+    }
+    return isPlainLookup(top) ? top : remote;
+  }
+
+  /** The limit tells the partitions when to stop, if nothing between them drops rows. */
+  private static Node withLimit(Limit limit, Node below) {
+    if (below instanceof Project project) {
+      return project.withInput(withLimit(limit, project.input()));
+    }
+    return below instanceof Remote remote
+        ? remote.withInput(limit.withInput(remote.input()))
+        : limit.withInput(below);
+  }
+
+  private boolean isWorthIt(Join join) {
+    return (join.right() instanceof KeyLookup lookup
+            && Colocation.of(join.left()).holdsFor(lookup, context.store()))
+        || estimates.rows(join.right()) < 0.5;
+  }
+
+  /** Whether a chain only reads by a key. An ordinary scan then does the same with less delay. */
+  private static boolean isPlainLookup(Node top) {
+    Node bottom = top instanceof Filter filter ? filter.input() : top;
+    return bottom instanceof Scan scan
+        && !scan.isWhole()
+        && top.scalars().size() <= scan.scalars().size();
+  }
+
+  private boolean canTake(Node chain, Node node) {
+    if (Reduction.of(chain).isPresent()) {
+      return false;
+    }
+    Chain taker = new Chain(chain);
+    if (node instanceof Join join) {
+      return !taker.isDistant && taker.canRun(join.right());
+    }
+    boolean isFit =
+        node instanceof Filter
+            || node instanceof Project
+            || node instanceof Distinct
+            || (node instanceof Aggregate aggregate && aggregate.isMergeable(context))
+            || (node instanceof Sort sort && sort.top().isPresent())
+            || (node instanceof Limit && node.scalars().stream().allMatch(Scalars::isFixed));
+    return isFit && taker.canEvaluate(node);
+  }
+
+  /** A chain that is about to take a node. */
+  private final class Chain {
+    private final Node top;
+    private final boolean isDistant;
+    private final Set<Slot> filled = new HashSet<>();
+
+    Chain(Node top) {
+      this.top = top;
+      this.isDistant = indexes.isDistant(Remote.source(top).table());
+      top.allNodes().forEach(node -> filled.addAll(node.outputs()));
+    }
+
+    /** Whether a node can run at the partition for each row of the chain. */
+    boolean canRun(Node node) {
+      if (node instanceof KeyLookup lookup) {
+        if (!Colocation.of(top).holdsFor(lookup, context.store())) {
+          double tableRows = estimates.tableRows(lookup.scan().table());
+          return (tableRows <= FEW_ROWS
+                  || estimates.rows(top) * Costs.KEY > tableRows * Costs.HASHED_ROW)
+              && canRun(lookup.byHash());
+        }
+      } else if (node instanceof Probe probe) {
+        double rows = estimates.rows(probe.input());
+        if (probe.keys().isEmpty()
+            || rows > BROADCAST_ROWS_MAX
+            || (rows > FEW_ROWS && estimates.rows(top) <= FEW_ROWS)) {
+          return false;
+        }
+      } else if (!isSmallPerRow(node) || !node.inputs().stream().allMatch(this::canRun)) {
+        return false;
+      }
+      filled.addAll(node.outputs());
+      return canEvaluate(node);
+    }
+
+    /** Partitions don't spill. */
+    private boolean isSmallPerRow(Node node) {
+      return node instanceof Filter
+          || node instanceof Project
+          || node instanceof Join
+          || node instanceof Limit
+          || node instanceof Values
+          || node instanceof ReadAhead
+          || (node instanceof Aggregate aggregate
+              && aggregate.keys().isEmpty()
+              && aggregate.isMergeable(context))
+          || (node instanceof Sort sort && sort.top().isPresent());
+    }
+
+    boolean canEvaluate(Node node) {
+      return node.scalars().stream().allMatch(this::canEvaluate)
+          && (!(node instanceof Aggregate aggregate)
+              || aggregate.calls().stream().allMatch(call -> Portable.is(call.call().routine())));
+    }
+
+    private boolean canEvaluate(Scalar scalar) {
+      if (Portable.isFolded(scalar, filled)) {
+        return Portable.is(scalar.type()) && (!isDistant || IndexChoice.isFreeOfRows(scalar));
+      } else if (scalar instanceof Scalar.Let let) {
+        filled.add(let.slot());
+      } else if (scalar instanceof Subquery subquery && (isDistant || !canRun(subquery.plan()))) {
+        return false;
+      }
+      return Portable.isByItself(scalar) && scalar.operands().stream().allMatch(this::canEvaluate);
+    }
+  }
+}

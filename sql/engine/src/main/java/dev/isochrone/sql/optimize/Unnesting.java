@@ -1,0 +1,101 @@
+package dev.isochrone.sql.optimize;
+
+import dev.isochrone.sql.fragment.Remote;
+import dev.isochrone.sql.operator.Aggregate;
+import dev.isochrone.sql.operator.Cursors;
+import dev.isochrone.sql.operator.Distinct;
+import dev.isochrone.sql.operator.Limit;
+import dev.isochrone.sql.operator.Probe;
+import dev.isochrone.sql.operator.Project;
+import dev.isochrone.sql.plan.Node;
+import dev.isochrone.sql.plan.Quantified;
+import dev.isochrone.sql.plan.Scalar;
+import dev.isochrone.sql.plan.Scalars;
+import dev.isochrone.sql.plan.Slot;
+import dev.isochrone.sql.plan.Subquery;
+import dev.isochrone.sql.type.Environment;
+import dev.isochrone.sql.type.Types;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** Makes the hash tables of subqueries small, and gives large subqueries one. */
+final class Unnesting {
+  /** A larger subquery does not become an array, which can't spill. */
+  private static final double ARRAY_ROWS_MAX = 100_000;
+
+  private static final Limit.Bounds ONE_ROW =
+      new Limit.Bounds(new Scalar.Constant(Types.INT8, 1L), new Scalar.Constant(Types.INT8, null));
+
+  private Unnesting() {}
+
+  /**
+   * Groups the rows of a correlated aggregate by their keys before they are hashed. The node that
+   * remains merges at most one state, and so gives the right result for no rows.
+   */
+  static Node aggregate(Node node, Environment environment) {
+    if (!(node instanceof Aggregate aggregate && aggregate.input() instanceof Probe probe)
+        || !aggregate.keys().isEmpty()
+        || !aggregate.isMergeable(environment)) {
+      return node;
+    }
+    List<Slot> own = probe.outputs();
+    // Anything but a column could fail for a row that the query never asks for.
+    boolean isPlain =
+        Stream.concat(aggregate.scalars().stream(), probe.keys().stream())
+            .map(Scalars::withoutRelabels)
+            .allMatch(value -> value instanceof Scalar.Constant || own.contains(value));
+    if (!isPlain
+        || probe.keys().stream()
+            .anyMatch(
+                key ->
+                    Scalars.withoutRelabels(key).type().is(Types.BPCHAR)
+                        != key.type().is(Types.BPCHAR))) {
+      return node;
+    }
+    List<Slot> keys = List.copyOf(Scalars.slots(probe.keys()));
+    Aggregate grouped =
+        new Aggregate(
+            probe.input(),
+            List.copyOf(keys),
+            List.of(),
+            aggregate.calls(),
+            Cursors.concat(keys, aggregate.outputs()));
+    return aggregate.lastPhase(new Probe(grouped.firstPhase(), probe.keys(), probe.values()));
+  }
+
+  /** One row for each key is enough for {@code EXISTS}. */
+  static Node forPresence(Node node) {
+    if (node instanceof Project project) {
+      return project.withInput(forPresence(project.input()));
+    } else if (node instanceof Probe probe) {
+      return probe.withInput(
+          probe.keys().isEmpty()
+              ? new Limit(probe.input(), ONE_ROW)
+              : new Distinct(probe.input(), probe.keys()));
+    }
+    return node.outerSlots().isEmpty() ? new Limit(node, ONE_ROW) : node;
+  }
+
+  /** Turns a condition {@code IN (SELECT ...)} into a semi-join if the subquery is large. */
+  static Scalar membership(Scalar condition, Estimates estimates) {
+    boolean isLarge =
+        condition instanceof Quantified each
+            && !each.isAll()
+            && each.operator().name().equals("=")
+            && !each.isVolatile()
+            && !Scalars.isFixed(each.left())
+            && each.array() instanceof Subquery subquery
+            && subquery.kind() == Subquery.Kind.ARRAY
+            && subquery.outerSlots().isEmpty()
+            && subquery.plan().allNodes().anyMatch(Remote.class::isInstance)
+            && estimates.rows(subquery.plan()) > ARRAY_ROWS_MAX;
+    if (!isLarge) {
+      return condition;
+    }
+    Subquery values = (Subquery) condition.operands().get(1);
+    return Subquery.of(
+        Subquery.Kind.EXISTS,
+        new Probe(values.plan(), List.of(values.value()), condition.operands().subList(0, 1)),
+        values.value());
+  }
+}

@@ -1,0 +1,27 @@
+package dev.isochrone.sql.plan;
+
+/** What the steps of a plan cost, roughly in microseconds. */
+public final class Costs {
+  /** Between regions. It outweighs all but large scans. */
+  public static final double ROUND_TRIP = 80_000;
+
+  /** Within a region. */
+  public static final double REQUEST = 100;
+
+  /** A row that a partition scans. */
+  public static final double ROW = 1;
+
+  /** A row that travels to the gateway, and enters a hash table. */
+  public static final double HASHED_ROW = 2;
+
+  /** A search in a hash table. */
+  public static final double PROBE = 0.25;
+
+  /** A key that the gateway looks up among many. */
+  public static final double KEY = 15;
+
+  /** A key that a partition looks up in its own rows. */
+  public static final double COLOCATED_KEY = 4;
+
+  private Costs() {}
+}

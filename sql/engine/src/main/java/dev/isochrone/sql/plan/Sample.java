@@ -1,0 +1,12 @@
+package dev.isochrone.sql.plan;
+
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Some rows of a table, from which the planner estimates the others.
+ *
+ * @param rows with all columns; whole partition keys, but for the last one
+ * @param rowCount the estimate for the whole table
+ */
+public record Sample(List<@Nullable Object[]> rows, double rowCount) {}

@@ -1,0 +1,126 @@
+package dev.isochrone.sql.spill;
+
+import dev.isochrone.model.bytes.ByteReader;
+import dev.isochrone.model.bytes.ByteWriter;
+import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.sql.error.SqlException;
+import dev.isochrone.sql.error.SqlState;
+import java.io.EOFException;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.StandardOpenOption;
+import java.security.GeneralSecurityException;
+import java.util.function.LongSupplier;
+import java.util.stream.LongStream;
+import javax.crypto.Cipher;
+import javax.crypto.SecretKey;
+import javax.crypto.spec.IvParameterSpec;
+import javax.crypto.spec.SecretKeySpec;
+
+/**
+ * The temporary file of one statement. It is encrypted by AES in counter mode, with a key that only
+ * this object has. Linux removes its name when it is opened, so a crash leaves nothing behind. Not
+ * thread-safe.
+ */
+public final class SpillFile implements AutoCloseable {
+  private static final int AES_BYTES = 16;
+  private static final int BUFFER_BYTES = 64 << 10;
+
+  private final SpillSpace space;
+  private final FileChannel channel;
+  private final SecretKey key;
+  private final Cipher encryption;
+  private final Cipher decryption;
+  private ByteWriter buffer = new ByteWriter();
+  private long flushed;
+
+  /** The source of random numbers must be secure. */
+  public SpillFile(SpillSpace space, LongSupplier random) {
+    ByteWriter secret = new ByteWriter();
+    LongStream.generate(random).limit(4).forEach(secret::u64);
+    this.space = space;
+    this.key = new SecretKeySpec(secret.toArray(), "AES");
+    try {
+      this.encryption = Cipher.getInstance("AES/CTR/NoPadding");
+      this.decryption = Cipher.getInstance("AES/CTR/NoPadding");
+      encryption.init(Cipher.ENCRYPT_MODE, key, counter(0));
+      this.channel =
+          FileChannel.open(
+              space.directory().resolve("spill-" + Long.toHexString(random.getAsLong())),
+              StandardOpenOption.CREATE_NEW,
+              StandardOpenOption.READ,
+              StandardOpenOption.WRITE,
+              StandardOpenOption.DELETE_ON_CLOSE);
+    } catch (IOException | GeneralSecurityException e) {
+      throw failed(e);
+    }
+  }
+
+  /** The position of the next bytes. */
+  public long size() {
+    return flushed + buffer.size();
+  }
+
+  public void append(Bytes bytes) {
+    buffer.raw(bytes);
+    if (buffer.size() >= BUFFER_BYTES) {
+      flush();
+    }
+  }
+
+  /** Reads from one position up to another. */
+  public ByteReader read(long from, long to) {
+    if (to > flushed) {
+      flush();
+    }
+    int lead = (int) (from % AES_BYTES);
+    ByteBuffer stored = ByteBuffer.allocate(lead + (int) (to - from));
+    try {
+      while (stored.hasRemaining()) {
+        if (channel.read(stored, from - lead + stored.position()) < 0) {
+          throw new EOFException("it is too short");
+        }
+      }
+      decryption.init(Cipher.DECRYPT_MODE, key, counter(from / AES_BYTES));
+      return new ByteReader(decryption.doFinal(stored.array()), lead, (int) (to - from));
+    } catch (IOException | GeneralSecurityException e) {
+      throw failed(e);
+    }
+  }
+
+  private void flush() {
+    space.reserve(buffer.size());
+    flushed += buffer.size();
+    ByteBuffer encrypted = ByteBuffer.wrap(encryption.update(buffer.toArray()));
+    buffer = new ByteWriter(2 * BUFFER_BYTES);
+    try {
+      while (encrypted.hasRemaining()) {
+        channel.write(encrypted);
+      }
+    } catch (IOException e) {
+      throw failed(e);
+    }
+  }
+
+  private static IvParameterSpec counter(long block) {
+    return new IvParameterSpec(new ByteWriter(AES_BYTES).u64(0).u64(block).toArray());
+  }
+
+  private static SqlException failed(Exception cause) {
+    return SqlState.SYSTEM_ERROR
+        .error("the temporary file of the statement has failed: %s", cause.getMessage())
+        .withHint("Check the node's disk, or use another node.");
+  }
+
+  @Override
+  public void close() {
+    space.release(flushed);
+    flushed = 0;
+    try {
+      channel.close();
+    } catch (IOException e) {
+      // The descriptor is released in any case, and the content is not needed.
+    }
+  }
+}

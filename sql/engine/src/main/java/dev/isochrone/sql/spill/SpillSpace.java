@@ -1,0 +1,50 @@
+package dev.isochrone.sql.spill;
+
+import dev.isochrone.sql.error.SqlState;
+import java.nio.file.Path;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
+
+/** The directory for the files of a node's statements, and their quota. Thread-safe. */
+public final class SpillSpace {
+  /** The files leave three quarters of the free space to tables and logs. */
+  private static final int SHARE = 4;
+
+  private final Path directory;
+  private final LongSupplier freeBytes;
+  private final AtomicLong usedBytes = new AtomicLong();
+
+  public SpillSpace(Path directory) {
+    this(directory, directory.toFile()::getUsableSpace);
+  }
+
+  public SpillSpace(Path directory, LongSupplier freeBytes) {
+    this.directory = directory;
+    this.freeBytes = freeBytes;
+  }
+
+  /** The size of all open files. */
+  public long usedBytes() {
+    return usedBytes.get();
+  }
+
+  Path directory() {
+    return directory;
+  }
+
+  void reserve(long bytes) {
+    long used = usedBytes.addAndGet(bytes);
+    if (used > (freeBytes.getAsLong() + used - bytes) / SHARE) {
+      release(bytes);
+      throw SqlState.CONFIGURATION_LIMIT_EXCEEDED
+          .error(
+              "the temporary files of this node's statements exceed a quarter of its free disk space")
+          .withHint(
+              "Read fewer rows or columns, use another node, or give this one a larger disk.");
+    }
+  }
+
+  void release(long bytes) {
+    usedBytes.addAndGet(-bytes);
+  }
+}

@@ -1,0 +1,98 @@
+package dev.isochrone.sql.store;
+
+import com.google.common.base.Preconditions;
+import com.google.common.collect.AbstractIterator;
+import com.google.common.collect.Iterators;
+import com.google.common.collect.Lists;
+import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.model.bytes.FormatException;
+import dev.isochrone.model.document.DocumentCodec;
+import dev.isochrone.model.key.Key;
+import dev.isochrone.model.key.KeyTuple;
+import dev.isochrone.model.scan.ScanRange;
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.sql.fragment.Fragment;
+import dev.isochrone.sql.fragment.Partition;
+import dev.isochrone.sql.store.StoreTransaction.Guard;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Iterator;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Runs a fragment as a region would, but with pages of a few rows, of which it merges pairs. */
+final class MemoryPages extends AbstractIterator<Bytes> implements Computation.Pages {
+  private final StoreTransaction transaction;
+  private final Computation computation;
+  private final Fragment fragment;
+  private final List<StoreTransaction.Row> rows;
+  private final Deque<Bytes> ready = new ArrayDeque<>();
+  private int position;
+  private int pageEnd;
+  private long skip;
+
+  MemoryPages(StoreTransaction transaction, Computation computation) {
+    this.transaction = transaction;
+    this.computation = computation;
+    this.rows =
+        Lists.newArrayList(transaction.scan(computation.table(), computation.ranges(), Guard.NONE));
+    try {
+      this.fragment = Fragment.decode(computation.fragment());
+    } catch (FormatException e) {
+      throw new AssertionError(e);
+    }
+  }
+
+  @Override
+  protected @Nullable Bytes computeNext() {
+    if (ready.isEmpty()) {
+      ready.addAll(fragment.merge(position < rows.size() ? List.of(page(), page()) : List.of()));
+    }
+    return ready.isEmpty() ? endOfData() : ready.remove();
+  }
+
+  private Bytes page() {
+    pageEnd = Math.min(rows.size(), position + 2 + position / 2);
+    Fragment.Page page =
+        fragment.run(new Rows(), skip, Math.min(computation.rowsMax(), 3 + position));
+    skip = page.unfinished();
+    position -= skip > 0 ? 1 : 0;
+    return page.output();
+  }
+
+  @Override
+  public void close() {}
+
+  private final class Rows implements Partition {
+    @Override
+    public @Nullable Row next() {
+      return position < pageEnd ? encode(rows.get(position++)) : null;
+    }
+
+    @Override
+    public Iterator<Row> find(int tableId, Key prefix) {
+      TableSpec table =
+          computation.colocated().stream()
+              .filter(each -> each.id() == tableId)
+              .findAny()
+              .orElseThrow();
+      int length = table.partitionKeyColumns();
+      Preconditions.checkArgument(
+          prefix.prefix(length).equals(rows.get(position - 1).key().prefix(length)),
+          "the rows are not colocated");
+      return Iterators.transform(
+          transaction.scan(table, ScanRange.of(prefix), Guard.NONE), this::encode);
+    }
+
+    private Row encode(StoreTransaction.Row row) {
+      try {
+        return new Row(KeyTuple.encode(row.key()), DocumentCodec.encode(row.document()));
+      } catch (FormatException e) {
+        throw new AssertionError(e);
+      }
+    }
+
+    @Override
+    public void checkCancelled() {}
+  }
+}
