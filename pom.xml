@@ -107,6 +107,7 @@
     <nullaway.version>0.13.8</nullaway.version>
     <password4j.version>1.8.4</password4j.version>
     <pgjdbc.version>42.7.15</pgjdbc.version>
+    <tpch.version>1.2</tpch.version>
     <picocli.version>4.7.7</picocli.version>
     <progressbar.version>0.10.1</progressbar.version>
     <protobuf.version>4.36.2</protobuf.version>
@@ -290,6 +291,11 @@
         <groupId>org.postgresql</groupId>
         <artifactId>postgresql</artifactId>
         <version>${pgjdbc.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.trino.tpch</groupId>
+        <artifactId>tpch</artifactId>
+        <version>${tpch.version}</version>
       </dependency>
       <dependency>
         <groupId>org.checkerframework</groupId>

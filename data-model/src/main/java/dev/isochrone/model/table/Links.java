@@ -14,7 +14,7 @@ import java.util.function.UnaryOperator;
  * loads and restores; the directory keeps them current when a table is renamed.
  *
  * @param owner the table whose grants apply, and with which this one is dropped
- * @param parents the tables to which its foreign keys refer
+ * @param parents the tables to which its foreign keys refer, or the sources of a materialized view
  */
 public record Links(Kind kind, Optional<TableName> owner, SortedSet<TableName> parents) {
   public static final Links NONE = table(List.of());

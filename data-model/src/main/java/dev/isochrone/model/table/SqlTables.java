@@ -46,7 +46,7 @@ public record SqlTables(Collection<TableSpec> all) {
         ? Optional.of(
             Refusal.of(
                 RefusalCode.NOT_SUPPORTED,
-                "%s does not go together with the indexes, unique constraints and foreign keys of %s, nor with sequences; see docs/sql.md"
+                "%s does not go together with the indexes, unique constraints, foreign keys and materialized views of %s, nor with sequences; see docs/sql.md"
                     .formatted(operation, table.visibleName())))
         : Optional.empty();
   }

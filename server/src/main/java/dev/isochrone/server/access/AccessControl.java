@@ -97,6 +97,11 @@ public final class AccessControl implements AutoCloseable {
         BearerToken.of(authorization));
   }
 
+  /** The caller of work that a node does by itself, with all rights. No request can become it. */
+  public Caller callerOfNode() {
+    return new Caller(this, Caller.Connection.OF_NODE, "");
+  }
+
   public AccessPolicy policy() {
     return context.policy().get();
   }

@@ -72,7 +72,10 @@ public final class Caller {
    *
    * @param certificate empty if the caller showed none
    */
-  record Connection(String address, boolean hasTls, Optional<Identity> certificate) {}
+  record Connection(String address, boolean hasTls, Optional<Identity> certificate) {
+    /** No peer has this address. */
+    static final Connection OF_NODE = new Connection("this node", false, Optional.empty());
+  }
 
   /**
    * What the caller is under one policy, up to some time.
@@ -152,6 +155,9 @@ public final class Caller {
    * which must wait for the disk.
    */
   public Optional<Refusal> admit(String call, Demand demand) {
+    if (isNode()) {
+      return Optional.empty();
+    }
     Standing now = standing();
     if (now.refusal().isPresent()) {
       return Optional.of(recorded(call, demand, now.refusal().get()));
@@ -194,7 +200,11 @@ public final class Caller {
   /** Whether the caller may make such a request. Records nothing. */
   public boolean meets(Demand demand) {
     Standing now = standing();
-    return now.refusal().isEmpty() && now.rights().stream().allMatch(demand::isMetBy);
+    return isNode() || (now.refusal().isEmpty() && now.rights().stream().allMatch(demand::isMetBy));
+  }
+
+  private boolean isNode() {
+    return connection.equals(Connection.OF_NODE);
   }
 
   /** Describes a request of this caller for the audit log. */

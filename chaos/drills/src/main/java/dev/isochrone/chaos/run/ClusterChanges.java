@@ -95,8 +95,14 @@ final class ClusterChanges {
       affected.add(
           new Affected(server, adds ? Optional.of(addNodeLike(server)) : Optional.empty()));
     }
-    deployment.awaitHealthy(START_MAX);
     long beginNanos = params.ticker().nanos();
+    try {
+      deployment.awaitHealthy(START_MAX);
+    } catch (IOException e) {
+      // The controllers may divide logs for a new node as soon as they know it.
+      report(String.join(", ", names), Optional.of(String.valueOf(e.getMessage())), beginNanos);
+      return () -> {};
+    }
     for (Affected each : affected) {
       begin(change, each);
     }
@@ -218,10 +224,7 @@ final class ClusterChanges {
                       yield Optional.empty();
                     }
                   });
-      hasFailed |= problem.isPresent();
-      Verdict verdict =
-          params.recovery(server.name(), problem, params.millisSince("change_ms", beginNanos));
-      checkResults.accept(new CheckResult(CheckResult.CLUSTER, "adapted", verdict));
+      report(server.name(), problem, beginNanos);
       if (problem.isEmpty() && change == Change.DRAIN) {
         deployment.loseNode(server);
         controllers.remove(affected.id());
@@ -233,6 +236,13 @@ final class ClusterChanges {
     } catch (RefusedException e) {
       throw new IOException(affected.id() + " could not be removed: " + e.getMessage(), e);
     }
+  }
+
+  private void report(String servers, Optional<String> problem, long beginNanos) {
+    hasFailed |= problem.isPresent();
+    Verdict verdict =
+        params.recovery(servers, problem, params.millisSince("change_ms", beginNanos));
+    checkResults.accept(new CheckResult(CheckResult.CLUSTER, "adapted", verdict));
   }
 
   private static Optional<String> remaining(ControllerCalls controllers, Affected lost)

@@ -99,6 +99,11 @@ public record FromBinder(Binding binding, Scope outer) {
     }
     Relation relation = resolver.relation(name);
     if (relation instanceof Table table) {
+      if (table.materialization().filter(view -> !view.definition().isPopulated()).isPresent()) {
+        throw SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE
+            .error("materialized view \"%s\" has not been populated", table.name())
+            .withHint("Use the REFRESH MATERIALIZED VIEW command.");
+      }
       binding.reads().add(table);
       return table(table, width(table, table.columns().size()), alias);
     } else if (relation instanceof View view) {

@@ -20,6 +20,7 @@ public final class Catalog {
           .put("pg_depend", RelationRows::dependencies)
           .put("pg_tables", RelationRows::tables)
           .put("pg_views", RelationRows::views)
+          .put("pg_matviews", RelationRows::materializedViews)
           .put("pg_index", PartRows::indexes)
           .put("pg_indexes", PartRows::indexDefinitions)
           .put("pg_constraint", PartRows::constraints)
@@ -30,6 +31,8 @@ public final class Catalog {
           .put("pg_roles", DatabaseRows::roles)
           .put("pg_user", DatabaseRows::users)
           .put("pg_settings", DatabaseRows::settings)
+          .put("pg_stat_activity", ActivityRows::sessions)
+          .put("pg_stat_statements", ActivityRows::statements)
           .put("schemata", StandardRows::schemata)
           .put("tables", StandardRows::tables)
           .put("columns", StandardRows::columns)
@@ -46,7 +49,11 @@ public final class Catalog {
   /** The given routines with those of the catalog, and its tables. */
   public static Library library(Routines others) {
     List<SystemTable> tables = Declaration.ALL.values().stream().map(Catalog::table).toList();
-    Routines routines = others.with(SessionFunctions::define).with(ObjectFunctions::define);
+    Routines routines =
+        others
+            .with(SessionFunctions::define)
+            .with(ObjectFunctions::define)
+            .with(ActivityRows::define);
     DefinitionTexts texts = new DefinitionTexts(new Library(routines, tables));
     return new Library(routines.with(texts::define), tables);
   }

@@ -9,6 +9,7 @@ import dev.isochrone.sql.plan.Context;
 import dev.isochrone.sql.plan.Library;
 import dev.isochrone.sql.schema.Column;
 import dev.isochrone.sql.schema.Index;
+import dev.isochrone.sql.schema.Materialization;
 import dev.isochrone.sql.schema.Part;
 import dev.isochrone.sql.schema.Reference;
 import dev.isochrone.sql.schema.Table;
@@ -180,7 +181,16 @@ final class DefinitionTexts {
         call.type(0).is(Types.TEXT)
             ? new ObjectNames(visible).oidOf(Types.REGCLASS.oid(), call.text(0))
             : call.integer(0);
-    return visible.relation(oid, View.class).map(DefinitionTexts::view).orElse(null);
+    return visible
+        .relation(oid, View.class)
+        .or(
+            () ->
+                visible
+                    .relation(oid, Table.class)
+                    .flatMap(Table::materialization)
+                    .map(Materialization::query))
+        .map(DefinitionTexts::view)
+        .orElse(null);
   }
 
   /** The query as it was written; PostgreSQL prints it anew. */

@@ -8,6 +8,7 @@ import dev.isochrone.model.table.HomeRule;
 import dev.isochrone.model.table.KeyColumn;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.sql.schema.Column;
+import dev.isochrone.sql.schema.Materialization;
 import dev.isochrone.sql.schema.Table;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,6 +21,9 @@ final class PlacementOptions {
     TableSpec spec = table.spec();
     TableSpec.Placement placement = spec.placement();
     List<String> options = new ArrayList<>(List.of(home(table, placement.rule())));
+    if (table.materialization().filter(Materialization::isContinuous).isPresent()) {
+      options.add("refresh=continuous");
+    }
     if (spec.partitionKeyColumns() > 1) {
       options.add("partition_key=" + names(table, spec.partitionKey()));
     }

@@ -25,9 +25,9 @@ final class RelationRows {
               .set("relname", entry.name())
               .set("relnamespace", visible.namespace(entry.schema()))
               .set("relkind", kind)
-              .set("relam", kind == 'r' ? HEAP : kind == 'i' ? BTREE : 0)
+              .set("relam", kind == 'r' || kind == 'm' ? HEAP : kind == 'i' ? BTREE : 0)
               .set("relnatts", entry.columns().size())
-              .set("relhasrules", kind == 'v')
+              .set("relhasrules", kind == 'v' || kind == 'm')
               .set("relreplident", entry.as(Table.class).isPresent() ? 'd' : 'n');
       entry.as(Table.class).ifPresent(table -> describe(visible, table, row));
     }
@@ -38,6 +38,9 @@ final class RelationRows {
         .set("relhasindex", !table.allIndexes().isEmpty())
         .set("relchecks", table.parts(Part.Check.class).size())
         .set("relhastriggers", hasTriggers(visible, table))
+        .set(
+            "relispopulated",
+            table.materialization().stream().allMatch(view -> view.definition().isPopulated()))
         .set("reloptions", PlacementOptions.of(table));
   }
 
@@ -159,6 +162,21 @@ final class RelationRows {
           .set("schemaname", view.schema())
           .set("viewname", view.name())
           .set("definition", DefinitionTexts.view(view));
+    }
+  }
+
+  static void materializedViews(Visible visible, Rows rows) {
+    for (Table table : visible.relations(Table.class)) {
+      table
+          .materialization()
+          .ifPresent(
+              view ->
+                  rows.add()
+                      .set("schemaname", table.schema())
+                      .set("matviewname", table.name())
+                      .set("hasindexes", !table.allIndexes().isEmpty())
+                      .set("ispopulated", view.definition().isPopulated())
+                      .set("definition", DefinitionTexts.view(view.query())));
     }
   }
 }

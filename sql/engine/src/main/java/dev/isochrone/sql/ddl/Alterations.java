@@ -61,7 +61,8 @@ final class Alterations {
         switch (alter.kind()) {
           case TYPE -> EnumTypes.get(view, alter.name());
           case SCHEMA -> view.namespace(alter.name().name());
-          case TABLE, VIEW, INDEX, SEQUENCE -> view.resolver().relation(alter.name());
+          case TABLE, VIEW, MATERIALIZED_VIEW, INDEX, SEQUENCE ->
+              view.resolver().relation(alter.name());
         };
   }
 

@@ -43,6 +43,11 @@ public final class Definitions {
     } else if (statement instanceof Definition.CreateView create) {
       editor.run(edit -> Views.create(edit, create));
       return "CREATE VIEW";
+    } else if (statement instanceof Definition.CreateMaterializedView create) {
+      return MaterializedViews.create(editor, create);
+    } else if (statement instanceof Definition.Refresh refresh) {
+      MaterializedViews.refresh(editor, refresh.name());
+      return "REFRESH MATERIALIZED VIEW";
     } else if (statement instanceof Definition.CreateSequence create) {
       editor.run(edit -> SequenceSettings.create(edit, create));
       return "CREATE SEQUENCE";

@@ -87,8 +87,8 @@ final class Edit {
   }
 
   static Kind kindOf(Relation relation) {
-    if (relation instanceof Table) {
-      return Kind.TABLE;
+    if (relation instanceof Table table) {
+      return table.materialization().isPresent() ? Kind.MATERIALIZED_VIEW : Kind.TABLE;
     }
     return relation instanceof View
         ? Kind.VIEW
@@ -96,7 +96,7 @@ final class Edit {
   }
 
   static String word(Kind kind) {
-    return kind.name().toLowerCase(Locale.ROOT);
+    return kind.toString().toLowerCase(Locale.ROOT);
   }
 
   /** A table with the changes so far. */

@@ -35,7 +35,10 @@ final class Indexes {
   private Indexes() {}
 
   static void create(Edit edit, Definition.CreateIndex create) {
-    Table table = edit.table(create.table());
+    Table table =
+        edit.resolver().relation(create.table()) instanceof Table found
+            ? found
+            : edit.table(create.table());
     boolean allowsPlainKeys =
         TableOptions.ofIndex(create.options(), edit.context()).allowsPlainKeys();
     List<String> names = create.columns().stream().map(Definition.IndexColumn::name).toList();
@@ -155,19 +158,24 @@ final class Indexes {
     }
   }
 
+  /** Encryption does not cover keys. */
+  static void checkPlainKeys(Edit edit, boolean hasOption, String what) {
+    if (edit.store().isEncrypted()
+        && !hasOption
+        && !edit.context().setting("isochrone.plain_keys").equals(Optional.of("on"))) {
+      throw SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE
+          .error("%s unencrypted", what)
+          .withHint("To accept that, add WITH (plain_keys) or SET isochrone.plain_keys = on.");
+    }
+  }
+
   /** Adds an index with its hidden table. */
   private static void add(Edit edit, Table before, Part.Indexed part, boolean allowsPlainKeys) {
     List<Integer> positions = before.positions(part.columns());
     positions.forEach(at -> checkIndexable(before.columns().get(at).type()));
     Constraints.checkLinkable(edit, before);
-    boolean isAllowed =
-        allowsPlainKeys || edit.context().setting("isochrone.plain_keys").equals(Optional.of("on"));
-    if (edit.store().isEncrypted()
-        && !isAllowed
-        && !before.codec().keyColumns().containsAll(positions)) {
-      throw SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE
-          .error("index \"%s\" would store its values unencrypted", part.name())
-          .withHint("To accept that, add WITH (plain_keys) or SET isochrone.plain_keys = on.");
+    if (!before.codec().keyColumns().containsAll(positions)) {
+      checkPlainKeys(edit, allowsPlainKeys, "index \"" + part.name() + "\" would store its values");
     }
     Table table = edit.adopt(before);
     TableName stored =

@@ -92,7 +92,7 @@ final class NewTables {
   }
 
   /** Creates a table with plain columns and a hidden key. */
-  private static Table begin(
+  static Table begin(
       Edit edit, String schema, String name, List<Type.Field> fields, TableOptions options) {
     TableDefinition definition = TableDefinition.EMPTY;
     Set<String> used = new HashSet<>(Set.of(Layouts.HIDDEN_KEY));

@@ -101,7 +101,7 @@ final class Removal {
 
   private void dropDependent(Relation dependent, String cause) {
     if (doomed.add(dependent.oid())) {
-      cascade(describe(dependent), cause);
+      cascade(describe(edit.schema().relation(dependent.oid()).orElse(dependent)), cause);
       dropRelation(dependent.oid());
     }
   }
@@ -257,6 +257,11 @@ final class Removal {
     for (View view : edit.schema().relations(View.class)) {
       if (view.columns().stream().anyMatch(hasType)) {
         dropDependent(view, cause);
+      }
+    }
+    for (Table table : edit.schema().tables()) {
+      if (table.materialization().isPresent() && table.columns().stream().anyMatch(hasType)) {
+        dropDependent(table, cause);
       }
     }
     for (Table table : edit.schema().tables()) {

@@ -1,6 +1,7 @@
 package dev.isochrone.sql.ddl;
 
 import dev.isochrone.sql.bind.Expressions;
+import dev.isochrone.sql.bind.Queries;
 import dev.isochrone.sql.bind.RowExpression;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
@@ -12,6 +13,7 @@ import dev.isochrone.sql.schema.Schema;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.schema.TableDefinition;
 import dev.isochrone.sql.schema.View;
+import dev.isochrone.sql.syntax.Definition;
 import dev.isochrone.sql.syntax.Expr;
 import dev.isochrone.sql.syntax.Names;
 import dev.isochrone.sql.syntax.Parser;
@@ -165,7 +167,9 @@ final class StoredTexts {
                 basis.relation(relation.oid()).filter(old -> binds(edit, basis, old)).isPresent())
         .map(
             relation ->
-                (relation instanceof View ? "view " : "a default or check of table ")
+                (Edit.kindOf(relation) == Definition.Kind.TABLE
+                        ? "a default or check of table "
+                        : "view ")
                     + relation.name())
         .findFirst();
   }
@@ -175,6 +179,10 @@ final class StoredTexts {
       return succeeds(() -> Views.plan(edit, schema, view));
     } else if (relation instanceof Table table) {
       Context context = new StoredContext(edit.context(), schema, List.of());
+      if (table.materialization().isPresent()) {
+        return succeeds(
+            () -> Queries.plan(edit.library(), context, table.materialization().get().query()));
+      }
       return table.parts(Part.Check.class).stream()
               .allMatch(
                   check -> succeeds(() -> RowChecks.bind(edit.library(), context, table, check)))

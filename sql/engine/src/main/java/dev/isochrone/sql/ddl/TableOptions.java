@@ -39,6 +39,8 @@ final class TableOptions {
   private static final String PLAIN_KEYS = "plain_keys";
 
   private static final String BY_HOME = "by-home:";
+  private static final Set<String> OF_VIEW =
+      Set.of("home", "residency", "copies", "history", "refresh", PLAIN_KEYS);
   private static final Set<String> OF_PLACEMENT =
       Set.of(
           "home",
@@ -82,6 +84,19 @@ final class TableOptions {
 
   static TableOptions ofIndex(List<Option> options, Environment environment) {
     return new TableOptions(options, PLAIN_KEYS::equals, environment);
+  }
+
+  static TableOptions ofView(List<Option> options, Environment environment) {
+    return new TableOptions(options, OF_VIEW::contains, environment);
+  }
+
+  boolean isContinuous() {
+    String refresh = values.getOrDefault("refresh", "manual");
+    if (!refresh.equals("manual") && !refresh.equals("continuous")) {
+      throw SqlState.INVALID_PARAMETER_VALUE.error(
+          "parameter \"refresh\" must be manual or continuous");
+    }
+    return refresh.equals("continuous");
   }
 
   boolean has(String name) {

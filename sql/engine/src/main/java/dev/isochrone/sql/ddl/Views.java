@@ -68,8 +68,7 @@ final class Views {
     }
   }
 
-  private static SortedMap<TableName, ObjectDefinition.Use> uses(
-      Schema schema, PlannedQuery query) {
+  static SortedMap<TableName, ObjectDefinition.Use> uses(Schema schema, PlannedQuery query) {
     SortedMap<TableName, ObjectDefinition.Use> uses = new TreeMap<>();
     query
         .widths()
@@ -130,7 +129,8 @@ final class Views {
 
   /** The views that name a relation. */
   static List<View> using(Edit edit, Relation relation) {
-    return edit.schema().relations(View.class).stream()
+    return edit.schema()
+        .queries()
         .filter(view -> view.widths().containsKey(relation.oid()))
         .toList();
   }
@@ -161,9 +161,14 @@ final class Views {
       if (position < use.width()) {
         SortedMap<TableName, ObjectDefinition.Use> uses = new TreeMap<>(query.uses());
         uses.put(table.spec().name(), new ObjectDefinition.Use(use.width() - 1, use.columns()));
-        edit.put(
-            view.object(),
-            new ObjectDefinition.Query(query.text(), query.searchPath(), query.columns(), uses));
+        var narrowed =
+            new ObjectDefinition.Query(query.text(), query.searchPath(), query.columns(), uses);
+        edit.schema()
+            .table(view.spec().name())
+            .flatMap(Table::materialization)
+            .ifPresentOrElse(
+                stored -> edit.put(stored.state(), stored.definition().with(narrowed)),
+                () -> edit.put(view.object(), narrowed));
       }
     }
   }

@@ -17,6 +17,7 @@ import dev.isochrone.sql.syntax.Expr;
 import dev.isochrone.sql.syntax.From;
 import dev.isochrone.sql.syntax.QualifiedName;
 import dev.isochrone.sql.syntax.Write;
+import dev.isochrone.sql.write.RowWriter;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -33,6 +34,7 @@ record Target(Binding binding, FromBinder.Source source) {
               : SqlState.WRONG_OBJECT_TYPE.error("\"%s\" is not a table", name))
           .at(name.at());
     }
+    RowWriter.checkNoView(table);
     return of(
         binding, table, named.alias().orElse(new From.Alias(name.at(), name.name(), List.of())));
   }

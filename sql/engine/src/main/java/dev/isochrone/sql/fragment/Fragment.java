@@ -5,6 +5,7 @@ import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.operator.Cursors;
+import dev.isochrone.sql.operator.Given;
 import dev.isochrone.sql.plan.Execution;
 import dev.isochrone.sql.plan.Memory;
 import dev.isochrone.sql.plan.Node;

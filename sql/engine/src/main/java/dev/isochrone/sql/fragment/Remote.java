@@ -2,6 +2,7 @@ package dev.isochrone.sql.fragment;
 
 import com.google.common.collect.Sets;
 import dev.isochrone.sql.operator.Cursors;
+import dev.isochrone.sql.operator.Given;
 import dev.isochrone.sql.operator.Limit;
 import dev.isochrone.sql.operator.ReadAhead;
 import dev.isochrone.sql.operator.Scan;

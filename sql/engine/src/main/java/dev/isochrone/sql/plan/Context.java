@@ -1,5 +1,6 @@
 package dev.isochrone.sql.plan;
 
+import dev.isochrone.sql.activity.SessionActivity;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.schema.Schema;
 import dev.isochrone.sql.schema.Table;
@@ -22,6 +23,8 @@ public interface Context extends Environment {
   List<String> searchPath();
 
   String user();
+
+  SessionActivity activity();
 
   Optional<String> setting(String name);
 

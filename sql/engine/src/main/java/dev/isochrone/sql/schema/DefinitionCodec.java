@@ -9,6 +9,7 @@ import dev.isochrone.model.table.TableName;
 import dev.isochrone.sql.syntax.Constraint;
 import dev.isochrone.sql.type.Type;
 import dev.isochrone.sql.type.Types;
+import java.time.ZoneId;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -32,6 +33,7 @@ final class DefinitionCodec {
   private static final int VIEW = 4;
   private static final int ENUM = 5;
   private static final int SCHEMA = 6;
+  private static final int MATERIALIZED = 7;
 
   private static final int INDEX = 1;
   private static final int CHECK = 2;
@@ -103,16 +105,26 @@ final class DefinitionCodec {
         sequence(sequence);
         return SEQUENCE;
       } else if (body instanceof ObjectDefinition.Query view) {
-        out.string(view.text());
-        list(view.searchPath(), out::string);
-        list(view.columns(), this::column);
-        list(view.uses().entrySet(), this::use);
+        view(view);
         return VIEW;
+      } else if (body instanceof ObjectDefinition.Materialized stored) {
+        out.u64(stored.owner());
+        view(stored.query());
+        out.string(stored.continuousIn().map(ZoneId::getId).orElse(""));
+        flag(stored.isPopulated());
+        return MATERIALIZED;
       } else if (body instanceof ObjectDefinition.Labels labels) {
         list(labels.labels(), out::string);
         return ENUM;
       }
       return SCHEMA;
+    }
+
+    private void view(ObjectDefinition.Query view) {
+      out.string(view.text());
+      list(view.searchPath(), out::string);
+      list(view.columns(), this::column);
+      list(view.uses().entrySet(), this::use);
     }
 
     private void use(Map.Entry<TableName, ObjectDefinition.Use> use) {
@@ -189,6 +201,12 @@ final class DefinitionCodec {
         case ENTRIES -> new ObjectDefinition.Entries(in.u64(), oneOf(FLAGS));
         case SEQUENCE -> sequence();
         case VIEW -> view();
+        case MATERIALIZED ->
+            new ObjectDefinition.Materialized(
+                in.u64(),
+                view(),
+                Optional.of(in.string()).filter(zone -> !zone.isEmpty()).map(ZoneId::of),
+                oneOf(FLAGS));
         case ENUM -> new ObjectDefinition.Labels(in.list(1, ByteReader::string));
         case SCHEMA -> new ObjectDefinition.Namespace();
         default -> throw unknown(kind);

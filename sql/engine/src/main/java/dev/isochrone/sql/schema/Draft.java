@@ -146,11 +146,14 @@ public final class Draft {
     Links links = Links.NO_ROWS;
     if (body instanceof TableDefinition) {
       Table table = schema().table(spec.name()).orElseThrow();
-      links =
-          Links.table(
-              schema().referencesFrom(table).stream()
-                  .map(each -> each.parent().spec().name())
-                  .toList());
+      Stream<Table> parents =
+          Stream.concat(
+              schema().referencesFrom(table).stream().map(Reference::parent),
+              table.materialization().stream()
+                  .flatMap(view -> schema().sourcesOf(view.query()).stream()));
+      links = Links.table(parents.map(parent -> parent.spec().name()).toList());
+    } else if (body instanceof ObjectDefinition.Materialized view) {
+      links = Links.index(storedName(view.owner()).orElseThrow());
     } else if (body instanceof ObjectDefinition.Entries entries) {
       links = Links.index(storedName(entries.owner()).orElseThrow());
     } else if (body instanceof SequenceDefinition sequence) {

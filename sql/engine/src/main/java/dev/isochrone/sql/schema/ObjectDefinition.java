@@ -2,6 +2,7 @@ package dev.isochrone.sql.schema;
 
 import com.google.common.collect.ImmutableSortedMap;
 import dev.isochrone.model.table.TableName;
+import java.time.ZoneId;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -24,7 +25,13 @@ public record ObjectDefinition(
 
   /** The kind of the object, with its properties. */
   public sealed interface Body
-      permits TableDefinition, SequenceDefinition, Entries, Query, Labels, Namespace {}
+      permits TableDefinition,
+          SequenceDefinition,
+          Entries,
+          Query,
+          Materialized,
+          Labels,
+          Namespace {}
 
   /**
    * The hidden table of an index.
@@ -51,6 +58,24 @@ public record ObjectDefinition(
    * @param columns the numbers of the columns that it names, also through a star
    */
   public record Use(int width, List<Integer> columns) {}
+
+  /**
+   * The hidden table of a materialized view.
+   *
+   * @param owner the id of the table that has the view's rows
+   * @param continuousIn the time zone of a continuous view's expressions; empty for other views
+   * @param isPopulated false from {@code WITH NO DATA} until the first refresh
+   */
+  public record Materialized(
+      long owner, Query query, Optional<ZoneId> continuousIn, boolean isPopulated) implements Body {
+    public Materialized with(Query other) {
+      return new Materialized(owner, other, continuousIn, isPopulated);
+    }
+
+    public Materialized populated(boolean other) {
+      return new Materialized(owner, query, continuousIn, other);
+    }
+  }
 
   /** An enum type. */
   public record Labels(List<String> labels) implements Body {}

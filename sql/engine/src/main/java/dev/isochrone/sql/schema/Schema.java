@@ -3,7 +3,10 @@ package dev.isochrone.sql.schema;
 import static java.util.Objects.requireNonNull;
 
 import com.google.common.collect.ArrayListMultimap;
+import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.ListMultimap;
+import com.google.common.collect.Streams;
+import com.google.common.graph.Traverser;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.model.table.TableName;
@@ -19,8 +22,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * All SQL objects at one moment. Immutable; callers cache it while the stored tables are the same.
@@ -45,6 +50,10 @@ public final class Schema {
   private final Map<String, Namespace> namespaces = new TreeMap<>();
   private final Map<TableName, SqlObject> objects = new LinkedHashMap<>();
   private final Map<Long, SqlObject> objectsById = new HashMap<>();
+
+  /** The hidden tables of materialized views, by the ids of their owners. */
+  private final Map<Long, SqlObject> viewStates = new HashMap<>();
+
   private final SortedMap<Integer, Relation> relations = new TreeMap<>();
   private final Map<List<String>, Relation> relationsByName = new HashMap<>();
   private final List<Enumeration> enumerations = new ArrayList<>();
@@ -120,6 +129,9 @@ public final class Schema {
     objects.put(spec.name(), object);
     if (definition.id() != 0 && !object.isCopy()) {
       objectsById.put(definition.id(), object);
+      if (definition.body() instanceof ObjectDefinition.Materialized view) {
+        viewStates.put(view.owner(), object);
+      }
     }
     if (definition.body() instanceof ObjectDefinition.Labels labels) {
       Type type = Types.enumeration(oid, oid + 1, object.name(), labels.labels());
@@ -132,19 +144,36 @@ public final class Schema {
     if (body instanceof TableDefinition) {
       Table table =
           new Table(
-              object, id -> object(id).filter(entries -> !object.isCopy()).map(SqlObject::spec));
+              object,
+              id -> object(id).filter(entries -> !object.isCopy()).map(SqlObject::spec),
+              materialization(object));
       add(table);
       table.allIndexes().forEach(this::add);
     } else if (body instanceof SequenceDefinition sequence) {
       add(new Sequence(object, sequence));
     } else if (body instanceof ObjectDefinition.Query query) {
-      Map<Integer, Integer> widths = new TreeMap<>();
-      query
-          .uses()
-          .forEach(
-              (name, use) -> object(name).ifPresent(used -> widths.put(used.oid(), use.width())));
-      add(new View(object, query, Collections.unmodifiableMap(widths)));
+      add(view(object, query));
     }
+  }
+
+  private Optional<Materialization> materialization(SqlObject table) {
+    return Optional.ofNullable(viewStates.get(table.definition().id()))
+        .filter(any -> !table.isCopy())
+        .map(
+            state ->
+                new Materialization(
+                    view(
+                        table, ((ObjectDefinition.Materialized) state.definition().body()).query()),
+                    state));
+  }
+
+  private View view(SqlObject object, ObjectDefinition.Query query) {
+    Map<Integer, Integer> widths = new TreeMap<>();
+    query
+        .uses()
+        .forEach(
+            (name, use) -> object(name).ifPresent(used -> widths.put(used.oid(), use.width())));
+    return new View(object, query, Collections.unmodifiableMap(widths));
   }
 
   private void add(Relation relation) {
@@ -252,6 +281,42 @@ public final class Schema {
         .filter(type -> type.oid() == oid || type.oid() + 1 == oid)
         .map(type -> type.oid() == oid ? type : type.array())
         .findFirst();
+  }
+
+  /** The continuous views that have been populated. */
+  public List<Table> continuousViews() {
+    return viewStates.keySet().stream()
+        .flatMap(id -> table(id).stream())
+        .filter(
+            table ->
+                table
+                    .materialization()
+                    .filter(view -> view.isContinuous() && view.definition().isPopulated())
+                    .isPresent())
+        .toList();
+  }
+
+  /** The views, and the queries of the materialized ones. */
+  public Stream<View> queries() {
+    return Stream.concat(
+        relations(View.class).stream(),
+        tables().stream()
+            .flatMap(table -> table.materialization().stream())
+            .map(Materialization::query));
+  }
+
+  /** The tables that a query reads, also through views. */
+  public Set<Table> sourcesOf(View query) {
+    return Streams.stream(Traverser.<Relation>forGraph(this::namedBy).breadthFirst(query))
+        .filter(Table.class::isInstance)
+        .map(Table.class::cast)
+        .collect(ImmutableSet.toImmutableSet());
+  }
+
+  private List<Relation> namedBy(Relation relation) {
+    return relation instanceof View view
+        ? view.widths().keySet().stream().flatMap(oid -> relation(oid).stream()).toList()
+        : List.of();
   }
 
   /** The foreign keys of a table, without those whose parent is gone. */

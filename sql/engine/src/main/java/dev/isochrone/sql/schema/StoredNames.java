@@ -14,6 +14,7 @@ public final class StoredNames {
   /** The hidden tables of indexes begin like this, followed by the name of their table. */
   public static final String INDEX_PREFIX = "sql_index_";
 
+  public static final String VIEW_PREFIX = "sql_view_";
   public static final String TYPE_PREFIX = "sql_type_";
   public static final String SCHEMA_TABLE = "sql_schema";
 

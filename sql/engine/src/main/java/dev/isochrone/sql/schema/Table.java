@@ -1,5 +1,6 @@
 package dev.isochrone.sql.schema;
 
+import com.google.common.collect.Streams;
 import dev.isochrone.model.table.KeyColumn;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.sql.type.Type;
@@ -22,11 +23,16 @@ public final class Table implements Relation {
   private final List<Index> indexes;
   private final Index primary;
   private final RowCodec codec;
+  private final Optional<Materialization> materialization;
   private final Map<Class<?>, Object> derived = new ConcurrentHashMap<>();
 
   /** {@code entries} finds the hidden table of an index by its id. */
-  Table(SqlObject object, LongFunction<Optional<TableSpec>> entries) {
+  Table(
+      SqlObject object,
+      LongFunction<Optional<TableSpec>> entries,
+      Optional<Materialization> materialization) {
     this.object = object;
+    this.materialization = materialization;
     this.definition = (TableDefinition) object.definition().body();
     this.codec = new RowCodec(object.spec(), definition.columns());
     this.allIndexes =
@@ -81,13 +87,20 @@ public final class Table implements Relation {
     return object.spec();
   }
 
-  /** The stored table, and the hidden tables of its indexes. */
+  /** Present if it is a materialized view. */
+  public Optional<Materialization> materialization() {
+    return materialization;
+  }
+
+  /** The stored table, and its hidden tables. */
   public List<TableSpec> specs() {
-    Stream<TableSpec> hidden =
-        allIndexes.stream()
-            .filter(index -> !index.isKey() && !index.isLost())
-            .map(index -> index.entries().spec());
-    return Stream.concat(Stream.of(spec()), hidden).toList();
+    return Streams.concat(
+            Stream.of(spec()),
+            allIndexes.stream()
+                .filter(index -> !index.isKey() && !index.isLost())
+                .map(index -> index.entries().spec()),
+            materialization.stream().map(view -> view.state().spec()))
+        .toList();
   }
 
   /** Whether the stored table is this one, with the same columns, indexes and constraints. */

@@ -2,6 +2,7 @@ package dev.isochrone.sql.session;
 
 import dev.isochrone.hlc.PhysicalClock;
 import dev.isochrone.hlc.Ticker;
+import dev.isochrone.sql.activity.NodeActivity;
 import dev.isochrone.sql.catalog.Catalog;
 import dev.isochrone.sql.function.Routines;
 import dev.isochrone.sql.plan.Context;
@@ -13,6 +14,7 @@ import dev.isochrone.sql.spill.SpillSpace;
 import dev.isochrone.sql.store.Store;
 import dev.isochrone.sql.store.StoreTransaction;
 import dev.isochrone.sql.store.StoredTables;
+import dev.isochrone.sql.view.ViewFunctions;
 import dev.isochrone.sql.write.Sequences;
 import java.time.Instant;
 import java.util.Map;
@@ -27,7 +29,9 @@ public final class Engine {
   private final LongSupplier random;
   private final SpillSpace spillSpace;
   private final Samples samples;
-  private final Library library = Catalog.library(Routines.BUILT_IN.with(new Sequences()::define));
+  private final Library library =
+      Catalog.library(Routines.BUILT_IN.with(new Sequences()::define).with(ViewFunctions::define));
+  private final NodeActivity activity = new NodeActivity();
 
   /** An eighth of the heap, but enough for one statement. */
   private final Semaphore memoryBlocks =
@@ -66,7 +70,7 @@ public final class Engine {
   /** A context with the default settings, for a transaction that no session runs. */
   public Context context(Store store, StoreTransaction transaction) {
     return new SessionContext(
-        store, this, new Settings("", Map.of()), () -> transaction, (notice, isWarning) -> {});
+        store, this, new Settings("", Map.of()), 0, () -> transaction, (notice, isWarning) -> {});
   }
 
   Memory newMemory(long workBytes) {
@@ -78,6 +82,10 @@ public final class Engine {
     samples.forgetExpired();
   }
 
+  NodeActivity activity() {
+    return activity;
+  }
+
   Samples samples() {
     return samples;
   }
@@ -87,7 +95,7 @@ public final class Engine {
   }
 
   @SuppressWarnings("ReferenceEquality") // A store returns the same object until a table changes.
-  Schema schemaOf(StoredTables tables) {
+  public Schema schemaOf(StoredTables tables) {
     Schema known = schema;
     if (known != null && known.stored() == tables) {
       return known;

@@ -6,6 +6,7 @@ import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.plan.Command;
 import dev.isochrone.sql.plan.ResultColumn;
 import dev.isochrone.sql.schema.Schema;
+import dev.isochrone.sql.syntax.Parsed;
 import dev.isochrone.sql.syntax.Statement;
 import dev.isochrone.sql.type.Type;
 import java.util.List;
@@ -29,13 +30,13 @@ public final class Prepared {
   record Basis(Schema schema, List<String> searchPath, Optional<String> rewrite) {}
 
   private final String text;
-  private final Optional<Statement> statement;
+  private final Optional<Parsed> parsed;
   private Plan plan;
   private Basis basis;
 
-  Prepared(String text, Optional<Statement> statement, Plan plan, Basis basis) {
+  Prepared(String text, Optional<Parsed> parsed, Plan plan, Basis basis) {
     this.text = text;
-    this.statement = statement;
+    this.parsed = parsed;
     this.plan = plan;
     this.basis = basis;
   }
@@ -55,7 +56,12 @@ public final class Prepared {
 
   /** Empty if the text has no statement. */
   Optional<Statement> statement() {
-    return statement;
+    return parsed.map(Parsed::statement);
+  }
+
+  /** Its text must have a statement. */
+  Parsed parsed() {
+    return parsed.orElseThrow();
   }
 
   Command command() {

@@ -9,6 +9,7 @@ import dev.isochrone.sql.plan.Command;
 import dev.isochrone.sql.plan.ResultColumn;
 import dev.isochrone.sql.syntax.Control;
 import dev.isochrone.sql.syntax.Definition;
+import dev.isochrone.sql.syntax.Parsed;
 import dev.isochrone.sql.syntax.Parser;
 import dev.isochrone.sql.syntax.Statement;
 import dev.isochrone.sql.type.Type;
@@ -46,9 +47,10 @@ final class PreparedStatements {
    *
    * @param parameterTypes {@code unknown} for those to infer
    */
-  Prepared plan(String text, Optional<Statement> statement, List<Type> parameterTypes) {
+  Prepared plan(String text, Optional<Parsed> parsed, List<Type> parameterTypes) {
     Prepared.Basis basis = basis();
-    return new Prepared(text, statement, plan(statement.orElse(null), parameterTypes), basis);
+    return new Prepared(
+        text, parsed, plan(parsed.map(Parsed::statement).orElse(null), parameterTypes), basis);
   }
 
   /** Plans a statement again if its basis has changed, or its samples have expired. */

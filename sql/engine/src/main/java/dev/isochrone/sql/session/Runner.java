@@ -12,6 +12,7 @@ import dev.isochrone.sql.plan.Result;
 import dev.isochrone.sql.syntax.Control;
 import dev.isochrone.sql.syntax.Definition;
 import dev.isochrone.sql.syntax.Names;
+import dev.isochrone.sql.syntax.Parsed;
 import dev.isochrone.sql.syntax.Statement;
 import dev.isochrone.sql.syntax.Write;
 import dev.isochrone.sql.type.Type;
@@ -36,7 +37,8 @@ record Runner(
 
   Output start(Prepared prepared, @Nullable Object[] parameters) {
     statements.refresh(prepared);
-    Statement statement = prepared.statement().orElseThrow();
+    Statement statement = prepared.parsed().statement();
+    prepared.parsed().asOf().ifPresent(transactions::readAloneAsOf);
     if (statement instanceof Definition definition) {
       return Output.of(define(definition));
     } else if (statement instanceof Control.Declare declare) {
@@ -175,7 +177,11 @@ record Runner(
               .map(name -> resolver.type(name).withoutModifier())
               .toList();
       statements.add(
-          prepare.name(), statements.plan(prepare.text(), Optional.of(prepare.statement()), types));
+          prepare.name(),
+          statements.plan(
+              prepare.text(),
+              Optional.of(new Parsed(prepare.statement(), "", Optional.empty())),
+              types));
       return "PREPARE";
     } else if (control instanceof Control.Deallocate deallocate) {
       deallocate.name().ifPresent(statements::get);

@@ -1,5 +1,10 @@
 package dev.isochrone.sql.session;
 
+import static java.util.Objects.requireNonNullElse;
+
+import com.google.common.primitives.Longs;
+import dev.isochrone.sql.activity.NodeActivity;
+import dev.isochrone.sql.activity.SessionActivity;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.plan.Memory;
@@ -7,14 +12,17 @@ import dev.isochrone.sql.store.Store;
 import dev.isochrone.sql.store.StoreTransaction;
 import dev.isochrone.sql.syntax.Control;
 import dev.isochrone.sql.syntax.Definition;
+import dev.isochrone.sql.syntax.Parsed;
 import dev.isochrone.sql.syntax.Parser;
 import dev.isochrone.sql.syntax.Statement;
 import dev.isochrone.sql.type.Environment;
 import dev.isochrone.sql.type.Type;
 import dev.isochrone.sql.type.Types;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -43,14 +51,20 @@ public final class Session implements AutoCloseable {
   /**
    * Opens a session.
    *
+   * @param pid the number by which the client knows its connection
    * @param parameters the settings with which the client connects
    */
   public Session(
-      Store store, Engine engine, String user, Map<String, String> parameters, Client client) {
+      Store store,
+      Engine engine,
+      int pid,
+      String user,
+      Map<String, String> parameters,
+      Client client) {
     this.client = client;
     this.settings = new Settings(user, parameters);
     this.context =
-        new SessionContext(store, engine, settings, this::storeTransaction, client::notice);
+        new SessionContext(store, engine, settings, pid, this::storeTransaction, client::notice);
     this.portals = new Portals(Memory.BYTES_MAX);
     this.transactions = new Transactions(context, settings, portals);
     this.statements = new PreparedStatements(context, portals);
@@ -83,13 +97,13 @@ public final class Session implements AutoCloseable {
     if (name.isEmpty()) {
       statements.remove(name);
     }
-    List<Statement> parsed = Parser.parse(text);
+    List<Parsed> parsed = Parser.split(text);
     if (parsed.size() > 1) {
       throw SqlState.SYNTAX_ERROR.error(
           "cannot insert multiple commands into a prepared statement");
     }
-    Optional<Statement> statement = parsed.stream().findFirst();
-    enter(statement);
+    Optional<Parsed> statement = parsed.stream().findFirst();
+    enter(statement.map(Parsed::statement));
     statements.add(
         name, statements.plan(text, statement, parameterOids.stream().map(this::type).toList()));
   }
@@ -136,10 +150,11 @@ public final class Session implements AutoCloseable {
   }
 
   /** Plans a statement of a simple query, which has no parameters. */
-  public Portal open(Statement statement, String text) {
+  public Portal open(Parsed parsed, String text) {
+    Statement statement = parsed.statement();
     portals.close("");
     enter(Optional.of(statement));
-    Prepared prepared = statements.plan(text, Optional.of(statement), List.of());
+    Prepared prepared = statements.plan(text, Optional.of(parsed), List.of());
     if (!prepared.parameterTypes().isEmpty()) {
       throw SqlState.UNDEFINED_PARAMETER.error(
           "there is no parameter $%s", prepared.parameterTypes().size());
@@ -169,10 +184,40 @@ public final class Session implements AutoCloseable {
    * @return the command tag; empty if the portal stops at {@code rowsMax}
    */
   public Optional<String> execute(Portal portal, long rowsMax, boolean isLast) {
-    Optional<Statement> statement = portal.prepared().statement();
-    enter(statement);
+    Parsed parsed = portal.prepared().parsed();
+    enter(Optional.of(parsed.statement()));
     transactions.onStatement(isLast);
-    isRepeatable &= !portal.isStarted() && isUndoneByRollback(statement.orElseThrow());
+    isRepeatable &= !portal.isStarted() && isUndoneByRollback(parsed.statement());
+    report("active", Optional.of(context.statementStart()), parsed.shape());
+    long calls = portal.isStarted() ? 0 : 1;
+    long startNanos = context.engine().ticker().nanos();
+    long roundTrips = transactions.roundTrips();
+    OptionalLong rows = OptionalLong.empty();
+    try {
+      Optional<String> tag = run(portal, rowsMax, isLast);
+      rows = OptionalLong.of(tag.map(Session::rowsOf).orElse(rowsMax));
+      return tag;
+    } finally {
+      long nanos = context.engine().ticker().nanos() - startNanos;
+      context
+          .activity()
+          .count(
+              parsed.shape(),
+              new NodeActivity.Totals(
+                  calls,
+                  rows.isEmpty() ? 1 : 0,
+                  rows.orElse(0),
+                  nanos,
+                  nanos,
+                  transactions.roundTrips() - roundTrips));
+    }
+  }
+
+  private static long rowsOf(String tag) {
+    return requireNonNullElse(Longs.tryParse(tag.substring(tag.lastIndexOf(' ') + 1)), 0L);
+  }
+
+  private Optional<String> run(Portal portal, long rowsMax, boolean isLast) {
     if (!portal.isStarted()) {
       portal.start(
           context.renewMemory(), () -> runner.start(portal.prepared(), portal.parameters()));
@@ -251,13 +296,35 @@ public final class Session implements AutoCloseable {
     return true;
   }
 
-  /** The letter of {@code ReadyForQuery}. */
-  public char status() {
+  /** Ends a request, and returns the letter of {@code ReadyForQuery}. */
+  public char endRequest() {
+    SessionActivity.Now last = context.activity().now();
+    String state =
+        switch (transactions.state()) {
+          case IDLE, IMPLICIT -> "idle";
+          case BLOCK -> "idle in transaction";
+          case FAILED -> "idle in transaction (aborted)";
+        };
+    report(state, last.statementStart(), last.shape());
     return switch (transactions.state()) {
       case IDLE, IMPLICIT -> 'I';
       case BLOCK -> 'T';
       case FAILED -> 'E';
     };
+  }
+
+  private void report(String state, Optional<Instant> statementStart, String shape) {
+    context
+        .activity()
+        .report(
+            new SessionActivity.Now(
+                settings.get("application_name"),
+                state,
+                transactions.state() == Transactions.State.IDLE
+                    ? Optional.empty()
+                    : Optional.of(context.transactionStart()),
+                statementStart,
+                shape));
   }
 
   /** Passes on the settings that the client must know, if they have changed since the last call. */
@@ -272,6 +339,7 @@ public final class Session implements AutoCloseable {
 
   @Override
   public void close() {
+    context.activity().close();
     portals.closeSince(0);
     transactions.rollBack();
   }

@@ -1,5 +1,6 @@
 package dev.isochrone.sql.session;
 
+import dev.isochrone.sql.activity.SessionActivity;
 import dev.isochrone.sql.catalog.Catalog;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
@@ -30,6 +31,7 @@ final class SessionContext implements Context {
   private final Store store;
   private final Engine engine;
   private final Settings settings;
+  private final SessionActivity activity;
   private final Supplier<StoreTransaction> transaction;
   private final BiConsumer<SqlException, Boolean> notices;
   private final Map<Integer, Long> currentValues = new HashMap<>();
@@ -49,6 +51,7 @@ final class SessionContext implements Context {
       Store store,
       Engine engine,
       Settings settings,
+      int pid,
       Supplier<StoreTransaction> transaction,
       BiConsumer<SqlException, Boolean> notices) {
     this.store = store;
@@ -59,6 +62,7 @@ final class SessionContext implements Context {
     this.memory = engine.newMemory(settings.workBytes());
     this.statementStart = engine.now();
     this.transactionStart = statementStart;
+    this.activity = new SessionActivity(engine.activity(), pid, settings.user(), statementStart);
   }
 
   Library library() {
@@ -129,6 +133,11 @@ final class SessionContext implements Context {
   @Override
   public List<String> searchPath() {
     return settings.searchPath();
+  }
+
+  @Override
+  public SessionActivity activity() {
+    return activity;
   }
 
   @Override

@@ -1,5 +1,6 @@
 package dev.isochrone.sql.session;
 
+import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.request.Consistency;
 import dev.isochrone.model.request.ReadLevel;
 import dev.isochrone.model.request.WriteConcern;
@@ -19,6 +20,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,6 +38,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Transactions {
   private static final int SAVEPOINTS_MAX = 100_000;
+  private static final Pattern MOMENT = Pattern.compile("(\\d{13})\\.(\\d{1,7})");
   private static final Set<String> STORE_SETTINGS =
       Set.of(Setting.CONSISTENCY, Setting.MAX_STALENESS, Setting.WRITE_CONCERN);
 
@@ -62,7 +66,10 @@ final class Transactions {
 
   private State state = State.IDLE;
   private @Nullable StoreTransaction store;
-  private Optional<Instant> asOf = Optional.empty();
+  private Optional<ReadLevel> asOf = Optional.empty();
+
+  /** Those of the transactions that have ended. */
+  private long roundTrips;
 
   /** Grows with each transaction and savepoint, and so tells what a rollback undoes. */
   private long mark;
@@ -88,6 +95,11 @@ final class Transactions {
 
   long mark() {
     return mark;
+  }
+
+  /** The round trips between regions of all transactions so far. */
+  long roundTrips() {
+    return roundTrips + (store == null ? 0 : store.roundTrips());
   }
 
   /** Begins an implicit transaction, unless one is open. */
@@ -159,7 +171,7 @@ final class Transactions {
   private StoreTransaction.Options options() {
     return new StoreTransaction.Options(
         isReadCommitted(),
-        asOf.map(ReadLevel::asOf).orElseGet(this::level),
+        asOf.orElseGet(this::level),
         WriteConcern.parse(settings.get(Setting.WRITE_CONCERN)),
         isAlone,
         isAlone && isOneRead);
@@ -216,8 +228,23 @@ final class Transactions {
     }
   }
 
-  /** Reads a timestamp, or a negative interval from now. */
-  private Instant moment(String text) {
+  /** Lets the running query read the past. Other statements of its transaction would do so, too. */
+  void readAloneAsOf(String time) {
+    if (!isAlone) {
+      throw SqlState.ACTIVE_SQL_TRANSACTION
+          .error("a query with AS OF SYSTEM TIME must be its transaction's only statement")
+          .withHint("Use BEGIN AS OF SYSTEM TIME.");
+    }
+    asOf = Optional.of(moment(time));
+  }
+
+  /** Reads a timestamp, a negative interval from now, or a moment of the hybrid clock. */
+  private ReadLevel moment(String text) {
+    Matcher exact = MOMENT.matcher(text);
+    if (exact.matches() && Long.parseLong(exact.group(2)) <= HlcTimestamp.endOf(0).logical()) {
+      return ReadLevel.asOf(
+          HlcTimestamp.of(Long.parseLong(exact.group(1)), Long.parseLong(exact.group(2))));
+    }
     Instant now = context.transactionStart();
     Instant moment;
     if (text.startsWith("-")) {
@@ -229,7 +256,7 @@ final class Transactions {
     if (!moment.isAfter(Instant.EPOCH) || moment.isAfter(now)) {
       throw SqlState.INVALID_PARAMETER_VALUE.error("AS OF SYSTEM TIME needs a time in the past");
     }
-    return moment;
+    return ReadLevel.asOf(moment);
   }
 
   /** Runs {@code COMMIT} or {@code ROLLBACK}, and returns the tag. */
@@ -285,6 +312,7 @@ final class Transactions {
     savepoints.clear();
     definitions.clear();
     state = State.IDLE;
+    roundTrips = roundTrips();
     store = null;
     asOf = Optional.empty();
     hasStatements = false;

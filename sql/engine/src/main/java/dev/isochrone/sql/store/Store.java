@@ -1,6 +1,8 @@
 package dev.isochrone.sql.store;
 
 import dev.isochrone.model.Region;
+import dev.isochrone.model.feed.FeedPage;
+import dev.isochrone.model.feed.FeedStart;
 import dev.isochrone.model.key.Key;
 import dev.isochrone.model.table.TableSpec;
 import java.util.List;
@@ -68,6 +70,12 @@ public interface Store {
 
   /** Whether the caller may read all rows of a table. */
   boolean canRead(TableSpec table);
+
+  /** The next changes of a table, in the order of their times. Empty if some are gone. */
+  Optional<FeedPage> changes(TableSpec table, FeedStart start);
+
+  /** Changes with each failover, which may take back rows that were read before it. */
+  int lastFailover();
 
   /** Whether the caller may see what other callers do. */
   boolean canMonitor();

@@ -40,8 +40,19 @@ public final class RowWriter {
   private final Context context;
   private final Schema schema;
   private final ForeignKeys foreignKeys;
+  private final boolean isRefresh;
 
   public RowWriter(Library library, Context context) {
+    this(library, context, /* isRefresh= */ false);
+  }
+
+  /** A writer that may change materialized views. */
+  public static RowWriter forRefresh(Library library, Context context) {
+    return new RowWriter(library, context, /* isRefresh= */ true);
+  }
+
+  private RowWriter(Library library, Context context, boolean isRefresh) {
+    this.isRefresh = isRefresh;
     this.library = library;
     this.context = context;
     this.schema = context.schema();
@@ -53,6 +64,13 @@ public final class RowWriter {
   public List<@Nullable Object[]> insert(Table planned, List<@Nullable Object[]> rows) {
     Table table = writable(planned);
     List<@Nullable Object[]> keyed = rows.stream().map(row -> prepare(table, row)).toList();
+    insertWithKeys(table, keyed);
+    return keyed;
+  }
+
+  /** Inserts rows that have their keys, and need no {@link RowChecks}. */
+  public void insertWithKeys(Table planned, List<@Nullable Object[]> keyed) {
+    Table table = writable(planned);
     for (List<@Nullable Object[]> batch : Lists.partition(keyed, BATCH_ROWS_MAX)) {
       context.checkCancelled();
       List<Change> changes = batch.stream().map(row -> new Change(null, row)).toList();
@@ -67,7 +85,6 @@ public final class RowWriter {
         apply(table, changes);
       }
     }
-    return keyed;
   }
 
   /** Returns the new rows with their keys. */
@@ -193,7 +210,17 @@ public final class RowWriter {
           "table \"%s\" has changed meanwhile", planned.name());
     }
     checkWritable(schema, table);
+    if (!isRefresh) {
+      checkNoView(table);
+    }
     return table;
+  }
+
+  public static void checkNoView(Table table) {
+    if (table.materialization().isPresent()) {
+      throw SqlState.WRONG_OBJECT_TYPE.error(
+          "cannot change materialized view \"%s\"", table.name());
+    }
   }
 
   public static void checkWritable(Schema schema, Table table) {

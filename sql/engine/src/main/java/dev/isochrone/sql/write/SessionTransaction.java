@@ -119,6 +119,11 @@ public final class SessionTransaction implements StoreTransaction {
     return held.contains(table.id()) || validated.contains(table.id());
   }
 
+  /** Whether it has written or locked rows of a table. */
+  public boolean hasHeld(TableSpec table) {
+    return held.contains(table.id());
+  }
+
   /** Removes all rows of these tables. No other table may refer to them. */
   public void truncate(Schema schema, Set<Table> tables) {
     if (load != null) {
@@ -171,6 +176,13 @@ public final class SessionTransaction implements StoreTransaction {
     }
     isFilled |= load != null;
     return Optional.ofNullable(load);
+  }
+
+  /** Adds rows to a hidden table of a table that was truncated. */
+  public void fillHidden(Schema schema, Table table, TableSpec hidden, List<Row> added) {
+    loadFor(schema, table, added.size())
+        .ifPresentOrElse(
+            open -> open.copy(hidden.id(), added), () -> added.forEach(row -> put(hidden, row)));
   }
 
   /** Moves the rows so far into a load; null if its commit would not be that of the transaction. */

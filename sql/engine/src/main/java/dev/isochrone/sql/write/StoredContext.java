@@ -1,6 +1,7 @@
 package dev.isochrone.sql.write;
 
 import com.google.common.base.CharMatcher;
+import dev.isochrone.sql.activity.SessionActivity;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.plan.Context;
@@ -25,7 +26,7 @@ import java.util.Optional;
  * A session with another schema and search path, for binding texts that definitions store. It
  * prints the names of relations and types so that they mean the same to every session.
  */
-public final class StoredContext implements Context {
+public class StoredContext implements Context {
   private final Context session;
   private final Schema schema;
   private final List<String> searchPath;
@@ -96,6 +97,11 @@ public final class StoredContext implements Context {
   @Override
   public StoreTransaction transaction() {
     return session.transaction();
+  }
+
+  @Override
+  public SessionActivity activity() {
+    return session.activity();
   }
 
   @Override

@@ -127,6 +127,23 @@ CREATE TABLE pg_catalog.pg_indexes (
   schemaname name, tablename name, indexname name, tablespace name, indexdef text
 ) WITH (oid = 12043, view);
 
+CREATE TABLE pg_catalog.pg_matviews (
+  schemaname name, matviewname name, matviewowner name DEFAULT 'isochrone',
+  tablespace name, hasindexes bool, ispopulated bool, definition text
+) WITH (oid = 12038, view);
+
+-- These two have some of PostgreSQL's columns. Errors, round trips and user names are ours.
+CREATE TABLE pg_catalog.pg_stat_activity (
+  datname name DEFAULT 'isochrone', pid int4, usename name, application_name text,
+  backend_start timestamptz, xact_start timestamptz, query_start timestamptz, state text,
+  query_id int8, query text, backend_type text DEFAULT 'client backend'
+) WITH (oid = 12222, view);
+
+CREATE TABLE pg_catalog.pg_stat_statements (
+  usename name, queryid int8, query text, calls int8, errors int8, rows int8,
+  total_exec_time float8, mean_exec_time float8, max_exec_time float8, round_trips int8
+) WITH (oid = 12999, view);
+
 CREATE TABLE pg_catalog.pg_am (
   oid oid NOT NULL, amname name NOT NULL, amhandler regproc NOT NULL, amtype "char" NOT NULL
 ) WITH (oid = 2601);
@@ -272,11 +289,6 @@ CREATE TABLE pg_catalog.pg_language (
   oid oid, lanname name, lanowner oid, lanispl bool, lanpltrusted bool, lanplcallfoid oid,
   laninline oid, lanvalidator oid, lanacl aclitem[]
 ) WITH (oid = 2612);
-
-CREATE TABLE pg_catalog.pg_matviews (
-  schemaname name, matviewname name, matviewowner name, tablespace name, hasindexes bool,
-  ispopulated bool, definition text
-) WITH (oid = 12038, view);
 
 CREATE TABLE pg_catalog.pg_partitioned_table (
   partrelid oid, partstrat "char", partnatts int2, partdefid oid, partattrs int2vector,

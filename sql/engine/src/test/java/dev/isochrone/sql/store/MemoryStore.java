@@ -4,15 +4,23 @@ import static java.util.Objects.requireNonNull;
 
 import com.google.common.base.Preconditions;
 import com.google.common.collect.Lists;
+import com.google.common.primitives.Longs;
 import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.NodeId;
+import dev.isochrone.model.Origin;
 import dev.isochrone.model.Region;
+import dev.isochrone.model.Stamp;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.model.bytes.Murmur3;
 import dev.isochrone.model.document.DocumentCodec;
+import dev.isochrone.model.feed.FeedPage;
+import dev.isochrone.model.feed.FeedStart;
+import dev.isochrone.model.feed.RowChange;
 import dev.isochrone.model.key.Key;
 import dev.isochrone.model.key.KeyPart;
 import dev.isochrone.model.key.KeyTuple;
+import dev.isochrone.model.request.AnswerHeader;
 import dev.isochrone.model.table.DeclaredColumns;
 import dev.isochrone.model.table.HomeRule;
 import dev.isochrone.model.table.KeyColumn;
@@ -67,6 +75,7 @@ public final class MemoryStore implements Store {
   private volatile StoredTables tables = new StoredTables(1, List.of());
   private int lastId;
   private int waiting;
+  private int failovers;
   private volatile double sampledShare = 1;
   private volatile Runnable interleaved = () -> {};
 
@@ -176,6 +185,69 @@ public final class MemoryStore implements Store {
   @Override
   public boolean canMonitor() {
     return false;
+  }
+
+  /** A page has the changes of one commit, or of several. */
+  @Override
+  public synchronized Optional<FeedPage> changes(TableSpec table, FeedStart start) {
+    long since =
+        start instanceof FeedStart.Moment at
+            ? at.moment().packed()
+            : Longs.fromByteArray(((FeedStart.Token) start).token().shared());
+    long upTo = Math.min(time, since + 1 + since % 3);
+    List<RowChange> changes = new ArrayList<>();
+    for (Version newest : rows(table.id()).values()) {
+      for (Version each = newest; each != null && each.time() > since; each = each.older()) {
+        Optional<Row> before = each.at(each.time() - 1);
+        HlcTimestamp at = new HlcTimestamp(each.time());
+        Optional<Row> after = each.row();
+        after
+            .or(() -> before)
+            .filter(any -> at.packed() <= upTo)
+            .ifPresent(
+                row ->
+                    changes.add(
+                        new RowChange(
+                            row.key(),
+                            before.map(Row::document),
+                            after.map(Row::document),
+                            new dev.isochrone.model.Version(1, new Stamp(at, new Origin(1))),
+                            at,
+                            region())));
+      }
+    }
+    changes.sort(Comparator.comparing(RowChange::time));
+    return Optional.of(
+            new FeedPage(
+                changes,
+                Bytes.wrap(Longs.toByteArray(upTo)),
+                new HlcTimestamp(upTo),
+                /* isResolved= */ true,
+                new AnswerHeader.Served(region(), new NodeId("node"))))
+        .map(
+            page ->
+                changes.isEmpty() && upTo < time
+                    ? changes(table, FeedStart.after(new HlcTimestamp(upTo))).orElseThrow()
+                    : page);
+  }
+
+  @Override
+  public int lastFailover() {
+    return failovers;
+  }
+
+  public void failOver() {
+    failovers++;
+  }
+
+  /** The time of a table's newest version. */
+  public synchronized long lastCommitOf(String table) {
+    return specs.values().stream()
+        .filter(spec -> spec.name().table().equals(table))
+        .flatMap(spec -> rows(spec.id()).values().stream())
+        .mapToLong(Version::time)
+        .max()
+        .orElse(0);
   }
 
   /** Makes the planner take all tables for so many times larger. */

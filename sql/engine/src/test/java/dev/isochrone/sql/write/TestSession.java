@@ -11,8 +11,8 @@ import dev.isochrone.sql.session.Formats;
 import dev.isochrone.sql.session.Session;
 import dev.isochrone.sql.spill.SpillSpace;
 import dev.isochrone.sql.store.Store;
+import dev.isochrone.sql.syntax.Parsed;
 import dev.isochrone.sql.syntax.Parser;
-import dev.isochrone.sql.syntax.Statement;
 import dev.isochrone.sql.type.Environment;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -30,7 +30,7 @@ public final class TestSession implements Client {
   private final List<String> notices = new ArrayList<>();
 
   public TestSession(Store store, Engine engine) {
-    session = new Session(store, engine, "test", Map.of(), this);
+    session = new Session(store, engine, 1, "test", Map.of(), this);
   }
 
   /** What the sessions of one node share. */
@@ -45,7 +45,7 @@ public final class TestSession implements Client {
   /** Runs each statement by itself, and returns the rows of the last one. */
   @CanIgnoreReturnValue
   public List<String> run(String text) {
-    for (Statement statement : Parser.parse(text)) {
+    for (Parsed statement : Parser.split(text)) {
       rows.clear();
       session.beginRequest();
       try {

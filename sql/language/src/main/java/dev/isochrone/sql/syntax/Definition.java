@@ -15,7 +15,13 @@ public sealed interface Definition extends Statement {
     VIEW,
     SEQUENCE,
     TYPE,
-    SCHEMA
+    SCHEMA,
+    MATERIALIZED_VIEW;
+
+    @Override
+    public String toString() {
+      return name().replace('_', ' ');
+    }
   }
 
   /**
@@ -110,6 +116,12 @@ public sealed interface Definition extends Statement {
   record CreateView(
       QualifiedName name, boolean orReplace, List<String> columns, Query query, String text)
       implements Definition {}
+
+  /** {@code text} is the query as it was written. */
+  record CreateMaterializedView(CreateTableAs table, String text) implements Definition {}
+
+  /** {@code REFRESH MATERIALIZED VIEW}. */
+  record Refresh(QualifiedName name) implements Definition {}
 
   record CreateSequence(QualifiedName name, boolean ifNotExists, SequenceOptions options)
       implements Definition {}

@@ -21,7 +21,7 @@ final class DefinitionParser {
           Keywords.words(
               """
               access aggregate cast collation constraint conversion database default domain event
-              extension foreign function group language large materialized operator owned policy
+              extension foreign function group language large operator owned policy
               procedural procedure publication recursive role routine rule server statistics
               subscription system tablespace text transform trigger trusted unlogged user
               """));
@@ -29,7 +29,6 @@ final class DefinitionParser {
   /** The first words whose kind has a longer name. */
   private static final Map<String, String> LONGER_NAMES =
       Map.of(
-          "materialized", "materialized view",
           "recursive", "recursive view",
           "unlogged", "unlogged table",
           "constraint", "constraint trigger",
@@ -44,13 +43,16 @@ final class DefinitionParser {
       case "alter" -> AlterParser.alter(in, kind(in, "ALTER"));
       case "drop" -> drop(in);
       case "truncate" -> truncate(in);
+      case "refresh" -> refresh(in);
       default -> comment(in);
     };
   }
 
   private static Definition.Kind kind(Tokens in, String verb) {
     String word = in.peek().key();
-    if (OTHER_KINDS.contains(word)) {
+    if (in.accept("materialized", "view")) {
+      return Definition.Kind.MATERIALIZED_VIEW;
+    } else if (OTHER_KINDS.contains(word)) {
       SqlException refusal =
           in.notSupported(verb + " " + Ascii.toUpperCase(LONGER_NAMES.getOrDefault(word, word)));
       throw switch (word) {
@@ -79,6 +81,7 @@ final class DefinitionParser {
       case TABLE -> TableParser.create(in);
       case INDEX -> index(in, isUnique);
       case VIEW -> view(in, orReplace);
+      case MATERIALIZED_VIEW -> TableParser.createMaterializedView(in);
       case TYPE -> enumeration(in);
       case SCHEMA -> schema(in);
       case SEQUENCE -> {
@@ -127,6 +130,16 @@ final class DefinitionParser {
     Query query = QueryParser.query(in);
     in.refuse("WITH CHECK OPTION", "with");
     return new Definition.CreateView(name, orReplace, columns, query, in.textFrom(at));
+  }
+
+  /** Readers never wait for a refresh, so {@code CONCURRENTLY} changes nothing. */
+  private static Definition refresh(Tokens in) {
+    in.expect("materialized", "view");
+    in.accept("concurrently");
+    QualifiedName name = in.qualifiedName();
+    in.refuse("REFRESH with NO DATA", "with", "no", "data");
+    in.accept("with", "data");
+    return new Definition.Refresh(name);
   }
 
   private static Definition enumeration(Tokens in) {

@@ -20,6 +20,7 @@ final class FromParser {
   static From item(Tokens in) {
     int outer = in.descend();
     From item = joins(in, aliased(in));
+    in.acceptAsOf();
     in.ascend(outer);
     return item;
   }
@@ -165,12 +166,12 @@ final class FromParser {
   }
 
   private static Optional<From.Alias> alias(Tokens in) {
-    refuseAsOf(in);
+    in.acceptAsOf();
     if (!in.accept("as") && !in.peek().isName()) {
       return Optional.empty();
     }
     From.Alias alias = new From.Alias(in.at(), in.name(), in.optionalList(FromParser::column));
-    refuseAsOf(in);
+    in.acceptAsOf();
     return Optional.of(alias);
   }
 
@@ -180,12 +181,5 @@ final class FromParser {
       throw in.notSupported("column definitions in FROM");
     }
     return name;
-  }
-
-  private static void refuseAsOf(Tokens in) {
-    if (in.is("as", "of", "system")) {
-      throw in.notSupported("AS OF SYSTEM TIME in a query")
-          .withHint("Run the query after BEGIN AS OF SYSTEM TIME.");
-    }
   }
 }

@@ -6,6 +6,7 @@ import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.syntax.Token.Kind;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Function;
 
 /**
@@ -26,15 +27,33 @@ public final class Parser {
 
   /** The statements of a text, without empty ones. */
   public static List<Statement> parse(String text) {
+    return split(text).stream().map(Parsed::statement).toList();
+  }
+
+  /** The same, with all that a session needs to know of each. */
+  public static List<Parsed> split(String text) {
     Tokens in = new Tokens(text);
-    List<Statement> statements = new ArrayList<>(1);
+    List<Parsed> statements = new ArrayList<>(1);
     while (!in.is(Kind.END)) {
       if (!in.accept(";")) {
-        statements.add(statement(in));
+        int first = in.position();
+        Statement statement = statement(in);
         in.require(in.isAtEndOfStatement());
+        statements.add(new Parsed(statement, in.shapeFrom(first), asOf(statement, in)));
       }
     }
     return statements;
+  }
+
+  private static Optional<String> asOf(Statement statement, Tokens in) {
+    Optional<Token> time = in.takeAsOf();
+    Statement inner =
+        statement instanceof Statement.Explain explain ? explain.statement() : statement;
+    if (time.isPresent() && !(inner instanceof Query || inner instanceof Control.CopyOut)) {
+      throw SqlException.notSupported("AS OF SYSTEM TIME in a statement that is no query")
+          .at(time.get().at());
+    }
+    return time.map(Token::text);
   }
 
   public static Expr expression(String text) {
@@ -62,22 +81,15 @@ public final class Parser {
       case "select", "insert", "update", "delete", "with", "values", "table", "merge", "(" ->
           WriteParser.queryOrWrite(in);
       case "explain" -> explain(in);
-      case "create", "alter", "drop", "truncate", "comment" -> DefinitionParser.definition(in);
+      case "create", "alter", "drop", "truncate", "comment", "refresh" ->
+          DefinitionParser.definition(in);
       case "grant", "revoke" ->
           throw in.notSupported("GRANT and REVOKE").withHint(DefinitionParser.ROLES_HINT);
       case "lock" -> throw in.notSupported("LOCK").withHint("Lock rows with SELECT FOR UPDATE.");
       case "listen", "unlisten", "notify" ->
           throw in.notSupported("LISTEN and NOTIFY").withHint("Use a change feed.");
       case "reindex" -> throw in.notSupported("REINDEX").withHint("Drop and create the index.");
-      case "call",
-          "checkpoint",
-          "cluster",
-          "do",
-          "import",
-          "load",
-          "reassign",
-          "refresh",
-          "security" ->
+      case "call", "checkpoint", "cluster", "do", "import", "load", "reassign", "security" ->
           throw in.notSupported(Ascii.toUpperCase(in.peek().text()));
       default -> ControlParser.control(in);
     };

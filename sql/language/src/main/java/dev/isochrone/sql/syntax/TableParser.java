@@ -33,7 +33,7 @@ final class TableParser {
     in.refuse("typed tables", "of");
     refusePartitions(in);
     if (!in.is("(") || in.peek(2).is(",") || in.peek(2).is(")")) {
-      return createAs(in, name, ifNotExists);
+      return createAs(in, name, ifNotExists).table();
     }
     List<Definition.Column> columns = new ArrayList<>();
     List<Constraint> constraints = new ArrayList<>();
@@ -63,14 +63,23 @@ final class TableParser {
     }
   }
 
-  private static Definition createAs(Tokens in, QualifiedName name, boolean ifNotExists) {
+  static Definition createMaterializedView(Tokens in) {
+    boolean ifNotExists = in.accept("if", "not", "exists");
+    return createAs(in, in.qualifiedName(), ifNotExists);
+  }
+
+  private static Definition.CreateMaterializedView createAs(
+      Tokens in, QualifiedName name, boolean ifNotExists) {
     List<String> columns = in.optionalList(Tokens::name);
     List<Option> options = options(in);
     in.expect("as");
     in.refuse("CREATE TABLE AS EXECUTE", "execute");
+    int at = in.at();
     Query query = QueryParser.query(in);
+    String text = in.textFrom(at);
     boolean hasData = in.accept("with", "data") || !in.accept("with", "no", "data");
-    return new Definition.CreateTableAs(name, ifNotExists, columns, options, query, hasData);
+    return new Definition.CreateMaterializedView(
+        new Definition.CreateTableAs(name, ifNotExists, columns, options, query, hasData), text);
   }
 
   /** The options after {@code WITH}, if any. */

@@ -17,6 +17,7 @@ import java.util.function.Function;
  */
 final class Tokens {
   private static final int QUOTED_CHARACTERS_MAX = 200;
+  private static final int SHAPE_CHARACTERS_MAX = 2_000;
   private static final int REPEATS_FREE = 10_000;
 
   private final String text;
@@ -31,6 +32,9 @@ final class Tokens {
 
   /** How many tokens stand in the tree once more than in the text. */
   private int repeats;
+
+  /** The string of the statement's {@code AS OF SYSTEM TIME}. */
+  private Optional<Token> asOf = Optional.empty();
 
   Tokens(String text) {
     this.text = text;
@@ -211,6 +215,52 @@ final class Tokens {
   /** The text from that index to the end of the last token that was read. */
   String textFrom(int at) {
     return text.substring(at, tokens.get(next - 1).end());
+  }
+
+  /** The number of the next token. */
+  int position() {
+    return next;
+  }
+
+  /** The {@link Parsed#shape} of the tokens from a position on. A long one loses its end. */
+  String shapeFrom(int first) {
+    List<Token> own = tokens.subList(first, next);
+    long parameters =
+        own.stream()
+            .filter(token -> token.kind() == Kind.PARAMETER)
+            .map(Token::text)
+            .distinct()
+            .count();
+    StringBuilder shape = new StringBuilder();
+    for (int i = 0; i < own.size() && shape.length() < SHAPE_CHARACTERS_MAX; i++) {
+      Token token = own.get(i);
+      shape.append(i > 0 && own.get(i - 1).end() < token.at() ? " " : "");
+      switch (token.kind()) {
+        case STRING, INTEGER, DECIMAL -> shape.append('$').append(++parameters);
+        default ->
+            shape.append(
+                text, token.at(), Math.min(token.end(), token.at() + SHAPE_CHARACTERS_MAX));
+      }
+    }
+    return shape.toString();
+  }
+
+  /** Reads {@code AS OF SYSTEM TIME}, if it comes next. It covers its whole statement. */
+  void acceptAsOf() {
+    if (accept("as", "of", "system", "time")) {
+      Token time = peek();
+      if (!string().equals(asOf.orElse(time).text())) {
+        throw SqlException.notSupported("different times in one statement").at(time.at());
+      }
+      asOf = Optional.of(time);
+    }
+  }
+
+  /** Call it at the end of each statement. */
+  Optional<Token> takeAsOf() {
+    Optional<Token> taken = asOf;
+    asOf = Optional.empty();
+    return taken;
   }
 
   /** Begins a node of the tree. Pass the result to {@link #ascend} at its end. */

@@ -142,7 +142,8 @@ final class Connection {
     MessageReader in = new MessageReader(startup.socket().getInputStream(), server.messageBytes());
     Answers answers = new Answers(in, startup.out());
     try (Session opened =
-        new Session(login.store(), server.engine(), login.user(), parameters, answers)) {
+        new Session(
+            login.store(), server.engine(), (int) (key >> 32), login.user(), parameters, answers)) {
       session.complete(opened);
       startup.out().begin('R').int32(0).end();
       startup.out().begin('K').int32((int) (key >> 32)).int32((int) key).end();

@@ -9,8 +9,8 @@ import dev.isochrone.sql.session.Formats;
 import dev.isochrone.sql.session.Portal;
 import dev.isochrone.sql.session.Prepared;
 import dev.isochrone.sql.session.Session;
+import dev.isochrone.sql.syntax.Parsed;
 import dev.isochrone.sql.syntax.Parser;
-import dev.isochrone.sql.syntax.Statement;
 import dev.isochrone.sql.type.Type;
 import java.io.EOFException;
 import java.io.UncheckedIOException;
@@ -114,7 +114,7 @@ final class Requests {
   private void endRequest() {
     counts.done().add(completed);
     session.reportSettings((name, value) -> out.begin('S').string(name).string(value).end());
-    out.begin('Z').int8(session.status()).end();
+    out.begin('Z').int8(session.endRequest()).end();
     out.endRequest();
     in.endRequest();
     text = "";
@@ -158,7 +158,7 @@ final class Requests {
     text = message.string();
     message.checkEnd();
     session.closeStatement("");
-    List<Statement> statements = Parser.parse(text);
+    List<Parsed> statements = Parser.split(text);
     if (statements.isEmpty()) {
       out.begin('I').end();
     }

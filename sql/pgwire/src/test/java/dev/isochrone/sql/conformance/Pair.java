@@ -10,6 +10,7 @@ import dev.isochrone.sql.testing.Postgres;
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.List;
 
 /** An empty database of ours and one of PostgreSQL, which get the same statements. */
 final class Pair implements AutoCloseable {
@@ -31,6 +32,10 @@ final class Pair implements AutoCloseable {
   @CanIgnoreReturnValue
   Answer ours(String sql) {
     return Answer.of(ours, sql);
+  }
+
+  List<Connection> connections() {
+    return List.of(ours, theirs);
   }
 
   Answer postgres(String sql) {

@@ -69,7 +69,7 @@ class SpillTest {
     session.run("SET work_mem = '2MB'");
     assertThat(
             session.run(
-                "SELECT g FROM (SELECT g, g % 7 || repeat('x', 900000) AS s FROM generate_series(1, 40) g ORDER BY s OFFSET 37) q"))
+                "SELECT g FROM (SELECT g, g % 7 || repeat('x', 900000) AS s FROM generate_series(1, 40) g ORDER BY g % 7 OFFSET 37) q WHERE s LIKE '6%'"))
         .containsExactly("20", "27", "34");
   }
 

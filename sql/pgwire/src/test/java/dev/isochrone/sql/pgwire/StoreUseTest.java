@@ -3,6 +3,7 @@ package dev.isochrone.sql.pgwire;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.reflect.Reflection;
+import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.request.Consistency;
 import dev.isochrone.model.request.ReadLevel;
 import dev.isochrone.sql.error.SqlState;
@@ -119,6 +120,28 @@ class StoreUseTest {
             stale, stale, strong, strong, ReadLevel.asOf(Instant.parse("2020-01-01T00:00:00Z")));
     assertThat(begun)
         .allMatch(options -> options.concern().count() == 2 && !options.isReadCommitted());
+  }
+
+  @Test
+  void asOf_inAQuery_coversOnlyThatQuery() throws IOException {
+    client.query("SELECT * FROM (SELECT * FROM t AS OF SYSTEM TIME '1577836800000.7') q, t u");
+    client.query("TABLE t");
+    for (String refused :
+        List.of(
+            "BEGIN; SELECT * FROM t AS OF SYSTEM TIME '-1s'",
+            "SELECT * FROM t AS OF SYSTEM TIME '-1s'; TABLE t",
+            "SELECT * FROM t a AS OF SYSTEM TIME '-1s', t b AS OF SYSTEM TIME '-2s'",
+            "CREATE VIEW v AS SELECT * FROM t AS OF SYSTEM TIME '-1s'",
+            "INSERT INTO t SELECT * FROM t AS OF SYSTEM TIME '-1s'")) {
+      client.query(refused);
+      client.query("ROLLBACK");
+    }
+
+    assertThat(begun)
+        .map(StoreTransaction.Options::level)
+        .containsExactly(
+            ReadLevel.asOf(HlcTimestamp.of(1_577_836_800_000L, 7)),
+            ReadLevel.of(Consistency.STRONG));
   }
 
   @Test

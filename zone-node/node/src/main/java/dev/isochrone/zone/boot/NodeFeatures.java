@@ -44,6 +44,7 @@ import dev.isochrone.zone.gateway.grpc.GrpcRequestForwarder;
 import dev.isochrone.zone.grpc.Permissions;
 import dev.isochrone.zone.health.clocks.grpc.ClocksFeature;
 import dev.isochrone.zone.health.metrics.NodeMetrics;
+import dev.isochrone.zone.health.stats.RequestIdGenerator;
 import dev.isochrone.zone.health.traffic.grpc.TrafficFeature;
 import dev.isochrone.zone.health.watchdog.Watchdog;
 import dev.isochrone.zone.history.grpc.HistoryFeature;
@@ -100,10 +101,13 @@ final class NodeFeatures {
     ScanManager scans = scans(localNode, gateway, replicas);
     long scanBytes = node.config().memory().scanBytes();
     var transactions = new TransactionsFeature(node, localNode, gateway, replicas);
+    Supplier<String> requestIds =
+        new RequestIdGenerator(node.self().id().name(), node.clock().now().packed());
+    var feeds = new FeedsFeature(node, localNode, gateway, replicas, historyReads, requestIds);
     var stores =
-        new StoreFeature(node, gateway, transactions.transactions(), scans, security.audit());
-    DataFeature data = new DataFeature(node, gateway, scans, stores.definedTables());
-    Supplier<String> requestIds = data.requestIds();
+        new StoreFeature(
+            node, gateway, transactions.transactions(), scans, feeds.feeds(), security.access());
+    DataFeature data = new DataFeature(node, gateway, scans, stores.definedTables(), requestIds);
     LinksFeature links = new LinksFeature(node, localNode, gateway, replicas);
     ConflictSettler conflicts = conflictSettler(localNode, gateway, replicas);
     this.view =
@@ -121,7 +125,6 @@ final class NodeFeatures {
     this.historyUpkeep = new HistoryUpkeep(node, replicas, gateway::directory);
     var expiry = new ExpiryFeature(localNode, gateway, node.clock(), replicas::all);
     expiry.bind(metrics.registry());
-    var feeds = new FeedsFeature(node, localNode, gateway, replicas, historyReads, requestIds);
     feeds.bind(metrics.registry());
     this.sql = new SqlFeature(node, security.access(), stores);
     this.features =

@@ -4,12 +4,21 @@ import com.google.common.collect.Streams;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.access.Action;
 import dev.isochrone.model.access.Target;
+import dev.isochrone.model.feed.FeedOrder;
+import dev.isochrone.model.feed.FeedPage;
+import dev.isochrone.model.feed.FeedRequest;
+import dev.isochrone.model.feed.FeedScope;
+import dev.isochrone.model.feed.FeedStart;
 import dev.isochrone.model.key.Key;
+import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.model.refusal.RefusalKind;
 import dev.isochrone.model.request.ReadLevel;
 import dev.isochrone.model.request.SessionToken;
 import dev.isochrone.model.scan.ScanRange;
+import dev.isochrone.model.table.Cut;
+import dev.isochrone.model.table.HomeVersions;
 import dev.isochrone.model.table.LoadState;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.TableHomes;
@@ -23,6 +32,7 @@ import dev.isochrone.sql.store.StoreLoad;
 import dev.isochrone.sql.store.StoreTransaction;
 import dev.isochrone.sql.store.StoredTables;
 import dev.isochrone.sql.store.TableChange;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -123,6 +133,31 @@ final class NodeStore implements Store {
   @Override
   public boolean canRead(TableSpec table) {
     return grants.canScan(table);
+  }
+
+  @Override
+  public Optional<FeedPage> changes(TableSpec table, FeedStart start) {
+    context.requireCurrent(table);
+    grants.scan(table, List.of(ScanRange.ALL), StoreTransaction.Guard.NONE, ReadLevel.EVENTUAL);
+    var scope =
+        new FeedScope(
+            Optional.empty(), Optional.empty(), FeedScope.Shard.WHOLE, FeedOrder.TRANSACTION);
+    var request =
+        new FeedRequest(context.newHeader(), table.name(), scope, start, 0, Duration.ZERO);
+    Outcome<FeedPage> page = waiter(() -> {}).await(context.feeds().apply(request));
+    return page instanceof Outcome.Refused<?> refused
+            && (refused.refusal().kind() == RefusalKind.NEVER
+                || refused.refusal().code() == RefusalCode.NOT_HOME)
+        ? Optional.empty()
+        : Optional.of(SqlErrors.valueOf(page));
+  }
+
+  @Override
+  public int lastFailover() {
+    HomeVersions versions = context.directory().overrides().versions();
+    return Stream.concat(
+            versions.failovers().values().stream(), versions.cuts().stream().map(Cut::since))
+        .reduce(0, Math::max);
   }
 
   @Override

@@ -36,7 +36,7 @@ public final class NodeStores {
     return context;
   }
 
-  private StoredTables tables() {
+  StoredTables tables() {
     Known last = known;
     return last.directoryVersion() == context.directory().version() ? last.tables() : update();
   }

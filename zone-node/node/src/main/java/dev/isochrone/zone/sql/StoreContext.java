@@ -1,6 +1,8 @@
 package dev.isochrone.zone.sql;
 
 import dev.isochrone.model.Region;
+import dev.isochrone.model.feed.FeedPage;
+import dev.isochrone.model.feed.FeedRequest;
 import dev.isochrone.model.key.Key;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
@@ -38,6 +40,7 @@ public record StoreContext(
     Gateway gateway,
     Transactions transactions,
     Function<ScanRequest, CompletableFuture<Outcome<ScanPage<ScannedRow>>>> scans,
+    Function<FeedRequest, CompletableFuture<Outcome<FeedPage>>> feeds,
     Supplier<String> requestIds) {
   Directory directory() {
     return gateway.directory();

@@ -81,6 +81,10 @@ public final class FeedsFeature implements NodeFeature {
     this.feeds = new Feeds(localNode, gateway, replicas, node.clock(), this::ask, threads);
   }
 
+  public Feeds feeds() {
+    return feeds;
+  }
+
   public void bind(MeterRegistry registry) {
     meters.bind(registry);
   }

@@ -10,7 +10,6 @@ import dev.isochrone.zone.gateway.Gateway;
 import dev.isochrone.zone.grpc.Permission;
 import dev.isochrone.zone.grpc.Permissions;
 import dev.isochrone.zone.grpc.RowDemands;
-import dev.isochrone.zone.health.stats.RequestIdGenerator;
 import dev.isochrone.zone.health.stats.SlowRequestLog;
 import dev.isochrone.zone.scan.ScanManager;
 import dev.isochrone.zone.scan.grpc.ScanForwarder;
@@ -25,12 +24,17 @@ public final class DataFeature implements NodeFeature {
   private final ScanManager scans;
   private final ScanForwarder scanForwarder;
 
-  public DataFeature(NodeParts node, Gateway gateway, ScanManager scans, DefinedTables defined) {
+  public DataFeature(
+      NodeParts node,
+      Gateway gateway,
+      ScanManager scans,
+      DefinedTables defined,
+      Supplier<String> requestIds) {
     String name = node.self().id().name();
     this.context =
         new OperationStreams.Context(
             gateway,
-            new RequestIdGenerator(name, node.clock().now().packed()),
+            requestIds,
             node.replicaContext().responseBatch(),
             node.ticker(),
             node.stats(),
@@ -41,11 +45,6 @@ public final class DataFeature implements NodeFeature {
     var self = new ForwardingGateway(node.cluster(), node.self().id(), gateway.localRegion());
     this.scanForwarder =
         new ScanForwarder(self, node.channels()::to, scans.limits(), node.ticker());
-  }
-
-  /** Supplies ids for requests that have none. */
-  public Supplier<String> requestIds() {
-    return context.requestIds();
   }
 
   @Override

@@ -1,8 +1,8 @@
 package dev.isochrone.zone.sql.grpc;
 
 import dev.isochrone.server.Services;
+import dev.isochrone.server.access.AccessControl;
 import dev.isochrone.server.access.Caller;
-import dev.isochrone.server.audit.AuditTrail;
 import dev.isochrone.sql.session.Engine;
 import dev.isochrone.sql.spill.SpillSpace;
 import dev.isochrone.sql.store.Store;
@@ -10,10 +10,12 @@ import dev.isochrone.wire.cluster.ForwardingGateway;
 import dev.isochrone.zone.feature.NodeFeature;
 import dev.isochrone.zone.feature.NodeParts;
 import dev.isochrone.zone.feature.NodeTasks;
+import dev.isochrone.zone.feed.Feeds;
 import dev.isochrone.zone.gateway.Gateway;
 import dev.isochrone.zone.scan.ScanManager;
 import dev.isochrone.zone.scan.grpc.ScanChunk;
 import dev.isochrone.zone.scan.grpc.ScanForwarder;
+import dev.isochrone.zone.sql.ContinuousViews;
 import dev.isochrone.zone.sql.DefinedTables;
 import dev.isochrone.zone.sql.NodeStores;
 import dev.isochrone.zone.sql.StoreContext;
@@ -31,13 +33,15 @@ public final class StoreFeature implements NodeFeature {
   private final NodeStores stores;
   private final Engine engine;
   private final DefinedTables defined;
+  private final ContinuousViews views;
 
   public StoreFeature(
       NodeParts node,
       Gateway gateway,
       Transactions transactions,
       ScanManager scans,
-      AuditTrail audit) {
+      Feeds feeds,
+      AccessControl access) {
     var self = new ForwardingGateway(node.cluster(), node.self().id(), gateway.localRegion());
     this.scanForwarder =
         new ScanForwarder(self, node.channels()::to, scans.limits(), node.ticker());
@@ -50,12 +54,14 @@ public final class StoreFeature implements NodeFeature {
             gateway,
             transactions,
             request -> ScanChunk.read(scans, scanForwarder, node.stats().clients(), request),
+            feeds::read,
             () -> "sql-" + requests.incrementAndGet());
-    this.stores = new NodeStores(context, changes, audit);
+    this.stores = new NodeStores(context, changes, access.audit());
     this.engine =
         new Engine(
             node.physicalClock(), node.ticker(), node.random(), new SpillSpace(node.data().root()));
     this.defined = new DefinedTables(stores, engine);
+    this.views = new ContinuousViews(stores, engine, access.callerOfNode());
   }
 
   public Engine engine() {
@@ -79,6 +85,7 @@ public final class StoreFeature implements NodeFeature {
   @Override
   public void schedule(NodeTasks tasks) {
     tasks.every(LOAD_RENEWAL, changes::renewLoads, engine::tick);
+    tasks.every(NodeTasks.TICK, views::tick);
   }
 
   @Override
@@ -88,11 +95,13 @@ public final class StoreFeature implements NodeFeature {
 
   @Override
   public void close() {
+    views.close();
     defined.close();
   }
 
   @Override
   public void kill() {
+    views.close();
     defined.close();
   }
 }

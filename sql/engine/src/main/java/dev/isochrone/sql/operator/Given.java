@@ -1,4 +1,4 @@
-package dev.isochrone.sql.fragment;
+package dev.isochrone.sql.operator;
 
 import dev.isochrone.sql.plan.Execution;
 import dev.isochrone.sql.plan.Node;
@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.function.Supplier;
 
 /** Rows that come from outside the plan. */
-record Given(List<Slot> outputs, Supplier<Cursor> rows) implements Node {
+public record Given(List<Slot> outputs, Supplier<Cursor> rows) implements Node {
   @Override
   public Cursor open(Execution run) {
     return rows.get();

@@ -1,0 +1,55 @@
+package dev.isochrone.sql.activity;
+
+import com.google.common.cache.CacheBuilder;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+
+/** The sessions of a node, and the totals of their statements. Thread-safe. */
+public final class NodeActivity {
+  /** Beyond this, the statements that have not run for the longest time are forgotten. */
+  private static final int STATEMENTS_MAX = 5_000;
+
+  /** The statements of a user that differ only in their constants. */
+  public record Shape(String user, String shape) {}
+
+  /**
+   * The sums of some runs.
+   *
+   * @param rows returned or changed
+   * @param roundTrips between regions
+   */
+  public record Totals(
+      long calls, long errors, long rows, long nanos, long longestNanos, long roundTrips) {
+    Totals plus(Totals other) {
+      return new Totals(
+          calls + other.calls,
+          errors + other.errors,
+          rows + other.rows,
+          nanos + other.nanos,
+          Math.max(longestNanos, other.longestNanos),
+          roundTrips + other.roundTrips);
+    }
+  }
+
+  final Set<SessionActivity> sessions = ConcurrentHashMap.newKeySet();
+  final Map<Shape, Totals> statements =
+      CacheBuilder.newBuilder().maximumSize(STATEMENTS_MAX).<Shape, Totals>build().asMap();
+
+  public List<SessionActivity> sessions() {
+    return List.copyOf(sessions);
+  }
+
+  public Map<Shape, Totals> statements() {
+    return Map.copyOf(statements);
+  }
+
+  /** Forgets the totals of a user's statements, and returns their number. */
+  public long forget(String user) {
+    List<Shape> own =
+        statements.keySet().stream().filter(each -> each.user().equals(user)).toList();
+    own.forEach(statements::remove);
+    return own.size();
+  }
+}

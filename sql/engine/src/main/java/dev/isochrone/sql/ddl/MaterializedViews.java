@@ -1,0 +1,153 @@
+package dev.isochrone.sql.ddl;
+
+import dev.isochrone.model.table.TableAttributes;
+import dev.isochrone.model.table.TableName;
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.sql.bind.PlannedQuery;
+import dev.isochrone.sql.bind.Queries;
+import dev.isochrone.sql.error.SqlException;
+import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.plan.Context;
+import dev.isochrone.sql.schema.Materialization;
+import dev.isochrone.sql.schema.ObjectDefinition;
+import dev.isochrone.sql.schema.StoredNames;
+import dev.isochrone.sql.schema.Table;
+import dev.isochrone.sql.store.Store;
+import dev.isochrone.sql.syntax.Definition;
+import dev.isochrone.sql.syntax.Names;
+import dev.isochrone.sql.syntax.QualifiedName;
+import dev.isochrone.sql.type.Type;
+import dev.isochrone.sql.view.Incremental;
+import dev.isochrone.sql.view.Refresh;
+import dev.isochrone.sql.view.StateRows;
+import java.util.List;
+import java.util.Optional;
+
+/** Creates and refreshes materialized views. Their rows belong to the session's transaction. */
+final class MaterializedViews {
+  private static final String TAG = "CREATE MATERIALIZED VIEW";
+
+  private MaterializedViews() {}
+
+  static String create(Editor editor, Definition.CreateMaterializedView statement) {
+    Definition.CreateTableAs create = statement.table();
+    Edit before = editor.view();
+    String schema = before.namespaceFor(create.name()).name();
+    if (!before.isFree(schema, create.name().name(), create.ifNotExists())) {
+      before.notices().forEach(editor.context()::notice);
+      return TAG;
+    }
+    editor.run(edit -> define(edit, schema, statement));
+    QualifiedName name =
+        new QualifiedName(create.name().at(), Optional.of(schema), create.name().name());
+    try {
+      return create.hasData() ? "SELECT " + fill(editor, name) : TAG;
+    } catch (RuntimeException e) {
+      editor.context().transaction().rollBack();
+      editor.undo(e, edit -> find(edit, name).specs().forEach(edit.draft()::drop));
+      throw e;
+    }
+  }
+
+  private static void define(
+      Edit edit, String schema, Definition.CreateMaterializedView statement) {
+    Definition.CreateTableAs create = statement.table();
+    Context context = edit.context();
+    edit.checkFree(schema, create.name().name());
+    TableOptions options = TableOptions.ofView(create.options(), context);
+    PlannedQuery query = Queries.plan(edit.library(), context, create.query(), List.of());
+    if (query.isWrite()) {
+      throw SqlException.notSupported("FOR UPDATE in a materialized view");
+    }
+    List<Type.Field> fields =
+        Views.fields(query, create.columns(), "too many column names were specified");
+    Table rows = NewTables.begin(edit, schema, create.name().name(), fields, options);
+    TableName stored =
+        edit.storedName(
+            schema,
+            Names.truncate(StoredNames.VIEW_PREFIX + rows.spec().name().table(), Names.BYTES_MAX));
+    edit.create(
+        StateRows.newSpec(
+            edit.draft().newTableId(),
+            stored,
+            rows.spec().placement(),
+            TableAttributes.DEFAULT
+                .transactional()
+                .withHistory(rows.spec().attributes().history())),
+        stored.table(),
+        new ObjectDefinition.Materialized(
+            rows.id(),
+            new ObjectDefinition.Query(
+                statement.text(),
+                context.searchPath(),
+                List.of(),
+                Views.uses(edit.schema(), query)),
+            options.isContinuous() ? Optional.of(context.timeZone()) : Optional.empty(),
+            create.hasData()));
+    Table table = edit.current(rows);
+    Refresh.checkSources(edit.context(), table);
+    if (options.isContinuous()) {
+      checkContinuous(edit, table, options);
+    }
+  }
+
+  private static void checkContinuous(Edit edit, Table table, TableOptions options) {
+    Incremental query =
+        Incremental.of(edit.library(), edit.context(), table.materialization().orElseThrow());
+    TableSpec source = query.source().spec();
+    Store store = edit.store();
+    if (!store.canRead(source)) {
+      // The nodes maintain the view with their own rights.
+      store.recordDenial(source);
+      throw SqlState.INSUFFICIENT_PRIVILEGE.error(
+          "a continuous view needs the right to read all rows of \"%s\"", query.source().name());
+    } else if (!source.attributes().isTransactional() || source.attributes().history().isZero()) {
+      throw SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE.error(
+          "the source of a continuous view must be transactional, and have history");
+    } else if (!store.hasCopy(source)
+        || !table.spec().placement().rule().homes().contains(store.region())) {
+      throw SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE
+          .error("a continuous view must be at home in a region that has all rows of its source")
+          .withHint("Create it there, and leave the option home out.");
+    } else if (query.hasGroupKeys()) {
+      Indexes.checkPlainKeys(
+          edit,
+          options.allowsPlainKeys(),
+          "view \"" + table.name() + "\" would store hashes of its groups");
+    }
+  }
+
+  static void refresh(Editor editor, QualifiedName name) {
+    boolean wasPopulated = viewOf(editor.view(), name).definition().isPopulated();
+    if (!wasPopulated) {
+      editor.run(edit -> setPopulated(edit, name, /* isPopulated= */ true));
+    }
+    try {
+      long unused = fill(editor, name);
+    } catch (RuntimeException e) {
+      if (!wasPopulated) {
+        editor.context().transaction().rollBack();
+        editor.undo(e, edit -> setPopulated(edit, name, /* isPopulated= */ false));
+      }
+      throw e;
+    }
+  }
+
+  private static void setPopulated(Edit edit, QualifiedName name, boolean isPopulated) {
+    Materialization view = viewOf(edit, name);
+    edit.put(view.state(), view.definition().populated(isPopulated));
+  }
+
+  private static long fill(Editor editor, QualifiedName name) {
+    Edit now = editor.view();
+    return Refresh.run(editor.library(), now.context(), find(now, name));
+  }
+
+  private static Materialization viewOf(Edit edit, QualifiedName name) {
+    return find(edit, name).materialization().orElseThrow();
+  }
+
+  private static Table find(Edit edit, QualifiedName name) {
+    return (Table) edit.relation(Definition.Kind.MATERIALIZED_VIEW, name);
+  }
+}

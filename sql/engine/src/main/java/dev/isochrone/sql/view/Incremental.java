@@ -1,0 +1,283 @@
+package dev.isochrone.sql.view;
+
+import com.google.common.base.Preconditions;
+import com.google.common.collect.AbstractIterator;
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Iterators;
+import com.google.common.hash.Hashing;
+import dev.isochrone.model.bytes.ByteWriter;
+import dev.isochrone.model.key.Key;
+import dev.isochrone.sql.bind.Binding;
+import dev.isochrone.sql.bind.Queries;
+import dev.isochrone.sql.error.SqlException;
+import dev.isochrone.sql.fragment.Portable;
+import dev.isochrone.sql.function.Routine;
+import dev.isochrone.sql.operator.Aggregate;
+import dev.isochrone.sql.operator.AggregateCall;
+import dev.isochrone.sql.operator.Cursors;
+import dev.isochrone.sql.operator.Filter;
+import dev.isochrone.sql.operator.Given;
+import dev.isochrone.sql.operator.Project;
+import dev.isochrone.sql.operator.Scan;
+import dev.isochrone.sql.operator.Scans;
+import dev.isochrone.sql.plan.Context;
+import dev.isochrone.sql.plan.Execution;
+import dev.isochrone.sql.plan.Library;
+import dev.isochrone.sql.plan.Node;
+import dev.isochrone.sql.plan.Scalar;
+import dev.isochrone.sql.plan.Scalars;
+import dev.isochrone.sql.plan.Slot;
+import dev.isochrone.sql.plan.Subquery;
+import dev.isochrone.sql.schema.KeyValues;
+import dev.isochrone.sql.schema.Materialization;
+import dev.isochrone.sql.schema.Table;
+import dev.isochrone.sql.spill.ValueCodec;
+import dev.isochrone.sql.type.Type;
+import dev.isochrone.sql.type.Types;
+import java.math.BigDecimal;
+import java.nio.ByteBuffer;
+import java.time.ZoneId;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The query of a continuous view, divided at its groups. Rows of the source become <em>shares</em>
+ * of groups. Shares add up and subtract, and their sum becomes the group's row. Without grouping,
+ * each row of the source is a group, and its share is its row of the view.
+ */
+public final class Incremental {
+  private static final Set<String> AGGREGATES = Set.of("count", "sum", "avg");
+
+  /**
+   * What some rows contribute to a group.
+   *
+   * @param values with grouping, the states of the aggregates; the last one counts the rows
+   */
+  record Share(UUID group, List<@Nullable Object> keys, List<@Nullable Object> values) {}
+
+  private final Context context;
+  private final Context withClock;
+  private final Node query;
+  private final Scan scan;
+  private final Optional<Aggregate> grouping;
+
+  /** Gives the keys and then the values of shares. */
+  private final Node shares;
+
+  private final Node planned;
+  private final int slotCount;
+
+  /** Binds the query, and refuses one that can't be maintained. */
+  public static Incremental of(Library library, Context session, Materialization view) {
+    ZoneId zone = view.definition().continuousIn().orElseThrow();
+    Context context = new ViewContext(session, zone, /* hasClock= */ false);
+    Context withClock = new ViewContext(session, zone, /* hasClock= */ true);
+    return Binding.bind(
+        library, context, List.of(), binding -> new Incremental(context, withClock, binding, view));
+  }
+
+  private Incremental(Context context, Context withClock, Binding binding, Materialization view) {
+    Project root = (Project) Queries.nodes(binding, view.query());
+    Node top = belowFilter(root.input());
+    this.context = context;
+    this.withClock = withClock;
+    this.query = root;
+    this.grouping =
+        top instanceof Aggregate groups
+            ? Optional.of(withCount(groups, binding))
+            : Optional.empty();
+    if (!(grouping.map(groups -> belowFilter(groups.input())).orElse(top) instanceof Scan source)) {
+      throw refusal("more than one table, filters, projections and groups");
+    }
+    root.allNodes()
+        .flatMap(node -> node.scalars().stream())
+        .flatMap(Scalars::parts)
+        .forEach(Incremental::checkImmutable);
+    this.scan = source;
+    this.shares =
+        grouping
+            .<Node>map(Aggregate::firstPhase)
+            .orElseGet(
+                () ->
+                    new Project(
+                        root.input(),
+                        Cursors.concat(List.of(binding.slot(Types.BOOL, "", "")), root.outputs()),
+                        Cursors.concat(
+                            List.of(Iterables.getLast(source.outputs())), root.scalars())));
+    this.planned = binding.planner().plan(shares);
+    this.slotCount = binding.slotCount();
+  }
+
+  private static Node belowFilter(Node node) {
+    return node instanceof Filter filter ? filter.input() : node;
+  }
+
+  /** The number of its rows tells when a group ends. */
+  private static Aggregate withCount(Aggregate groups, Binding binding) {
+    for (AggregateCall call : groups.calls()) {
+      Type result = call.call().type();
+      if (!AGGREGATES.contains(call.call().routine().name())
+          || !(result.is(Types.INT8) || result.is(Types.NUMERIC))
+          || call.isDistinct()
+          || !call.order().isEmpty()) {
+        throw refusal("other aggregates than count, and sum and avg of integers and numerics");
+      }
+    }
+    if (!groups.dependents().isEmpty()) {
+      throw refusal("columns that GROUP BY does not name");
+    } else if (!groups.keys().stream().map(Scalar::type).allMatch(KeyValues::canIndex)) {
+      throw refusal("grouping by arrays or JSON");
+    }
+    Routine count = binding.resolver().library().routines().function("count", List.of());
+    AggregateCall rows =
+        new AggregateCall(
+            new Scalar.Call(count, List.of()), false, List.of(), Scalar.Constant.TRUE);
+    return new Aggregate(
+        groups.input(),
+        groups.keys(),
+        List.of(),
+        Cursors.concat(groups.calls(), List.of(rows)),
+        Cursors.concat(groups.outputs(), List.of(binding.slot(Types.INT8, "", ""))));
+  }
+
+  private static void checkImmutable(Scalar scalar) {
+    if (scalar instanceof Subquery) {
+      throw refusal("subqueries");
+    } else if (!Portable.isByItself(scalar)
+        || (scalar instanceof Scalar.Call call && readsClock(call))) {
+      throw refusal("values that depend on the time, the session or the catalog");
+    }
+  }
+
+  private static boolean readsClock(Scalar.Call call) {
+    String name = call.routine().name();
+    return call.operands().size() == (name.equals("age") ? 1 : 0) && !name.equals("count");
+  }
+
+  static SqlException refusal(String what) {
+    return SqlException.notSupported(what + " in a continuous view")
+        .withHint("Leave the option out, and use REFRESH MATERIALIZED VIEW.");
+  }
+
+  public Table source() {
+    return scan.table();
+  }
+
+  public boolean hasGroupKeys() {
+    return grouping.filter(groups -> !groups.keys().isEmpty()).isPresent();
+  }
+
+  boolean hasState() {
+    return grouping.isPresent();
+  }
+
+  /** One share for each group, of all rows of the source. */
+  Iterator<Share> sharesOfAll() {
+    Execution run = new Execution(withClock, new Object[0], slotCount);
+    Scans.of(planned).announce(run);
+    return shares(planned, run);
+  }
+
+  /** The same of these rows of the source. */
+  Iterator<Share> sharesOf(Iterator<@Nullable Object[]> rows) {
+    Execution run = newRun();
+    return shares(
+        replace(
+            shares,
+            Scan.class,
+            new Given(scan.outputs(), () -> Cursors.over(rows, scan.outputs(), run))),
+        run);
+  }
+
+  private Iterator<Share> shares(Node node, Execution run) {
+    Node.Cursor cursor = node.open(run);
+    int keyCount = grouping.map(groups -> groups.keys().size()).orElse(1);
+    return new AbstractIterator<>() {
+      @Override
+      protected @Nullable Share computeNext() {
+        if (!cursor.next()) {
+          return endOfData();
+        }
+        List<@Nullable Object> row = Arrays.asList(run.evaluate(shares.outputs()));
+        List<@Nullable Object> keys = row.subList(0, keyCount);
+        return new Share(groupOf(keys), keys, row.subList(keyCount, row.size()));
+      }
+    };
+  }
+
+  /** Keys that are equal have the same encoding in an index, even 1.0 and 1.00. */
+  private UUID groupOf(List<@Nullable Object> keys) {
+    ByteWriter out = new ByteWriter();
+    for (int i = 0; i < keys.size(); i++) {
+      Object key = keys.get(i);
+      ValueCodec.write(
+          out,
+          key == null || key instanceof Key
+              ? key
+              : Key.of(KeyValues.encode(shares.outputs().get(i).type(), key)));
+    }
+    ByteBuffer hash = ByteBuffer.wrap(Hashing.sha256().hashBytes(out.toBytes().shared()).asBytes());
+    return new UUID(hash.getLong() | 1, hash.getLong());
+  }
+
+  /** Whether a group with this sum of shares has ended. Without keys, the only group never does. */
+  boolean hasEnded(List<?> states) {
+    return hasGroupKeys() && Long.valueOf(0).equals(Iterables.getLast(states));
+  }
+
+  /** The row of a group with this sum of shares; empty if {@code HAVING} leaves it out. */
+  Optional<@Nullable Object[]> rowOf(Share sum) {
+    if (grouping.isEmpty()) {
+      return Optional.of(sum.values().toArray());
+    }
+    Execution run = newRun();
+    List<Slot> slots = shares.outputs();
+    @Nullable Object[] states = Stream.concat(sum.keys().stream(), sum.values().stream()).toArray();
+    Node given =
+        new Given(slots, () -> Cursors.over(Iterators.singletonIterator(states), slots, run));
+    Node.Cursor rows = replace(query, Aggregate.class, grouping.get().lastPhase(given)).open(run);
+    @Nullable Object[] row = rows.next() ? run.evaluate(query.outputs()) : null;
+    Preconditions.checkState(!rows.next()); // The end frees the group's memory.
+    return Optional.ofNullable(row);
+  }
+
+  private Execution newRun() {
+    return new Execution(context, new Object[0], slotCount);
+  }
+
+  private static Node replace(Node node, Class<? extends Node> kind, Node other) {
+    return kind.isInstance(node)
+        ? other
+        : node.withFirstInput(replace(node.inputs().get(0), kind, other));
+  }
+
+  /** Adds states to others, or with the sign -1 subtracts them. A state is null without values. */
+  static List<@Nullable Object> add(List<?> states, List<?> others, int sign) {
+    List<@Nullable Object> sums = new ArrayList<>();
+    for (int i = 0; i < others.size(); i++) {
+      sums.add(add(states.isEmpty() ? null : states.get(i), others.get(i), sign));
+    }
+    return sums;
+  }
+
+  private static @Nullable Object add(@Nullable Object state, @Nullable Object other, int sign) {
+    if (other instanceof List<?> sumAndCount) {
+      List<@Nullable Object> total =
+          add(state == null ? List.of() : (List<?>) state, sumAndCount, sign);
+      return Long.valueOf(0).equals(total.get(1)) ? null : total;
+    } else if (other instanceof BigDecimal number) {
+      return (state == null ? BigDecimal.ZERO : (BigDecimal) state)
+          .add(sign < 0 ? number.negate() : number);
+    }
+    return other == null
+        ? state
+        : Long.valueOf((state == null ? 0 : (Long) state) + sign * (Long) other);
+  }
+}

@@ -1,0 +1,56 @@
+package dev.isochrone.sql.view;
+
+import static java.util.Objects.requireNonNull;
+
+import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.model.feed.FeedPage;
+import dev.isochrone.model.feed.FeedStart;
+import dev.isochrone.model.key.Key;
+import dev.isochrone.sql.schema.Materialization;
+import dev.isochrone.sql.store.StoreTransaction;
+import dev.isochrone.sql.store.StoreTransaction.Guard;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+
+/**
+ * How far a materialized view has come. It is a row of the view's hidden table, and commits with
+ * the view's rows, so no change counts twice. Its lock lets one writer at a time change the view.
+ *
+ * @param moment the rows are the query's result as of this time
+ * @param token that of the source's feed; empty until the first step after a refresh
+ * @param sourceId the id of a continuous view's source, which a load changes
+ * @param lastFailover see {@link Store#lastFailover}
+ */
+public record Progress(HlcTimestamp moment, Bytes token, int sourceId, int lastFailover) {
+  /** No group has this id. */
+  private static final UUID ID = new UUID(0, 0);
+
+  public static final Key KEY = StateRows.key(ID);
+
+  /** Empty before the first refresh has committed. */
+  static Optional<Progress> read(StoreTransaction transaction, Materialization view, Guard guard) {
+    return StateRows.get(transaction, view, List.of(ID), guard)
+        .get(0)
+        .map(
+            values ->
+                new Progress(
+                    new HlcTimestamp((Long) requireNonNull(values.get(0))),
+                    (Bytes) requireNonNull(values.get(1)),
+                    ((Long) requireNonNull(values.get(2))).intValue(),
+                    ((Long) requireNonNull(values.get(3))).intValue()));
+  }
+
+  StoreTransaction.Row toRow() {
+    return StateRows.row(ID, List.of(moment.packed(), token, (long) sourceId, (long) lastFailover));
+  }
+
+  FeedStart next() {
+    return token.isEmpty() ? FeedStart.after(moment) : FeedStart.after(token);
+  }
+
+  Progress after(FeedPage page) {
+    return new Progress(page.upTo(), page.token(), sourceId, lastFailover);
+  }
+}

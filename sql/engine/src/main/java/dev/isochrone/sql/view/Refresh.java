@@ -1,0 +1,115 @@
+package dev.isochrone.sql.view;
+
+import com.google.common.collect.Iterators;
+import com.google.common.collect.Lists;
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.model.key.KeyPart;
+import dev.isochrone.sql.bind.Queries;
+import dev.isochrone.sql.bind.Residency;
+import dev.isochrone.sql.error.SqlException;
+import dev.isochrone.sql.plan.Context;
+import dev.isochrone.sql.plan.Library;
+import dev.isochrone.sql.plan.Result;
+import dev.isochrone.sql.schema.Materialization;
+import dev.isochrone.sql.schema.Table;
+import dev.isochrone.sql.store.StoreTransaction;
+import dev.isochrone.sql.store.StoreTransaction.Guard;
+import dev.isochrone.sql.write.RowWriter;
+import dev.isochrone.sql.write.SessionTransaction;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** Replaces all rows of a materialized view, in the transaction of a context. */
+public final class Refresh {
+  private static final int BATCH_ROWS_MAX = 2_000;
+
+  private final Library library;
+  private final Context context;
+  private final Table table;
+  private final Materialization view;
+  private final SessionTransaction transaction;
+  private final RowWriter writer;
+  private long count;
+
+  private Refresh(Library library, Context context, Table table) {
+    this.library = library;
+    this.context = context;
+    this.table = table;
+    this.view = table.materialization().orElseThrow();
+    this.transaction = (SessionTransaction) context.transaction();
+    this.writer = RowWriter.forRefresh(library, context);
+  }
+
+  /** Returns the number of rows. */
+  @CanIgnoreReturnValue
+  public static long run(Library library, Context context, Table table) {
+    return new Refresh(library, context, table).run();
+  }
+
+  private long run() {
+    checkSources(context, table);
+    Optional<Progress> unused = Progress.read(transaction, view, Guard.LOCK);
+    transaction.nextStatement(); // The snapshot must not be older than the rows that it replaces.
+    int lastFailover = context.store().lastFailover();
+    transaction.truncate(context.schema(), Set.of(table));
+    int sourceId = 0;
+    if (view.isContinuous()) {
+      Incremental query = Incremental.of(library, context, view);
+      sourceId = query.source().spec().id();
+      if (transaction.hasHeld(query.source().spec())) {
+        throw SqlException.notSupported(
+                "filling a continuous view in a transaction that has written its source")
+            .withHint("Commit first.");
+      }
+      Iterators.partition(query.sharesOfAll(), BATCH_ROWS_MAX)
+          .forEachRemaining(groups -> insert(query, groups));
+    } else {
+      Result result = Queries.plan(library, context, view.query()).run(context, new Object[0]);
+      Iterators.partition(result.rows(), BATCH_ROWS_MAX)
+          .forEachRemaining(rows -> count += writer.insert(table, rows).size());
+    }
+    HlcTimestamp moment =
+        transaction.moment().orElseGet(() -> HlcTimestamp.of(context.now().toEpochMilli(), 0));
+    fillState(List.of(new Progress(moment, Bytes.EMPTY, sourceId, lastFailover).toRow()));
+    return count;
+  }
+
+  /** The sources can change after the view's creation, when a view between them is replaced. */
+  public static void checkSources(Context context, Table table) {
+    List<Table> sources =
+        List.copyOf(context.schema().sourcesOf(table.materialization().orElseThrow().query()));
+    Residency.requireKept(sources, table);
+    for (Table source : sources) {
+      if (!source.spec().attributes().ttl().isNone()
+          || context.store().hasSubjects(source.spec())) {
+        throw SqlException.notSupported(
+                "a materialized view of \"" + source.name() + "\", which has a ttl or subjects")
+            .withDetail("Its rows would outlive their expiry or erasure.");
+      }
+    }
+  }
+
+  private void insert(Incremental query, List<Incremental.Share> groups) {
+    List<@Nullable Object[]> rows = new ArrayList<>();
+    for (Incremental.Share group : groups) {
+      query
+          .rowOf(group)
+          .ifPresent(
+              row -> rows.add(table.codec().withKey(row, () -> new KeyPart.Uuid(group.group()))));
+    }
+    writer.insertWithKeys(table, rows);
+    count += rows.size();
+    if (query.hasState()) {
+      fillState(Lists.transform(groups, group -> StateRows.row(group.group(), group.values())));
+    }
+  }
+
+  private void fillState(List<StoreTransaction.Row> rows) {
+    transaction.fillHidden(context.schema(), table, view.state().spec(), rows);
+  }
+}

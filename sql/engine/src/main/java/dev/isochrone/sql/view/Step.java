@@ -1,0 +1,181 @@
+package dev.isochrone.sql.view;
+
+import static java.util.Objects.requireNonNull;
+
+import com.google.common.collect.Lists;
+import com.google.common.collect.Maps;
+import com.google.common.collect.Sets;
+import dev.isochrone.model.document.Document;
+import dev.isochrone.model.feed.FeedPage;
+import dev.isochrone.model.feed.RowChange;
+import dev.isochrone.model.key.Key;
+import dev.isochrone.model.key.KeyPart;
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.sql.plan.Context;
+import dev.isochrone.sql.plan.Library;
+import dev.isochrone.sql.plan.Memory;
+import dev.isochrone.sql.read.TableReader;
+import dev.isochrone.sql.schema.Materialization;
+import dev.isochrone.sql.schema.Table;
+import dev.isochrone.sql.store.StoreTransaction;
+import dev.isochrone.sql.store.StoreTransaction.Guard;
+import dev.isochrone.sql.view.Incremental.Share;
+import dev.isochrone.sql.write.RowWriter;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Takes a continuous view from one resolved time of its source's feed to a later one, in the
+ * transaction of a context.
+ */
+public final class Step {
+  /** Without changes, the view's time still advances this often. */
+  private static final Duration IDLE_MAX = Duration.ofSeconds(1);
+
+  /** Beyond so many changed rows, a step might not fit a transaction. */
+  private static final int ROWS_MAX = 20_000;
+
+  /** What a step has found. */
+  public enum Result {
+    /** The view has no newer changes to wait for. */
+    IDLE,
+    /** It has applied changes, and more may wait. */
+    APPLIED,
+    /** The changes can't bring the view up to date. The step has written nothing. */
+    NEEDS_REFRESH
+  }
+
+  private final Library library;
+  private final Context context;
+  private final Table table;
+  private final Materialization view;
+  private final StoreTransaction transaction;
+  private final Incremental query;
+
+  /** The changed rows of the source, as they were before the first change and after the last. */
+  private final Map<Key, Optional<Document>> before = new HashMap<>();
+
+  private final Map<Key, Optional<Document>> after = new HashMap<>();
+
+  private Step(Library library, Context context, Table table) {
+    this.library = library;
+    this.context = context;
+    this.table = table;
+    this.view = table.materialization().orElseThrow();
+    this.transaction = context.transaction();
+    this.query = Incremental.of(library, context, view);
+  }
+
+  /** The transaction must be READ COMMITTED. */
+  public static Result run(Library library, Context context, Table table) {
+    return new Step(library, context, table).run();
+  }
+
+  private Result run() {
+    Progress from = Progress.read(transaction, view, Guard.NONE).orElse(null);
+    TableSpec source = query.source().spec();
+    if (from == null
+        || from.sourceId() != source.id()
+        || from.lastFailover() != context.store().lastFailover()) {
+      return Result.NEEDS_REFRESH;
+    }
+    Memory.Account memory = context.memory().open(this);
+    FeedPage page = null;
+    do {
+      page =
+          context
+              .store()
+              .changes(source, (page == null ? from : from.after(page)).next())
+              .orElse(null);
+      if (page == null || after.size() > ROWS_MAX || memory.isFull()) {
+        return Result.NEEDS_REFRESH;
+      }
+      page.changes().forEach(change -> collect(change, memory));
+    } while (!page.isResolved() && !page.changes().isEmpty());
+    boolean isDue =
+        !after.isEmpty() || page.upTo().millis() - from.moment().millis() >= IDLE_MAX.toMillis();
+    if (!page.isResolved()
+        || !isDue
+        || !Progress.read(transaction, view, Guard.LOCK).equals(Optional.of(from))) {
+      return Result.IDLE;
+    }
+    transaction.nextStatement();
+    apply();
+    transaction.put(view.state().spec(), from.after(page).toRow());
+    return after.isEmpty() ? Result.IDLE : Result.APPLIED;
+  }
+
+  private void collect(RowChange change, Memory.Account memory) {
+    before.putIfAbsent(change.key(), change.before());
+    after.put(change.key(), change.after());
+    rows(Map.of(change.key(), change.after().or(change::before)))
+        .forEachRemaining(row -> memory.add(Memory.sizeOf(Arrays.asList(row))));
+  }
+
+  private Iterator<@Nullable Object[]> rows(Map<Key, Optional<Document>> documents) {
+    return documents.entrySet().stream()
+        .flatMap(
+            each ->
+                each
+                    .getValue()
+                    .map(found -> query.source().codec().decode(each.getKey(), found))
+                    .stream())
+        .iterator();
+  }
+
+  private void apply() {
+    Map<UUID, Share> removed = Maps.uniqueIndex(query.sharesOf(rows(before)), Share::group);
+    Map<UUID, Share> added = Maps.uniqueIndex(query.sharesOf(rows(after)), Share::group);
+    List<UUID> changed =
+        Sets.union(removed.keySet(), added.keySet()).stream()
+            .filter(group -> !Objects.equals(removed.get(group), added.get(group)))
+            .toList();
+    Map<UUID, Share> sums = query.hasState() ? addUp(changed, removed, added) : added;
+    List<@Nullable Object[]> oldRows =
+        new TableReader(transaction, context)
+            .get(table, Lists.transform(changed, StateRows::key), Guard.NONE).stream()
+                .flatMap(Optional::stream)
+                .toList();
+    List<@Nullable Object[]> newRows = new ArrayList<>();
+    for (UUID group : changed) {
+      Optional.ofNullable(sums.get(group))
+          .flatMap(query::rowOf)
+          .ifPresent(row -> newRows.add(table.codec().withKey(row, () -> new KeyPart.Uuid(group))));
+    }
+    RowWriter writer = RowWriter.forRefresh(library, context);
+    writer.delete(table, oldRows);
+    writer.insertWithKeys(table, newRows);
+  }
+
+  /** Stores the new states of groups, and returns those that have not ended. */
+  private Map<UUID, Share> addUp(
+      List<UUID> groups, Map<UUID, Share> removed, Map<UUID, Share> added) {
+    Map<UUID, Share> sums = new HashMap<>();
+    Iterator<Optional<List<?>>> stored =
+        StateRows.get(transaction, view, groups, Guard.NONE).iterator();
+    for (UUID group : groups) {
+      Share minus = removed.get(group);
+      Share plus = added.get(group);
+      List<@Nullable Object> states = new ArrayList<>(stored.next().orElse(List.of()));
+      states = minus == null ? states : Incremental.add(states, minus.values(), -1);
+      states = plus == null ? states : Incremental.add(states, plus.values(), 1);
+      if (query.hasEnded(states)) {
+        transaction.delete(view.state().spec(), StateRows.key(group));
+      } else {
+        transaction.put(view.state().spec(), StateRows.row(group, states));
+        sums.put(
+            group, new Share(group, requireNonNull(plus == null ? minus : plus).keys(), states));
+      }
+    }
+    return sums;
+  }
+}

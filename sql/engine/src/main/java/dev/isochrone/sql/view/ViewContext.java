@@ -1,0 +1,33 @@
+package dev.isochrone.sql.view;
+
+import dev.isochrone.sql.plan.Context;
+import dev.isochrone.sql.write.StoredContext;
+import java.time.Instant;
+import java.time.ZoneId;
+
+/** The context of a continuous view's expressions. A row must give the same values at any time. */
+final class ViewContext extends StoredContext {
+  private final ZoneId timeZone;
+  private final boolean hasClock;
+
+  /** A fragment needs the clock, because it takes the transaction's start along. */
+  ViewContext(Context session, ZoneId timeZone, boolean hasClock) {
+    super(session, session.schema(), session.searchPath());
+    this.timeZone = timeZone;
+    this.hasClock = hasClock;
+  }
+
+  @Override
+  public ZoneId timeZone() {
+    return timeZone;
+  }
+
+  /** Texts such as 'today' ask for it. */
+  @Override
+  public Instant transactionStart() {
+    if (!hasClock) {
+      throw Incremental.refusal("the present time");
+    }
+    return super.transactionStart();
+  }
+}

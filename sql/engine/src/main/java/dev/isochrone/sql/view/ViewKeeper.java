@@ -1,0 +1,91 @@
+package dev.isochrone.sql.view;
+
+import dev.isochrone.hlc.Ticker;
+import dev.isochrone.hlc.TimeLimit;
+import dev.isochrone.model.request.WriteConcern;
+import dev.isochrone.sql.error.SqlException;
+import dev.isochrone.sql.plan.Context;
+import dev.isochrone.sql.plan.Library;
+import dev.isochrone.sql.schema.Table;
+import dev.isochrone.sql.store.Store;
+import dev.isochrone.sql.store.StoreTransaction;
+import dev.isochrone.sql.write.SessionTransaction;
+import java.time.Duration;
+import java.util.function.Function;
+
+/**
+ * Keeps one continuous view current: by steps, and by a refresh where they can't. Several keepers
+ * of a view do no harm. Not thread-safe.
+ */
+public final class ViewKeeper {
+  /** A refresh reads the whole source. The view's creator also gets this long for the first one. */
+  private static final Duration REFRESH_PAUSE = Duration.ofSeconds(10);
+
+  /** The context of a transaction that no session runs. */
+  @FunctionalInterface
+  public interface Contexts {
+    Context of(Store store, StoreTransaction transaction);
+  }
+
+  private final Library library;
+  private final Contexts contexts;
+  private final Store store;
+  private final Ticker ticker;
+  private final Runnable checkCancelled;
+  private TimeLimit nextRefresh;
+
+  public ViewKeeper(
+      Library library, Contexts contexts, Store store, Ticker ticker, Runnable checkCancelled) {
+    this.library = library;
+    this.contexts = contexts;
+    this.store = store;
+    this.ticker = ticker;
+    this.checkCancelled = checkCancelled;
+    this.nextRefresh = TimeLimit.in(REFRESH_PAUSE, ticker);
+  }
+
+  /** Advances the view once, or throws {@code SqlException}. */
+  public Step.Result advance(Table view) {
+    Step.Result result;
+    try {
+      result = inTransaction(context -> Step.run(library, context, view));
+    } catch (SqlException e) {
+      if (!isLasting(e)) {
+        throw e;
+      }
+      result = Step.Result.NEEDS_REFRESH; // The row that caused the error may be gone by now.
+    }
+    if (result != Step.Result.NEEDS_REFRESH || !nextRefresh.isExpired()) {
+      return result;
+    }
+    try {
+      long unused = inTransaction(context -> Refresh.run(library, context, view));
+      return Step.Result.APPLIED;
+    } finally {
+      nextRefresh = TimeLimit.in(REFRESH_PAUSE, ticker);
+    }
+  }
+
+  /** Whether the same step would fail again: by its values, a unique index or its size. */
+  private static boolean isLasting(SqlException error) {
+    return error.state().code().matches("(0A|2.|54)...|53200");
+  }
+
+  private <T> T inTransaction(Function<Context, T> work) {
+    StoreTransaction transaction =
+        new SessionTransaction(
+            store,
+            SessionTransaction.beginOwn(store, WriteConcern.HOME, checkCancelled),
+            () -> new SessionTransaction.Reach(/* pushesDown= */ true, /* isLocal= */ false),
+            checkCancelled);
+    Context context = contexts.of(store, transaction);
+    try {
+      T result = work.apply(context);
+      transaction.commit();
+      return result;
+    } finally {
+      context.memory().release();
+      transaction.rollBack();
+    }
+  }
+}
