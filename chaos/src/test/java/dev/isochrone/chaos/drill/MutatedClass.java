@@ -249,6 +249,12 @@ public enum MutatedClass {
   PARENTS_UNCHECKED(
       "ForeignKeys", "if (isStillThere(reference, references, orphan)) {", "if (false) {"),
 
+  /** A continuous view subtracts a row as it was before its last change, not its first. */
+  OLD_ROWS_OVERWRITTEN(
+      "view/Step",
+      "before.putIfAbsent(change.key(), change.before());",
+      "before.put(change.key(), change.before());"),
+
   /** A sequence forgets the blocks that nodes have taken. */
   BLOCKS_FORGOTTEN(
       "write/Sequences",

@@ -49,6 +49,7 @@ class MutatedClassDrillsTest {
     "merge, ROWS_NOT_TAKEN_BACK, inserts: regions are identical",
     "sql, SQL_NOT_SERIALIZABLE, sql-lists: transactions are serializable",
     "sql, LOCKED_ROWS_STALE, sql-bank: receipts explain the balances",
+    "sql, OLD_ROWS_OVERWRITTEN, sql-bank: the view equals its query",
     "sql, COMMITS_SWALLOWED, sql-items: no insert is lost in eu-west",
     "sql, ENTRIES_SKIPPED, sql-items: indexes equal their tables in eu-west",
     "sql, PARENTS_UNCHECKED, sql-items: constraints hold in eu-west",

@@ -3,6 +3,8 @@ package dev.isochrone.chaos.workload;
 import static dev.isochrone.chaos.workload.SqlSession.id;
 import static dev.isochrone.chaos.workload.SqlSession.region;
 
+import dev.isochrone.chaos.history.History;
+import dev.isochrone.chaos.result.CheckResult;
 import dev.isochrone.chaos.workload.SqlSession.Mode;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.refusal.RefusedException;
@@ -11,6 +13,7 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The bank over JDBC. A transfer is serializable and writes what it has computed from its reads, or
@@ -20,10 +23,12 @@ final class SqlBankWorkload extends BankWorkload {
   private static final String OF_KEY = " WHERE region = ? AND id = ?";
 
   private final WorkloadContext context;
+  private final BankView view;
 
   SqlBankWorkload(WorkloadContext context) {
     super(context);
     this.context = context;
+    this.view = new BankView(context);
   }
 
   @Override
@@ -36,7 +41,19 @@ final class SqlBankWorkload extends BankWorkload {
         accounts().stream()
             .map(key -> "('%s', '%s', %s)".formatted(region(key), id(key), FIRST_BALANCE))
             .collect(
-                Collectors.joining(", ", "INSERT INTO bank (region, id, balance) VALUES ", "")));
+                Collectors.joining(", ", "INSERT INTO bank (region, id, balance) VALUES ", "")),
+        BankView.CREATE);
+  }
+
+  @Override
+  public List<WorkerPool.Worker> workers() {
+    return Stream.concat(super.workers().stream(), context.regions().stream().map(view::worker))
+        .toList();
+  }
+
+  @Override
+  public synchronized List<CheckResult> check(History history) throws RefusedException {
+    return Stream.concat(super.check(history).stream(), Stream.of(view.check())).toList();
   }
 
   @Override

@@ -37,7 +37,12 @@ final class Refusals {
     return refusal.kind() == RefusalKind.LATER || refusal.kind() == RefusalKind.ELSEWHERE;
   }
 
-  /** The same for a call that may take effect twice. */
+  /** Whether only a node in the rows' residency domain can serve the caller. */
+  static boolean isForOtherDomain(Refusal refusal) {
+    return refusal.code() == RefusalCode.NOT_HOME && refusal.endpoint().isPresent();
+  }
+
+  /** As {@link #isTransient}, for a call that may take effect twice. */
   static boolean isTransientOrUnknown(Refusal refusal) {
     return isTransient(refusal) || refusal.kind() == RefusalKind.UNKNOWN;
   }

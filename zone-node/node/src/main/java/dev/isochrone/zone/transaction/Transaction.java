@@ -304,7 +304,7 @@ public final class Transaction {
         () ->
             node.calls()
                 .repeat(
-                    Refusals::isTransient,
+                    refusal -> Refusals.isTransient(refusal) && !Refusals.isForOtherDomain(refusal),
                     deadline,
                     () -> view.statements.prepare(ranges, deadline)));
   }

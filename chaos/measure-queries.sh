@@ -1,0 +1,164 @@
+#!/usr/bin/env bash
+# Measures queries on a local cluster (docs/performance.md). It fails if an answer differs from PostgreSQL's.
+#
+#   measure-queries.sh DIR times SCALE    TPC-H in one region of three nodes, beside PostgreSQL and beside puts
+#   measure-queries.sh DIR faults SCALE   TPC-H over three regions, also during a split, a move and a kill
+#   measure-queries.sh DIR wan ROWS       a sum by country, in one region and in three that are 80 ms apart
+#
+# DIR must not exist; as root, the user nobody must be able to reach it.
+#
+#   ISOCHRONE   the command to measure; by default that of this checkout
+#   ZONES       the nodes in each region; by default 3, and 1 for wan
+set -euo pipefail
+usage='usage: measure-queries.sh DIR times|faults|wan SIZE'
+dir=${1:?$usage} mode=${2:?$usage} size=${3:?$usage}
+root=$(cd "$(dirname "$0")/.." && pwd)
+isochrone=${ISOCHRONE:-$root/isochrone}
+PATH=$(dirname "$(readlink -f "$("$root/chaos/install-postgres.sh")")"):$PATH
+mkdir -p "$(dirname "$dir")"
+mkdir "$dir" "$dir/postgres"
+cd "$dir"
+
+owner=()
+if [ "$(id -u)" = 0 ]; then # PostgreSQL refuses to run as root.
+  owner=(setpriv --reuid=nobody --regid=nogroup --clear-groups)
+  chown nobody postgres
+fi
+stop() {
+  "$isochrone" local down --dir cluster >>log || true
+  "${owner[@]}" pg_ctl -D postgres -m immediate stop >>log 2>&1 || true
+}
+trap stop EXIT
+
+declare -A servers=([postgres]="host=127.0.0.1 port=15431 user=postgres dbname=postgres")
+# run SERVER OPTION...
+run() {
+  psql -X -q -A -t -v ON_ERROR_STOP=1 "${@:2}" "${servers[$1]}"
+}
+
+# The servers of a local cluster have small heaps and no optimizing compiler. This gives them the options of the launcher.
+options='-XX:TieredStopAtLevel=4 -Xmx1g -XX:-UseSerialGC -XX:+UseG1GC -Xmn32m -XX:MaxTenuringThreshold=0 -XX:MaxHeapFreeRatio=100'
+options+=' -XX:MaxInlineLevel=6 -XX:FreqInlineSize=100 -XX:InlineSmallCode=700 -XX:LoopOptsCount=8 -XX:+UseTransparentHugePages'
+up() {
+  _JAVA_OPTIONS=$options "$isochrone" local up --dir cluster --timeout 5m "$@" >>log 2>&1
+  # shellcheck source=/dev/null
+  . cluster/env
+  servers[isochrone]="host=$PGHOST"
+}
+
+generate() {
+  local version
+  version=$(sed -n 's|.*<tpch.version>\(.*\)<.*|\1|p' "$root/pom.xml")
+  mvn -q -B -f "$root/pom.xml" -N dependency:copy -Dartifact="io.trino.tpch:tpch:$version" -DoutputDirectory="$PWD" >>log
+  java -cp "tpch-$version.jar:$(dirname "$isochrone")/target/launcher/lib/*" \
+    "$root/sql/pgwire/src/test/java/dev/isochrone/sql/conformance/Tpch.java" tpch "$size"
+  "${owner[@]}" initdb -D postgres -U postgres -A trust -E UTF8 --locale=C >>log
+  printf '%s\n' "listen_addresses = '127.0.0.1'" "unix_socket_directories = ''" 'shared_buffers = 1GB' 'work_mem = 32MB' \
+    'jit = off' >>postgres/postgresql.conf
+  "${owner[@]}" pg_ctl -D postgres -l postgres/log -o '-p 15431' start >>log
+  load postgres
+  run postgres -f tpch/indexes.sql -c VACUUM
+}
+
+load() {
+  local begun=$SECONDS file
+  run "$1" -f tpch/schema.sql -f tpch/views.sql
+  for file in tpch/*.tbl; do
+    run "$1" -c "\\copy $(basename "$file" .tbl) FROM $file (DELIMITER '|')"
+  done
+  echo "load, $1: $((SECONDS - begun)) s"
+}
+
+# Runs the 22 queries, and writes their milliseconds to SERVER.ms.
+round() {
+  local number
+  for number in {1..22}; do
+    run "$1" -o "$1.$number" -c '\timing' -f "tpch/q$number.sql" | awk '/^Time/ { print $2 }'
+    if [ "$1" = isochrone ] && ! cmp -s <(sort "postgres.$number") <(sort "isochrone.$number"); then
+      echo "query $number has another answer than PostgreSQL's" >&2
+      return 1
+    fi
+  done >"$1.ms"
+}
+
+total() {
+  awk '{ sum += $1 } END { printf "%.0f ms", sum }' "$1.ms"
+}
+
+measure_times() {
+  generate
+  up --regions eu-west --zones "${ZONES:-3}" --partitions 4
+  load isochrone
+  for pass in 1 2 3; do
+    round postgres
+    round isochrone
+    echo "pass $pass: postgres $(total postgres), isochrone $(total isochrone)"
+  done
+  for number in {1..22}; do
+    run isochrone -c "EXPLAIN ANALYZE $(cat "tpch/q$number.sql")" | tee "plan.$number" | grep '^Memory'
+  done | paste postgres.ms isochrone.ms - | nl
+  local bench=("$isochrone" bench --workload put --keys 10000 --rate 1000 -w 64 --seconds 20)
+  "${bench[@]}" --warm 20s
+  touch running
+  while [ -e running ]; do round isochrone; done &
+  "${bench[@]}" --warm 0s --no-preload
+  rm running
+  wait $!
+}
+
+# during NAME COMMAND...: runs rounds of queries from before a command until after it.
+during() {
+  local rounds=0
+  (sleep 2 && "${@:2}" >>log 2>&1) &
+  while kill -0 $! 2>/dev/null; do
+    round isochrone
+    rounds=$((rounds + 1))
+  done
+  wait $!
+  echo "$1: $rounds rounds with equal answers, the last in $(total isochrone)"
+}
+
+kill_leader() {
+  local name
+  name=$("$isochrone" status | awk '$4 == "leader" && $1 ~ /^us-east/ { print $1; exit }')
+  kill -9 "$("$isochrone" local status --dir cluster | awk -v name="$name" '$1 == name { print $4 }')"
+}
+
+# Orders and their items are at home in all regions, by a further column. The other tables are in one region each.
+measure_faults() {
+  generate
+  local by_home="home text, PRIMARY KEY (home, \1\2)) WITH (home_column = home, partition_key = 'home, \1');"
+  sed -E -i -e "/TABLE (orders|lineitem) /s/PRIMARY KEY \((\w*)(.*)\)\);/$by_home/" \
+    -e "/TABLE (customer|nation) /s/;/ WITH (home = 'us-east');/" -e "/TABLE part(supp)? /s/;/ WITH (home = 'ap-south');/" tpch/schema.sql
+  for table in orders lineitem; do
+    awk -F '|' 'BEGIN { split("eu-west us-east ap-south", homes, " ") } { print $0 "|" homes[$1 % 3 + 1] }' "tpch/$table.tbl" >rows
+    mv rows "tpch/$table.tbl"
+  done
+  up --regions eu-west,us-east,ap-south --zones "${ZONES:-3}" --partitions 2
+  load isochrone
+  round postgres
+  during "without faults" true
+  during split "$isochrone" partition split us-east 0 --timeout 600
+  during move "$isochrone" home move lineitem ap-south --to us-east --wait 600
+  during kill kill_leader
+}
+
+measure_wan() {
+  up --regions eu-west,us-east,ap-south --zones "${ZONES:-1}" --wan eu-west:us-east=80ms,eu-west:ap-south=80ms,us-east:ap-south=80ms
+  local table homes
+  for table in here:1 everywhere:3; do
+    homes=${table#*:} table=${table%:*}
+    run isochrone -c "CREATE TABLE $table (home text, id int, country text, total int, PRIMARY KEY (home, id))
+                      WITH (home_column = home, partition_key = 'home, id')" \
+      -c "INSERT INTO $table SELECT (ARRAY['eu-west', 'us-east', 'ap-south'])[g % $homes + 1], g, 'c' || g % 200, g % 1000
+          FROM generate_series(1, $size) g"
+  done
+  for table in "here WHERE home = 'eu-west'" everywhere; do
+    for pass in 1 2 3 4 5; do
+      run isochrone -c "EXPLAIN ANALYZE SELECT country, sum(total) FROM $table GROUP BY country" >plan
+    done
+    cat plan
+  done
+}
+
+"measure_$mode"

@@ -1,0 +1,223 @@
+package dev.isochrone.chaos.access;
+
+import static dev.isochrone.chaos.access.SecuredCluster.DEADLINE;
+import static dev.isochrone.chaos.access.SecuredCluster.EU;
+import static dev.isochrone.chaos.access.SecuredCluster.US;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Queries and views over two regions, under access control. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class QueryClusterTest {
+  private static final String DONE = "00000";
+  private static final String PASSWORD = "battery-staple";
+  private static final String BY_COUNTRY =
+      "SELECT country, count(*), sum(total) FROM sales GROUP BY 1";
+
+  private SecuredCluster cluster;
+  private Sql eu;
+  private Sql us;
+
+  @BeforeAll
+  void start(@TempDir Path dir) throws Exception {
+    cluster = new SecuredCluster(dir.resolve("cluster"), security -> security);
+    Path password = Files.writeString(dir.resolve("password"), PASSWORD);
+    cluster.administer(
+        "residency create us --regions us-east",
+        "user create root --password-file " + password,
+        "user create ann --password-file " + password,
+        "grant admin to root",
+        "grant admin to cert:local",
+        "grant admin on default.* where home in eu-west to ann",
+        "auth enable");
+    eu = cluster.connectSql(EU, "root", PASSWORD);
+    us = cluster.connectSql(US, "root", PASSWORD);
+    eu.run(
+        "CREATE TABLE sales (region text, id int, country text, total int, PRIMARY KEY (region, id)) WITH (home_column = region)",
+        "CREATE TABLE countries (code text PRIMARY KEY, name text)",
+        "INSERT INTO countries VALUES ('c0', 'zero'), ('c1', 'one'), ('c2', 'two')",
+        "INSERT INTO sales SELECT CASE g % 2 WHEN 0 THEN 'eu-west' ELSE 'us-east' END, g, 'c' || g % 3, g FROM generate_series(1, 3000) g");
+  }
+
+  @AfterEach
+  void resetSettings() throws SQLException {
+    eu.run("RESET ALL");
+    us.run("RESET ALL");
+  }
+
+  @AfterAll
+  void stop() throws SQLException {
+    eu.close();
+    us.close();
+    cluster.close();
+  }
+
+  private static String analyze(Sql sql, String query) throws SQLException {
+    return String.join("\n", sql.rows("EXPLAIN ANALYZE " + query));
+  }
+
+  @Test
+  void join_withGroups_runsInEachRegion_andOnlyItsSumsCrossTheBorder() throws Exception {
+    String query =
+        "SELECT name, count(*), sum(total) FROM sales JOIN countries ON code = country GROUP BY 1 ORDER BY 1";
+    List<String> expected = List.of("one 1000 1499500", "two 1000 1500500", "zero 1000 1501500");
+    await()
+        .atMost(DEADLINE)
+        .untilAsserted(() -> assertThat(analyze(eu, query)).contains("broadcast"));
+    assertThat(analyze(eu, query))
+        .contains("us-east: read 1500 rows, returned 3 in", "2 round trips between regions");
+    assertThat(eu.rows(query)).isEqualTo(expected);
+    eu.run("SET isochrone.push_down = off");
+    assertThat(eu.rows(query)).isEqualTo(expected);
+    assertThat(analyze(eu, query)).contains("us-east: read 1500 rows, returned 1500 in");
+  }
+
+  @Test
+  void regionsLocal_refusesOtherHomes_butNotTheirCopies() throws Exception {
+    us.run("SET isochrone.regions = 'local'");
+    assertThat(us.state(BY_COUNTRY)).isEqualTo("42501");
+    assertThat(us.state("UPDATE countries SET name = name WHERE code = 'c0'")).isEqualTo("42501");
+    assertThat(us.rows("SELECT count(*) FROM sales WHERE region = 'us-east'"))
+        .containsExactly("1500");
+    us.run("SET isochrone.consistency = 'snapshot'");
+    await()
+        .atMost(DEADLINE)
+        .until(
+            () -> us.rows("SELECT count(*) FROM sales JOIN countries ON code = country"),
+            List.of("3000")::equals);
+  }
+
+  @Test
+  void join_ofAResidentTable_sendsNoneOfItsValuesAbroad() throws Exception {
+    us.run(
+        "CREATE TABLE patients (id int PRIMARY KEY, country text) WITH (residency = 'us')",
+        "INSERT INTO patients SELECT g, 'c1' || repeat('planted', 50000 * (g - 1)) FROM generate_series(1, 2) g");
+    for (String query :
+        List.of(
+            "SELECT count(*) FROM patients p JOIN sales s ON s.country = p.country",
+            "SELECT count(*) FROM patients JOIN countries ON code = country",
+            "SELECT count(*) FROM sales WHERE country IN (SELECT country FROM patients)",
+            "SELECT count(*) FROM sales WHERE country = ANY (ARRAY(SELECT country FROM patients))",
+            "SELECT count(*) FROM sales WHERE country < (SELECT max(country) FROM patients)",
+            "SELECT (SELECT count(*) FROM sales s WHERE s.country <= p.country) FROM patients p")) {
+      // The planted value has 350 kB.
+      assertThat(analyze(us, query)).containsPattern("Between regions: sent \\d{1,3} B");
+      assertThat(eu.state("SET statement_timeout = '5s'; " + query)).as(query).isEqualTo("42501");
+    }
+    assertThat(us.state("CREATE MATERIALIZED VIEW leak AS TABLE patients")).isEqualTo("42501");
+  }
+
+  @Test
+  @Tag("full")
+  void join_ofSnapshots_runsWhileTheOtherRegionIsAway() throws Exception {
+    String query = "SELECT count(*) FROM sales JOIN countries ON code = country";
+    us.run("SET isochrone.consistency = 'snapshot'");
+    await().atMost(DEADLINE).until(() -> us.rows(query), List.of("3000")::equals);
+    cluster.servers().kill(EU);
+    try {
+      assertThat(us.rows(query)).containsExactly("3000");
+      assertThat(analyze(us, query))
+          .contains("0 round trips between regions")
+          .containsPattern("Age: \\d");
+    } finally {
+      cluster.servers().start(List.of(EU));
+      await().atMost(DEADLINE).until(cluster.servers()::hasLeaders);
+      eu = cluster.connectSql(EU, "root", PASSWORD);
+    }
+  }
+
+  @Test
+  void timeout_ofSlowFragments_freesTheirThreads() throws Exception {
+    eu.run("SET statement_timeout = 300");
+    for (int i = 0; i < 2 * Runtime.getRuntime().availableProcessors(); i++) {
+      assertThat(eu.state("SELECT max(md5(repeat(country, 3000000 + id))) FROM sales"))
+          .isEqualTo("57014");
+    }
+    await().atMost(DEADLINE).until(() -> eu.state(BY_COUNTRY), DONE::equals);
+  }
+
+  @Test
+  void continuousView_followsBothHomes_andEqualsItsQueryAsOfItsMoment() throws Exception {
+    String query = "SELECT id % 3 AS lane, count(*), sum(n) FROM clicks%s GROUP BY 1";
+    eu.run(
+        "CREATE TABLE clicks (region text, id int, n int, PRIMARY KEY (region, id)) WITH (home_column = region)",
+        "INSERT INTO clicks SELECT r, g, 0 FROM generate_series(1, 10) g, unnest(ARRAY['eu-west', 'us-east']) r",
+        "CREATE MATERIALIZED VIEW lanes WITH (refresh = 'continuous') AS "
+            + query.replace("%s", ""));
+    for (int i = 1; i <= 5; i++) {
+      us.run("UPDATE clicks SET n = n + id WHERE id > " + i, "DELETE FROM clicks WHERE id = " + i);
+      List<String> now = us.rows(query.replace("%s", ""));
+      await()
+          .atMost(DEADLINE)
+          .until(
+              () -> {
+                String moment = us.rows("SELECT view_moment('lanes')").get(0);
+                List<String> rows =
+                    us.rows("SELECT *, view_moment('lanes') FROM lanes").stream()
+                        .map(row -> row.replace(" " + moment, ""))
+                        .sorted()
+                        .toList();
+                if (rows.stream().anyMatch(row -> row.contains("."))) {
+                  return false; // The view has moved on between the two statements.
+                }
+                assertThat(eu.rows(query.replace("%s", " AS OF SYSTEM TIME '" + moment + "'")))
+                    .containsExactlyInAnyOrderElementsOf(rows);
+                return rows.containsAll(now);
+              });
+    }
+    String last = eu.rows("SELECT view_moment('lanes')").get(0);
+    await().atMost(DEADLINE).until(() -> !eu.rows("SELECT view_moment('lanes')").contains(last));
+    assertThat(cluster.runAs(SecuredCluster.LOCAL, "table drop clicks --yes").output())
+        .contains("NOT_SUPPORTED");
+  }
+
+  @Test
+  void continuousView_ofRowsThatItsCreatorMayNotRead_isRefused() throws Exception {
+    try (Sql ann = cluster.connectSql(EU, "ann", PASSWORD)) {
+      await()
+          .atMost(DEADLINE)
+          .until(
+              () ->
+                  ann.state(
+                      "CREATE MATERIALIZED VIEW own WITH (refresh = 'continuous') AS TABLE countries"),
+              DONE::equals);
+      assertThat(
+              ann.state(
+                  "CREATE MATERIALIZED VIEW stolen WITH (refresh = 'continuous') AS TABLE sales WITH NO DATA"))
+          .isEqualTo("42501");
+      assertThat(ann.rows("SELECT DISTINCT usename FROM pg_stat_statements"))
+          .containsExactly("ann");
+      assertThat(eu.rows("SELECT DISTINCT usename FROM pg_stat_activity")).contains("ann", "root");
+    }
+  }
+
+  @Test
+  @Tag("full")
+  void continuousView_thatIsTooLargeForATransaction_survivesALoadOfItsSource() throws Exception {
+    eu.run(
+        "CREATE TABLE numbers (n int PRIMARY KEY)",
+        "CREATE MATERIALIZED VIEW doubles WITH (refresh = 'continuous') AS SELECT 2 * n AS d FROM numbers",
+        "INSERT INTO numbers SELECT generate_series(1, 125000)");
+    await()
+        .atMost(DEADLINE.multipliedBy(4))
+        .pollInterval(Duration.ofSeconds(2))
+        .until(() -> eu.rows("SELECT count(*) FROM doubles"), List.of("125000")::equals);
+    eu.run("DELETE FROM numbers WHERE n = 1");
+    await()
+        .atMost(DEADLINE)
+        .until(() -> eu.rows("SELECT min(d) FROM doubles"), List.of("4")::equals);
+  }
+}
