@@ -40,7 +40,7 @@ run() {
 options='-XX:TieredStopAtLevel=4 -Xmx1g -XX:-UseSerialGC -XX:+UseG1GC -Xmn32m -XX:MaxTenuringThreshold=0 -XX:MaxHeapFreeRatio=100'
 options+=' -XX:MaxInlineLevel=6 -XX:FreqInlineSize=100 -XX:InlineSmallCode=700 -XX:LoopOptsCount=8 -XX:+UseTransparentHugePages'
 up() {
-  _JAVA_OPTIONS=$options "$isochrone" local up --dir cluster --timeout 5m "$@" >>log 2>&1
+  _JAVA_OPTIONS=$options "$isochrone" local up --dir cluster --timeout 300 "$@" >>log 2>&1
   # shellcheck source=/dev/null
   . cluster/env
   servers[isochrone]="host=$PGHOST"
@@ -88,6 +88,9 @@ total() {
 measure_times() {
   generate
   up --regions eu-west --zones "${ZONES:-3}" --partitions 4
+  "$isochrone" local down --dir cluster >>log
+  sed -i 's/^  cache: .*/  cache: 500MiB/' cluster/eu-west-?/server.yaml # PostgreSQL's cache holds the rows, too.
+  up
   load isochrone
   for pass in 1 2 3; do
     round postgres
@@ -97,6 +100,7 @@ measure_times() {
   for number in {1..22}; do
     run isochrone -c "EXPLAIN ANALYZE $(cat "tpch/q$number.sql")" | tee "plan.$number" | grep '^Memory'
   done | paste postgres.ms isochrone.ms - | nl
+  "$isochrone" table create bench --key id:string --pinned eu-west >>log
   local bench=("$isochrone" bench --workload put --keys 10000 --rate 1000 -w 64 --seconds 20)
   "${bench[@]}" --warm 20s
   touch running

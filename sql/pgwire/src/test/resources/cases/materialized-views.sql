@@ -147,3 +147,24 @@ DROP TABLE sales CASCADE;
 SELECT count(*) FROM pg_class WHERE relnamespace = 'public'::regnamespace;
 --> count int8
 --> 0
+
+-- A name in a view keeps its meaning.
+CREATE SCHEMA early;
+--> CREATE SCHEMA
+CREATE TABLE plain (id int);
+--> CREATE TABLE
+INSERT INTO plain VALUES (1);
+--> INSERT 0 1
+SET search_path = early, public;
+--> SET
+CREATE MATERIALIZED VIEW public.stored AS TABLE plain;
+--> SELECT 1
+CREATE VIEW public.live AS TABLE plain;
+--> CREATE VIEW
+CREATE TABLE early.plain AS SELECT 'secret' AS id;
+--> SELECT 1
+REFRESH MATERIALIZED VIEW stored;
+--> REFRESH MATERIALIZED VIEW
+SELECT * FROM stored, live;
+--> id int4 | id int4
+--> 1 | 1

@@ -3,11 +3,13 @@ package dev.isochrone.chaos.drill;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.isochrone.chaos.result.CheckResult;
 import dev.isochrone.chaos.run.DrillRun;
 import dev.isochrone.chaos.scenario.Drill;
 import dev.isochrone.chaos.scenario.DrillCatalogue;
 import dev.isochrone.local.NodeCommandLine;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -85,7 +87,10 @@ class MutatedClassDrillsTest {
         DrillTestCluster.start(dir.resolve("world"), mutated, chosen, regions)) {
       DrillRun.DrillResult result = cluster.run(chosen, drill + "-" + mutant);
 
-      assertThat(DrillTestCluster.failed(result.record().checkResults())).contains(checkName);
+      List<CheckResult> checks = result.record().checkResults();
+      assertThat(DrillTestCluster.failed(checks))
+          .as("the failures among %s", checks)
+          .contains(checkName);
     }
   }
 }

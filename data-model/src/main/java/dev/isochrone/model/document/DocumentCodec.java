@@ -245,12 +245,18 @@ public final class DocumentCodec {
           "a decimal's unscaled value has " + in.remaining() + " bytes");
     }
     byte[] unscaled = in.rest().shared();
-    BigInteger value = new BigInteger(unscaled);
-    if (value.toByteArray().length != unscaled.length) {
+    if (unscaled.length > 1 && unscaled[0] == unscaled[1] >> 7) {
       throw FormatException.malformed("a decimal is not in its shortest form");
     }
+    long small = unscaled[0];
+    for (int i = 1; i < Math.min(unscaled.length, Long.BYTES); i++) {
+      small = small << 8 | (unscaled[i] & 0xFF);
+    }
     try {
-      return new Value.Decimal(new BigDecimal(value, scale));
+      return new Value.Decimal(
+          unscaled.length <= Long.BYTES
+              ? BigDecimal.valueOf(small, scale)
+              : new BigDecimal(new BigInteger(unscaled), scale));
     } catch (IllegalArgumentException e) {
       throw FormatException.malformed("a decimal's scale is out of range");
     }

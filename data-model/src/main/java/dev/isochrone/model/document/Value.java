@@ -56,7 +56,8 @@ public sealed interface Value {
 
     public Decimal {
       if (Math.abs((long) value.scale()) > SCALE_MAX
-          || value.unscaledValue().toByteArray().length > UNSCALED_BYTES_MAX) {
+          || (value.precision() > UNSCALED_BYTES_MAX
+              && value.unscaledValue().toByteArray().length > UNSCALED_BYTES_MAX)) {
         throw new IllegalArgumentException(
             "the decimal exceeds scale " + SCALE_MAX + " or " + UNSCALED_BYTES_MAX + " bytes");
       }

@@ -13,6 +13,7 @@ import dev.isochrone.sql.plan.Slot;
 import dev.isochrone.sql.plan.SystemTable;
 import dev.isochrone.sql.schema.Column;
 import dev.isochrone.sql.schema.Relation;
+import dev.isochrone.sql.schema.Schema;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.schema.View;
 import dev.isochrone.sql.syntax.Expr;
@@ -97,7 +98,8 @@ public record FromBinder(Binding binding, Scope outer) {
     if (computed.isPresent()) {
       return derived(computed.get(), alias);
     }
-    Relation relation = resolver.relation(name);
+    Relation relation =
+        outer.view().map(view -> usedBy(view, name)).orElseGet(() -> resolver.relation(name));
     if (relation instanceof Table table) {
       if (table.materialization().filter(view -> !view.definition().isPopulated()).isPresent()) {
         throw SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE
@@ -118,6 +120,21 @@ public record FromBinder(Binding binding, Scope outer) {
       return derived(new Rows(rows.node(), columns), alias);
     }
     throw SqlException.notSupported("reading an index or a sequence like a table").at(name.at());
+  }
+
+  /**
+   * A name in a view keeps its meaning if a schema earlier on the search path gets that name, too.
+   */
+  private Relation usedBy(View view, QualifiedName name) {
+    Schema schema = binding.resolver().context().schema();
+    return name.schema().map(List::of).orElse(view.searchPath()).stream()
+        .flatMap(candidate -> schema.relation(candidate, name.name()).stream())
+        .filter(found -> view.widths().containsKey(found.oid()))
+        .findFirst()
+        .orElseThrow(
+            () ->
+                SqlState.UNDEFINED_TABLE.error(
+                    "relation \"%s\" of view \"%s\" does not exist", name, view.name()));
   }
 
   /** A view does not see the columns that were added after it. */

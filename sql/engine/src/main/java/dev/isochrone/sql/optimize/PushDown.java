@@ -43,6 +43,9 @@ final class PushDown {
   /** A table of this size always travels, and so few outer rows send their keys instead. */
   private static final double FEW_ROWS = 1_000;
 
+  /** A join without keys multiplies the rows of a chain. */
+  private static final double CROSS_ROWS_MAX = 10;
+
   private final Context context;
   private final IndexChoice indexes;
   private final Estimates estimates;
@@ -185,7 +188,7 @@ final class PushDown {
         }
       } else if (node instanceof Probe probe) {
         double rows = estimates.rows(probe.input());
-        if (probe.keys().isEmpty()
+        if ((probe.keys().isEmpty() && rows > CROSS_ROWS_MAX)
             || rows > BROADCAST_ROWS_MAX
             || (rows > FEW_ROWS && estimates.rows(top) <= FEW_ROWS)) {
           return false;

@@ -1,6 +1,5 @@
 package dev.isochrone.sql.view;
 
-import com.google.common.base.Preconditions;
 import com.google.common.collect.AbstractIterator;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Iterators;
@@ -23,6 +22,7 @@ import dev.isochrone.sql.operator.Scans;
 import dev.isochrone.sql.plan.Context;
 import dev.isochrone.sql.plan.Execution;
 import dev.isochrone.sql.plan.Library;
+import dev.isochrone.sql.plan.Memory;
 import dev.isochrone.sql.plan.Node;
 import dev.isochrone.sql.plan.Scalar;
 import dev.isochrone.sql.plan.Scalars;
@@ -187,7 +187,7 @@ public final class Incremental {
 
   /** The same of these rows of the source. */
   Iterator<Share> sharesOf(Iterator<@Nullable Object[]> rows) {
-    Execution run = newRun();
+    Execution run = new Execution(context, new Object[0], slotCount);
     return shares(
         replace(
             shares,
@@ -237,19 +237,13 @@ public final class Incremental {
     if (grouping.isEmpty()) {
       return Optional.of(sum.values().toArray());
     }
-    Execution run = newRun();
+    Execution run = new Execution(context, Memory.withoutFile(), new Object[0], slotCount);
     List<Slot> slots = shares.outputs();
     @Nullable Object[] states = Stream.concat(sum.keys().stream(), sum.values().stream()).toArray();
     Node given =
         new Given(slots, () -> Cursors.over(Iterators.singletonIterator(states), slots, run));
     Node.Cursor rows = replace(query, Aggregate.class, grouping.get().lastPhase(given)).open(run);
-    @Nullable Object[] row = rows.next() ? run.evaluate(query.outputs()) : null;
-    Preconditions.checkState(!rows.next()); // The end frees the group's memory.
-    return Optional.ofNullable(row);
-  }
-
-  private Execution newRun() {
-    return new Execution(context, new Object[0], slotCount);
+    return rows.next() ? Optional.of(run.evaluate(query.outputs())) : Optional.empty();
   }
 
   private static Node replace(Node node, Class<? extends Node> kind, Node other) {

@@ -54,9 +54,11 @@ public final class Refresh {
   private long run() {
     checkSources(context, table);
     Optional<Progress> unused = Progress.read(transaction, view, Guard.LOCK);
-    transaction.nextStatement(); // The snapshot must not be older than the rows that it replaces.
-    int lastFailover = context.store().lastFailover();
+    transaction.nextStatement();
     transaction.truncate(context.schema(), Set.of(table));
+    // The query needs a snapshot of its own, which suits the homes of its tables.
+    transaction.nextStatement();
+    int lastFailover = context.store().lastFailover();
     int sourceId = 0;
     if (view.isContinuous()) {
       Incremental query = Incremental.of(library, context, view);

@@ -28,7 +28,7 @@ import java.util.Optional;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/** The rows of a materialized view's hidden table: docs/formats.md, "Materialized views". */
+/** The rows of a materialized view's hidden table: docs/formats.md, section 30. */
 public final class StateRows {
   private static final String FIELD = "sql_state";
 

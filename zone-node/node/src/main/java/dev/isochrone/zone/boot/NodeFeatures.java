@@ -100,7 +100,7 @@ final class NodeFeatures {
     var comparisons = new ComparisonFeature(node, localNode, gateway, replicas, replicas::links);
     ScanManager scans = scans(localNode, gateway, replicas);
     long scanBytes = node.config().memory().scanBytes();
-    var transactions = new TransactionsFeature(node, localNode, gateway, replicas);
+    var transactions = new TransactionsFeature(node, localNode, gateway, replicas, replicas::all);
     Supplier<String> requestIds =
         new RequestIdGenerator(node.self().id().name(), node.clock().now().packed());
     var feeds = new FeedsFeature(node, localNode, gateway, replicas, historyReads, requestIds);

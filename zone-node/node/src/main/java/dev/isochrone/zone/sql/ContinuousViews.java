@@ -34,7 +34,7 @@ public final class ContinuousViews implements AutoCloseable {
   private static final int THREADS_MAX = 4;
   private static final int WAITING_MAX = 4_096;
 
-  /** A view that keeps failing is logged this often. */
+  /** A view is logged each time that it has not advanced for this long. */
   private static final Duration WARNING_PAUSE = Duration.ofMinutes(1);
 
   private final NodeStores stores;
@@ -90,7 +90,7 @@ public final class ContinuousViews implements AutoCloseable {
             engine.ticker(),
             ContinuousViews.this::checkOpen);
     private final AtomicBoolean isRunning = new AtomicBoolean();
-    private TimeLimit nextWarning = TimeLimit.in(Duration.ZERO, engine.ticker());
+    private TimeLimit nextWarning = TimeLimit.in(WARNING_PAUSE, engine.ticker());
 
     void start(Table view) {
       if (isRunning.compareAndSet(false, true)) {
@@ -107,11 +107,13 @@ public final class ContinuousViews implements AutoCloseable {
       boolean isBehind = false;
       try {
         TimeLimit tick = TimeLimit.in(NodeTasks.TICK, engine.ticker());
-        isBehind = keeper.advance(view) == Step.Result.APPLIED && tick.isExpired();
-      } catch (SqlException e) {
-        if (!e.state().code().startsWith("40")) {
-          warn(view, "SQLSTATE " + e.state().code());
+        Step.Result result = keeper.advance(view);
+        isBehind = result == Step.Result.APPLIED && tick.isExpired();
+        if (result != Step.Result.NEEDS_REFRESH) {
+          nextWarning = TimeLimit.in(WARNING_PAUSE, engine.ticker());
         }
+      } catch (SqlException e) {
+        warn(view, "SQLSTATE " + e.state().code());
       } catch (RuntimeException e) {
         warn(
             view,

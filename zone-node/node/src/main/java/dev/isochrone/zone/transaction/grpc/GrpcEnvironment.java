@@ -16,6 +16,7 @@ import dev.isochrone.wire.grpc.GrpcRefusals;
 import dev.isochrone.wire.grpc.UnaryCall;
 import dev.isochrone.zone.feature.NodeParts;
 import dev.isochrone.zone.gateway.grpc.PartitionLeaders;
+import dev.isochrone.zone.partition.replica.PartitionReplica;
 import dev.isochrone.zone.routing.RequestForwarder;
 import dev.isochrone.zone.transaction.Call;
 import dev.isochrone.zone.transaction.CallCodec;
@@ -25,6 +26,7 @@ import io.grpc.Channel;
 import io.grpc.Context;
 import io.grpc.StatusRuntimeException;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
@@ -32,6 +34,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /** The network, timer and threads of a node's transactions. */
 final class GrpcEnvironment implements Transactions.Environment, AutoCloseable {
@@ -39,15 +42,20 @@ final class GrpcEnvironment implements Transactions.Environment, AutoCloseable {
   private static final Refusal STOPPING =
       Refusal.later(RefusalCode.NOT_READY, "this server is stopping", Duration.ZERO);
 
+  /** A node counts as writing for this long after a change of a row. */
+  private static final Duration WRITING_FOR = Duration.ofMillis(100);
+
   private static final int FRAGMENT_THREADS = Runtime.getRuntime().availableProcessors();
 
   private final NodeParts node;
+  private final Supplier<Collection<PartitionReplica>> replicas;
   private final PartitionLeaders leaders;
   private final ScheduledExecutorService timer;
   private final ExecutorService disk;
   private final ExecutorService fragments;
 
-  GrpcEnvironment(NodeParts node) {
+  GrpcEnvironment(NodeParts node, Supplier<Collection<PartitionReplica>> replicas) {
+    this.replicas = replicas;
     this.node = node;
     this.leaders = new PartitionLeaders(node.directory(), node.self().id());
     this.timer = Threads.scheduler("pauses-" + node.self().id());
@@ -151,7 +159,12 @@ final class GrpcEnvironment implements Transactions.Environment, AutoCloseable {
 
   @Override
   public Executor fragments() {
-    return fragments;
+    return new YieldingExecutor(fragments, node.ticker(), this::isWriting);
+  }
+
+  private boolean isWriting() {
+    long since = node.physicalClock().millis() - WRITING_FOR.toMillis();
+    return replicas.get().stream().anyMatch(replica -> replica.lastChange().millis() > since);
   }
 
   @Override

@@ -21,13 +21,16 @@ import dev.isochrone.zone.feature.NodeParts;
 import dev.isochrone.zone.feature.NodeTasks;
 import dev.isochrone.zone.gateway.Gateway;
 import dev.isochrone.zone.grpc.CallDeadlines;
+import dev.isochrone.zone.partition.replica.PartitionReplica;
 import dev.isochrone.zone.routing.LocalNode;
 import dev.isochrone.zone.routing.LocalReplicas;
 import dev.isochrone.zone.transaction.Call;
 import dev.isochrone.zone.transaction.CallCodec;
 import dev.isochrone.zone.transaction.Reply;
 import dev.isochrone.zone.transaction.Transactions;
+import java.util.Collection;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 
 /**
  * Runs the transactions of a node, and serves {@code isochrone.internal.v1.Participants} and cuts.
@@ -38,9 +41,13 @@ public final class TransactionsFeature implements NodeFeature {
   private final Transactions transactions;
 
   public TransactionsFeature(
-      NodeParts node, LocalNode localNode, Gateway gateway, LocalReplicas replicas) {
+      NodeParts node,
+      LocalNode localNode,
+      Gateway gateway,
+      LocalReplicas replicas,
+      Supplier<Collection<PartitionReplica>> all) {
     this.node = node;
-    this.environment = new GrpcEnvironment(node);
+    this.environment = new GrpcEnvironment(node, all);
     this.transactions =
         new Transactions(
             localNode,
