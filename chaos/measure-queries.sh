@@ -39,6 +39,7 @@ run() {
 # The servers of a local cluster have small heaps and no optimizing compiler. This gives them the options of the launcher.
 options='-XX:TieredStopAtLevel=4 -Xmx1g -XX:-UseSerialGC -XX:+UseG1GC -Xmn32m -XX:MaxTenuringThreshold=0 -XX:MaxHeapFreeRatio=100'
 options+=' -XX:MaxInlineLevel=6 -XX:FreqInlineSize=100 -XX:InlineSmallCode=700 -XX:LoopOptsCount=8 -XX:+UseTransparentHugePages'
+[ "$mode" = times ] || options=-Xmx1g # The compilers of that many servers would fill a small machine.
 up() {
   _JAVA_OPTIONS=$options "$isochrone" local up --dir cluster --timeout 300 "$@" >>log 2>&1
   # shellcheck source=/dev/null
@@ -141,7 +142,6 @@ measure_faults() {
   up --regions eu-west,us-east,ap-south --zones "${ZONES:-3}" --partitions 2
   load isochrone
   round postgres
-  during "without faults" true
   during split "$isochrone" partition split us-east 0 --timeout 600
   during move "$isochrone" home move lineitem ap-south --to us-east --wait 600
   during kill kill_leader
@@ -159,10 +159,30 @@ measure_wan() {
   done
   for table in "here WHERE home = 'eu-west'" everywhere; do
     for pass in 1 2 3 4 5; do
-      run isochrone -c "EXPLAIN ANALYZE SELECT country, sum(total) FROM $table GROUP BY country" >plan
+      analyze "SELECT country, sum(total) FROM $table GROUP BY country" | grep -E '^(Ran|Between|Proxies)' | paste -s
     done
-    cat plan
   done
+
+  # The planted value has 640 kB that no compression brings below 300 kB.
+  "$isochrone" residency create eu --regions eu-west >>log
+  run isochrone -c "CREATE TABLE planted WITH (residency = 'eu') AS SELECT string_agg(md5(g::text), '') AS secret FROM generate_series(1, 20000) g" \
+    -c "CREATE TABLE abroad (name text PRIMARY KEY) WITH (home = 'us-east')" -c "INSERT INTO abroad VALUES ('a')"
+  for query in "planted JOIN abroad ON name = secret" "abroad WHERE name < (SELECT max(secret) FROM planted)" \
+    "abroad WHERE name IN (TABLE planted)"; do
+    echo "$query: $(analyze "SELECT count(*) FROM $query" | grep ^Proxies)"
+  done
+}
+
+# Prints the plan of a query, and all bytes that the proxies of this cluster have carried meanwhile.
+analyze() {
+  local before
+  before=$(proxied_bytes)
+  run isochrone -c "EXPLAIN ANALYZE $1"
+  echo "Proxies: $(($(proxied_bytes) - before)) B"
+}
+
+proxied_bytes() {
+  ss -HOtinp | grep "pid=$(cut -d " " -f 1 cluster/toxiproxy/pid)," | grep -o 'bytes_received:[0-9]*' | awk -F : '{ sum += $2 } END { printf "%.0f", sum }'
 }
 
 "measure_$mode"

@@ -139,6 +139,28 @@ class QueryClusterTest {
     }
   }
 
+  /** The hashes make each query take many pages. */
+  @Test
+  @Tag("full")
+  void sum_duringASplitAndAMove_countsEachRowOnce() throws Exception {
+    eu.run(
+        "CREATE TABLE parcels (region text, id int, PRIMARY KEY (region, id)) WITH (home_column = region, partition_key = 'region, id')",
+        "INSERT INTO parcels SELECT region, id FROM sales");
+    for (String command :
+        List.of("partition split us-east 0", "home move parcels us-east --to eu-west")) {
+      CompletableFuture<String> change =
+          CompletableFuture.supplyAsync(
+              () -> cluster.administer(command), task -> new Thread(task).start());
+      do {
+        assertThat(
+                eu.rows(
+                    "SELECT count(*), sum(id) FROM parcels WHERE md5(repeat(region, 10000)) <> ''"))
+            .containsExactly("3000 4501500");
+      } while (!change.isDone());
+      assertThat(change.get()).isNotEmpty();
+    }
+  }
+
   @Test
   void timeout_ofSlowFragments_freesTheirThreads() throws Exception {
     eu.run("SET statement_timeout = 300");
