@@ -123,8 +123,9 @@ during() {
   echo "$1: $rounds rounds with equal answers, the last in $(total isochrone)"
 }
 
-kill_leader() {
+move_and_kill() {
   local name
+  "$isochrone" home move lineitem ap-south --to us-east --wait 600
   name=$("$isochrone" status | awk '$4 == "leader" && $1 ~ /^us-east/ { print $1; exit }')
   kill -9 "$("$isochrone" local status --dir cluster | awk -v name="$name" '$1 == name { print $4 }')"
 }
@@ -143,8 +144,7 @@ measure_faults() {
   load isochrone
   round postgres
   during split "$isochrone" partition split us-east 0 --timeout 600
-  during move "$isochrone" home move lineitem ap-south --to us-east --wait 600
-  during kill kill_leader
+  during "move and kill" move_and_kill
 }
 
 measure_wan() {
