@@ -75,7 +75,6 @@ import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 
 /** Creates the features of a node, and takes them through the steps of {@link NodeFeature}. */
 final class NodeFeatures {
@@ -101,8 +100,7 @@ final class NodeFeatures {
     ScanManager scans = scans(localNode, gateway, replicas);
     long scanBytes = node.config().memory().scanBytes();
     var transactions = new TransactionsFeature(node, localNode, gateway, replicas, replicas::all);
-    Supplier<String> requestIds =
-        new RequestIdGenerator(node.self().id().name(), node.clock().now().packed());
+    var requestIds = new RequestIdGenerator(localNode.node().name(), node.clock().now().packed());
     var feeds = new FeedsFeature(node, localNode, gateway, replicas, historyReads, requestIds);
     var stores =
         new StoreFeature(
