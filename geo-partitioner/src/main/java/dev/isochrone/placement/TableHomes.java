@@ -12,6 +12,7 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -69,7 +70,7 @@ public final class TableHomes {
         new HashMap<>(overrides.byTable().getOrDefault(table.id(), Collections.emptySortedMap()));
     Region most =
         overrides.findRuleHome(table, byRule).map(HomeOverrides.MovedHome::home).orElse(byRule);
-    SortedSet<Region> homes = new TreeSet<>(Set.of(most));
+    NavigableSet<Region> homes = new TreeSet<>(Set.of(most));
     if (!moved.isEmpty()) {
       directory
           .homes(table)

@@ -39,6 +39,7 @@ import dev.isochrone.sql.type.Type;
 import dev.isochrone.sql.type.Types;
 import java.time.Instant;
 import java.time.ZoneId;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
@@ -200,12 +201,12 @@ final class FragmentReader {
     return in.u8() != 0;
   }
 
-  private <T> T tag(T[] constants) throws FormatException {
-    int number = in.u8();
-    if (number >= constants.length) {
-      throw unknown();
-    }
-    return constants[number];
+  private <T extends Enum<T>> T tag(T[] constants) throws FormatException {
+    String name = in.string();
+    return Arrays.stream(constants)
+        .filter(each -> each.name().equals(name))
+        .findAny()
+        .orElseThrow(FragmentReader::unknown);
   }
 
   private static FormatException unknown() {

@@ -338,7 +338,7 @@ final class FragmentWriter {
 
   @CanIgnoreReturnValue
   private FragmentWriter tag(Enum<?> constant) {
-    out.u8(constant.ordinal());
+    out.string(constant.name());
     return this;
   }
 

@@ -1,9 +1,6 @@
 package dev.isochrone.sql.fragment;
 
-/**
- * The kinds of the parts of a fragment. Their positions are their numbers: docs/formats.md,
- * "Fragments".
- */
+/** The kinds of the parts of a fragment, which travel by name: docs/formats.md, section 29. */
 final class Tags {
   static final int FORMAT = 1;
 

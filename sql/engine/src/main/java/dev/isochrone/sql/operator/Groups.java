@@ -26,6 +26,7 @@ import org.jspecify.annotations.Nullable;
 final class Groups {
   private static final int GROUP_BYTES = 2 * SeenRows.ENTRY_BYTES;
 
+  @SuppressWarnings("ArrayRecordComponent")
   private record Group(@Nullable Object[] values, List<AggregateCall.State> states) {}
 
   private final Aggregate node;

@@ -26,6 +26,7 @@ final class Sorter {
   private static final int MERGED_BYTES_MAX = 2 << 20;
 
   /** A row that remembers its run, because the earlier run wins among equals. */
+  @SuppressWarnings("ArrayRecordComponent")
   private record Head(@Nullable Object[] row, int run) {}
 
   private final Comparator<@Nullable Object[]> order;

@@ -2,7 +2,6 @@ package dev.isochrone.sql.optimize;
 
 import com.google.common.collect.HashMultiset;
 import com.google.common.collect.ImmutableSet;
-import com.google.common.collect.Iterables;
 import com.google.common.collect.Multiset;
 import com.google.common.collect.Streams;
 import dev.isochrone.sql.error.SqlException;
@@ -53,8 +52,8 @@ final class Estimates {
   private final Map<Slot, Origin> origins = new HashMap<>();
   private final Map<Table, Sample> samples = new HashMap<>();
   private final Map<Slot, Double> distinct = new HashMap<>();
-  private final Map<Scalar, Optional<BitSet>> matches = new IdentityHashMap<>();
-  private final Map<Node, Double> rows = new IdentityHashMap<>();
+  private final IdentityHashMap<Scalar, Optional<BitSet>> matches = new IdentityHashMap<>();
+  private final IdentityHashMap<Node, Double> rows = new IdentityHashMap<>();
 
   Estimates(Context context) {
     this.context = context;
@@ -107,7 +106,7 @@ final class Estimates {
     } else if (node instanceof Limit limit
         && Scalars.withoutRelabels(limit.bounds().limit()) instanceof Scalar.Constant count
         && count.value() instanceof Long most) {
-      return Math.min(inputs.get(0), Math.max(0, most));
+      return Math.min(inputs.get(0), Math.max(0, most.doubleValue()));
     } else if (node instanceof Values values) {
       return values.rows().size();
     }
@@ -116,7 +115,7 @@ final class Estimates {
 
   /** The share of rows that meet all conditions. */
   double selectivity(List<Scalar> conditions) {
-    Map<Scan, BitSet> matching = new IdentityHashMap<>();
+    IdentityHashMap<Scan, BitSet> matching = new IdentityHashMap<>();
     Map<Set<Table>, Double> joins = new HashMap<>();
     double others = 1;
     for (Scalar condition : conditions) {
@@ -205,7 +204,7 @@ final class Estimates {
             context,
             Memory.withoutFile(),
             new Object[0],
-            1 + Iterables.getLast(scan.outputs()).id());
+            1 + scan.outputs().get(scan.outputs().size() - 1).id());
     List<@Nullable Object[]> sampled = sample(scan.table()).rows();
     BitSet found = new BitSet();
     try {

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Decodes some columns of stored rows, and skips the others. It needs no schema. Immutable. */
 public final class ColumnReader {
-  /** Where and how a column is stored. The positions are part of the format of fragments. */
+  /** Where and how a column is stored. The names are part of the format of fragments. */
   public enum Form {
     KEY,
     FIELD,

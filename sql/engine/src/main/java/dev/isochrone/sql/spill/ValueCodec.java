@@ -19,6 +19,7 @@ import java.time.LocalDate;
 import java.time.LocalDateTime;
 import java.time.LocalTime;
 import java.time.ZoneOffset;
+import java.time.temporal.ChronoField;
 import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
@@ -27,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Encodes the values of running plans, for files and for other nodes. A tag names each value's Java
- * class, so a reader needs no types: docs/formats.md, "Fragments".
+ * class, so a reader needs no types: docs/formats.md, section 29.
  */
 public final class ValueCodec {
   private static final int NULL = 0;
@@ -152,7 +153,9 @@ public final class ValueCodec {
     } else if (value instanceof LocalTime time) {
       return out.u8(TIME).u64(time.toNanoOfDay());
     } else if (value instanceof LocalDateTime at) {
-      return out.u8(TIMESTAMP).u64(at.toEpochSecond(ZoneOffset.UTC)).u32(at.getNano());
+      return out.u8(TIMESTAMP)
+          .u64(at.toEpochSecond(ZoneOffset.UTC))
+          .u32(at.get(ChronoField.NANO_OF_SECOND));
     } else if (value instanceof Instant at) {
       return out.u8(INSTANT).u64(at.getEpochSecond()).u32(at.getNano());
     }

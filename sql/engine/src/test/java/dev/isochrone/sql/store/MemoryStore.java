@@ -261,7 +261,7 @@ public final class MemoryStore implements Store {
         rows.getOrDefault(table.id(), new TreeMap<>()).values().stream()
             .flatMap(version -> version.row().stream())
             .collect(Collectors.toCollection(ArrayList::new));
-    Map<Row, Long> hashes = new IdentityHashMap<>();
+    IdentityHashMap<Row, Long> hashes = new IdentityHashMap<>();
     all.forEach(
         row ->
             hashes.put(

@@ -1,6 +1,7 @@
 package dev.isochrone.zone.sql;
 
 import com.google.common.collect.Maps;
+import com.google.common.collect.Sets;
 import com.google.common.collect.Streams;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import dev.isochrone.hlc.HlcTimestamp;
@@ -26,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
@@ -175,10 +177,14 @@ final class NodeTransaction implements StoreTransaction {
       plain.chooseMoment(reads.keySet(), options.level());
       return;
     }
-    Map<TableSpec, List<ScanRange>> transactional =
-        Maps.filterKeys(reads, table -> table.attributes().isTransactional());
+    Set<TableSpec> transactional =
+        Sets.filter(reads.keySet(), table -> table.attributes().isTransactional());
     if (!transactional.isEmpty()) {
-      rows().announce(Map.copyOf(Maps.transformEntries(transactional, this::possible)));
+      rows()
+          .announce(
+              Maps.toMap(
+                  transactional,
+                  table -> possible(table, Objects.requireNonNull(reads.get(table)))));
     }
   }
 

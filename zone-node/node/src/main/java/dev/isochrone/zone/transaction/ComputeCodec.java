@@ -13,6 +13,9 @@ import java.util.function.Consumer;
 
 /** Encodes the calls and replies of fragments: docs/formats.md, section 25. */
 final class ComputeCodec {
+  private static final List<Call.Compute.Scope> SCOPES =
+      List.of(Call.Compute.Scope.PAGE, Call.Compute.Scope.ROUND, Call.Compute.Scope.ROUNDS);
+
   private ComputeCodec() {}
 
   static void write(ByteWriter out, Call.FragmentId id) {
@@ -33,7 +36,7 @@ final class ComputeCodec {
     out.hlc(call.moment().at())
         .u8(call.moment().isFirst() ? 1 : 0)
         .u8(call.needsDigests() ? 1 : 0)
-        .u8(call.scope().ordinal());
+        .u8(SCOPES.indexOf(call.scope()));
   }
 
   static Call readCall(ByteReader in) throws FormatException {
@@ -47,10 +50,10 @@ final class ComputeCodec {
   }
 
   private static Call.Compute.Scope scope(int number) throws FormatException {
-    if (number >= Call.Compute.Scope.values().length) {
+    if (number >= SCOPES.size()) {
       throw FormatException.malformed("a call has the scope " + number);
     }
-    return Call.Compute.Scope.values()[number];
+    return SCOPES.get(number);
   }
 
   static void write(ByteWriter out, Reply.Computed reply) {
