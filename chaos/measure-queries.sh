@@ -3,7 +3,7 @@
 #
 #   measure-queries.sh DIR times SCALE    TPC-H in one region of three nodes, beside PostgreSQL and beside puts
 #   measure-queries.sh DIR faults SCALE   TPC-H over three regions, also during a split, a move and a kill
-#   measure-queries.sh DIR wan ROWS       a sum by country, in one region and in three that are 80 ms apart
+#   measure-queries.sh DIR wan ROWS       a sum by country over three regions that are 80 ms apart, and the bytes between them
 #
 # DIR must not exist; as root, the user nobody must be able to reach it.
 #
@@ -39,7 +39,7 @@ run() {
 # The servers of a local cluster have small heaps and no optimizing compiler. This gives them the options of the launcher.
 options='-XX:TieredStopAtLevel=4 -Xmx1g -XX:-UseSerialGC -XX:+UseG1GC -Xmn32m -XX:MaxTenuringThreshold=0 -XX:MaxHeapFreeRatio=100'
 options+=' -XX:MaxInlineLevel=6 -XX:FreqInlineSize=100 -XX:InlineSmallCode=700 -XX:LoopOptsCount=8 -XX:+UseTransparentHugePages'
-[ "$mode" = times ] || options=-Xmx1g # The compilers of that many servers would fill a small machine.
+[ "$mode" != faults ] || options=-Xmx1g # The compilers of that many servers would fill a small machine.
 up() {
   _JAVA_OPTIONS=$options "$isochrone" local up --dir cluster --timeout 300 "$@" >>log 2>&1
   # shellcheck source=/dev/null
@@ -149,17 +149,13 @@ measure_faults() {
 
 measure_wan() {
   up --regions eu-west,us-east,ap-south --zones "${ZONES:-1}" --wan eu-west:us-east=80ms,eu-west:ap-south=80ms,us-east:ap-south=80ms
-  local table homes
-  for table in here:1 everywhere:3; do
-    homes=${table#*:} table=${table%:*}
-    run isochrone -c "CREATE TABLE $table (home text, id int, country text, total int, PRIMARY KEY (home, id))
-                      WITH (home_column = home, partition_key = 'home, id')" \
-      -c "INSERT INTO $table SELECT (ARRAY['eu-west', 'us-east', 'ap-south'])[g % $homes + 1], g, 'c' || g % 200, g % 1000
-          FROM generate_series(1, $size) g"
-  done
-  for table in "here WHERE home = 'eu-west'" everywhere; do
-    for pass in 1 2 3 4 5; do
-      analyze "SELECT country, sum(total) FROM $table GROUP BY country" | grep -E '^(Ran|Between|Proxies)' | paste -s
+  run isochrone -c "CREATE TABLE sales (home text, id int, country text, total int, PRIMARY KEY (home, id))
+                    WITH (home_column = home, partition_key = 'home, id')" \
+    -c "INSERT INTO sales SELECT (ARRAY['eu-west', 'us-east', 'ap-south'])[g % 3 + 1], g, 'c' || g % 200, g % 1000
+        FROM generate_series(1, $size) g"
+  for pass in {1..5}; do
+    for rows in "sales WHERE home = 'eu-west'" sales; do
+      analyze "SELECT country, sum(total) FROM $rows GROUP BY country" | grep -E '^(Ran|Between|Proxies)' | paste -s
     done
   done
 

@@ -143,7 +143,7 @@ Round trips between regions: 0, and 1 for each batch of rows""");
   @Test
   void cursors_shareTheMemoryOfTheirNode() throws SQLException {
     String cursor =
-        "DECLARE c%s CURSOR FOR SELECT g, count(repeat('x', 1000000)) OVER () FROM generate_series(1, 30) g";
+        "DECLARE c%s CURSOR FOR SELECT g, count(*) OVER (PARTITION BY 100 + g || repeat('x', 1000000)) FROM generate_series(1, 30) g";
     long fitting = Math.max(Runtime.getRuntime().maxMemory() / 8, Memory.BYTES_MAX) / 30_000_000;
     String all =
         LongStream.rangeClosed(0, fitting)

@@ -30,7 +30,7 @@ class TpchTest {
       for (String statement : Splitter.on('\n').omitEmptyStrings().split(Tpch.SCHEMA)) {
         pair.require(statement);
       }
-      for (String table : Tpch.writeRows(dir, 0.005)) {
+      for (String table : Tpch.writeRows(dir, 0.01)) {
         for (Connection connection : pair.connections()) {
           try (Reader rows = Files.newBufferedReader(dir.resolve(table + ".tbl"))) {
             connection

@@ -21,7 +21,6 @@ import dev.isochrone.model.table.Cut;
 import dev.isochrone.model.table.HomeVersions;
 import dev.isochrone.model.table.LoadState;
 import dev.isochrone.model.table.TableSpec;
-import dev.isochrone.placement.TableHomes;
 import dev.isochrone.server.access.Demand;
 import dev.isochrone.server.audit.AuditEvent;
 import dev.isochrone.server.audit.AuditTrail;
@@ -32,6 +31,7 @@ import dev.isochrone.sql.store.StoreLoad;
 import dev.isochrone.sql.store.StoreTransaction;
 import dev.isochrone.sql.store.StoredTables;
 import dev.isochrone.sql.store.TableChange;
+import dev.isochrone.zone.transaction.ScannedHomes;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -127,7 +127,7 @@ final class NodeStore implements Store {
 
   @Override
   public boolean areColocated(TableSpec first, TableSpec second) {
-    return TableHomes.areColocated(context.directory(), first, second);
+    return ScannedHomes.areColocated(context.directory(), first, second);
   }
 
   @Override

@@ -18,9 +18,9 @@ import dev.isochrone.placement.Placement;
 import dev.isochrone.placement.RangeLocation;
 import dev.isochrone.placement.RangePlacement;
 import dev.isochrone.placement.RowPlace;
-import dev.isochrone.placement.TableHomes;
 import dev.isochrone.zone.feature.NodeParts;
 import dev.isochrone.zone.gateway.Gateway;
+import dev.isochrone.zone.transaction.ScannedHomes;
 import dev.isochrone.zone.transaction.Transactions;
 import java.util.Optional;
 import java.util.Set;
@@ -81,7 +81,7 @@ public record StoreContext(
     }
     return key.isPresent()
         ? new TreeSet<>(Set.of(key.get().home().region()))
-        : TableHomes.ofRange(directory, table, range).toOptional().orElseGet(TreeSet::new);
+        : ScannedHomes.ofRange(directory, table, range).toOptional().orElseGet(TreeSet::new);
   }
 
   boolean hasCopy(TableSpec table) {

@@ -17,7 +17,6 @@ import dev.isochrone.placement.Layout;
 import dev.isochrone.placement.RangeLocation;
 import dev.isochrone.placement.RangePlacement;
 import dev.isochrone.placement.RegionEntry;
-import dev.isochrone.placement.TableHomes;
 import dev.isochrone.sql.store.Computation;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -84,7 +83,7 @@ public final class Gather {
     this.begun = routes.homes();
     TableSpec table = current(view, computation.table());
     for (TableSpec other : computation.colocated()) {
-      if (!TableHomes.areColocated(routes.directory(), table, current(view, other))) {
+      if (!ScannedHomes.areColocated(routes.directory(), table, current(view, other))) {
         throw Refusals.RANGE_MOVED.asException();
       }
     }

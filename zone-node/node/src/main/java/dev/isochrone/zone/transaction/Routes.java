@@ -23,7 +23,6 @@ import dev.isochrone.placement.RangeLocation;
 import dev.isochrone.placement.RegionEntry;
 import dev.isochrone.placement.RowPlace;
 import dev.isochrone.placement.Standbys;
-import dev.isochrone.placement.TableHomes;
 import dev.isochrone.zone.partition.rows.Mutation;
 import dev.isochrone.zone.routing.LocatedRow;
 import dev.isochrone.zone.scan.Scan;
@@ -236,7 +235,7 @@ record Routes(Directory directory) {
     Set<Region> homes =
         location.partitionKey().isPresent()
             ? Set.of(location.partitionKey().get().home().region())
-            : TableHomes.ofRange(directory, table, range).orThrow();
+            : ScannedHomes.ofRange(directory, table, range).orThrow();
     return homes.stream()
         .map(this::region)
         .sorted(Comparator.comparing(RegionEntry::origin))
