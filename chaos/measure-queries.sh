@@ -154,14 +154,14 @@ measure_wan() {
     -c "INSERT INTO sales SELECT (ARRAY['eu-west', 'us-east', 'ap-south'])[g % 3 + 1], g, 'c' || g % 200, g % 1000
         FROM generate_series(1, $size) g"
   for pass in {1..5}; do
-    for rows in "sales WHERE home = 'eu-west'" sales; do
+    for rows in "sales WHERE home = current_region()" sales; do
       analyze "SELECT country, sum(total) FROM $rows GROUP BY country" | grep -E '^(Ran|Between|Proxies)' | paste -s
     done
   done
 
   # The planted value has 640 kB that no compression brings below 300 kB.
-  "$isochrone" residency create eu --regions eu-west >>log
-  run isochrone -c "CREATE TABLE planted WITH (residency = 'eu') AS SELECT string_agg(md5(g::text), '') AS secret FROM generate_series(1, 20000) g" \
+  "$isochrone" residency create own --regions "$(run isochrone -c 'SELECT current_region()')" >>log
+  run isochrone -c "CREATE TABLE planted WITH (residency = 'own') AS SELECT string_agg(md5(g::text), '') AS secret FROM generate_series(1, 20000) g" \
     -c "CREATE TABLE abroad (name text PRIMARY KEY) WITH (home = 'us-east')" -c "INSERT INTO abroad VALUES ('a')"
   for query in "planted JOIN abroad ON name = secret" "abroad WHERE name < (SELECT max(secret) FROM planted)" \
     "abroad WHERE name IN (TABLE planted)"; do
