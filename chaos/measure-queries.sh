@@ -102,11 +102,11 @@ measure_times() {
     run isochrone -c "EXPLAIN ANALYZE $(cat "tpch/q$number.sql")" | tee "plan.$number" | grep '^Memory'
   done | paste postgres.ms isochrone.ms - | nl
   "$isochrone" table create bench --key id:string --pinned eu-west >>log
-  local bench=("$isochrone" bench --workload put --keys 10000 --rate 1000 -w 64 --seconds 20)
-  "${bench[@]}" --warm 20s
+  local bench=("$isochrone" bench --workload put --keys 10000 --rate 1000 -w 64 --seconds 20 --repeat 1)
+  "${bench[@]}" --warm 45s
   touch running
   while [ -e running ]; do round isochrone; done &
-  "${bench[@]}" --warm 0s --no-preload
+  "${bench[@]}" --warm 2s --no-preload
   rm running
   wait $!
 }
