@@ -41,7 +41,8 @@ class SqlBackupTest {
           "CREATE TABLE notes (id int PRIMARY KEY)",
           "INSERT INTO notes VALUES (1), (2)",
           "INSERT INTO users (email) VALUES ('ada')",
-          "INSERT INTO shop.orders VALUES (1, 1, 'large'), (2, 1, 'large')");
+          "INSERT INTO shop.orders VALUES (1, 1, 'large'), (2, 1, 'large')",
+          "CREATE MATERIALIZED VIEW sold WITH (refresh = 'continuous') AS SELECT count(*) FROM shop.orders");
       cluster.administer(backUp);
       moment = client.backups().catalog().at();
       cluster.administer(backUp);
@@ -79,6 +80,10 @@ class SqlBackupTest {
       sql.run(
           "INSERT INTO users (email) VALUES ('bob')",
           "INSERT INTO shop.orders VALUES (3, 1, 'small')");
+      await()
+          .atMost(SecuredCluster.DEADLINE)
+          .ignoreException(PSQLException.class)
+          .until(() -> sql.rows("TABLE sold"), List.of("3")::equals);
     }
   }
 

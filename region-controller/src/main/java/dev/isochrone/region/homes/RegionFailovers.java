@@ -157,7 +157,7 @@ public final class RegionFailovers {
       return Outcome.refused(Refusal.of(RefusalCode.REGION_BUSY, region + " gets no lease now"));
     }
     round.ledger().onObeyed(node, obeyed);
-    return Outcome.done(lastFailover(state, region));
+    return Outcome.done(lineage(state, region));
   }
 
   /**
@@ -240,8 +240,7 @@ public final class RegionFailovers {
   }
 
   private static boolean isLate(GlobalDirectoryState state, FailoverRequest request) {
-    return lastFailover(state, request.order().region())
-        > request.plannedAt().orElse(Integer.MAX_VALUE);
+    return lineage(state, request.order().region()) > request.plannedAt().orElse(Integer.MAX_VALUE);
   }
 
   private static boolean hasOpenCut(GlobalDirectoryState state, FailoverOrder order) {
@@ -367,7 +366,7 @@ public final class RegionFailovers {
   }
 
   /** After its end, the history remembers a failover long enough for a paused request. */
-  private static int lastFailover(GlobalDirectoryState state, Region region) {
+  private static int lineage(GlobalDirectoryState state, Region region) {
     return state.homes().history().stream()
         .filter(change -> change.reason() == MoveReason.FAILOVER && change.from().contains(region))
         .mapToInt(HomeChange::version)

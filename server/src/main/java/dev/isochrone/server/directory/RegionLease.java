@@ -33,10 +33,10 @@ public final class RegionLease {
    * @param obeyed a newer policy takes over with the next grant, so that turning leases on stops no
    *     request
    * @param askedNanos when the node asked for its newest grant
-   * @param lastFailover the home version of the region's last failover that a grant has named
+   * @param lineage the home version of the region's last failover that a grant has named
    */
   private record State(
-      boolean isStarting, LeasePolicy obeyed, OptionalLong askedNanos, int lastFailover) {}
+      boolean isStarting, LeasePolicy obeyed, OptionalLong askedNanos, int lineage) {}
 
   private final Ticker ticker;
   private volatile State state;
@@ -51,7 +51,7 @@ public final class RegionLease {
   public RegionLease(LeasePolicy policy, boolean mayBeFailedOver, Ticker ticker) {
     this.ticker = ticker;
     this.newest = policy;
-    this.state = new State(mayBeFailedOver, policy, OptionalLong.empty(), /* lastFailover= */ 0);
+    this.state = new State(mayBeFailedOver, policy, OptionalLong.empty(), /* lineage= */ 0);
   }
 
   /**
@@ -62,7 +62,7 @@ public final class RegionLease {
    */
   public Optional<Refusal> check(int homeVersion) {
     State current = state;
-    if (homeVersion < current.lastFailover()) {
+    if (homeVersion < current.lineage()) {
       return FAILED_OVER;
     } else if (current.obeyed().isOn()) {
       return isYoungerThan(current, length(current)) ? Optional.empty() : EXPIRED;
@@ -94,7 +94,7 @@ public final class RegionLease {
   public synchronized void onPolicy(LeasePolicy policy) {
     newest = policy;
     if (!policy.isOn()) {
-      state = new State(state.isStarting(), policy, state.askedNanos(), state.lastFailover());
+      state = new State(state.isStarting(), policy, state.askedNanos(), state.lineage());
     }
   }
 
@@ -103,23 +103,21 @@ public final class RegionLease {
    * arrive in any order.
    *
    * @param askedNanos the ticker's time before the request was sent
-   * @param lastFailover a home version; 0 if there was none
+   * @param lineage a home version; 0 if there was none
    */
-  public synchronized void onGrant(long askedNanos, int lastFailover) {
+  public synchronized void onGrant(long askedNanos, int lineage) {
     long before = state.askedNanos().orElse(askedNanos);
     state =
         new State(
             /* isStarting= */ false,
             newest,
             OptionalLong.of(askedNanos - before > 0 ? askedNanos : before),
-            Math.max(lastFailover, state.lastFailover()));
+            Math.max(lineage, state.lineage()));
   }
 
   /** Lets a node without leases serve although its directory was not confirmed. */
   public synchronized void endStartWait() {
-    state =
-        new State(
-            /* isStarting= */ false, state.obeyed(), state.askedNanos(), state.lastFailover());
+    state = new State(/* isStarting= */ false, state.obeyed(), state.askedNanos(), state.lineage());
   }
 
   private boolean isYoungerThan(State current, long nanos) {

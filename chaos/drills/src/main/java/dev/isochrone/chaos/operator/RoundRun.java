@@ -102,6 +102,7 @@ final class RoundRun {
         all.add(DrillWorkloads.create(name, clients).orElseThrow());
       }
       if (params.deployment().hasSqlPorts()) {
+        all.add(DrillWorkloads.create("sql-bank", clients).orElseThrow());
         all.add(DrillWorkloads.create("sql-items", clients).orElseThrow());
       }
     }

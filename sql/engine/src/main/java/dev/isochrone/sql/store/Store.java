@@ -74,8 +74,8 @@ public interface Store {
   /** The next changes of a table, in the order of their times. Empty if some are gone. */
   Optional<FeedPage> changes(TableSpec table, FeedStart start);
 
-  /** Changes with each failover, which may take back rows that were read before it. */
-  int lastFailover();
+  /** Differs between clusters, and after each failover, which may take back rows that were read. */
+  int lineage();
 
   /** Whether the caller may see what other callers do. */
   boolean canMonitor();

@@ -21,9 +21,9 @@ import java.util.UUID;
  * @param moment the rows are the query's result as of this time
  * @param token that of the source's feed; empty until the first step after a refresh
  * @param sourceId the id of a continuous view's source, which a load changes
- * @param lastFailover see {@link Store#lastFailover}
+ * @param lineage see {@link Store#lineage}
  */
-public record Progress(HlcTimestamp moment, Bytes token, int sourceId, int lastFailover) {
+public record Progress(HlcTimestamp moment, Bytes token, int sourceId, int lineage) {
   /** No group has this id. */
   private static final UUID ID = new UUID(0, 0);
 
@@ -43,7 +43,7 @@ public record Progress(HlcTimestamp moment, Bytes token, int sourceId, int lastF
   }
 
   StoreTransaction.Row toRow() {
-    return StateRows.row(ID, List.of(moment.packed(), token, (long) sourceId, (long) lastFailover));
+    return StateRows.row(ID, List.of(moment.packed(), token, (long) sourceId, (long) lineage));
   }
 
   FeedStart next() {
@@ -51,6 +51,6 @@ public record Progress(HlcTimestamp moment, Bytes token, int sourceId, int lastF
   }
 
   Progress after(FeedPage page) {
-    return new Progress(page.upTo(), page.token(), sourceId, lastFailover);
+    return new Progress(page.upTo(), page.token(), sourceId, lineage);
   }
 }

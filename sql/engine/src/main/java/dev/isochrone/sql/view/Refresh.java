@@ -58,7 +58,7 @@ public final class Refresh {
     transaction.truncate(context.schema(), Set.of(table));
     // The query needs a snapshot of its own, which suits the homes of its tables.
     transaction.nextStatement();
-    int lastFailover = context.store().lastFailover();
+    int lineage = context.store().lineage();
     int sourceId = 0;
     if (view.isContinuous()) {
       Incremental query = Incremental.of(library, context, view);
@@ -77,7 +77,7 @@ public final class Refresh {
     }
     HlcTimestamp moment =
         transaction.moment().orElseGet(() -> HlcTimestamp.of(context.now().toEpochMilli(), 0));
-    fillState(List.of(new Progress(moment, Bytes.EMPTY, sourceId, lastFailover).toRow()));
+    fillState(List.of(new Progress(moment, Bytes.EMPTY, sourceId, lineage).toRow()));
     return count;
   }
 

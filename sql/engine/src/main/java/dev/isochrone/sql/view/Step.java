@@ -85,7 +85,7 @@ public final class Step {
     TableSpec source = query.source().spec();
     if (from == null
         || from.sourceId() != source.id()
-        || from.lastFailover() != context.store().lastFailover()) {
+        || from.lineage() != context.store().lineage()) {
       return Result.NEEDS_REFRESH;
     }
     Memory.Account memory = context.memory().open(this);

@@ -232,7 +232,7 @@ public final class MemoryStore implements Store {
   }
 
   @Override
-  public int lastFailover() {
+  public int lineage() {
     return failovers;
   }
 

@@ -153,11 +153,13 @@ final class NodeStore implements Store {
   }
 
   @Override
-  public int lastFailover() {
+  public int lineage() {
     HomeVersions versions = context.directory().overrides().versions();
-    return Stream.concat(
-            versions.failovers().values().stream(), versions.cuts().stream().map(Cut::since))
-        .reduce(0, Math::max);
+    int lastFailover =
+        Stream.concat(
+                versions.failovers().values().stream(), versions.cuts().stream().map(Cut::since))
+            .reduce(0, Math::max);
+    return context.node().cluster().hex().hashCode() + lastFailover;
   }
 
   @Override
