@@ -36,6 +36,7 @@
     <module>client</module>
     <module>client/diagnosis</module>
     <module>client/backup</module>
+    <module>console</module>
     <module>local-cluster</module>
     <module>chaos/engine</module>
     <module>chaos/drills</module>
@@ -113,6 +114,7 @@
     <protobuf.version>4.36.2</protobuf.version>
     <ratis.version>3.3.0</ratis.version>
     <re2j.version>1.8</re2j.version>
+    <selenium.version>4.53.0</selenium.version>
     <slf4j.version>2.0.20</slf4j.version>
     <tink.version>1.24.0</tink.version>
     <toxiproxy-java.version>2.1.11</toxiproxy-java.version>
@@ -226,6 +228,11 @@
       </dependency>
       <dependency>
         <groupId>dev.isochrone</groupId>
+        <artifactId>isochrone-console</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.isochrone</groupId>
         <artifactId>isochrone-local-cluster</artifactId>
         <version>${project.version}</version>
       </dependency>
@@ -291,6 +298,22 @@
         <groupId>org.postgresql</groupId>
         <artifactId>postgresql</artifactId>
         <version>${pgjdbc.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.seleniumhq.selenium</groupId>
+        <artifactId>selenium-chrome-driver</artifactId>
+        <version>${selenium.version}</version>
+        <exclusions>
+          <!-- Other libraries bring these two. -->
+          <exclusion>
+            <groupId>net.bytebuddy</groupId>
+            <artifactId>byte-buddy</artifactId>
+          </exclusion>
+          <exclusion>
+            <groupId>org.jetbrains</groupId>
+            <artifactId>annotations</artifactId>
+          </exclusion>
+        </exclusions>
       </dependency>
       <dependency>
         <groupId>io.trino.tpch</groupId>

@@ -61,7 +61,7 @@ record ConflictCalls(IsochroneClient client, ClientDirectoryCache directories, T
     return new ConflictPage(page.header(), page.conflicts(), position.after(page.next(), domains));
   }
 
-  private ConflictPage list(List<Address> nodes, Optional<DomainName> domain, Bytes from, int max)
+  ConflictPage list(List<Address> nodes, Optional<DomainName> domain, Bytes from, int max)
       throws RefusedException {
     return client.ask(
         nodes,

@@ -121,6 +121,29 @@ public final class IsochroneClient implements AutoCloseable {
     }
   }
 
+  /**
+   * Connects over channels that a node has opened for one of its callers, and closes them with the
+   * client. For the console; applications use {@link #connect(ClientConfig)}.
+   */
+  public static IsochroneClient connect(ClientConfig config, Channels channels)
+      throws RefusedException {
+    try {
+      ClientDirectoryCache directories =
+          new Bootstrap(config, channels, channels.ticker()).findCluster();
+      return new IsochroneClient(
+          config, channels, new Dispatcher(config, channels, directories, channels.ticker()));
+    } catch (RefusedException | RuntimeException e) {
+      channels.close();
+      throw e;
+    }
+  }
+
+  /** Asks the first endpoint that answers for a newer directory, and returns the newest one. */
+  public Directory refreshDirectory() throws RefusedException {
+    return join(dispatcher.directories().fetch(config.endpoints().get(0), newDeadline()))
+        .directory();
+  }
+
   /** The client's current copy of the cluster directory. */
   public Directory directory() {
     return dispatcher.directories().directory();
@@ -307,8 +330,7 @@ public final class IsochroneClient implements AutoCloseable {
   TableSpec findTable(TableName name) throws RefusedException {
     Optional<TableSpec> table = directory().table(name);
     if (table.isEmpty()) {
-      join(dispatcher.directories().fetch(config.endpoints().get(0), newDeadline()));
-      table = directory().table(name);
+      table = refreshDirectory().table(name);
     }
     if (table.isEmpty()) {
       throw access()
@@ -473,6 +495,11 @@ public final class IsochroneClient implements AutoCloseable {
     return new Failovers(this);
   }
 
+  /** Asks the nodes what a dashboard shows. */
+  public Monitoring monitoring() {
+    return new Monitoring(this);
+  }
+
   /** Finds hot keys, and rows that other regions write. */
   public Traffic traffic() {
     return new Traffic(this);
@@ -503,22 +530,27 @@ public final class IsochroneClient implements AutoCloseable {
    * instead. So has a node whose server answers as another node, because it has a new disk.
    */
   public SortedMap<NodeId, Outcome<NodeStatus>> status() {
-    SortedMap<NodeId, Outcome<NodeStatus>> statuses = outcomes(requestStatus(nodes()));
+    return status(StatusRequest.getDefaultInstance());
+  }
+
+  SortedMap<NodeId, Outcome<NodeStatus>> status(StatusRequest request) {
+    SortedMap<NodeId, Outcome<NodeStatus>> statuses = outcomes(requestStatus(nodes(), request));
     statuses.replaceAll(IsochroneClient::requireFrom);
     return statuses;
   }
 
   /** Asks the nodes for their status, without waiting for the answers. */
   Map<NodeId, CompletableFuture<NodeStatus>> requestStatus(Collection<NodeEntry> nodes) {
+    return requestStatus(nodes, StatusRequest.getDefaultInstance());
+  }
+
+  private Map<NodeId, CompletableFuture<NodeStatus>> requestStatus(
+      Collection<NodeEntry> nodes, StatusRequest request) {
     TimeLimit deadline = FailoverCall.attemptDeadline(newDeadline());
     return sendToEach(
         nodes,
         node ->
-            failoverCall(
-                    ClusterGrpc.getStatusMethod(),
-                    StatusRequest.getDefaultInstance(),
-                    StatusWire::fromProto,
-                    deadline)
+            failoverCall(ClusterGrpc.getStatusMethod(), request, StatusWire::fromProto, deadline)
                 .send(node));
   }
 

@@ -28,6 +28,7 @@ import dev.isochrone.model.request.WriteRequest;
 import dev.isochrone.model.row.Settlement;
 import dev.isochrone.model.scan.ScanRange;
 import dev.isochrone.model.scan.ScannedRow;
+import dev.isochrone.model.table.DomainName;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.Directory;
@@ -622,6 +623,11 @@ public final class Table {
    */
   public ConflictPage conflicts(Bytes from, int max) throws RefusedException {
     return client.conflicts(name).list(from, max);
+  }
+
+  /** The same for one domain of a table with residency by home. */
+  public ConflictPage conflicts(DomainName domain, Bytes from, int max) throws RefusedException {
+    return client.conflicts(name).list(client.nodesIn(domain), Optional.of(domain), from, max);
   }
 
   /** Returns a conflict by its {@link Conflict#id}; empty if the node does not know it. */

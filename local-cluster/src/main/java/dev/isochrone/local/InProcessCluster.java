@@ -76,6 +76,8 @@ public final class InProcessCluster implements AutoCloseable {
   private final NodeOverrides overrides;
   private final BiConsumer<NodeId, Throwable> onFailure;
   private final Map<NodeId, ZoneNode> running = new ConcurrentHashMap<>();
+  private final Map<NodeId, Attachment.Attached> attached = new ConcurrentHashMap<>();
+  private volatile Attachment attachment = node -> () -> {};
   private final Map<NodeId, ClusterMembership> memberships = new ConcurrentHashMap<>();
 
   private InProcessCluster(
@@ -112,6 +114,28 @@ public final class InProcessCluster implements AutoCloseable {
     /** Returns the node's wall clock; by default that of the cluster. */
     default PhysicalClock wallClock(NodeId node, PhysicalClock defaultClock) {
       return defaultClock;
+    }
+  }
+
+  /** What runs beside each node, such as its HTTP port. */
+  @FunctionalInterface
+  public interface Attachment {
+    Attached start(ZoneNode node) throws IOException;
+
+    /** Closed before its node. */
+    @FunctionalInterface
+    interface Attached {
+      void close();
+    }
+  }
+
+  /**
+   * Starts the attachment of each running node, and of each node that starts later. Call it once.
+   */
+  public synchronized void attach(Attachment toEach) throws IOException {
+    attachment = toEach;
+    for (Map.Entry<NodeId, ZoneNode> node : running.entrySet()) {
+      attached.put(node.getKey(), toEach.start(node.getValue()));
     }
   }
 
@@ -272,11 +296,12 @@ public final class InProcessCluster implements AutoCloseable {
     ZoneNode.Clocks clocks =
         new ZoneNode.Clocks(overrides.wallClock(id, PhysicalClock.system()), Ticker.system());
     Consumer<Throwable> onFault = fault -> onFailure.accept(id, fault);
-    running.put(
-        id,
+    ZoneNode started =
         controllers.isEmpty()
             ? ZoneNode.start(node, overrides.directory(id, directory), clocks, onFault)
-            : ZoneNode.start(node, join(id, node, onFault), clocks, onFault));
+            : ZoneNode.start(node, join(id, node, onFault), clocks, onFault);
+    running.put(id, started);
+    attached.put(id, attachment.start(started));
   }
 
   /** Registers a node with its controller, and waits for the directory. */
@@ -397,6 +422,7 @@ public final class InProcessCluster implements AutoCloseable {
   }
 
   private void end(NodeId id, Consumer<ZoneNode> end) {
+    Optional.ofNullable(attached.remove(id)).ifPresent(Attachment.Attached::close);
     Optional.ofNullable(memberships.remove(id)).ifPresent(ClusterMembership::close);
     Optional.ofNullable(running.remove(id)).ifPresent(end);
   }

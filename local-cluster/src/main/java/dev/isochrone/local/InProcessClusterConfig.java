@@ -19,7 +19,7 @@ import java.util.TreeMap;
  * @param dir contains the cluster's id and a directory for each node; a later start continues with
  *     the existing data
  * @param portBase node i, in the order of regions and zones, listens on port {@code portBase + 10
- *     i} for clients, and on the following ports for servers, Raft, HTTP (as a process) and SQL
+ *     i} for clients, and on the following ports for servers, Raft, HTTP and SQL
  * @param regions zones by region, with one node per zone
  * @param tables the tables of the directory
  * @param regionSettings partitions, residency domains and coordinates of the regions

@@ -7,6 +7,7 @@ import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.wire.grpc.Address;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
@@ -14,11 +15,12 @@ import java.util.Optional;
  * The status of a node and its replicas, as the node reports it.
  *
  * @param clock its hybrid clock when it answered
+ * @param replicas in the order of their partitions
  */
 public record NodeStatus(
     Region region, NodeId node, HlcTimestamp clock, List<ReplicaStatus> replicas, Around around) {
   public NodeStatus {
-    replicas = List.copyOf(replicas);
+    replicas = replicas.stream().sorted(Comparator.comparingInt(ReplicaStatus::partition)).toList();
   }
 
   /** A status without controllers, disk warning or measurements. */

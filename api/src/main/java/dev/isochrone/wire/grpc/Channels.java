@@ -5,6 +5,7 @@ import dev.isochrone.model.Endpoint;
 import dev.isochrone.wire.access.BearerToken;
 import dev.isochrone.wire.tls.Credentials;
 import dev.isochrone.wire.tls.Revocations;
+import io.grpc.ClientInterceptor;
 import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
@@ -27,6 +28,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 
 /**
  * Holds one gRPC channel per server and opens it on first use. Calls complete on the channels'
@@ -47,6 +49,7 @@ public final class Channels implements AutoCloseable {
   private final Optional<SslContext> tls;
   private final Revocations revocations;
   private final Supplier<String> token;
+  private final Optional<Delegate> delegate;
   private final EventLoopGroup eventLoop;
   private final ConcurrentHashMap<Address, CachedChannel> cachedChannels =
       new ConcurrentHashMap<>();
@@ -57,7 +60,9 @@ public final class Channels implements AutoCloseable {
       Ticker ticker,
       Optional<SslContext> tls,
       Revocations revocations,
-      Supplier<String> token) {
+      Supplier<String> token,
+      Optional<Delegate> delegate) {
+    this.delegate = delegate;
     this.revocations = revocations;
     this.token = token;
     this.config = config;
@@ -85,7 +90,23 @@ public final class Channels implements AutoCloseable {
         ticker,
         credentials.map(TlsContexts::forClient),
         credentials.map(Credentials::revocations).orElse(Revocations.NONE),
-        () -> "");
+        () -> "",
+        Optional.empty());
+  }
+
+  /**
+   * How a node calls the services for clients in the name of one of its callers.
+   *
+   * @param route maps a node's address for clients to its address for servers
+   * @param naming adds the headers that name the caller
+   */
+  public record Delegate(UnaryOperator<Address> route, ClientInterceptor naming) {}
+
+  /**
+   * New channels with the credentials of these, whose calls are made for a caller with this token.
+   */
+  public Channels delegating(Delegate to, String callerToken) {
+    return new Channels(config, ticker, tls, revocations, () -> callerToken, Optional.of(to));
   }
 
   /**
@@ -96,7 +117,7 @@ public final class Channels implements AutoCloseable {
    */
   public static Channels open(
       ChannelConfig config, Ticker ticker, Optional<SslContext> tls, Supplier<String> token) {
-    return new Channels(config, ticker, tls, Revocations.NONE, token);
+    return new Channels(config, ticker, tls, Revocations.NONE, token, Optional.empty());
   }
 
   /** The caller's current token; empty text if it has none. */
@@ -113,7 +134,8 @@ public final class Channels implements AutoCloseable {
    *
    * @throws IllegalStateException the channels are closed, or {@code channelsMax} others are open
    */
-  public ManagedChannel to(Address address) {
+  public ManagedChannel to(Address server) {
+    Address address = delegate.isEmpty() ? server : delegate.get().route().apply(server);
     if (closed.get()) {
       throw new IllegalStateException("channels are closed");
     }
@@ -155,6 +177,7 @@ public final class Channels implements AutoCloseable {
     }
     NettyChannelBuilder builder = NettyChannelBuilder.forAddress(address.host(), address.port());
     tls.ifPresentOrElse(builder::sslContext, builder::usePlaintext);
+    delegate.map(Delegate::naming).ifPresent(builder::intercept);
     ManagedChannel channel =
         builder
             .eventLoopGroup(eventLoop)

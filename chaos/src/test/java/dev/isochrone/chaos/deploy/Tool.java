@@ -21,7 +21,7 @@ import org.opentest4j.TestAbortedException;
  * @param program path of the executable
  * @param environment variables that are added to the environment of the test
  */
-record Tool(Path program, Map<String, String> environment) {
+public record Tool(Path program, Map<String, String> environment) {
 
   /**
    * The result of a run.
@@ -36,7 +36,7 @@ record Tool(Path program, Map<String, String> environment) {
    *
    * @param source how to install the program
    */
-  static Tool find(String name, String source) {
+  public static Tool find(String name, String source) {
     Stream<Path> repositoryTools = Stream.of(Sources.root().resolve("chaos/.tools"));
     Stream<Path> pathDirectories =
         Arrays.stream(System.getenv().getOrDefault("PATH", "").split(File.pathSeparator))
@@ -60,12 +60,12 @@ record Tool(Path program, Map<String, String> environment) {
     return new TestAbortedException(reason);
   }
 
-  Tool with(Map<String, String> more) {
+  public Tool with(Map<String, String> more) {
     return new Tool(program, more);
   }
 
   /** Runs the program and returns its output. It must end with exit code 0. */
-  String run(Path directory, Duration timeout, String... arguments)
+  public String run(Path directory, Duration timeout, String... arguments)
       throws IOException, InterruptedException {
     Result result = tryRun(directory, timeout, arguments);
     assertThat(result.status())

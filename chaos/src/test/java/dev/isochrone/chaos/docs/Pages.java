@@ -9,14 +9,19 @@ import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 
-/** The user documentation: README.md and the pages in docs/ and docs/operating/. */
+/**
+ * The user documentation: README.md, the shop's tutorial, and the pages in docs/ and
+ * docs/operating/.
+ */
 public final class Pages {
   private Pages() {}
 
   /** Returns all pages sorted by name, the README first. */
   static List<Page> all() {
     Path root = repository();
-    List<Path> files = new ArrayList<>(List.of(root.resolve("README.md")));
+    List<Path> files =
+        new ArrayList<>(
+            List.of(root.resolve("README.md"), root.resolve("examples/shop/README.md")));
     try (Stream<Path> docs = Files.list(root.resolve("docs"));
         Stream<Path> operating = Files.list(root.resolve("docs/operating"))) {
       Stream.concat(docs, operating)

@@ -71,6 +71,8 @@ final class SampleCheckout {
     Files.createDirectories(checkout.tmp());
     Files.createDirectories(checkout.servers());
     Files.createSymbolicLink(checkout.directory().resolve("docs"), repository.resolve("docs"));
+    Files.createSymbolicLink(
+        checkout.directory().resolve("examples"), repository.resolve("examples"));
     Path target = Files.createDirectories(checkout.directory().resolve("target"));
     Files.createSymbolicLink(target.resolve("launcher"), repository.resolve("target/launcher"));
     checkout.writeCities();

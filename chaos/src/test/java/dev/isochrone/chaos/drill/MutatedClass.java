@@ -81,9 +81,13 @@ public enum MutatedClass {
   /** A new home takes the freeze of an earlier move for that of this one. */
   OLD_FREEZES_SUFFICE("Ownership", "entry.origin()) >= version;", "entry.origin()) > 0;"),
 
-  /** What a failed region wrote too late leaves no record. */
+  /**
+   * What a failed region wrote too late leaves no record, neither at its heir nor at its return.
+   */
   LATE_WRITES_UNRECORDED(
-      "LateRows", "changes.shareConflict(ConflictRecord.late(key, late, winner, now.at()));", ""),
+      "RowChangeSet",
+      "void shareConflict(ConflictRecord conflict) {",
+      "void shareConflict(ConflictRecord conflict) { if (true) { return; }"),
 
   /** Rows that return after a failover don't wait for the heir's last writes. */
   HEIR_FORGOTTEN(

@@ -7,6 +7,8 @@ import dev.isochrone.chaos.result.CheckResult;
 import dev.isochrone.chaos.run.DrillRun;
 import dev.isochrone.chaos.scenario.Drill;
 import dev.isochrone.chaos.scenario.DrillCatalogue;
+import dev.isochrone.chaos.scenario.Fault;
+import dev.isochrone.chaos.scenario.TimedFault;
 import dev.isochrone.local.NodeCommandLine;
 import java.nio.file.Path;
 import java.util.List;
@@ -78,7 +80,7 @@ class MutatedClassDrillsTest {
             Optional.empty(),
             original.jvmOptions(),
             original.engine());
-    Drill chosen = DrillCatalogue.find(drill).orElseThrow();
+    Drill chosen = shorten(DrillCatalogue.find(drill).orElseThrow());
     String[] regions =
         Stream.of("eu-west", "us-east", "ap-south")
             .limit(Math.max(2, chosen.requiredRegions()))
@@ -92,5 +94,27 @@ class MutatedClassDrillsTest {
           .as("the failures among %s", checks)
           .contains(checkName);
     }
+  }
+
+  /**
+   * Splits and merges with a restart at every step take a quarter of an hour, and no mutant needs
+   * the restarts.
+   */
+  private static Drill shorten(Drill drill) {
+    if (!List.of("split", "merge").contains(drill.name())) {
+      return drill;
+    }
+    List<TimedFault> faults =
+        drill.faults().stream()
+            .filter(timed -> !(timed.fault() instanceof Fault.KillAtSteps))
+            .toList();
+    return new Drill(
+        drill.name(),
+        drill.about(),
+        drill.workloads(),
+        drill.calibration(),
+        drill.rounds(),
+        faults,
+        drill.limits());
   }
 }

@@ -2,8 +2,8 @@ package dev.isochrone.cli.conflict;
 
 import dev.isochrone.cli.command.TokenFormat;
 import dev.isochrone.cli.output.CommandOutput;
-import dev.isochrone.cli.output.DocumentJson;
 import dev.isochrone.cli.output.TableColumns;
+import dev.isochrone.importer.format.DocumentJson;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.key.KeyText;
 import dev.isochrone.model.row.Settlement;

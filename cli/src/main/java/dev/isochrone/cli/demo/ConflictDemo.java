@@ -1,9 +1,9 @@
 package dev.isochrone.cli.demo;
 
 import dev.isochrone.cli.demo.DemoCommand.Clients;
-import dev.isochrone.cli.output.DocumentJson;
 import dev.isochrone.client.IsochroneClient;
 import dev.isochrone.client.Table;
+import dev.isochrone.importer.format.DocumentJson;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.document.Document;
 import dev.isochrone.model.document.Value;

@@ -35,10 +35,12 @@ record DemoCluster(
     if (InProcessCluster.isIn(config.dir())) {
       InProcessCluster fixed = InProcessCluster.start(config, overrides, onFailure);
       cleanup.add(fixed::close);
+      DemoConsoles.serve(fixed, /* hasControllers= */ false);
       return new DemoCluster(config.tables(), fixed::hasLeaders, Optional.empty());
     }
     InProcessCluster cluster = InProcessCluster.withControllers(config, overrides, onFailure);
     cleanup.add(cluster::close);
+    DemoConsoles.serve(cluster, /* hasControllers= */ true);
     cluster.start(config.regions().keySet());
     List<TableSpec> tables = new ArrayList<>(config.tables());
     tables.add(DemoTable.trips());

@@ -2,11 +2,13 @@ package dev.isochrone.cli.demo;
 
 import dev.isochrone.cli.output.TextTable;
 import dev.isochrone.cli.row.RowPrinter;
+import dev.isochrone.cli.server.HttpPages;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.Zone;
 import dev.isochrone.model.request.AnswerHeader;
 import dev.isochrone.model.request.WriteAnswer;
 import dev.isochrone.placement.Directory;
+import dev.isochrone.wire.grpc.Address;
 import dev.isochrone.zone.config.NodeFile;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -77,7 +79,10 @@ final class DemoOutput {
   }
 
   void printSuggestions(int port) {
-    chapter("Your turn: from a second terminal");
+    chapter("Your turn: in a browser, and from a second terminal");
+    line(
+        HttpPages.url(new Address("127.0.0.1", port + HttpPages.PORT_OFFSET), /* hasTls= */ false)
+            + "   the console");
     String endpoints = port == 7400 ? "" : " --endpoints 127.0.0.1:" + port;
     line("./isochrone get cities FR/2996944" + endpoints);
     line("./isochrone get cities FR/2996944 --region ap-south --consistency eventual" + endpoints);

@@ -1,7 +1,6 @@
 package dev.isochrone.cli.demo;
 
 import dev.isochrone.cli.demo.DemoCommand.Clients;
-import dev.isochrone.cli.output.DocumentJson;
 import dev.isochrone.cli.output.Terminal;
 import dev.isochrone.cli.row.RowPrinter;
 import dev.isochrone.client.IsochroneClient;
@@ -9,6 +8,7 @@ import dev.isochrone.client.Table;
 import dev.isochrone.diagnosis.StatusResponses;
 import dev.isochrone.diagnosis.StatusResponses.ReplicaReport;
 import dev.isochrone.importer.PutWindow;
+import dev.isochrone.importer.format.DocumentJson;
 import dev.isochrone.local.InProcessCluster;
 import dev.isochrone.model.Endpoint;
 import dev.isochrone.model.Region;

@@ -4,10 +4,10 @@ import static dev.isochrone.cli.demo.DemoTable.EU_WEST;
 import static dev.isochrone.cli.demo.DemoTable.US_EAST;
 
 import dev.isochrone.cli.demo.DemoCommand.Clients;
-import dev.isochrone.cli.output.DocumentJson;
 import dev.isochrone.client.FailoverPreview;
 import dev.isochrone.client.IsochroneClient;
 import dev.isochrone.client.Table;
+import dev.isochrone.importer.format.DocumentJson;
 import dev.isochrone.local.InProcessCluster;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.bytes.Bytes;

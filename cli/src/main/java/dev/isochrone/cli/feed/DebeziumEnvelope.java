@@ -1,7 +1,7 @@
 package dev.isochrone.cli.feed;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.isochrone.cli.output.DocumentJson;
+import dev.isochrone.importer.format.DocumentJson;
 import dev.isochrone.model.document.Document;
 import dev.isochrone.model.document.Value;
 import dev.isochrone.model.feed.RowChange;

@@ -4,6 +4,7 @@ import dev.isochrone.cli.command.ExitCode;
 import dev.isochrone.cli.command.InputException;
 import dev.isochrone.cli.command.Inputs;
 import dev.isochrone.cli.command.PrintingCommand;
+import dev.isochrone.cli.server.HttpPages;
 import dev.isochrone.client.IsochroneClient;
 import dev.isochrone.local.deployment.FreeLoopbackRange;
 import dev.isochrone.local.deployment.LocalDeployment;
@@ -134,6 +135,10 @@ final class UpCommand extends PrintingCommand {
             + EnvironmentFile.quote(environment.toString())
             + "   # tells commands where the cluster is");
     err.println("  isochrone status");
+    err.println(
+        "  "
+            + HttpPages.url(deployment.file().httpAddresses().get(0), deployment.file().usesTls())
+            + "   # the console, in a browser");
     Address sql = deployment.file().sqlAddresses().get(0);
     err.println("  psql -h %s -p %s   # or: isochrone sql".formatted(sql.host(), sql.port()));
     return all ? ExitCode.DONE : ExitCode.LATER;

@@ -1,6 +1,7 @@
 package dev.isochrone.cli.output;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.isochrone.importer.format.DocumentJson;
 import dev.isochrone.model.document.ControlCharacters;
 import java.util.ArrayList;
 import java.util.Collection;

@@ -1,6 +1,7 @@
 package dev.isochrone.cli.output;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.isochrone.importer.format.DocumentJson;
 import java.io.PrintWriter;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;

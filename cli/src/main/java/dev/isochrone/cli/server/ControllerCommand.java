@@ -64,11 +64,17 @@ public final class ControllerCommand extends Subcommand {
               regionControllerConfig, process, Ticker.system(), stop, lifetime::fail);
       shutdown.add(controller::close);
       reserve.refill();
-      HttpPages pages = new HttpPages(regionControllerConfig.tls(), shutdown);
+
       if (settings.http().isPresent()) {
         ControllerMetrics metrics = controller.metrics();
         shutdown.add(JvmMeters.bind(metrics.registry())::close);
-        pages.serve(settings.http().get(), metrics::metrics, metrics::ready, Optional.empty());
+        shutdown.add(
+            HttpPages.ofController(
+                    settings.http().get(),
+                    regionControllerConfig.tls(),
+                    metrics::metrics,
+                    metrics::ready)
+                ::close);
       }
       ServerLifetime.announce(
           out(),
@@ -78,7 +84,7 @@ public final class ControllerCommand extends Subcommand {
               + regionControllerConfig.self().region()
               + " serves servers at "
               + regionControllerConfig.self().internal().address()
-              + pages.describe(settings.http()));
+              + HttpPages.describe(settings.http(), regionControllerConfig.tls()));
       return lifetime.awaitEnd("controller", err());
     }
   }

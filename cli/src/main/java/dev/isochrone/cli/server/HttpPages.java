@@ -1,48 +1,76 @@
 package dev.isochrone.cli.server;
 
+import dev.isochrone.console.Console;
 import dev.isochrone.server.CannotListenException;
 import dev.isochrone.server.ListenConfig;
-import dev.isochrone.server.access.AccessControl;
 import dev.isochrone.server.http.HttpEndpoint;
 import dev.isochrone.server.http.HttpPage;
+import dev.isochrone.server.http.HttpSite;
 import dev.isochrone.wire.grpc.Address;
 import dev.isochrone.wire.tls.Credentials;
 import dev.isochrone.wire.tls.TlsConfig;
 import dev.isochrone.wire.tls.TlsFileException;
+import dev.isochrone.zone.boot.ZoneNode;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** Serves the metrics and health pages of a server process over HTTP. */
-record HttpPages(Optional<TlsConfig> tls, ShutdownSequence shutdown) {
-  /**
-   * Starts to serve the pages; they are closed with the process.
-   *
-   * @param access empty if any client certificate may read the metrics
-   */
-  void serve(Address address, HttpPage metrics, HttpPage ready, Optional<AccessControl> access)
+/** The HTTP port of a server: metrics, health checks and, on a node, the console. */
+public record HttpPages(HttpEndpoint endpoint, Optional<Console> console) implements AutoCloseable {
+  /** By convention, the port is this far above the one for clients: 7403 for 7400. */
+  public static final int PORT_OFFSET = 3;
+
+  private static final Set<String> OPEN = Set.of("/healthz", "/readyz");
+
+  /** Serves the pages of a node. Close them before the node. */
+  public static HttpPages ofNode(
+      Address address, Optional<TlsConfig> tls, ZoneNode node, Optional<Console> console)
       throws CannotListenException, TlsFileException {
-    shutdown.add(
+
+    return new HttpPages(
         HttpEndpoint.listen(
-                ListenConfig.at(address)
-                    .withTls(Credentials.openIfAny(tls), ListenConfig.Callers.CLIENTS),
-                Map.of(
-                    "/metrics",
-                    metrics,
-                    "/readyz",
-                    ready,
-                    "/healthz",
-                    () -> HttpPage.Content.ok("alive")),
-                Set.of("/healthz", "/readyz"),
-                access)
-            ::close);
+            config(address, tls),
+            pages(node.metrics()::metrics, node.metrics()::ready),
+            OPEN,
+            Optional.of(node.access()),
+            console.map(HttpSite.class::cast)),
+        console);
   }
 
-  /**
-   * Returns the part of the server's start message that names the pages; empty if there are none.
-   */
-  String describe(Optional<Address> http) {
-    String scheme = tls.isPresent() ? "https://" : "http://";
-    return http.map(address -> ", metrics at " + scheme + address + "/metrics").orElse("");
+  /** Serves the pages of a controller. Any client certificate may read its metrics. */
+  static HttpPages ofController(
+      Address address, Optional<TlsConfig> tls, HttpPage metrics, HttpPage ready)
+      throws CannotListenException, TlsFileException {
+    return new HttpPages(
+        HttpEndpoint.listen(config(address, tls), pages(metrics, ready), OPEN, Optional.empty()),
+        Optional.empty());
+  }
+
+  /** The address that a browser opens. */
+  public static String url(Address address, boolean hasTls) {
+    return (hasTls ? "https://" : "http://") + address + "/";
+  }
+
+  /** The part of a server's start message that names the metrics; empty if there are none. */
+  static String describe(Optional<Address> http, Optional<TlsConfig> tls) {
+    return http.map(address -> ", metrics at " + url(address, tls.isPresent()) + "metrics")
+        .orElse("");
+  }
+
+  private static ListenConfig config(Address address, Optional<TlsConfig> tls)
+      throws TlsFileException {
+    return ListenConfig.at(address)
+        .withTls(Credentials.openIfAny(tls), ListenConfig.Callers.CLIENTS);
+  }
+
+  private static Map<String, HttpPage> pages(HttpPage metrics, HttpPage ready) {
+    return Map.of(
+        "/metrics", metrics, "/readyz", ready, "/healthz", () -> HttpPage.Content.ok("alive"));
+  }
+
+  @Override
+  public void close() {
+    endpoint.close();
+    console.ifPresent(Console::close);
   }
 }

@@ -7,6 +7,7 @@ import dev.isochrone.cli.node.ListCommand;
 import dev.isochrone.cli.node.RebuildCommand;
 import dev.isochrone.cli.node.RemoveCommand;
 import dev.isochrone.cli.node.ReplaceCommand;
+import dev.isochrone.console.Console;
 import dev.isochrone.hlc.PhysicalClock;
 import dev.isochrone.hlc.Ticker;
 import dev.isochrone.local.deployment.LocalDeployment;
@@ -23,7 +24,6 @@ import dev.isochrone.zone.boot.ZoneNode;
 import dev.isochrone.zone.config.NodeFile;
 import dev.isochrone.zone.config.ZoneNodeConfig;
 import dev.isochrone.zone.disk.DataDirectory;
-import dev.isochrone.zone.health.metrics.NodeMetrics;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -84,14 +84,16 @@ public final class NodeCommand extends Subcommand {
           ZoneNode.start(
               withDiagnostics(settings.config(), log, config), nodeContext, clocks, lifetime::fail);
       shutdown.add(node::close);
-      HttpPages pages = new HttpPages(settings.config().tls(), shutdown);
       if (settings.http().isPresent()) {
-        NodeMetrics metrics = node.metrics();
-        shutdown.add(JvmMeters.bind(metrics.registry())::close);
-        pages.serve(
-            settings.http().get(), metrics::metrics, metrics::ready, Optional.of(node.access()));
+        shutdown.add(JvmMeters.bind(node.metrics().registry())::close);
+        Optional<Console> console =
+            settings.hasConsole()
+                ? Optional.of(new Console(node.frontEnd(), Optional.empty()))
+                : Optional.empty();
+        shutdown.add(
+            HttpPages.ofNode(settings.http().get(), settings.config().tls(), node, console)::close);
       }
-      announce(settings, nodeContext, pages);
+      announce(settings, nodeContext);
       return lifetime.awaitEnd("node", err());
     }
   }
@@ -143,7 +145,7 @@ public final class NodeCommand extends Subcommand {
         membership.controllers());
   }
 
-  private void announce(NodeFile.Settings settings, NodeContext nodeContext, HttpPages pages) {
+  private void announce(NodeFile.Settings settings, NodeContext nodeContext) {
     String clients = nodeContext.self().client().address();
     ServerLifetime.announce(
         out(),
@@ -154,6 +156,6 @@ public final class NodeCommand extends Subcommand {
             + " serves clients at "
             + clients
             + settings.config().sql().map(address -> ", SQL at " + address).orElse("")
-            + pages.describe(settings.http()));
+            + HttpPages.describe(settings.http(), settings.config().tls()));
   }
 }

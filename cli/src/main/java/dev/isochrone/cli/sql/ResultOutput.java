@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.util.RawValue;
 import dev.isochrone.cli.output.CommandOutput;
-import dev.isochrone.cli.output.DocumentJson;
+import dev.isochrone.importer.format.DocumentJson;
 import dev.isochrone.model.document.ControlCharacters;
 import java.sql.ResultSet;
 import java.sql.ResultSetMetaData;

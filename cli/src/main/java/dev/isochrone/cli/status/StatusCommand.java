@@ -7,13 +7,9 @@ import dev.isochrone.cli.output.TableColumns;
 import dev.isochrone.client.IsochroneClient;
 import dev.isochrone.diagnosis.BackupProblems;
 import dev.isochrone.diagnosis.Diagnosis;
-import dev.isochrone.diagnosis.OpenFailovers;
-import dev.isochrone.diagnosis.OpenRelocation;
-import dev.isochrone.diagnosis.PendingDepartures;
 import dev.isochrone.diagnosis.Problem;
 import dev.isochrone.diagnosis.StatusResponses;
 import dev.isochrone.diagnosis.StatusResponses.ReplicaReport;
-import dev.isochrone.diagnosis.TransactionsInDoubt;
 import dev.isochrone.hlc.PhysicalClock;
 import dev.isochrone.model.NodeId;
 import dev.isochrone.model.Region;
@@ -102,11 +98,7 @@ public final class StatusCommand extends ClientCommand {
   protected ExitCode run() throws Exception {
     IsochroneClient client = connect();
     StatusResponses responses = StatusResponses.request(client);
-    List<Problem> problems = new ArrayList<>(PendingDepartures.request(client));
-    problems.addAll(OpenFailovers.of(client.directory()));
-    problems.addAll(Diagnosis.of(responses));
-    problems.addAll(OpenRelocation.of(client.directory()));
-    problems.addAll(TransactionsInDoubt.request(client, responses));
+    List<Problem> problems = Diagnosis.request(client, responses);
     CommandOutput result =
         new CommandOutput()
             .table(REPLICAS.headers(), rows(responses))

@@ -10,6 +10,7 @@ import dev.isochrone.client.IsochroneClient;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.table.DomainName;
+import dev.isochrone.model.table.HomeRuleText;
 import dev.isochrone.model.table.TableAttributes;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.Directory;
@@ -46,7 +47,7 @@ final class CreateCommand extends ClientCommand {
           .text("DONE", created -> created.existed() ? "already exists" : "created")
           .add("ID", "id", created -> created.table().id())
           .text("LOCALITY", created -> OptionValues.format(created.table().placement().locality()))
-          .text("HOME", created -> OptionValues.format(created.table().placement().rule()))
+          .text("HOME", created -> HomeRuleText.of(created.table().placement().rule()))
           .json("created", created -> !created.existed());
 
   @Parameters(

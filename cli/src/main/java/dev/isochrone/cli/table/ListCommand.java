@@ -6,7 +6,9 @@ import dev.isochrone.cli.output.CommandOutput;
 import dev.isochrone.cli.output.TableColumns;
 import dev.isochrone.cli.row.MomentText;
 import dev.isochrone.client.IsochroneClient;
+import dev.isochrone.diagnosis.RowCounts;
 import dev.isochrone.diagnosis.StatusResponses;
+import dev.isochrone.model.table.HomeRuleText;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.server.config.TablePart;
 import picocli.CommandLine.Command;
@@ -73,7 +75,7 @@ final class ListCommand extends ClientCommand {
         .add("TABLE", "table", TableSpec::name)
         .json("id", TableSpec::id)
         .add("LOCALITY", "locality", table -> OptionValues.format(table.placement().locality()))
-        .add("HOME", "home", table -> OptionValues.format(table.placement().rule()))
+        .add("HOME", "home", table -> HomeRuleText.of(table.placement().rule()))
         .json("partitioning", table -> OptionValues.format(table.placement().partitioning()))
         .add("POLICY", "policy", table -> table.placement().policy().map(OptionValues::format))
         .add("RESIDENCY", "residency", table -> TablePart.formatResidency(table.placement()))

@@ -1,15 +1,12 @@
 package dev.isochrone.cli.table;
 
-import dev.isochrone.model.Region;
 import dev.isochrone.model.table.ConflictPolicy;
 import dev.isochrone.model.table.FollowUsers;
-import dev.isochrone.model.table.HomeRule;
 import dev.isochrone.model.table.Partitioning;
 import dev.isochrone.model.table.TableLocality;
 import dev.isochrone.model.table.TableName;
 import java.util.Arrays;
 import java.util.Locale;
-import java.util.SortedMap;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import picocli.CommandLine;
@@ -64,31 +61,5 @@ public final class OptionValues {
                             .filter(isListed)
                             .map(OptionValues::format)
                             .collect(Collectors.joining(", "))));
-  }
-
-  /** Describes how the home region of rows is selected. */
-  static String format(HomeRule rule) {
-    if (rule instanceof HomeRule.ByRegionColumn byRegionColumn) {
-      return "by-region-column " + byRegionColumn.column();
-    } else if (rule instanceof HomeRule.ByValue byValue) {
-      return "by-value of " + byValue.column() + ", " + byValue.regions().size() + " mapped";
-    } else if (rule instanceof HomeRule.Pinned pinned) {
-      return "pinned to " + pinned.region();
-    } else if (rule instanceof HomeRule.ByHash byHash) {
-      return "by-hash, " + weights(byHash.weights());
-    } else if (rule instanceof HomeRule.ByLocation byLocation) {
-      return "by-location of " + byLocation.latitude() + ", " + byLocation.longitude();
-    } else if (rule instanceof HomeRule.ByRange byRange) {
-      return "by-range of " + byRange.column() + ", " + byRange.spans().size() + " spans";
-    } else if (rule instanceof HomeRule.Everywhere) {
-      return "none: every region takes writes";
-    }
-    throw new AssertionError(rule);
-  }
-
-  private static String weights(SortedMap<Region, Integer> weights) {
-    return weights.entrySet().stream()
-        .map(weight -> weight.getKey() + " " + weight.getValue())
-        .collect(Collectors.joining(", "));
   }
 }

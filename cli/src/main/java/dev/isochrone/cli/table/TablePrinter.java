@@ -3,10 +3,12 @@ package dev.isochrone.cli.table;
 import dev.isochrone.cli.output.CommandOutput;
 import dev.isochrone.cli.output.OutputValue;
 import dev.isochrone.cli.output.TableColumns;
+import dev.isochrone.diagnosis.RowCounts;
 import dev.isochrone.model.request.ReadLevel;
 import dev.isochrone.model.table.Column;
 import dev.isochrone.model.table.DomainName;
 import dev.isochrone.model.table.FollowUsers;
+import dev.isochrone.model.table.HomeRuleText;
 import dev.isochrone.model.table.KeyColumn;
 import dev.isochrone.model.table.TableAttributes;
 import dev.isochrone.model.table.TableSpec;
@@ -56,7 +58,7 @@ final class TablePrinter {
             .text("columns", columns(table))
             .json("columns", COLUMNS.toJson(table.columns()))
             .add("locality", "locality", OptionValues.format(placement.locality()))
-            .add("home", "home", OptionValues.format(placement.rule()));
+            .add("home", "home", HomeRuleText.of(placement.rule()));
     policy.ifPresent(name -> output.text("policy", name));
     output
         .add("partitioning", "partitioning", OptionValues.format(placement.partitioning()))

@@ -2,7 +2,7 @@ package dev.isochrone.cli.transfer;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.isochrone.cli.command.InputException;
-import dev.isochrone.cli.output.DocumentJson;
+import dev.isochrone.importer.format.DocumentJson;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.model.bytes.Utf8;

@@ -2,6 +2,7 @@ package dev.isochrone.cli.output;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.isochrone.importer.format.DocumentJson;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

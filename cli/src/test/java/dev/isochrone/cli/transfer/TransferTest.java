@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.isochrone.cli.Main;
 import dev.isochrone.cli.command.ExitCode;
-import dev.isochrone.cli.output.DocumentJson;
+import dev.isochrone.importer.format.DocumentJson;
 import dev.isochrone.local.FreePorts;
 import dev.isochrone.local.InProcessCluster;
 import dev.isochrone.local.InProcessClusterConfig;

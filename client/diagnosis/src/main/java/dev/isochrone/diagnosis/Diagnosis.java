@@ -1,5 +1,6 @@
 package dev.isochrone.diagnosis;
 
+import dev.isochrone.client.IsochroneClient;
 import dev.isochrone.diagnosis.Problem.Kind;
 import dev.isochrone.diagnosis.StatusResponses.ReplicaReport;
 import dev.isochrone.model.FormatFeature;
@@ -31,9 +32,9 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 
 /**
- * Finds the problems of a cluster from the status responses of its nodes. Pure. A problem that
- * follows from a more serious one is not reported again: if a region is down, its nodes and the
- * links to it are not listed.
+ * Finds the problems of a cluster from the status responses of its nodes. A problem that follows
+ * from a more serious one is not reported again: if a region is down, its nodes and the links to it
+ * are not listed.
  */
 public final class Diagnosis {
   /** Lag from which a link is reported; the lag of an idle link is about half a second. */
@@ -49,6 +50,16 @@ public final class Diagnosis {
   private Diagnosis(StatusResponses responses) {
     this.directory = responses.directory();
     this.responses = responses;
+  }
+
+  /** The problems in the responses, and those for which the client must ask further questions. */
+  public static List<Problem> request(IsochroneClient client, StatusResponses responses) {
+    List<Problem> problems = new ArrayList<>(PendingDepartures.request(client));
+    problems.addAll(OpenFailovers.of(client.directory()));
+    problems.addAll(of(responses));
+    problems.addAll(OpenRelocation.of(client.directory()));
+    problems.addAll(TransactionsInDoubt.request(client, responses));
+    return problems;
   }
 
   /** Returns the problems, the most serious first. */

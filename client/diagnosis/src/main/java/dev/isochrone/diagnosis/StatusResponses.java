@@ -1,5 +1,6 @@
 package dev.isochrone.diagnosis;
 
+import com.google.common.collect.Lists;
 import dev.isochrone.client.Access;
 import dev.isochrone.client.IsochroneClient;
 import dev.isochrone.model.NodeId;
@@ -15,6 +16,7 @@ import dev.isochrone.wire.grpc.Address;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -113,10 +115,17 @@ public record StatusResponses(Directory directory, SortedMap<NodeId, Outcome<Nod
 
   /** Returns all reported replicas of a partition. */
   public List<ReplicaReport> replicas(Region region, int partition) {
-    return responding(region).stream()
-        .flatMap(node -> ReplicaReport.of(node).stream())
-        .filter(report -> report.replica().partition() == partition)
-        .toList();
+    return responding(region).stream().flatMap(node -> replica(node, partition).stream()).toList();
+  }
+
+  /** Searches by halves, because a diagnosis asks for each partition several times. */
+  private static Optional<ReplicaReport> replica(NodeStatus node, int partition) {
+    int index =
+        Collections.binarySearch(
+            Lists.transform(node.replicas(), ReplicaStatus::partition), partition);
+    return index < 0
+        ? Optional.empty()
+        : Optional.of(new ReplicaReport(node, node.replicas().get(index)));
   }
 
   /**

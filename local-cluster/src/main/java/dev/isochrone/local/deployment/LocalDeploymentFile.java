@@ -476,6 +476,16 @@ public record LocalDeploymentFile(
     return clientAddresses().stream().map(client -> NodeFile.Sql.beside(client).listen()).toList();
   }
 
+  /** Returns the HTTP addresses of the nodes, in the same order. */
+  public List<Address> httpAddresses() {
+    return servers().stream()
+        .filter(Server::isNode)
+        .map(
+            server ->
+                required(part(server.region()).nodes().get(server.name()), server.name()).http())
+        .toList();
+  }
+
   /** Returns the client addresses of the nodes, in the order of regions and nodes. */
   public List<Address> clientAddresses() {
     return servers().stream().filter(Server::isNode).map(Server::address).toList();

@@ -94,12 +94,19 @@ public final class AccessControl implements AutoCloseable {
     return new Caller(
         this,
         new Caller.Connection(address(peer), session != null, certificate),
-        BearerToken.of(authorization));
+        BearerToken.of(authorization),
+        Caller.Border.NONE);
+  }
+
+  /** Returns a caller whose connection ends at another node. */
+  public Caller callerOf(
+      Caller.Connection connection, @Nullable String authorization, Caller.Border border) {
+    return new Caller(this, connection, BearerToken.of(authorization), border);
   }
 
   /** The caller of work that a node does by itself, with all rights. No request can become it. */
   public Caller callerOfNode() {
-    return new Caller(this, Caller.Connection.OF_NODE, "");
+    return new Caller(this, Caller.Connection.OF_NODE, "", Caller.Border.NONE);
   }
 
   public AccessPolicy policy() {

@@ -60,6 +60,7 @@ public final class Caller {
 
   private final AccessControl control;
   private final Connection connection;
+  private final Border border;
   private String token;
   private Optional<Proof> password = Optional.empty();
   private volatile @Nullable Standing standing;
@@ -72,8 +73,8 @@ public final class Caller {
    *
    * @param certificate empty if the caller showed none
    */
-  record Connection(String address, boolean hasTls, Optional<Identity> certificate) {
-    /** No peer has this address. */
+  public record Connection(String address, boolean hasTls, Optional<Identity> certificate) {
+    /** Compared by identity, so that no request can name it. */
     static final Connection OF_NODE = new Connection("this node", false, Optional.empty());
   }
 
@@ -91,7 +92,16 @@ public final class Caller {
       Optional<Rights> rights,
       Optional<Refusal> refusal) {}
 
-  Caller(AccessControl control, Connection connection, String token) {
+  /** Refuses requests whose answers must not take the way to the caller. */
+  @FunctionalInterface
+  public interface Border {
+    Border NONE = demand -> Optional.empty();
+
+    Optional<Refusal> check(Demand demand);
+  }
+
+  Caller(AccessControl control, Connection connection, String token, Border border) {
+    this.border = border;
     this.control = control;
     this.connection = connection;
     this.token = token;
@@ -105,7 +115,7 @@ public final class Caller {
 
   /** The same caller with its present token, for another thread. */
   public Caller copy() {
-    Caller copy = new Caller(control, connection, token);
+    Caller copy = new Caller(control, connection, token, border);
     copy.standing = standing;
     return copy;
   }
@@ -132,6 +142,15 @@ public final class Caller {
   /** The clock by which the node checks its callers. */
   public PhysicalClock clock() {
     return control.clock();
+  }
+
+  public Connection connection() {
+    return connection;
+  }
+
+  /** Empty text if the caller has none. */
+  public String token() {
+    return token;
   }
 
   /** The caller's IP address. */
@@ -168,6 +187,10 @@ public final class Caller {
     } else if (isForeign(demand.session())) {
       return Optional.of(recorded(call, demand, FOREIGN_SESSION));
     }
+    Optional<Refusal> closed = border.check(demand);
+    if (closed.isPresent()) {
+      return Optional.of(recorded(call, demand, closed.get()));
+    }
     AuditTrail audit = control.audit();
     boolean isRecordedHere = demand.level() != AuditLevel.ADMIN && audit.records(demand.level());
     return isRecordedHere && !audit.tryAppend(event(call, demand, AuditEvent.STARTED))
@@ -200,11 +223,15 @@ public final class Caller {
   /** Whether the caller may make such a request. Records nothing. */
   public boolean meets(Demand demand) {
     Standing now = standing();
-    return isNode() || (now.refusal().isEmpty() && now.rights().stream().allMatch(demand::isMetBy));
+    return isNode()
+        || (now.refusal().isEmpty()
+            && now.rights().stream().allMatch(demand::isMetBy)
+            && border.check(demand).isEmpty());
   }
 
+  @SuppressWarnings("ReferenceEquality") // An equal connection may come from another node.
   private boolean isNode() {
-    return connection.equals(Connection.OF_NODE);
+    return connection == Connection.OF_NODE;
   }
 
   /** Describes a request of this caller for the audit log. */

@@ -1,6 +1,7 @@
 package dev.isochrone.server.http;
 
 import dev.isochrone.model.access.Action;
+import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.server.CallerCertificatePolicy;
 import dev.isochrone.server.CannotListenException;
 import dev.isochrone.server.ConnectionLimit;
@@ -9,6 +10,7 @@ import dev.isochrone.server.ListenConfig;
 import dev.isochrone.server.access.AccessControl;
 import dev.isochrone.server.access.Demand;
 import io.grpc.netty.shaded.io.netty.bootstrap.ServerBootstrap;
+import io.grpc.netty.shaded.io.netty.buffer.ByteBufUtil;
 import io.grpc.netty.shaded.io.netty.buffer.Unpooled;
 import io.grpc.netty.shaded.io.netty.channel.Channel;
 import io.grpc.netty.shaded.io.netty.channel.ChannelFuture;
@@ -24,6 +26,7 @@ import io.grpc.netty.shaded.io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.DefaultFullHttpResponse;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.FullHttpRequest;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.FullHttpResponse;
+import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpDecoderConfig;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpHeaderNames;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpHeaderValues;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpMethod;
@@ -38,12 +41,15 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -53,6 +59,7 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -70,13 +77,14 @@ public final class HttpEndpoint implements AutoCloseable {
 
   private static final int THREADS = 2;
   private static final int WAITING_MAX = 64;
-  private static final int BODY_BYTES_MAX = 1 << 10;
+
   private static final int CONNECTION_SECONDS_MAX = 30;
 
   private final ListenConfig config;
   private final Map<String, HttpPage> pages;
   private final Set<String> open;
   private final Optional<AccessControl> access;
+  private final Optional<HttpSite> site;
   private final Optional<SSLContext> tls;
   private final ConnectionLimit limit = new ConnectionLimit("HTTP", Connections.httpMax());
   private final EventLoopGroup loop =
@@ -100,7 +108,9 @@ public final class HttpEndpoint implements AutoCloseable {
       ListenConfig config,
       Map<String, HttpPage> pages,
       Set<String> open,
-      Optional<AccessControl> access) {
+      Optional<AccessControl> access,
+      Optional<HttpSite> site) {
+    this.site = site;
     this.config = config;
     this.pages = pages;
     this.open = open;
@@ -136,7 +146,19 @@ public final class HttpEndpoint implements AutoCloseable {
       Set<String> open,
       Optional<AccessControl> access)
       throws CannotListenException {
-    HttpEndpoint endpoint = new HttpEndpoint(config.socketAddress(), config, pages, open, access);
+    return listen(config, pages, open, access, Optional.empty());
+  }
+
+  /** The same with a site, which checks its callers itself. */
+  public static HttpEndpoint listen(
+      ListenConfig config,
+      Map<String, HttpPage> pages,
+      Set<String> open,
+      Optional<AccessControl> access,
+      Optional<HttpSite> site)
+      throws CannotListenException {
+    HttpEndpoint endpoint =
+        new HttpEndpoint(config.socketAddress(), config, pages, open, access, site);
     if (!endpoint.bound.isSuccess()) {
       endpoint.close();
       Throwable cause = endpoint.bound.cause();
@@ -184,12 +206,21 @@ public final class HttpEndpoint implements AutoCloseable {
     }
     connection
         .pipeline()
-        .addLast(new HttpServerCodec(), new HttpObjectAggregator(BODY_BYTES_MAX), new Exchange());
+        .addLast(
+            new HttpServerCodec(
+                new HttpDecoderConfig().setMaxHeaderSize(config.limits().metadataBytesMax())),
+            new HttpObjectAggregator(HttpSite.BODY_BYTES_MAX),
+            new Exchange(closed));
   }
 
   /** Answers the first request of a connection, and closes it. */
   private final class Exchange extends SimpleChannelInboundHandler<FullHttpRequest> {
+    private final CompletionStage<?> closed;
     private boolean hasRequest;
+
+    Exchange(CompletionStage<?> closed) {
+      this.closed = closed;
+    }
 
     @Override
     protected void channelRead0(ChannelHandlerContext context, FullHttpRequest request) {
@@ -203,6 +234,8 @@ public final class HttpEndpoint implements AutoCloseable {
         send(connection, () -> empty(HttpResponseStatus.BAD_REQUEST));
       } else if (open.contains(path)) {
         send(connection, () -> render(path, request));
+      } else if (site.isPresent() && !pages.containsKey(path)) {
+        visit(connection, path, request, closed);
       } else {
         threads.execute(
             () ->
@@ -222,11 +255,60 @@ public final class HttpEndpoint implements AutoCloseable {
     }
   }
 
-  private boolean isPermitted(Channel connection, HttpRequest request) {
+  private void visit(
+      Channel connection, String path, FullHttpRequest request, CompletionStage<?> closed) {
+    SSLSession session = sessionOf(connection);
+    if (isDistrusted(session)) {
+      send(connection, () -> empty(HttpResponseStatus.FORBIDDEN));
+      return;
+    }
+    Map<String, String> headers = new HashMap<>();
+    request
+        .headers()
+        .forEach(
+            header ->
+                headers.merge(
+                    header.getKey().toLowerCase(Locale.ROOT),
+                    header.getValue(),
+                    (a, b) -> a + ", " + b));
+    var visit =
+        new HttpSite.Request(
+            request.method().name(),
+            path,
+            headers,
+            Bytes.wrap(ByteBufUtil.getBytes(request.content())),
+            connection.remoteAddress(),
+            Optional.ofNullable(session),
+            closed);
+    CompletableFuture<HttpSite.Response> answer = site.orElseThrow().answer(visit);
+    var unused =
+        answer.whenComplete((response, failure) -> send(connection, () -> toNetty(answer.join())));
+  }
+
+  private static FullHttpResponse toNetty(HttpSite.Response answer) {
+    FullHttpResponse response =
+        new DefaultFullHttpResponse(
+            HttpVersion.HTTP_1_1,
+            HttpResponseStatus.valueOf(answer.status()),
+            Unpooled.wrappedBuffer(answer.body().shared()));
+    answer.headers().forEach(response.headers()::set);
+    return response;
+  }
+
+  private static @Nullable SSLSession sessionOf(Channel connection) {
     SslHandler secured = connection.pipeline().get(SslHandler.class);
-    SSLSession session = secured == null ? null : secured.engine().getSession();
-    if (config.tls().isPresent() && (session == null || isRevoked(session))) {
-      return false; // A closed connection has no session.
+    return secured == null ? null : secured.engine().getSession();
+  }
+
+  /** A closed connection has no session. */
+  private boolean isDistrusted(@Nullable SSLSession session) {
+    return config.tls().isPresent() && (session == null || isRevoked(session));
+  }
+
+  private boolean isPermitted(Channel connection, HttpRequest request) {
+    SSLSession session = sessionOf(connection);
+    if (isDistrusted(session)) {
+      return false;
     } else if (access.isEmpty()) {
       return session == null || hasCertificate(session); // Plaintext is served on loopback only.
     }

@@ -283,7 +283,8 @@ class CallerTest {
         new Caller(
             node.control,
             new Caller.Connection("a", /* hasTls= */ true, Optional.empty()),
-            node.login());
+            node.login(),
+            Caller.Border.NONE);
     assertThat(admit(caller)).isEmpty();
 
     node.policy =

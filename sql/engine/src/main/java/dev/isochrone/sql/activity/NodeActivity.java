@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.LongAdder;
 
 /** The sessions of a node, and the totals of their statements. Thread-safe. */
 public final class NodeActivity {
@@ -34,8 +35,27 @@ public final class NodeActivity {
   }
 
   final Set<SessionActivity> sessions = ConcurrentHashMap.newKeySet();
-  final Map<Shape, Totals> statements =
+  private final Map<Shape, Totals> statements =
       CacheBuilder.newBuilder().maximumSize(STATEMENTS_MAX).<Shape, Totals>build().asMap();
+
+  private final LongAdder calls = new LongAdder();
+  private final LongAdder nanos = new LongAdder();
+
+  void count(Shape shape, Totals run) {
+    statements.merge(shape, run, Totals::plus);
+    calls.add(run.calls());
+    nanos.add(run.nanos());
+  }
+
+  /** The number of all statements since the node's start. */
+  public long calls() {
+    return calls.sum();
+  }
+
+  /** The time that they have taken. */
+  public long nanos() {
+    return nanos.sum();
+  }
 
   public List<SessionActivity> sessions() {
     return List.copyOf(sessions);

@@ -58,7 +58,7 @@ public final class SessionActivity {
   }
 
   public void count(String shape, NodeActivity.Totals run) {
-    node.statements.merge(new NodeActivity.Shape(user, shape), run, NodeActivity.Totals::plus);
+    node.count(new NodeActivity.Shape(user, shape), run);
   }
 
   public void close() {

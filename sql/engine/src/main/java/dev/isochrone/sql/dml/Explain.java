@@ -86,7 +86,7 @@ record Explain(Command command, boolean isAnalyze) implements Command {
             .formatted(size(context.memory().peakBytes()), size(context.memory().spilledBytes())));
     lines.add(
         "Age: "
-            + (transaction.isStrong()
+            + (transaction.isStrong() && !traffic.hasReadCopies()
                 ? "none; a strong read has all earlier commits"
                 : transaction
                     .moment()

@@ -82,7 +82,7 @@ public final class Engine {
     samples.forgetExpired();
   }
 
-  NodeActivity activity() {
+  public NodeActivity activity() {
     return activity;
   }
 

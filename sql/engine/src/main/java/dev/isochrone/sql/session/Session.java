@@ -80,6 +80,11 @@ public final class Session implements AutoCloseable {
     return context;
   }
 
+  /** Makes every later write fail with 25006. No statement undoes that. */
+  public void forbidWrites() {
+    settings.forbidWrites();
+  }
+
   public void beginRequest() {
     context.forgetCancel();
     context.onStatementReceived();

@@ -55,6 +55,7 @@ final class Settings {
   private Snapshot now;
   private Snapshot atBegin;
   private boolean hasChanged = true;
+  private boolean areWritesForbidden;
 
   /**
    * Creates the settings of a new session.
@@ -93,8 +94,16 @@ final class Settings {
     return now.reach();
   }
 
+  /** Makes all further transactions read-only, whatever their statements say. */
+  void forbidWrites() {
+    areWritesForbidden = true;
+  }
+
   Optional<String> find(String name) {
     String key = key(name);
+    if (areWritesForbidden && key.equals(Setting.READ_ONLY)) {
+      return Optional.of("on");
+    }
     String value = now.current().getOrDefault(key, custom.contains(key) ? "" : null);
     if (value != null) {
       return Optional.of(value);

@@ -37,6 +37,17 @@ public final class Traffic {
 
   private final Map<Region, Usage> byRegion = new ConcurrentHashMap<>();
 
+  private volatile boolean hasReadCopies;
+
+  /** Notes a read that any replica may serve, whatever the level of its transaction. */
+  public void onCopyRead() {
+    hasReadCopies = true;
+  }
+
+  public boolean hasReadCopies() {
+    return hasReadCopies;
+  }
+
   public void add(Region region, Usage usage) {
     byRegion.merge(region, usage, Usage::plus);
   }

@@ -31,17 +31,22 @@ import dev.isochrone.zone.partition.replica.PartitionReplica;
 import dev.isochrone.zone.routing.LocalNode;
 import dev.isochrone.zone.routing.LocalReplicas;
 import dev.isochrone.zone.routing.RegionColumnDefaults;
+import dev.isochrone.zone.store.record.Cursor;
 import dev.isochrone.zone.store.record.Digest;
 import dev.isochrone.zone.store.record.PartitionMetadata;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.function.IntFunction;
+import java.util.function.IntPredicate;
 import java.util.function.IntSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
@@ -108,12 +113,30 @@ public record ClusterView(
 
   /** The current status of this node and its replicas. */
   public NodeStatus status() {
+    return status(cursor -> true, table -> true);
+  }
+
+  /**
+   * The same with only the origins that withhold a freeze, and only the row counts of some tables.
+   */
+  public NodeStatus briefStatus(Set<Integer> countedTables) {
+    return status(Cursor::isFreezeWithheld, countedTables::contains);
+  }
+
+  private NodeStatus status(Predicate<Cursor> isListed, IntPredicate isCounted) {
     List<ReplicaStatus> statuses =
         monitoring.stats().get().entrySet().stream()
             .flatMap(
                 stats ->
                     replicas.find(stats.getKey()).stream()
-                        .map(replica -> status(stats.getKey(), replica, stats.getValue())))
+                        .map(
+                            replica ->
+                                status(
+                                    stats.getKey(),
+                                    replica,
+                                    stats.getValue(),
+                                    isListed,
+                                    isCounted)))
             .toList();
     return new NodeStatus(
         localNode.region().region(),
@@ -128,6 +151,19 @@ public record ClusterView(
             monitoring.formatLevel().getAsInt(),
             monitoring.changesRefused().get(),
             monitoring.failingKeys().get()));
+  }
+
+  int diskUsedPermille() {
+    return (int) Math.round(disk.usedFraction() * PERMILLE);
+  }
+
+  /** That of the slowest link that this node leads; empty if it knows none. */
+  Optional<Duration> greatestLag() {
+    return localNode.region().layout().partitions().stream()
+        .filter(partition -> replicas.findLeader(partition.id()).isPresent())
+        .flatMap(partition -> monitoring.links().apply(partition.id()).stream())
+        .flatMap(link -> link.behind().lag().stream())
+        .max(Comparator.naturalOrder());
   }
 
   private Whereabouts whereabouts(RowPlace rowPlace) {
@@ -165,7 +201,12 @@ public record ClusterView(
             .toList());
   }
 
-  private ReplicaStatus status(int partition, PartitionReplica replica, ReplicaStats stats) {
+  private ReplicaStatus status(
+      int partition,
+      PartitionReplica replica,
+      ReplicaStats stats,
+      Predicate<Cursor> isListed,
+      IntPredicate isCounted) {
     PartitionMetadata metadata = replica.metadata();
     return new ReplicaStatus(
         partition,
@@ -180,8 +221,8 @@ public record ClusterView(
             metadata.outbox().last(),
             metadata.outbox().trimmed(),
             monitoring.links().apply(partition)),
-        arrivals(metadata),
-        rowCounts(metadata),
+        arrivals(metadata, isListed),
+        rowCounts(metadata, isCounted),
         storage(stats),
         stats.cache(),
         stats.queue(),
@@ -221,7 +262,7 @@ public record ClusterView(
   private ReplicaStatus.Storage storage(ReplicaStats stats) {
     return new ReplicaStatus.Storage(
         stats.logBytes(),
-        (int) Math.round(disk.usedFraction() * PERMILLE),
+        diskUsedPermille(),
         stats.checkpointIndex(),
         stats.memoryBytes(),
         stats.overdue(),
@@ -236,9 +277,10 @@ public record ClusterView(
             .array());
   }
 
-  private List<ReplicaStatus.Arrived> arrivals(PartitionMetadata metadata) {
+  private List<ReplicaStatus.Arrived> arrivals(
+      PartitionMetadata metadata, Predicate<Cursor> isListed) {
     return metadata.parts().cursors().entrySet().stream()
-        .filter(cursor -> !cursor.getValue().isMerged())
+        .filter(cursor -> !cursor.getValue().isMerged() && isListed.test(cursor.getValue()))
         .flatMap(
             cursor ->
                 regionOf(cursor.getKey().origin()).stream()
@@ -257,9 +299,11 @@ public record ClusterView(
         .toList();
   }
 
-  private List<ReplicaStatus.RowCount> rowCounts(PartitionMetadata metadata) {
+  private List<ReplicaStatus.RowCount> rowCounts(
+      PartitionMetadata metadata, IntPredicate isCounted) {
     Directory directory = gateway.directory();
     return metadata.parts().rowCounts().entrySet().stream()
+        .filter(count -> isCounted.test(count.getKey().tableId()))
         .flatMap(
             count ->
                 directory.table(count.getKey().tableId()).stream()

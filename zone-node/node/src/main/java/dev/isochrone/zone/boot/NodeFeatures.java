@@ -13,6 +13,7 @@ import dev.isochrone.wire.cluster.NodeStatus;
 import dev.isochrone.wire.tls.Credentials;
 import dev.isochrone.zone.admin.ClusterView;
 import dev.isochrone.zone.admin.LeaderTransferHandler;
+import dev.isochrone.zone.admin.LoadSamples;
 import dev.isochrone.zone.admin.grpc.ClusterService;
 import dev.isochrone.zone.admin.grpc.DiagnosticsFeature;
 import dev.isochrone.zone.admin.grpc.HomesFeature;
@@ -61,6 +62,7 @@ import dev.isochrone.zone.scan.ScanFeature;
 import dev.isochrone.zone.scan.ScanLimits;
 import dev.isochrone.zone.scan.ScanManager;
 import dev.isochrone.zone.security.grpc.AccessInterceptor;
+import dev.isochrone.zone.security.grpc.Delegations;
 import dev.isochrone.zone.security.grpc.SecurityFeature;
 import dev.isochrone.zone.sql.grpc.SqlFeature;
 import dev.isochrone.zone.sql.grpc.StoreFeature;
@@ -147,7 +149,8 @@ final class NodeFeatures {
             feeds,
             erasure(gateway, replicas, historyReads),
             new MembershipFeature(node, security.audit()),
-            new ClusterService(view, requestIds),
+            new ClusterService(
+                view, new LoadSamples(view, node.stats(), stores.engine().activity()), requestIds),
             new TablesFeature(node),
             new LoadsFeature(node, replicas::all),
             new HomesFeature(node),
@@ -238,6 +241,7 @@ final class NodeFeatures {
     Services servers = new Services();
     features.forEach(feature -> feature.declare(permissions));
     features.forEach(feature -> feature.serve(clients, servers));
+    delegations().serve(clients.all(), servers);
     ports.push(
         RpcServer.listen(
             ListenConfig.at(addresses.internal()).withTls(node.tls(), ListenConfig.Callers.NODES),
@@ -248,7 +252,7 @@ final class NodeFeatures {
         RpcServer.listen(
             ListenConfig.at(addresses.client()).withTls(node.tls(), ListenConfig.Callers.CLIENTS),
             clients.all(),
-            Optional.of(new AccessInterceptor(security.access(), permissions, node.directory())),
+            Optional.of(accessInterceptor()),
             connections.client()));
     sql.listen(metrics.registry());
   }
@@ -281,6 +285,24 @@ final class NodeFeatures {
     for (int i = features.size() - 1; i >= 0; i--) {
       step.accept(features.get(i));
     }
+  }
+
+  private AccessInterceptor accessInterceptor() {
+    return new AccessInterceptor(security.access(), permissions, node.directory());
+  }
+
+  private Delegations delegations() {
+    return new Delegations(node, accessInterceptor());
+  }
+
+  FrontEnd frontEnd() {
+    return new FrontEnd(
+        node.self(),
+        node.config().region(),
+        node.directory(),
+        security.access(),
+        delegations(),
+        sql);
   }
 
   ClusterView view() {

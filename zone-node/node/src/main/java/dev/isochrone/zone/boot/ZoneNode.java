@@ -231,6 +231,11 @@ public final class ZoneNode implements AutoCloseable {
     return features.access();
   }
 
+  /** What a console needs of this node. */
+  public FrontEnd frontEnd() {
+    return features.frontEnd();
+  }
+
   /** What the methods on the port for clients need from their callers. */
   public Permissions permissions() {
     return features.permissions();

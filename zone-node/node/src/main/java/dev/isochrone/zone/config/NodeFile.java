@@ -227,10 +227,18 @@ public record NodeFile(
     }
   }
 
-  /** The address for metrics and health checks; without it they are not served. */
-  public record Http(Address listen) {
+  /**
+   * The address for metrics, health checks and the console; without it they are not served.
+   *
+   * @param console by default true
+   */
+  public record Http(Address listen, @Nullable Boolean console) {
     public Http {
       required(listen, "listen");
+    }
+
+    public Http(Address listen) {
+      this(listen, null);
     }
   }
 
@@ -275,6 +283,7 @@ public record NodeFile(
       DirectoryMode directoryMode,
       ListenAddresses listenAt,
       Optional<Address> http,
+      boolean hasConsole,
       LogConfig log,
       Set<String> fromEnvironment) {}
 
@@ -429,6 +438,7 @@ public record NodeFile(
           directoryMode,
           listenAt,
           http,
+          nodeFile.http == null || or(nodeFile.http.console(), true),
           LogPart.config(nodeFile.log),
           environment.namesFor(NodeFile.class));
     } catch (IllegalArgumentException | ArithmeticException e) {

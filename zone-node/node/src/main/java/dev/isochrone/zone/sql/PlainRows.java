@@ -198,6 +198,7 @@ final class PlainRows {
                                             deadline))
                             .toList())));
     count(answers.stream().map(answer -> answer.header().served()));
+    noteLevel(level.orElse(table.placement().reads()));
     if (traffic.isPresent()) {
       answers.stream()
           .collect(Collectors.groupingBy(answer -> answer.header().served().region()))
@@ -259,6 +260,7 @@ final class PlainRows {
     ScanPage<ScannedRow> page =
         SqlErrors.valueOf(waiter.repeat(deadline -> context.scans().apply(request)));
     count(Stream.of(page.header().served()));
+    noteLevel(level);
     note(
         page.header().served().region(),
         page.rows().stream().flatMap(row -> row.document().stream()),
@@ -349,6 +351,12 @@ final class PlainRows {
   }
 
   /** Measures an answer by its documents. */
+  private void noteLevel(ReadLevel level) {
+    if (level.consistency() != Consistency.STRONG && level.consistency() != Consistency.LEASED) {
+      traffic.ifPresent(Traffic::onCopyRead);
+    }
+  }
+
   private void note(Region region, Stream<Document> documents, long startNanos) {
     traffic.ifPresent(
         figures -> {

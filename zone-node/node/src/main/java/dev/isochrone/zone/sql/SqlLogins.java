@@ -45,12 +45,19 @@ public record SqlLogins(AccessControl access, Function<Caller, Store> stores)
         require(caller.logIn(user, secret).join(), SqlState.INVALID_PASSWORD);
       }
     }
+    return admit(
+        caller,
+        isEnabled || isByCertificate
+            ? principal(caller).map(Principal::toString).orElse(user)
+            : user);
+  }
+
+  /** Admits a caller that has shown its credentials, under this name. */
+  public Login admit(Caller caller, String user) {
     require(
         caller.admit(CONNECT, Demand.KNOWN_CALLER), SqlState.INVALID_AUTHORIZATION_SPECIFICATION);
     return new Login(
-        isEnabled || isByCertificate
-            ? principal(caller).map(Principal::toString).orElse(user)
-            : user,
+        user,
         stores.apply(caller),
         () -> require(caller.authenticate(CONNECT), SqlState.INVALID_AUTHORIZATION_SPECIFICATION));
   }

@@ -7,6 +7,8 @@ import dev.isochrone.api.v1.ClusterGrpc;
 import dev.isochrone.api.v1.DescribeAnswer;
 import dev.isochrone.api.v1.DescribeRequest;
 import dev.isochrone.api.v1.Directory;
+import dev.isochrone.api.v1.SamplesAnswer;
+import dev.isochrone.api.v1.SamplesRequest;
 import dev.isochrone.api.v1.StatusAnswer;
 import dev.isochrone.api.v1.StatusRequest;
 import dev.isochrone.api.v1.Table;
@@ -18,10 +20,13 @@ import dev.isochrone.server.UnaryResponses;
 import dev.isochrone.server.access.Caller;
 import dev.isochrone.server.access.Demand;
 import dev.isochrone.wire.cluster.ClusterWire;
+import dev.isochrone.wire.cluster.SampleWire;
 import dev.isochrone.wire.cluster.SplitWire;
 import dev.isochrone.wire.cluster.StatusWire;
 import dev.isochrone.zone.admin.ClusterView;
+import dev.isochrone.zone.admin.LoadSamples;
 import dev.isochrone.zone.feature.NodeFeature;
+import dev.isochrone.zone.feature.NodeTasks;
 import dev.isochrone.zone.grpc.Permissions;
 import dev.isochrone.zone.grpc.RowDemands;
 import io.grpc.stub.StreamObserver;
@@ -36,10 +41,12 @@ import java.util.stream.Collectors;
  */
 public final class ClusterService extends ClusterGrpc.ClusterImplBase implements NodeFeature {
   private final ClusterView view;
+  private final LoadSamples samples;
   private final Supplier<String> requestIds;
 
-  public ClusterService(ClusterView view, Supplier<String> requestIds) {
+  public ClusterService(ClusterView view, LoadSamples samples, Supplier<String> requestIds) {
     this.view = view;
+    this.samples = samples;
     this.requestIds = requestIds;
   }
 
@@ -49,6 +56,12 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase implements
     permissions.filtered(
         ClusterGrpc.getDescribeMethod(), Demand.KNOWN_CALLER, ClusterService::visible);
     permissions.needs(ClusterGrpc.getStatusMethod(), toInspect(MONITOR));
+    permissions.needs(ClusterGrpc.getSamplesMethod(), toInspect(MONITOR));
+  }
+
+  @Override
+  public void schedule(NodeTasks tasks) {
+    tasks.every(LoadSamples.PERIOD, samples::take);
   }
 
   @Override
@@ -75,7 +88,17 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase implements
 
   @Override
   public void status(StatusRequest request, StreamObserver<StatusAnswer> observer) {
-    observer.onNext(StatusWire.toProto(view.status()));
+    observer.onNext(
+        StatusWire.toProto(
+            request.getBrief()
+                ? view.briefStatus(Set.copyOf(request.getCountedTableIdList()))
+                : view.status()));
+    observer.onCompleted();
+  }
+
+  @Override
+  public void samples(SamplesRequest request, StreamObserver<SamplesAnswer> observer) {
+    observer.onNext(SampleWire.toProto(samples.after(request.getAfterMillis())));
     observer.onCompleted();
   }
 

@@ -38,6 +38,11 @@ public record AccessInterceptor(
             call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR),
             call.getAttributes().get(Grpc.TRANSPORT_ATTR_SSL_SESSION),
             headers.get(BearerToken.HEADER));
+    return intercept(caller, call, headers, next);
+  }
+
+  <Q, A> ServerCall.Listener<Q> intercept(
+      Caller caller, ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
     Context context = Context.current().withValue(CALLER, caller);
     Permission permission = permissions.of(call.getMethodDescriptor());
     if (permission instanceof Permission.Open) {

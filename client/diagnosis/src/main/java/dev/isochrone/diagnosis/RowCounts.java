@@ -1,6 +1,5 @@
-package dev.isochrone.cli.table;
+package dev.isochrone.diagnosis;
 
-import dev.isochrone.diagnosis.StatusResponses;
 import dev.isochrone.diagnosis.StatusResponses.ReplicaReport;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.table.TableName;
@@ -29,7 +28,7 @@ import java.util.stream.Collectors;
  * @param ofRemoved by table, the rows whose newest version is of a removed or failed-over region;
  *     nodes don't count them by their new homes
  */
-record RowCounts(
+public record RowCounts(
     Directory directory,
     SortedMap<Region, SortedMap<TableName, Long>> byRegion,
     SortedMap<TableName, SortedMap<Region, Long>> ofRemoved) {
@@ -38,7 +37,7 @@ record RowCounts(
           .thenComparing(replica -> replica.progress().appliedIndex());
 
   /** Collects the counts from the nodes' status responses. */
-  static RowCounts of(StatusResponses responses) {
+  public static RowCounts of(StatusResponses responses) {
     SortedMap<Region, SortedMap<TableName, Long>> byRegion = new TreeMap<>();
     SortedMap<TableName, SortedMap<Region, Long>> ofRemoved = new TreeMap<>();
     Directory directory = responses.directory();
@@ -106,13 +105,18 @@ record RowCounts(
   }
 
   /** Returns the number of rows with this home region; empty if the region did not respond. */
-  OptionalLong count(TableName table, Region home) {
+  public OptionalLong count(TableName table, Region home) {
     SortedMap<TableName, Long> rows = byRegion.get(home);
     return rows == null ? OptionalLong.empty() : OptionalLong.of(rows.getOrDefault(table, 0L));
   }
 
+  /** Returns the homes whose rows were not counted, because they did not respond. */
+  public List<Region> unknownHomes(TableSpec spec) {
+    return homes(spec).stream().filter(home -> !byRegion.containsKey(home)).toList();
+  }
+
   /** Returns the sum over all home regions; {@code ?} if one did not respond. */
-  String total(TableSpec spec) {
+  public String total(TableSpec spec) {
     TableName table = spec.name();
     long sum = inherited(table).values().stream().mapToLong(Long::longValue).sum();
     for (Region home : homes(spec)) {
@@ -126,7 +130,7 @@ record RowCounts(
   }
 
   /** Formats the counts by home region, such as {@code eu-west 9,552, us-east ?}. */
-  String byHome(TableSpec spec) {
+  public String byHome(TableSpec spec) {
     TableName table = spec.name();
     return (formerHomes(spec).isEmpty() ? "" : "last written in ")
         + homes(spec).stream()
@@ -142,7 +146,7 @@ record RowCounts(
   }
 
   /** Returns the counts of all regions that responded, and of removed ones. */
-  SortedMap<Region, Long> counts(TableSpec spec) {
+  public SortedMap<Region, Long> counts(TableSpec spec) {
     TableName table = spec.name();
     SortedMap<Region, Long> counts = new TreeMap<>(inherited(table));
     homes(spec).forEach(home -> count(table, home).ifPresent(count -> counts.put(home, count)));

@@ -1,11 +1,10 @@
-package dev.isochrone.cli.output;
+package dev.isochrone.importer.format;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.isochrone.importer.format.ValueText;
 import dev.isochrone.model.document.ControlCharacters;
 import dev.isochrone.model.document.Document;
 import dev.isochrone.model.document.Value;
@@ -22,6 +21,11 @@ public final class DocumentJson {
 
   public static ObjectNode toJson(Document document) {
     return toJson(document.fields());
+  }
+
+  /** Formats a value as JSON in one line. */
+  public static String text(Value value) {
+    return ControlCharacters.escape(node(value).toString());
   }
 
   /** Returns a new, empty JSON object. */

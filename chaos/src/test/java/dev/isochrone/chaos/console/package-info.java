@@ -1,0 +1,5 @@
+/** The console in a real browser, and its measurement. */
+@NullMarked
+package dev.isochrone.chaos.console;
+
+import org.jspecify.annotations.NullMarked;

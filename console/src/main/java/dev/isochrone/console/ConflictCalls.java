@@ -1,0 +1,117 @@
+package dev.isochrone.console;
+
+import dev.isochrone.client.Table;
+import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.Region;
+import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.model.document.Document;
+import dev.isochrone.model.key.Key;
+import dev.isochrone.model.refusal.Outcome;
+import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.model.request.Consistency;
+import dev.isochrone.model.request.KeyForm;
+import dev.isochrone.model.row.Settlement;
+import dev.isochrone.model.table.DomainName;
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.placement.ResidencyDomain;
+import dev.isochrone.wire.conflict.Conflict;
+import dev.isochrone.wire.conflict.ConflictPage;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/** Lists and settles the lost writes of a table. */
+final class ConflictCalls {
+  private static final int PAGE_MAX = 20;
+
+  /**
+   * A page of conflicts.
+   *
+   * @param domain with residency by home, the only one whose conflicts are listed
+   * @param next empty on the last page
+   */
+  record Page(List<Pair> conflicts, Optional<DomainName> domain, Bytes next) {}
+
+  /** A record has only the version of its winner, so the present row stands beside the loser. */
+  record Pair(
+      Bytes id,
+      Key key,
+      boolean isLate,
+      boolean isOpen,
+      Optional<Settlement> settled,
+      Writing loser,
+      Optional<Document> lost,
+      Writing winner,
+      Outcome<Present> present) {}
+
+  record Writing(Optional<Region> region, HlcTimestamp at) {
+    static Writing of(Conflict.Writing writing) {
+      return new Writing(writing.region(), writing.version().stamp().at());
+    }
+  }
+
+  /**
+   * @param isWinner false if a later write has replaced the winner
+   */
+  record Present(Optional<Document> row, boolean isWinner) {}
+
+  private ConflictCalls() {}
+
+  static Page list(Visit visit) throws RefusedException {
+    TableSpec spec = visit.spec();
+    Table table = visit.table();
+    visit.requireResident(spec, visit.node().region());
+    Optional<DomainName> domain =
+        visit
+            .client()
+            .directory()
+            .domain(spec, visit.node().region())
+            .filter(any -> spec.placement().isResidentByHome())
+            .map(ResidencyDomain::name);
+    ConflictPage page =
+        domain.isPresent()
+            ? table.conflicts(domain.get(), visit.bytes("from"), PAGE_MAX)
+            : table.conflicts(visit.bytes("from"), PAGE_MAX);
+    List<CompletableFuture<Pair>> pairs =
+        page.conflicts().stream().map(conflict -> pair(table, conflict)).toList();
+    return new Page(pairs.stream().map(CompletableFuture::join).toList(), domain, page.next());
+  }
+
+  /** Returns whether the record still existed. */
+  static boolean settle(Visit visit) throws RefusedException, InterruptedException {
+    Settlement settlement =
+        visit.parse("settlement", word -> Settlement.valueOf(word.toUpperCase(Locale.ROOT)));
+    visit.requireResident(visit.spec(), visit.node().region());
+    Optional<Conflict> conflict = visit.table().conflict(visit.bytes("id"));
+    return conflict.isPresent() && visit.table().settle(conflict.get(), settlement).isPresent();
+  }
+
+  private static CompletableFuture<Pair> pair(Table table, Conflict conflict) {
+    return table
+        .getAsync(new KeyForm.Typed(conflict.key()), Consistency.EVENTUAL)
+        .thenApply(
+            read ->
+                Outcome.done(
+                    new Present(
+                        read.document(),
+                        read.header().version().equals(Optional.of(conflict.winner().version())))))
+        .exceptionally(
+            failure ->
+                Outcome.refused(
+                    ((RefusedException) Objects.requireNonNull(failure.getCause())).refusal()))
+        .thenApply(
+            present ->
+                new Pair(
+                    conflict.id(),
+                    conflict.key(),
+                    conflict.late(),
+                    conflict.isOpen(),
+                    conflict.settled(),
+                    Writing.of(conflict.loser()),
+                    conflict.document(),
+                    Writing.of(conflict.winner()),
+                    present));
+  }
+}

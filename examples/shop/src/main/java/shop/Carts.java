@@ -1,0 +1,26 @@
+package shop;
+
+import dev.isochrone.client.IsochroneClient;
+import dev.isochrone.model.document.Patch;
+import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.model.request.ReadLevel;
+
+/**
+ * Carts that every region writes by itself. Their items are a set, so concurrent additions merge.
+ */
+record Carts(IsochroneClient client) {
+  String add(String cart, String item) throws RefusedException {
+    var written = client.table("carts").patch(cart, Patch.EMPTY.add("items", item));
+    return "added " + item + " in " + written.header().served().region();
+  }
+
+  /** Asks all regions, so that it sees what was added a moment ago anywhere. */
+  String describe(String cart) throws RefusedException {
+    return client
+        .table("carts")
+        .get(cart, ReadLevel.regions(client.directory().regions().size()))
+        .document()
+        .map(row -> "the cart has " + row.getList("items", String.class))
+        .orElse("the cart is empty");
+  }
+}
