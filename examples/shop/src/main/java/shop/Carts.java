@@ -1,9 +1,10 @@
 package shop;
 
 import dev.isochrone.client.IsochroneClient;
-import dev.isochrone.model.document.Patch;
 import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.model.request.Patch;
 import dev.isochrone.model.request.ReadLevel;
+import java.time.Duration;
 
 /**
  * Carts that every region writes by itself. Their items are a set, so concurrent additions merge.
@@ -14,11 +15,11 @@ record Carts(IsochroneClient client) {
     return "added " + item + " in " + written.header().served().region();
   }
 
-  /** Asks all regions, so that it sees what was added a moment ago anywhere. */
+  /** Reads the local copy, once that has what any region added half a second ago. */
   String describe(String cart) throws RefusedException {
     return client
         .table("carts")
-        .get(cart, ReadLevel.regions(client.directory().regions().size()))
+        .get(cart, ReadLevel.within(Duration.ofMillis(500)))
         .document()
         .map(row -> "the cart has " + row.getList("items", String.class))
         .orElse("the cart is empty");

@@ -26,11 +26,21 @@ record Customers(Database database) {
   }
 
   String describe(String home, String email) throws SQLException {
-    return email
-        + " is "
-        + database.transact(sql -> find(sql, home, email)).name()
-        + ", at home in "
-        + home;
+    return database.transact(
+        sql -> {
+          Customer customer = find(sql, home, email);
+          try (ResultSet count =
+              prepare(
+                      sql,
+                      "SELECT count(*) FROM orders WHERE region = ? AND customer = ?",
+                      home,
+                      customer.id())
+                  .executeQuery()) {
+            count.next();
+            return "%s is %s, at home in %s, with %s orders"
+                .formatted(email, customer.name(), home, count.getLong(1));
+          }
+        });
   }
 
   /** The index is kept at each row's home, so the look-up names it. */

@@ -8,11 +8,14 @@ import dev.isochrone.model.refusal.RefusedException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 
 /** Follows the feed of orders, and writes one confirmation for each. */
 record Mailer(IsochroneClient client) {
+  private static final String GROUP = "mailer";
+
   record Order(String region, UUID customer, UUID id, String item, long quantity) {}
 
   record Mail(String region, UUID id, String text) {}
@@ -20,34 +23,34 @@ record Mailer(IsochroneClient client) {
   /** Handles the orders up to now. A real mailer would go on for ever. */
   String confirmOrders() throws RefusedException, InterruptedException {
     long now = Instant.now().toEpochMilli();
-    TypedTable<Order> orders = client.table("orders", Order.class);
-    TypedTable<Mail> mails = client.table("mails", Mail.class);
     List<String> written = new ArrayList<>();
-    try (GroupMember member = client.feedGroups().join("mailer")) {
-      while (true) {
+    try (GroupMember member = client.feedGroups().join(GROUP)) {
+      while (positionMillis() <= now) {
         Optional<GroupMember.Batch> batch = member.poll();
-        if (batch.isEmpty()) {
-          continue;
-        }
-        List<Mail> confirmations =
-            batch.get().page().changes().stream()
-                .filter(change -> change.before().isEmpty())
-                .flatMap(
-                    change ->
-                        change
-                            .after()
-                            .map(row -> confirm(orders.toRow(change.key(), row)))
-                            .stream())
-                .toList();
-        // The mails and the group's position are one transaction, so a crash repeats no mail.
-        if (batch.get().commit(transaction -> putAll(transaction, mails, confirmations))) {
-          confirmations.forEach(mail -> written.add(mail.text()));
-          if (batch.get().page().upTo().millis() > now) {
-            return written.isEmpty() ? "no new orders" : String.join("\n", written);
-          }
+        if (batch.isPresent()) {
+          handle(batch.get()).forEach(mail -> written.add(mail.text()));
         }
       }
     }
+    return written.isEmpty() ? "no new orders" : String.join("\n", written);
+  }
+
+  /** The mails and the group's position are one transaction, so a crash repeats no mail. */
+  private List<Mail> handle(GroupMember.Batch batch) throws RefusedException {
+    TypedTable<Order> orders = client.table("orders", Order.class);
+    TypedTable<Mail> outbox = client.table("mails", Mail.class);
+    List<Mail> mails =
+        batch.page().changes().stream()
+            .filter(change -> change.before().isEmpty())
+            .flatMap(
+                change ->
+                    change.after().map(row -> confirm(orders.toRow(change.key(), row))).stream())
+            .toList();
+    return batch.commit(transaction -> putAll(transaction, outbox, mails)) ? mails : List.of();
+  }
+
+  private long positionMillis() throws RefusedException {
+    return Objects.requireNonNull(client.feedGroups().list().get(GROUP)).orThrow().upTo().millis();
   }
 
   private static Mail confirm(Order order) {
