@@ -11,6 +11,7 @@ import dev.isochrone.cli.access.WhoAmICommand;
 import dev.isochrone.cli.audit.AuditCommand;
 import dev.isochrone.cli.backup.BackupCommand;
 import dev.isochrone.cli.backup.RestoreCommand;
+import dev.isochrone.cli.balancer.BalancerCommand;
 import dev.isochrone.cli.bench.BenchCommand;
 import dev.isochrone.cli.bench.TrainCommand;
 import dev.isochrone.cli.certificate.CertCommand;
@@ -128,6 +129,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
       InitCommand.class,
       DirectoryCommand.class,
       NodeCommand.class,
+      BalancerCommand.class,
       UpgradeCommand.class,
       EncryptionCommand.class,
       CertCommand.class,

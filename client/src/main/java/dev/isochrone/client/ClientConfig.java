@@ -1,5 +1,6 @@
 package dev.isochrone.client;
 
+import dev.isochrone.client.routing.Balancing;
 import dev.isochrone.hlc.Ticker;
 import dev.isochrone.model.Region;
 import dev.isochrone.wire.access.ReloadedToken;
@@ -32,6 +33,7 @@ import java.util.function.Supplier;
  *     even if no endpoint answers; empty: no file
  * @param authority the authorities of servers, for a client that uses TLS without a certificate
  * @param signIn the client's token or password; empty: its certificate identifies it
+ * @param balancing which replica serves a read that any replica may serve
  */
 public record ClientConfig(
     List<Address> endpoints,
@@ -42,7 +44,8 @@ public record ClientConfig(
     Optional<TlsConfig> tls,
     Optional<Path> memory,
     Optional<Path> authority,
-    Optional<SignIn> signIn) {
+    Optional<SignIn> signIn,
+    Balancing balancing) {
 
   public ClientConfig {
     endpoints = List.copyOf(endpoints);
@@ -55,6 +58,30 @@ public record ClientConfig(
     if (inFlightMax < 1) {
       throw new IllegalArgumentException("inFlightMax must be at least 1: " + inFlightMax);
     }
+  }
+
+  /** A configuration with the default balancing. */
+  public ClientConfig(
+      List<Address> endpoints,
+      Optional<Region> region,
+      Duration timeout,
+      int inFlightMax,
+      boolean sessions,
+      Optional<TlsConfig> tls,
+      Optional<Path> memory,
+      Optional<Path> authority,
+      Optional<SignIn> signIn) {
+    this(
+        endpoints,
+        region,
+        timeout,
+        inFlightMax,
+        sessions,
+        tls,
+        memory,
+        authority,
+        signIn,
+        Balancing.DEFAULT);
   }
 
   /** A configuration without a token or password. */
@@ -106,19 +133,29 @@ public record ClientConfig(
         tls,
         memory,
         authority,
-        signIn);
+        signIn,
+        balancing);
   }
 
   /** Returns a copy with this timeout for each request. */
   public ClientConfig withTimeout(Duration requestTimeout) {
     return new ClientConfig(
-        endpoints, region, requestTimeout, inFlightMax, sessions, tls, memory, authority, signIn);
+        endpoints,
+        region,
+        requestTimeout,
+        inFlightMax,
+        sessions,
+        tls,
+        memory,
+        authority,
+        signIn,
+        balancing);
   }
 
   /** Returns a copy with this maximum number of requests in progress. */
   public ClientConfig withMaxInFlight(int maximum) {
     return new ClientConfig(
-        endpoints, region, timeout, maximum, sessions, tls, memory, authority, signIn);
+        endpoints, region, timeout, maximum, sessions, tls, memory, authority, signIn, balancing);
   }
 
   /**
@@ -134,7 +171,14 @@ public record ClientConfig(
         tls,
         memory,
         authority,
-        signIn);
+        signIn,
+        balancing);
+  }
+
+  /** Returns a copy that chooses replicas like this. */
+  public ClientConfig withBalancing(Balancing other) {
+    return new ClientConfig(
+        endpoints, region, timeout, inFlightMax, sessions, tls, memory, authority, signIn, other);
   }
 
   /** Returns a copy that connects over TLS. */
@@ -148,7 +192,8 @@ public record ClientConfig(
         Optional.of(tlsFiles),
         memory,
         authority,
-        signIn);
+        signIn,
+        balancing);
   }
 
   /**
@@ -167,7 +212,8 @@ public record ClientConfig(
         Optional.empty(),
         memory,
         Optional.of(serverAuthorities),
-        signIn);
+        signIn,
+        balancing);
   }
 
   /**
@@ -204,7 +250,8 @@ public record ClientConfig(
         tls,
         memory,
         authority,
-        Optional.of(other));
+        Optional.of(other),
+        balancing);
   }
 
   /**
@@ -222,7 +269,8 @@ public record ClientConfig(
         tls,
         Optional.of(file),
         authority,
-        signIn);
+        signIn,
+        balancing);
   }
 
   /**

@@ -4,11 +4,14 @@ import com.google.common.util.concurrent.ThreadFactoryBuilder;
 import dev.isochrone.api.v1.DataGrpc;
 import dev.isochrone.api.v1.Operations;
 import dev.isochrone.client.retry.RetryState;
+import dev.isochrone.client.routing.Balancer;
+import dev.isochrone.client.routing.RoutingTable;
 import dev.isochrone.client.session.WriteSessionManager;
 import dev.isochrone.hlc.Ticker;
 import dev.isochrone.hlc.TimeLimit;
 import dev.isochrone.model.Endpoint;
 import dev.isochrone.model.Region;
+import dev.isochrone.model.key.Slot;
 import dev.isochrone.model.request.OpenedSession;
 import dev.isochrone.model.request.RequestHeader;
 import dev.isochrone.model.request.RequestId;
@@ -45,6 +48,8 @@ final class Dispatcher implements AutoCloseable {
   private final Channels channels;
   private final OperationClients<Operations> operationClients;
   private final IdleStreams idleStreams;
+  private final Balancer balancer;
+  private final Hedges hedges;
   private final ClientDirectoryCache directories;
   private final Ticker ticker;
   private final WriteSessionManager sessions;
@@ -71,6 +76,8 @@ final class Dispatcher implements AutoCloseable {
             channels,
             new StreamHeader(config.region(), /* noForward= */ true, requestIds.name()).toProto());
     this.idleStreams = new IdleStreams(channels);
+    this.balancer = new Balancer(config.balancing(), requestIds.name());
+    this.hedges = new Hedges(channels.eventLoop(), ticker);
     this.directories = directories;
     this.ticker = ticker;
     this.inFlight = new Semaphore(config.inFlightMax());
@@ -113,6 +120,19 @@ final class Dispatcher implements AutoCloseable {
 
   IdleStreams idleStreams() {
     return idleStreams;
+  }
+
+  Balancer balancer() {
+    return balancer;
+  }
+
+  Hedges hedges() {
+    return hedges;
+  }
+
+  /** Puts the replica that the client's policy chooses first. */
+  List<Endpoint> balance(List<Endpoint> candidates, RoutingTable routes, Slot slot) {
+    return balancer.order(candidates, routes, slot, ticker.nanos());
   }
 
   ClientDirectoryCache directories() {

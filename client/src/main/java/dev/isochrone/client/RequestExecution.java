@@ -6,7 +6,6 @@ import static dev.isochrone.client.AttemptRefusals.isRedirect;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.isochrone.api.v1.Operation;
 import dev.isochrone.api.v1.OperationAnswer;
-import dev.isochrone.client.RowRequest.Target;
 import dev.isochrone.client.retry.RetryState;
 import dev.isochrone.client.retry.RetryStep;
 import dev.isochrone.client.routing.PartitionReplicas;
@@ -115,7 +114,7 @@ final class RequestExecution<V> implements WriteSessionManager.Waiter {
   }
 
   private static Outcome<RequestPlan> plan(Dispatcher dispatcher, RowRequest<?> request) {
-    return RequestPlan.of(request, dispatcher.directories().routingTable(), dispatcher.rotation());
+    return RequestPlan.of(request, dispatcher.directories().routingTable(), dispatcher);
   }
 
   private static <V> CompletableFuture<V> execute(
@@ -217,22 +216,63 @@ final class RequestExecution<V> implements WriteSessionManager.Waiter {
       restart(dispatcher.directories().routingTable(), lastRefusal);
       return;
     }
-    Outcome<Operation.Builder> operation = request.operation(header(), plan.route());
+    Outcome<Operation.Builder> operation = request.operation(header(plan), plan.route());
     if (operation instanceof Outcome.Refused<Operation.Builder> refused) {
       giveUp(refused.refusal());
     } else if (operation instanceof Outcome.Done<Operation.Builder> valid) {
       endpoint = server;
       valid.value().setRequestNumber(id.number());
+      TimeLimit attemptDeadline = attemptDeadline(remainingNanos);
       dispatcher
           .operationClient(server)
-          .send(valid.value(), attemptDeadline(remainingNanos), deadline, new Attempt(plan));
+          .send(valid.value(), attemptDeadline, deadline, newAttempt(server));
     } else {
       throw new AssertionError(operation);
     }
   }
 
-  private RequestHeader header() {
-    RequestHeader.RoutedBy routedBy = plan.route().routedBy();
+  /** Measures a get that any replica may serve, and plans a hedge of its first attempt. */
+  private OperationClient.Reply newAttempt(Endpoint server) {
+    RequestPlan sent = plan;
+    if (!sent.isNear() || request.isAwaitingRegions()) {
+      return new Attempt(sent, /* isHedge= */ false);
+    }
+    MeasuredReply first = measured(server, new Attempt(sent, /* isHedge= */ false));
+    if (retryState == null) {
+      dispatcher
+          .balancer()
+          .planHedge(sent.candidates(), sent.route().routingTable())
+          .ifPresent(
+              hedge ->
+                  dispatcher
+                      .hedges()
+                      .add(hedge.afterNanos(), result, () -> hedge(sent, hedge.server(), first)));
+    }
+    return first;
+  }
+
+  /** Runs beside the steps, so it changes none of their state. Only an answer with a row counts. */
+  private void hedge(RequestPlan sent, Endpoint server, MeasuredReply first) {
+    if (dispatcher.balancer().admitHedge()
+        && request.operation(header(sent), sent.route())
+            instanceof Outcome.Done<Operation.Builder> valid) {
+      var unused = result.thenRun(first::onOvertaken);
+      dispatcher
+          .operationClient(server)
+          .send(
+              valid.value().setRequestNumber(id.number()),
+              deadline,
+              measured(server, new Attempt(sent, /* isHedge= */ true)));
+    }
+  }
+
+  private MeasuredReply measured(Endpoint server, Attempt attempt) {
+    return new MeasuredReply(
+        dispatcher.balancer().healthOf(server.node()), deadline.ticker(), attempt);
+  }
+
+  private RequestHeader header(RequestPlan of) {
+    RequestHeader.RoutedBy routedBy = of.route().routedBy();
     return new RequestHeader(
         id,
         dispatcher.callerRegion(),
@@ -263,10 +303,13 @@ final class RequestExecution<V> implements WriteSessionManager.Waiter {
   /** An attempt at one server. */
   private final class Attempt implements OperationClient.Reply {
     private final RequestPlan attemptPlan;
-    private boolean isOverdue; // Accessed only by the event loop.
 
-    Attempt(RequestPlan attemptPlan) {
+    /** Whether other attempts decide how the request goes on. Accessed only by the event loop. */
+    private boolean isOverdue;
+
+    Attempt(RequestPlan attemptPlan, boolean isHedge) {
       this.attemptPlan = attemptPlan;
+      this.isOverdue = isHedge;
     }
 
     @Override
@@ -310,6 +353,9 @@ final class RequestExecution<V> implements WriteSessionManager.Waiter {
 
     @Override
     public void onOverdue() {
+      if (isOverdue) {
+        return;
+      }
       isOverdue = true;
       // Back off, so that overloaded servers don't get even more requests.
       attemptTimeoutNanos *= 2;
@@ -358,9 +404,8 @@ final class RequestExecution<V> implements WriteSessionManager.Waiter {
   }
 
   private void updateLeader(Refusal refusal) {
-    Target target = plan.target();
     // Any replica may serve the near reads, so its refusal says nothing about the leader.
-    if (target != Target.READ_NEAR && target != Target.READ_NEAR_ELSE_HOME) {
+    if (!plan.isNear()) {
       plan.leaderReplicas().onRefused(endpoint, refusal);
     }
   }
@@ -405,7 +450,7 @@ final class RequestExecution<V> implements WriteSessionManager.Waiter {
    * of the attempt. It fails if that region is gone.
    */
   private void restart(RoutingTable routes, Refusal reason) {
-    Outcome<RequestPlan> newPlan = RequestPlan.of(request, routes, dispatcher.rotation());
+    Outcome<RequestPlan> newPlan = RequestPlan.of(request, routes, dispatcher);
     if (newPlan instanceof Outcome.Refused<RequestPlan> unroutable) {
       giveUp(unroutable.refusal());
     } else if (newPlan instanceof Outcome.Done<RequestPlan> done) {

@@ -8,7 +8,6 @@ import dev.isochrone.model.Region;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.placement.Directory;
 import java.util.List;
-import java.util.function.IntSupplier;
 
 /**
  * The route and the candidate servers of a request, for one directory version.
@@ -22,17 +21,15 @@ record RequestPlan(
     Route route,
     PartitionReplicas leaderReplicas,
     List<Endpoint> candidates) {
-  /**
-   * Creates the plan, or returns the refusal if the request can't be routed.
-   *
-   * @param rotation changes with each request, to spread load over equally good replicas
-   */
-  static Outcome<RequestPlan> of(RowRequest<?> request, RoutingTable routes, IntSupplier rotation) {
+  /** Creates the plan, or returns the refusal if the request can't be routed. */
+  static Outcome<RequestPlan> of(
+      RowRequest<?> request, RoutingTable routes, Dispatcher dispatcher) {
     return Route.find(routes, request.table(), request.key())
-        .map(route -> forRoute(route, request.target(route.table()), rotation));
+        .map(route -> forRoute(route, request.target(route.table()), dispatcher));
   }
 
-  private static RequestPlan forRoute(Route route, RowRequest.Target target, IntSupplier rotation) {
+  private static RequestPlan forRoute(
+      Route route, RowRequest.Target target, Dispatcher dispatcher) {
     return switch (target) {
       case WRITE, READ_AT_HOME ->
           new RequestPlan(target, route, route.homeReplicas(), route.homeReplicas().leaderFirst());
@@ -40,13 +37,24 @@ record RequestPlan(
         PartitionReplicas localReplicas = route.localReplicas();
         yield new RequestPlan(target, route, localReplicas, localReplicas.leaderFirst());
       }
-      case READ_NEAR_ELSE_HOME ->
-          new RequestPlan(
-              target, route, route.homeReplicas(), route.nearestThenHome(rotation.getAsInt()));
-      case READ_NEAR ->
-          new RequestPlan(
-              target, route, route.homeReplicas(), route.nearestFirst(rotation.getAsInt()));
+      case READ_NEAR, READ_NEAR_ELSE_HOME -> {
+        int rotation = dispatcher.nextRotation();
+        List<Endpoint> near =
+            target == RowRequest.Target.READ_NEAR
+                ? route.nearestFirst(rotation)
+                : route.nearestThenHome(rotation);
+        yield new RequestPlan(
+            target,
+            route,
+            route.homeReplicas(),
+            dispatcher.balance(near, route.routingTable(), route.rowPlace().slot()));
+      }
     };
+  }
+
+  /** Whether any replica may serve the request. */
+  boolean isNear() {
+    return target == RowRequest.Target.READ_NEAR || target == RowRequest.Target.READ_NEAR_ELSE_HOME;
   }
 
   /** Whether there is another server to ask if one does not answer, or may be after a failover. */

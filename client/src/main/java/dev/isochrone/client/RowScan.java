@@ -29,6 +29,7 @@ import dev.isochrone.wire.ScanWire;
 import dev.isochrone.wire.grpc.Address;
 import dev.isochrone.wire.grpc.GrpcRefusals;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -327,9 +328,17 @@ public final class RowScan implements AutoCloseable {
   private RetryState retryState() throws RefusedException {
     if (retryState == null) {
       route = route();
-      retryState = dispatcher.newRetryState(route.candidates(), /* repeatable= */ false);
+      retryState = dispatcher.newRetryState(candidates(route), /* repeatable= */ false);
     }
     return retryState;
+  }
+
+  /** A scan has no single key, so a policy by hash keeps it at one replica. */
+  private List<Endpoint> candidates(ScanRoute found) {
+    return found.leaderReplicas().isPresent()
+        ? found.candidates()
+        : dispatcher.balance(
+            found.candidates(), dispatcher.directories().routingTable(), Slot.FIRST);
   }
 
   private ScanRoute route() throws RefusedException {

@@ -6,13 +6,12 @@ import com.github.benmanes.caffeine.cache.RemovalCause;
 import com.github.benmanes.caffeine.cache.Scheduler;
 import dev.isochrone.client.ClientConfig;
 import dev.isochrone.client.IsochroneClient;
-import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.server.access.Caller;
-import dev.isochrone.wire.FieldPath;
 import dev.isochrone.zone.boot.FrontEnd;
 import java.time.Duration;
-import java.util.Optional;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /** A client for each recent caller, whose calls have that caller's rights. Thread-safe. */
@@ -25,45 +24,87 @@ final class Clients implements AutoCloseable {
   /** A client's directory has the tables that its caller could see under one policy. */
   private record Holder(Caller.Connection connection, String token, long policyVersion) {}
 
+  /** A client that is closed once the cache and all calls have let it go. */
+  private static final class Shared {
+    final IsochroneClient client;
+    final AtomicInteger users = new AtomicInteger(1);
+
+    Shared(IsochroneClient client) {
+      this.client = client;
+    }
+
+    void release() {
+      if (users.decrementAndGet() == 0) {
+        client.close();
+      }
+    }
+  }
+
   private final FrontEnd node;
-  private final Cache<Holder, Outcome<IsochroneClient>> clients =
+  private final Cache<Holder, Shared> clients =
       Caffeine.newBuilder()
           .maximumSize(CLIENTS_MAX)
           .expireAfterAccess(IDLE_MAX)
           .scheduler(Scheduler.systemScheduler())
           .executor(Runnable::run)
-          .removalListener(Clients::onRemoved)
+          .removalListener(
+              (@Nullable Holder holder, @Nullable Shared shared, RemovalCause cause) ->
+                  Objects.requireNonNull(shared).release())
           .build();
 
   Clients(FrontEnd node) {
     this.node = node;
   }
 
-  /** Returns a client whose directory is as new as the node's. */
-  IsochroneClient of(Caller caller) throws RefusedException {
+  Lease lease(Caller caller) {
+    return new Lease(caller);
+  }
+
+  /** The client of one call, which it gets when it first needs one. */
+  final class Lease implements AutoCloseable {
+    private final Caller caller;
+    private @Nullable Shared held;
+
+    private Lease(Caller caller) {
+      this.caller = caller;
+    }
+
+    /** Returns a client whose directory is as new as the node's. */
+    IsochroneClient client() throws RefusedException {
+      if (held == null) {
+        held = acquire(caller);
+        if (held.client.directory().version() < node.directory().get().version()) {
+          var unused = held.client.refreshDirectory();
+        }
+      }
+      return held.client;
+    }
+
+    @Override
+    public void close() {
+      if (held != null) {
+        held.release();
+      }
+    }
+  }
+
+  private Shared acquire(Caller caller) throws RefusedException {
     Holder holder =
         new Holder(caller.connection(), caller.token(), node.access().policy().version());
-    Outcome<IsochroneClient> connected =
-        clients.get(holder, any -> FieldPath.toOutcome(() -> connect(caller)));
-    if (connected instanceof Outcome.Refused) {
-      clients.invalidate(holder);
+    Shared known = clients.getIfPresent(holder);
+    if (known != null && known.users.getAndUpdate(users -> users == 0 ? 0 : users + 1) > 0) {
+      return known;
     }
-    IsochroneClient client = connected.orThrow();
-    if (client.directory().version() < node.directory().get().version()) {
-      var unused = client.refreshDirectory();
-    }
-    return client;
+    Shared connected = new Shared(connect(caller));
+    connected.users.incrementAndGet();
+    clients.put(holder, connected);
+    return connected;
   }
 
   private IsochroneClient connect(Caller caller) throws RefusedException {
     return IsochroneClient.connect(
         ClientConfig.forEndpoints(node.self().client().address()).withRegion(node.region()),
         node.delegations().channelsFor(caller));
-  }
-
-  private static void onRemoved(
-      @Nullable Holder holder, @Nullable Outcome<IsochroneClient> client, RemovalCause cause) {
-    Optional.ofNullable(client).flatMap(Outcome::toOptional).ifPresent(IsochroneClient::close);
   }
 
   @Override

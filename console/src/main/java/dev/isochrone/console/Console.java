@@ -84,7 +84,7 @@ public final class Console implements HttpSite, AutoCloseable {
             entry("conflicts", ConflictCalls::list),
             entry("settle", ConflictCalls::settle),
             entry("preview", WorldCalls::previewFailover),
-            entry("sql", SqlRun::run),
+            entry("sql", new SqlCalls()::run),
             entry("transactions", ActivityCalls::transactions),
             entry("feeds", ActivityCalls::feeds),
             entry("backups", ActivityCalls::backups),
@@ -127,10 +127,10 @@ public final class Console implements HttpSite, AutoCloseable {
     Caller caller =
         node.access()
             .callerOf(request.peer(), request.tls().orElse(null), request.header("authorization"));
-    try {
+    try (Clients.Lease client = clients.lease(caller)) {
       return Outcome.done(
           call.answer(
-              new Visit(node, caller, Json.read(request.body()), request.closed(), clients)));
+              new Visit(node, caller, Json.read(request.body()), request.closed(), client)));
     } catch (RefusedException e) {
       return Outcome.refused(e.refusal());
     } catch (IOException | InterruptedException | RuntimeException e) {
@@ -164,10 +164,10 @@ public final class Console implements HttpSite, AutoCloseable {
   @Override
   public void close() {
     threads.shutdown();
-    clients.close();
     Threads.awaitEnd(
         threads,
         Duration.ofSeconds(5),
         () -> LOG.warn("a call of the console did not end in time"));
+    clients.close();
   }
 }

@@ -1,6 +1,5 @@
 package dev.isochrone.console;
 
-import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.plan.ResultColumn;
@@ -24,8 +23,10 @@ import org.jspecify.annotations.Nullable;
 final class SqlRun implements Client {
   private static final int ROWS_MAX = 1_000;
 
-  /** Of all results and notices together. Each value counts at least one. */
+  /** Of all results and notices together. Each text counts a few more, for its object. */
   private static final int CHARACTERS_MAX = 2 << 20;
+
+  private static final int CHARACTERS_PER_TEXT = 8;
 
   /** The timeout is below that of the connection, so that the user learns the outcome. */
   private static final Map<String, String> SETTINGS =
@@ -70,9 +71,7 @@ final class SqlRun implements Client {
 
   private SqlRun() {}
 
-  static Answer run(Visit visit) throws RefusedException {
-    Visit.require(visit.caller().authenticate("Sql/Connect"));
-    boolean isConfirmed = visit.arguments().path("isConfirmed").asBoolean();
+  static Answer run(Visit visit, boolean isConfirmed) {
     SqlRun run = new SqlRun();
     try (Session session =
         visit
@@ -122,6 +121,7 @@ final class SqlRun implements Client {
     List<Parsed> statements = Parser.split(text);
     for (int i = 0; i < statements.size(); i++) {
       Portal portal = session.open(statements.get(i), text);
+      portal.columns().ifPresent(columns -> columns.forEach(column -> count(column.name())));
       rows = new ArrayList<>();
       // One row more than the limit tells a result that has ended from one that was cut.
       Optional<String> tag =
@@ -150,21 +150,25 @@ final class SqlRun implements Client {
     for (int i = 0; i < columns.size(); i++) {
       Object value = row[i];
       String text = value == null ? null : columns.get(i).type().format(value, environment);
-      characters += text == null ? 1 : text.length() + 1;
+      count(text);
       values.add(text);
     }
+    rows.add(values);
+  }
+
+  private void count(@Nullable String text) {
+    characters += CHARACTERS_PER_TEXT + (text == null ? 0 : text.length());
     if (characters > CHARACTERS_MAX) {
       throw SqlState.PROGRAM_LIMIT_EXCEEDED
           .error("the results have more than %s characters", CHARACTERS_MAX)
           .withHint("Select less, or use 'isochrone sql'.");
     }
-    rows.add(values);
   }
 
   @Override
   public void notice(SqlException notice, boolean isWarning) {
     String text = String.valueOf(notice.getMessage());
-    characters += text.length() + 1;
+    characters += CHARACTERS_PER_TEXT + text.length();
     if (characters <= CHARACTERS_MAX) {
       notices.add(text);
     }

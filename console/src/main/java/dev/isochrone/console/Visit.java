@@ -29,13 +29,17 @@ import java.util.function.Function;
  * @param closed completes when the browser has left, or the connection's time is over
  */
 record Visit(
-    FrontEnd node, Caller caller, JsonNode arguments, CompletionStage<?> closed, Clients clients) {
+    FrontEnd node,
+    Caller caller,
+    JsonNode arguments,
+    CompletionStage<?> closed,
+    Clients.Lease lease) {
   private static final Demand MONITOR = Demand.toInspect(Action.MONITOR);
 
   /** A client with the caller's rights. */
   IsochroneClient client() throws RefusedException {
     require(caller.authenticate("Console"));
-    return clients.of(caller);
+    return lease.client();
   }
 
   boolean canMonitor() {

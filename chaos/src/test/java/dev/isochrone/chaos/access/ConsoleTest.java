@@ -39,6 +39,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
 import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -257,7 +258,8 @@ class ConsoleTest {
         .until(
             () -> browser.evaluate("document.querySelector('mark')?.innerText").equals("eu-west"));
 
-    runSql("SELECT '=1+1' AS \"@sum\", ' -2,\"' AS b, -3 AS c, NULL AS d, '" + MARKUP + "' AS e");
+    runSql(
+        "SELECT '=1+1' AS \"@sum\", ' -2,\";=3' AS b, -3 AS c, NULL AS d, '" + MARKUP + "' AS e");
     browser.awaitText("1 row", "@sum");
     browser.click("Download CSV");
 
@@ -269,11 +271,34 @@ class ConsoleTest {
                 assertThat(file)
                     .content(StandardCharsets.UTF_8)
                     .isEqualTo(
-                        "\uFEFF\"'@sum\",\"b\",\"c\",\"d\",\"e\"\r\n\"'=1+1\",\"' -2,\"\"\",-3,,\""
+                        "\uFEFF\"'@sum\",\"b\",\"c\",\"d\",\"e\"\r\n\"'=1+1\",\"' -2,\"\";'=3\",-3,,\""
                             + MARKUP
                             + "\"\r\n"));
     assertThat(browser.evaluate("document.querySelectorAll('main img, main b').length"))
         .isEqualTo("0");
+  }
+
+  @Test
+  void sql_confirmedRequestThatArrivesTwice_runsOnce() throws Exception {
+    Map<String, String> request =
+        Map.of(
+            "text",
+            "UPDATE people SET email = email || '!' WHERE id = 1 RETURNING email",
+            "confirmation",
+            UUID.randomUUID().toString());
+
+    assertThat(call(EU, "local", "sql", request).toString()).contains("ada@example.org!");
+    assertThat(call(EU, "local", "sql", request).at("/error/code").asText())
+        .isEqualTo("OUTCOME_UNKNOWN");
+  }
+
+  @Test
+  void sql_manyResultsWithoutRows_endAtTheLimit() throws Exception {
+    String text =
+        "PREPARE p AS SELECT 1" + ",1".repeat(1_500) + " WHERE false;" + "EXECUTE p;".repeat(5_000);
+
+    assertThat(call(EU, "local", "sql", Map.of("text", text)).at("/value/failure/state").asText())
+        .isEqualTo("54000");
   }
 
   @Test

@@ -67,6 +67,7 @@ final class SampleCommands {
       transactions:
       leader transfer: --region eu-west --partition 0 --to eu-west-a
       partition list: eu-west
+      balancer: haproxy
       partition split: eu-west 0 --dry-run
       partition merge: eu-west 0 --dry-run
       log level: eu-west-a warn

@@ -1,5 +1,6 @@
 package dev.isochrone.cli.command;
 
+import dev.isochrone.client.ClientConfig;
 import dev.isochrone.client.IsochroneClient;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.refusal.RefusedException;
@@ -55,6 +56,12 @@ public final class ConnectionOptions {
    */
   public IsochroneClient connectFrom(Region region) throws InputException, RefusedException {
     return cluster.connectFrom(region);
+  }
+
+  /** Whether the options name an authority or a certificate. */
+  public boolean hasTls() throws InputException {
+    ClientConfig config = cluster.endpoints().clientConfig();
+    return config.tls().isPresent() || config.authority().isPresent();
   }
 
   /** The options for TLS, for calls that don't use a client. */

@@ -1,6 +1,7 @@
 package dev.isochrone.cli.server;
 
 import dev.isochrone.console.Console;
+import dev.isochrone.model.NodeId;
 import dev.isochrone.server.CannotListenException;
 import dev.isochrone.server.ListenConfig;
 import dev.isochrone.server.http.HttpEndpoint;
@@ -11,6 +12,7 @@ import dev.isochrone.wire.tls.Credentials;
 import dev.isochrone.wire.tls.TlsConfig;
 import dev.isochrone.wire.tls.TlsFileException;
 import dev.isochrone.zone.boot.ZoneNode;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -20,17 +22,20 @@ public record HttpPages(HttpEndpoint endpoint, Optional<Console> console) implem
   /** By convention, the port is this far above the one for clients: 7403 for 7400. */
   public static final int PORT_OFFSET = 3;
 
-  private static final Set<String> OPEN = Set.of("/healthz", "/readyz");
+  private static final Set<String> OPEN = Set.of("/healthz", "/readyz", "/balancer");
 
   /** Serves the pages of a node. Close them before the node. */
   public static HttpPages ofNode(
       Address address, Optional<TlsConfig> tls, ZoneNode node, Optional<Console> console)
       throws CannotListenException, TlsFileException {
-
+    Map<String, HttpPage> pages =
+        new HashMap<>(pages(node.metrics()::metrics, node.metrics()::ready));
+    NodeId self = node.frontEnd().self().id();
+    pages.put("/balancer", () -> node.metrics().balancer(self));
     return new HttpPages(
         HttpEndpoint.listen(
             config(address, tls),
-            pages(node.metrics()::metrics, node.metrics()::ready),
+            pages,
             OPEN,
             Optional.of(node.access()),
             console.map(HttpSite.class::cast)),

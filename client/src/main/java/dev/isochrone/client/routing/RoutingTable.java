@@ -34,6 +34,7 @@ public final class RoutingTable {
   private final Map<TableName, TableSpec> tables;
   private final Map<Region, RegionReplicas> regions = new LinkedHashMap<>();
   private final Map<Region, List<RegionReplicas>> nearestFirst = new HashMap<>();
+  private final Map<NodeId, RegionEntry> regionsOfNodes = new HashMap<>();
   private final Region localRegion;
 
   /** The partition replicas of one region; {@code replicas} is indexed by partition id. */
@@ -62,6 +63,7 @@ public final class RoutingTable {
         replicas.add(new PartitionReplicas(id, endpoints(region, partition)));
       }
       regions.put(region.region(), new RegionReplicas(region, replicas));
+      region.nodes().keySet().forEach(node -> regionsOfNodes.put(node, region));
     }
     for (Region home : regions.keySet()) {
       nearestFirst.put(home, order(localRegion, home));
@@ -182,6 +184,22 @@ public final class RoutingTable {
       }
     }
     return servers;
+  }
+
+  /** The nodes of those servers that are in the first one's region, in the order of their ids. */
+  List<NodeEntry> inRegionOfFirst(List<Endpoint> servers) {
+    RegionEntry region = regionsOfNodes.get(servers.get(0).node());
+    List<NodeEntry> nodes = new ArrayList<>();
+    for (Endpoint server : servers) {
+      NodeEntry node = region == null ? null : region.nodes().get(server.node());
+      if (node != null
+          && node.client()
+              .equals(server)) { // An answer may have named a leader that this directory lacks.
+        nodes.add(node);
+      }
+    }
+    nodes.sort(Comparator.comparing(NodeEntry::id));
+    return nodes;
   }
 
   /** Returns all nodes, the nearest first, for requests that every node can answer. */

@@ -8,6 +8,10 @@ const BODY_BYTES_MAX = 64 << 10;
 /** Asking again does not help after these. */
 const FINAL = ['NOT_PERMITTED', 'NOT_RESIDENT', 'NOT_SUPPORTED', 'INVALID_REQUEST', 'NO_SUCH_TABLE'];
 
+/** Even a page that loads once asks again after these. */
+const PASSING = ['UNREACHABLE', 'HTTP 503'];
+const RETRY_MILLIS = 3000;
+
 export class Refused extends Error {
   /** @param {Refusal} refusal */
   constructor({ code, message }) {
@@ -53,7 +57,7 @@ export async function call(name, parameters = {}, signal = undefined) {
     return outcome.value;
   }
   if (outcome.error.code === 'NOT_AUTHENTICATED' && name !== 'session' && name !== 'login') {
-    dispatchEvent(new Event('token'));
+    dispatchEvent(new Event('refused'));
   }
   throw new Refused(outcome.error);
 }
@@ -93,8 +97,10 @@ export function useLoader(key, load, pauseMillis) {
       }
       if (isCurrent) {
         setState(last);
-        if (pauseMillis > 0 && !FINAL.includes(last.error?.code ?? '')) {
-          timer = setTimeout(attempt, pauseMillis);
+        const code = last.error?.code ?? '';
+        const pause = pauseMillis || (PASSING.includes(code) ? RETRY_MILLIS : 0);
+        if (pause > 0 && !FINAL.includes(code)) {
+          timer = setTimeout(attempt, pause);
         }
       }
     };

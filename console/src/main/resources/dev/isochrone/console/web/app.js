@@ -93,7 +93,13 @@ function Page({ visitor, name, search }) {
 function App() {
   useEvent('hashchange');
   const session = useQuery('session', { logins: useEvent('token') });
-  const visitor = session.value;
+  const refusals = useEvent('refused');
+  useEffect(() => {
+    if (refusals > 0) {
+      session.reload();
+    }
+  }, [refusals]);
+  const visitor = session.error?.code === 'NOT_AUTHENTICATED' ? undefined : session.value;
   const [, name, search] = /^#?([^?]*)\??(.*)$/s.exec(location.hash) ?? [];
   const current = name || 'world';
   return [

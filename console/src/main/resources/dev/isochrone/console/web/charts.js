@@ -1,8 +1,8 @@
 // The last hour of each region, from the samples that the nodes keep.
 
 import { call, useLoader } from './api.js';
-import { duration, rounded } from './format.js';
-import { badge, empty, loaded } from './parts.js';
+import { clock, duration, rounded } from './format.js';
+import { badge, empty, loaded, note } from './parts.js';
 
 const { h } = preact;
 const { useEffect, useRef } = preactHooks;
@@ -18,7 +18,7 @@ const COLORS = ['#2f81f7', '#d97706', '#0d9488', '#c026d3', '#e11d48', '#65a30d'
 const MEASURES = [
   { title: 'Requests a second', value: (point) => point.requests, text: rounded },
   { title: 'Mean latency', value: (point) => point.latency, text: duration },
-  { title: 'Lag of the slowest link', value: (point) => point.lag, text: duration },
+  { title: 'Greatest known lag', value: (point) => point.lag, text: duration },
   { title: 'Fullest disk', value: (point) => point.disk, text: (value) => `${rounded(value)} %` },
 ];
 
@@ -100,10 +100,20 @@ function Chart({ points, regions, measure }) {
   return h('figure', null, h('figcaption', null, measure.title), h('div', { class: 'chart', ref: parent }));
 }
 
-/** @param {{ regions: string[], away: string[] }} props */
-export function Charts({ regions, away }) {
+/** The end of the last step that lacks a node; 0 if there is none. @param {Point[]} points @param {Map<string, number>} nodes */
+const incompleteUntil = (points, nodes) =>
+  Math.max(0, ...points.filter((point) => point.nodes < (nodes.get(point.region) ?? 0)).map((point) => point.at + STEP_MILLIS));
+
+/** @param {{ health: RegionHealth[] }} props */
+export function Charts({ health }) {
+  const nodes = new Map(health.map((region) => [region.name, region.nodes.length]));
+  const regions = [...nodes.keys()];
+  const away = health.flatMap((region) => region.nodes.filter((node) => !node.figures).map((node) => node.name));
   return loaded(useLoader('charts', loadPoints, STEP_MILLIS), (points) => [
     away.length > 0 && h('p', null, badge('warn', 'incomplete'), ` without ${away.join(', ')}`),
+    away.length === 0 &&
+      incompleteUntil(points, nodes) > 0 &&
+      note(`Until ${clock(incompleteUntil(points, nodes))}, the figures lack nodes that have started since.`),
     points.length === 0
       ? empty('The nodes have just started. The first points appear within 20 seconds.')
       : h(

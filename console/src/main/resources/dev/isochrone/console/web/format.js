@@ -50,15 +50,18 @@ export const clock = (millis) => `${new Date(millis).toISOString().slice(11, 19)
 /** A word that a shell takes as it is. @param {string} word */
 export const shellWord = (word) => (/^[\w./:@-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`);
 
-/** Spreadsheets may trim a cell, and some accept the full-width forms of the signs. */
-const FORMULA = /^[\p{Cc}\p{Z}]*[-=+@\uFF0D\uFF1D\uFF0B\uFF20]/u;
+/**
+ * Where a formula could begin. Spreadsheets may trim a cell, accept the full-width forms of the signs, and in some countries split
+ * at semicolons, inside our quotes.
+ */
+const FORMULA = /(?<=^|[;\t\r\n])(?=[\p{Cc}\p{Z}"]{0,64}[-=+@\uFF0D\uFF1D\uFF0B\uFF20]|[\p{Cc}\p{Z}"]{65})/gu;
 
 /** @param {string | null} text @param {boolean} isNumber */
 function cell(text, isNumber) {
   if (text === null || (isNumber && /^-?[\d.]+(e[-+]\d+)?$/.test(text))) {
     return text ?? '';
   }
-  return `"${FORMULA.test(text) ? "'" : ''}${text.replaceAll('"', '""')}"`;
+  return `"${text.replaceAll(FORMULA, "'").replaceAll('"', '""')}"`;
 }
 
 /** A file in which a spreadsheet runs no formula. The byte order mark tells it the encoding. @param {SqlResult} result */

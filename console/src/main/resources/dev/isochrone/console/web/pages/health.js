@@ -64,23 +64,15 @@ const regionCard = (region) =>
 
 export function HealthPage() {
   const health = useQuery('health', {}, 3000);
-  const ofBackups = useQuery('backups', {}, 60_000).value?.problems ?? [];
+  const ofBackups = useQuery('backups', {}, 60_000);
   return loaded(health, ({ problems, regions }) => [
     card(
       'Problems',
       problems.length === 0 && h('p', null, badge('good', 'healthy'), ' All nodes answer, and all partitions and links work.'),
-      findings([...problems, ...ofBackups]),
+      findings([...problems, ...(ofBackups.value?.problems ?? [])]),
+      ofBackups.error && note(`The state of backups is unknown: ${ofBackups.error.message}`),
     ),
-    card(
-      'The last hour, in UTC',
-      h(Charts, {
-        regions: regions.map((region) => region.name),
-        away: regions
-          .flatMap((region) => region.nodes)
-          .filter((node) => !node.figures)
-          .map((node) => node.name),
-      }),
-    ),
+    card('The last hour, in UTC', h(Charts, { health: regions })),
     regions.map(regionCard),
   ]);
 }

@@ -52,7 +52,7 @@ function Row({ parameters }) {
     ),
     card(
       'History',
-      loaded(useQuery('history', parameters), ({ versions, hasOlder, completeFrom }) => [
+      loaded(useQuery('history', parameters, 10_000), ({ versions, hasOlder, completeFrom }) => [
         table(
           versions,
           [

@@ -15,23 +15,24 @@ addEventListener('token', () => {
 
 /** Runs the text, and asks first if it writes. Returns null if the user declines. @param {string} text @param {AbortSignal} signal @returns {Promise<Run | null>} */
 async function run(text, signal) {
-  let isConfirmed = false;
+  let confirmation = '';
   while (true) {
     const start = performance.now();
     try {
-      const answer = await call('sql', { text, isConfirmed }, signal);
+      const answer = await call('sql', { text, confirmation }, signal);
       if (!answer.needsConfirmation) {
         return { text, answer, millis: performance.now() - start };
       }
     } catch (refused) {
       const error = signal.aborted ? { code: 'CANCELLED', message: 'the text was cancelled' } : refusalOf(refused);
-      const doubt = isConfirmed ? '. Its changes may have been made; look before you repeat it' : '';
+      const doubt = confirmation ? '. Its changes may have been made; look before you repeat it' : '';
       return { text, millis: 0, error: { code: error.code, message: error.message + doubt } };
     }
-    isConfirmed = await confirmed('Run', [h('p', null, 'This text changes the database.'), h('pre', null, text)]);
+    const isConfirmed = await confirmed('Run', [h('p', null, 'This text changes the database.'), h('pre', null, text)]);
     if (!isConfirmed) {
       return null;
     }
+    confirmation = crypto.randomUUID();
   }
 }
 
@@ -93,7 +94,9 @@ const outcome = ({ text, millis, answer, error }) => [
     answer.failure
       ? [
           sqlFailure(answer.failure, text),
-          answer.results.length > 0 && note('The statements before it are undone, except DDL and what a COMMIT has ended.'),
+          answer.failure.state === '40003'
+            ? note('The changes may have been made. Look before you repeat the text.')
+            : answer.results.length > 0 && note('The statements before it are undone, except DDL and what a COMMIT has ended.'),
         ]
       : [answer.results.map(resultCard), note(`Answered in ${duration(millis)}.`)],
   ],

@@ -18,7 +18,11 @@ function Listing({ tables }) {
   const rows = ({ name }) => {
     const known = counts.error ? undefined : counts.value?.[name];
     return known
-      ? [known.unknown.length > 0 && badge('warn', `without ${known.unknown.join(', ')}`), ' ', count(total(known))]
+      ? [
+          known.unknown.length > 0 && badge('warn', `without ${known.unknown.join(', ')}`),
+          ' ',
+          Object.keys(known.rows).length === 0 ? '?' : count(total(known)),
+        ]
       : '?';
   };
   return [

@@ -1,5 +1,6 @@
 package dev.isochrone.zone.health.metrics;
 
+import dev.isochrone.model.NodeId;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.row.ConflictRecord;
@@ -322,6 +323,19 @@ public final class NodeMetrics {
         .findAny()
         .map(refusal -> HttpPage.Content.unavailable(refusal.message()))
         .orElseGet(() -> HttpPage.Content.ok("ready"));
+  }
+
+  /**
+   * {@code /balancer}: like {@link #ready}, but 503 from the time when the node's last partitions
+   * begin to move away.
+   */
+  public HttpPage.Content balancer(NodeId self) {
+    boolean staysInUse =
+        directory.get().regions().values().stream()
+            .anyMatch(region -> region.keepsPartitionsOn(self));
+    return staysInUse
+        ? ready()
+        : HttpPage.Content.unavailable("drained: no partition stays on this node");
   }
 
   private Stream<MultiGauge.Row<?>> frontiers(ReplicaStatus replica) {

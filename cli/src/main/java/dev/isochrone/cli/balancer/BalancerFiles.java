@@ -1,0 +1,123 @@
+package dev.isochrone.cli.balancer;
+
+import dev.isochrone.cli.server.HttpPages;
+import dev.isochrone.placement.NodeEntry;
+import dev.isochrone.placement.RegionEntry;
+import dev.isochrone.wire.grpc.Address;
+import dev.isochrone.zone.config.NodeFile;
+import java.util.function.Function;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * The configurations of load balancers. Both forward whole TCP connections, so that nodes see their
+ * callers' certificates, and repeat only connections that never reached a node.
+ */
+record BalancerFiles(RegionEntry region, Address listen, boolean hasTls) {
+  private static final Pattern HOST = Pattern.compile("[\\w.:\\[\\]-]+");
+
+  BalancerFiles {
+    Stream.concat(
+            Stream.of(listen.host()),
+            region.nodes().values().stream().map(node -> node.client().host()))
+        .filter(host -> !HOST.matcher(host).matches())
+        .findAny()
+        .ifPresent(
+            host -> {
+              throw new IllegalArgumentException("'" + host + "' is not a host name or an address");
+            });
+  }
+
+  /** HAProxy asks each node whether it shall get connections. */
+  String haproxy() {
+    return """
+        # The nodes of %s, for HAProxy 2.2 or newer.
+        defaults
+          mode tcp
+          balance leastconn
+          retries 3
+          option redispatch 1
+          option httpchk GET /balancer
+          option clitcpka
+          option srvtcpka
+          timeout connect 2s
+          timeout client 1d
+          timeout server 1d
+          default-server check inter 1s fall 2 rise 1%s
+
+        %s
+        %s"""
+        .formatted(
+            region.region(),
+            hasTls ? " check-ssl verify none" : "",
+            haproxyPort("grpc", 0),
+            haproxyPort("sql", NodeFile.Sql.PORT_OFFSET));
+  }
+
+  /**
+   * The free nginx asks nothing: it avoids a node that refuses connections, and those marked here.
+   */
+  String nginx() {
+    return """
+        # The nodes of %s, for the top level of nginx.conf, with the module stream.
+        stream {
+          proxy_connect_timeout 2s;
+          proxy_timeout 1d;
+          proxy_socket_keepalive on;
+
+        %s
+        %s}
+        """
+        .formatted(
+            region.region(),
+            nginxPort("grpc", 0).indent(2),
+            nginxPort("sql", NodeFile.Sql.PORT_OFFSET).indent(2));
+  }
+
+  private String haproxyPort(String name, int offset) {
+    return "listen isochrone_%s\n  bind %s\n".formatted(name, above(listen, offset))
+        + eachNode(
+            node ->
+                "  server %s %s weight %s port %s\n"
+                    .formatted(
+                        node.id(),
+                        above(Address.of(node.client()), offset),
+                        node.weight(),
+                        node.client().port() + HttpPages.PORT_OFFSET));
+  }
+
+  private String nginxPort(String name, int offset) {
+    return """
+        upstream isochrone_%s {
+          zone isochrone_%s 256k;
+          least_conn;
+        %s}
+        server {
+          listen %s;
+          proxy_pass isochrone_%s;
+        }
+        """
+        .formatted(
+            name,
+            name,
+            eachNode(
+                node ->
+                    "  server %s weight=%s max_fails=1 fail_timeout=5s%s; # %s\n"
+                        .formatted(
+                            above(Address.of(node.client()), offset),
+                            node.weight(),
+                            region.keepsPartitionsOn(node.id()) ? "" : " down",
+                            node.id())),
+            above(listen, offset),
+            name);
+  }
+
+  private String eachNode(Function<NodeEntry, String> line) {
+    return region.nodes().values().stream().map(line).collect(Collectors.joining());
+  }
+
+  private static Address above(Address address, int offset) {
+    return new Address(address.host(), address.port() + offset);
+  }
+}
