@@ -70,6 +70,7 @@ type RegionHealth = { name: string; hasController: boolean; nodes: NodeHealth[];
 type NodeHealth = {
   name: string;
   zone: string;
+  suspectedBy: number;
   figures: { replicas: number; leads: number; storedBytes: number; disk: number } | null;
 };
 type PartitionHealth = { id: number; leader: string | null; replicas: string[]; answering: number; storedBytes: number | null };

@@ -56,6 +56,7 @@ record Bootstrap(ClientConfig config, Channels channels, Ticker ticker) {
     ClientDirectoryCache directories =
         new ClientDirectoryCache(channels, config.endpoints(), described, region, directoryFile);
     directory.ifPresent(saved -> useIfNewer(saved, directories));
+    directories.onDescribed(cluster);
     directoryFile.ifPresent(file -> file.save(directories.directory()));
     return directories;
   }

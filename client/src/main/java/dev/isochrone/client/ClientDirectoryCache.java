@@ -7,6 +7,7 @@ import dev.isochrone.client.routing.RoutingTable;
 import dev.isochrone.hlc.Ticker;
 import dev.isochrone.hlc.TimeLimit;
 import dev.isochrone.model.Endpoint;
+import dev.isochrone.model.NodeId;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
@@ -47,6 +48,7 @@ final class ClientDirectoryCache implements AutoCloseable {
   private final Region localRegion;
   private final Optional<PersistentDirectoryCache> directoryFile;
   private volatile RoutingTable routingTable;
+  private volatile List<NodeId> suspected = List.of();
 
   @GuardedBy("this") private @Nullable TimeLimit nextCheck;
 
@@ -93,6 +95,18 @@ final class ClientDirectoryCache implements AutoCloseable {
     return routingTable.directory();
   }
 
+  /** The nodes that had probably failed when a node last described the cluster. */
+  List<NodeId> suspected() {
+    return suspected;
+  }
+
+  /** Takes a newer directory, and asks the suspected nodes last where a leader is needed. */
+  void onDescribed(ClusterDescription description) {
+    description.directory().ifPresent(this::updateIfNewer);
+    suspected = description.suspected();
+    routingTable.demote(description.suspected());
+  }
+
   /** Returns the routing table of the current directory. */
   RoutingTable routingTable() {
     return routingTable;
@@ -135,7 +149,7 @@ final class ClientDirectoryCache implements AutoCloseable {
             .whenComplete(
                 (description, failure) -> {
                   if (failure == null) {
-                    description.directory().ifPresent(this::updateIfNewer);
+                    onDescribed(description);
                   }
                   fetching.set(null);
                   if (failure == null) {
@@ -178,7 +192,7 @@ final class ClientDirectoryCache implements AutoCloseable {
                 List.of(Address.of(node)),
                 directory().version(),
                 TimeLimit.in(FETCH_MAX, ticker))
-            .thenAccept(description -> description.directory().ifPresent(this::updateIfNewer));
+            .thenAccept(this::onDescribed);
   }
 
   private synchronized boolean isRedirectCheckDue(Ticker ticker) {

@@ -77,6 +77,7 @@ final class Dispatcher implements AutoCloseable {
             new StreamHeader(config.region(), /* noForward= */ true, requestIds.name()).toProto());
     this.idleStreams = new IdleStreams(channels);
     this.balancer = new Balancer(config.balancing(), requestIds.name());
+    directories.suspected().forEach(node -> balancer.healthOf(node).open(ticker.nanos()));
     this.hedges = new Hedges(channels.eventLoop(), ticker);
     this.directories = directories;
     this.ticker = ticker;

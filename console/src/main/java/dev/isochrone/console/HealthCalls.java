@@ -16,6 +16,7 @@ import dev.isochrone.wire.cluster.ReplicaMove;
 import dev.isochrone.wire.cluster.ReplicaStatus;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /** What {@code isochrone status} shows. */
@@ -38,7 +39,7 @@ final class HealthCalls {
   /**
    * @param figures empty if the node does not answer
    */
-  record NodeHealth(NodeId name, Zone zone, Optional<Figures> figures) {}
+  record NodeHealth(NodeId name, Zone zone, Optional<Figures> figures, long suspectedBy) {}
 
   record Figures(int replicas, long leads, long storedBytes, double disk) {}
 
@@ -72,6 +73,7 @@ final class HealthCalls {
   }
 
   private static RegionHealth describe(RegionEntry region, StatusResponses status) {
+    Map<NodeId, Long> suspicions = status.suspicions();
     return new RegionHealth(
         region.region(),
         status.hasController(region.region()),
@@ -79,7 +81,10 @@ final class HealthCalls {
             .map(
                 node ->
                     new NodeHealth(
-                        node.id(), node.zone(), status.find(node.id()).map(HealthCalls::figures)))
+                        node.id(),
+                        node.zone(),
+                        status.find(node.id()).map(HealthCalls::figures),
+                        suspicions.getOrDefault(node.id(), 0L)))
             .toList(),
         region.layout().partitions().stream()
             .map(partition -> describe(region.region(), partition, status))

@@ -31,6 +31,7 @@ public final class ClusterWire {
         DescribeAnswer.newBuilder()
             .setNode(EndpointWire.toProto(description.node()))
             .setRegion(description.region().name());
+    description.suspected().forEach(node -> proto.addSuspected(node.name()));
     description.directory().map(DirectoryWire::toProto).ifPresent(proto::setDirectory);
     return proto.build();
   }
@@ -46,7 +47,9 @@ public final class ClusterWire {
           return new ClusterDescription(
               directory,
               EndpointWire.read(answer.getNode(), FieldPath.of("node")),
-              FieldPath.of("region").region(answer.getRegion()));
+              FieldPath.of("region").region(answer.getRegion()),
+              FieldPath.of("suspected")
+                  .list(answer.getSuspectedList(), (name, path) -> path.node(name)));
         });
   }
 

@@ -55,6 +55,7 @@ public final class StatusWire {
         .map(refusal -> RefusalWire.toProto(refusal, /* requestId= */ ""))
         .ifPresent(proto::setChangesRefused);
     MeasuredWire.put(around.measured(), proto);
+    around.measured().suspected().forEach(node -> proto.addSuspected(node.name()));
     return proto.build();
   }
 
@@ -78,7 +79,10 @@ public final class StatusWire {
         answer.hasDiskRefusesMillis()
             ? Optional.of(FieldPath.of("disk_refuses_millis").millis(answer.getDiskRefusesMillis()))
             : Optional.empty(),
-        MeasuredWire.read(answer),
+        MeasuredWire.read(answer)
+            .suspecting(
+                FieldPath.of("suspected")
+                    .list(answer.getSuspectedList(), (name, path) -> path.node(name))),
         answer.hasCertificateExpires()
             ? Optional.of(
                 instant(FieldPath.of("certificate_expires"), answer.getCertificateExpires()))

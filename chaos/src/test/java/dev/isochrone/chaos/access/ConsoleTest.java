@@ -319,10 +319,21 @@ class ConsoleTest {
     browser.awaitNoText("paused");
     browser.change("Stop us-east");
     browser.awaitText("away", "stale since");
+    await()
+        .atMost(DEADLINE)
+        .untilAsserted(
+            () ->
+                assertThat(cluster.runAs("local", "status").output())
+                    .contains("us-east-a, by 1 of 1 nodes"));
     browser.change("Bring back us-east");
     browser.awaitNoText("stale since");
     await().atMost(DEADLINE).until(cluster.servers()::hasLeaders);
     cluster.administer("put orders US/8 {}");
+    await()
+        .atMost(DEADLINE)
+        .untilAsserted(
+            () ->
+                assertThat(cluster.runAs("local", "status").output()).doesNotContain("suspected"));
   }
 
   @Test

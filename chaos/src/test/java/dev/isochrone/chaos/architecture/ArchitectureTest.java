@@ -36,6 +36,7 @@ class ArchitectureTest {
     "dev.isochrone.region.nodes",
     "dev.isochrone.region.tables",
     "dev.isochrone.region.votes",
+    "dev.isochrone.zone.gossip",
     "dev.isochrone.client.retry..",
     "dev.isochrone.client.routing..",
     "dev.isochrone.chaos.history..",

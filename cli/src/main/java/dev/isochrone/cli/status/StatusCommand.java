@@ -28,6 +28,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.SortedMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
@@ -104,6 +105,7 @@ public final class StatusCommand extends ClientCommand {
             .table(REPLICAS.headers(), rows(responses))
             .json("nodes", nodes(responses).toJson(responses.byNode().keySet()));
     addProblems(result, problems);
+    addSuspicions(result, responses);
     addBackups(result, client);
     addUpkeep(result, client, responses);
     output.print(result);
@@ -145,6 +147,19 @@ public final class StatusCommand extends ClientCommand {
     warnings.forEach(
         warning -> result.text("backup", warning.line()).text("  next", warning.next()));
     result.json("backup_findings", PROBLEMS.toJson(warnings));
+  }
+
+  /**
+   * Tells a node that is down from one that only this client, or only the other nodes, can't reach.
+   */
+  private static void addSuspicions(CommandOutput result, StatusResponses responses) {
+    SortedMap<NodeId, Long> suspicions = responses.suspicions();
+    suspicions.forEach(
+        (node, count) ->
+            result.text(
+                "suspected",
+                "%s, by %s of %s nodes".formatted(node, count, responses.responding().size())));
+    result.json("suspected", suspicions);
   }
 
   /** Adds what the controllers do by themselves, of regions in which they answer. */

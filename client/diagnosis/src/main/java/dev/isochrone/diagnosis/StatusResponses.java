@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /** The status responses of all nodes, or why a node did not respond. */
 public record StatusResponses(Directory directory, SortedMap<NodeId, Outcome<NodeStatus>> byNode) {
@@ -69,6 +70,13 @@ public record StatusResponses(Directory directory, SortedMap<NodeId, Outcome<Nod
   /** Returns all responses. */
   public List<NodeStatus> responding() {
     return byNode.keySet().stream().flatMap(node -> find(node).stream()).toList();
+  }
+
+  /** For each node that others suspect of having failed, how many of the responding ones do. */
+  public SortedMap<NodeId, Long> suspicions() {
+    return responding().stream()
+        .flatMap(node -> node.around().measured().suspected().stream())
+        .collect(Collectors.groupingBy(node -> node, TreeMap::new, Collectors.counting()));
   }
 
   /** Returns the responses from a region. */

@@ -68,6 +68,12 @@ public final class NodeHealth {
     failures = Math.min(failures + 1, FAILURES_MAX);
   }
 
+  /** Opens the breaker without a failure of this client, because other nodes suspect the node. */
+  public synchronized void open(long nowNanos) {
+    failures = FAILURES_MAX;
+    lastSentNanos = nowNanos;
+  }
+
   synchronized boolean isOpen() {
     return failures == FAILURES_MAX;
   }

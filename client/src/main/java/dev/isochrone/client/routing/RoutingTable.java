@@ -20,6 +20,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -184,6 +185,19 @@ public final class RoutingTable {
       }
     }
     return servers;
+  }
+
+  /** Takes these nodes from the first place in each partition. They remain candidates. */
+  public void demote(List<NodeId> nodes) {
+    for (NodeId node : nodes) {
+      RegionEntry region = regionsOfNodes.get(node);
+      if (region != null) {
+        Endpoint server = Objects.requireNonNull(region.nodes().get(node)).client();
+        regionReplicas(region.region()).replicas().stream()
+            .filter(partition -> !partition.replicas().isEmpty())
+            .forEach(partition -> partition.demote(server));
+      }
+    }
   }
 
   /** The nodes of those servers that are in the first one's region, in the order of their ids. */

@@ -11,8 +11,8 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * For how long nobody has heard from a node: neither the controller that leads the region, nor a
- * node that leads one of its partitions. Counts from the beginning of the controller's leadership,
- * because others get no reports. Thread-safe.
+ * node that leads one of its partitions or probes it. Counts from the beginning of the controller's
+ * leadership, because others get no reports. Thread-safe.
  */
 public final class NodePresence {
   private final Ticker ticker;

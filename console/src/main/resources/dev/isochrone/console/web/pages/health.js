@@ -52,7 +52,14 @@ const regionCard = (region) =>
     table(region.nodes, [
       ['Zone', (node) => node.zone],
       ['Node', (node) => node.name],
-      ['State', (node) => (node.figures ? badge('good', 'answers') : badge('bad', 'does not answer'))],
+      [
+        'State',
+        (node) => [
+          node.figures ? badge('good', 'answers') : badge('bad', 'does not answer'),
+          ' ',
+          node.suspectedBy > 0 && badge('warn', `suspected by ${node.suspectedBy}`),
+        ],
+      ],
       ['#Replicas', (node) => count(node.figures?.replicas)],
       ['#Leads', (node) => count(node.figures?.leads)],
       ['#Stored', (node) => bytes(node.figures?.storedBytes)],

@@ -100,7 +100,8 @@ public record ClusterView(
     return new ClusterDescription(
         directory.version() == knownVersion ? Optional.empty() : Optional.of(directory),
         self().client(),
-        localNode.region().region());
+        localNode.region().region(),
+        monitoring.measurements().get().suspected());
   }
 
   /** The location of a row: home region, slot, partition, leader and copies. */

@@ -42,6 +42,7 @@ import dev.isochrone.zone.feed.grpc.FeedsFeature;
 import dev.isochrone.zone.gateway.Gateway;
 import dev.isochrone.zone.gateway.grpc.DataFeature;
 import dev.isochrone.zone.gateway.grpc.GrpcRequestForwarder;
+import dev.isochrone.zone.gossip.grpc.GossipFeature;
 import dev.isochrone.zone.grpc.Permissions;
 import dev.isochrone.zone.health.clocks.grpc.ClocksFeature;
 import dev.isochrone.zone.health.metrics.NodeMetrics;
@@ -88,6 +89,7 @@ final class NodeFeatures {
   private final NodeMetrics metrics;
   private final HistoryUpkeep historyUpkeep;
   private final SqlFeature sql;
+  private final GossipFeature gossip;
 
   /** The port for clients comes first. */
   private final Deque<RpcServer> ports = new ArrayDeque<>();
@@ -95,6 +97,7 @@ final class NodeFeatures {
   NodeFeatures(NodeParts node, ReplicaManager replicas, Watchdog watchdog) throws IOException {
     this.node = node;
     this.security = SecurityFeature.open(node);
+    this.gossip = new GossipFeature(node);
     LocalNode localNode = localNode(node, security.subjects());
     ExecutorService historyReads = HistoryFeature.newThreads(localNode.node());
     Gateway gateway = gateway(node, localNode, replicas, historyReads);
@@ -136,7 +139,8 @@ final class NodeFeatures {
                 node, gateway, transactions.transactions(), stores.definedTables()),
             stores,
             new ClocksFeature(node),
-            new ReplicasFeature(node, replicas),
+            gossip,
+            new ReplicasFeature(node, replicas, gossip::takeAnswering),
             historyUpkeep,
             expiry,
             new IdleFeature(node, replicas::all, gateway.replicaStaleness()::onIdleNotice),
@@ -213,7 +217,7 @@ final class NodeFeatures {
         partition -> watchdog.missing(partition).silentMembers(),
         partition -> comparisons.addTo(partition, replicas.links(partition)),
         node.controllers()::status,
-        node.clockProber()::measurements,
+        () -> node.clockProber().measurements().suspecting(gossip.suspected()),
         () -> node.tls().map(Credentials::expires),
         node.controllers()::formatLevel,
         node.controllers()::changesRefused,

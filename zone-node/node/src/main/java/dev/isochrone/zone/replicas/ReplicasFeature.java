@@ -1,13 +1,18 @@
 package dev.isochrone.zone.replicas;
 
+import com.google.common.collect.Sets;
+import dev.isochrone.model.NodeId;
 import dev.isochrone.server.Services;
 import dev.isochrone.zone.feature.NodeFeature;
 import dev.isochrone.zone.feature.NodeParts;
 import dev.isochrone.zone.feature.NodeTasks;
+import dev.isochrone.zone.grpc.ControllerLink;
 import dev.isochrone.zone.replicas.grpc.GroupMembers;
 import dev.isochrone.zone.replicas.grpc.StatesService;
 import dev.isochrone.zone.replicas.grpc.TermsService;
 import java.time.Duration;
+import java.util.Set;
+import java.util.function.Supplier;
 
 /** The upkeep of this node's replicas, and the calls of the other members of their groups. */
 public final class ReplicasFeature implements NodeFeature {
@@ -23,8 +28,13 @@ public final class ReplicasFeature implements NodeFeature {
   private final ReplicaManager replicas;
   private final GroupMembers members;
   private final TermsService terms;
+  private final Supplier<Set<NodeId>> answering;
 
-  public ReplicasFeature(NodeParts node, ReplicaManager replicas) {
+  /**
+   * The supplier names further nodes that have answered since the last report to the controllers.
+   */
+  public ReplicasFeature(NodeParts node, ReplicaManager replicas, Supplier<Set<NodeId>> answering) {
+    this.answering = answering;
     this.node = node;
     this.replicas = replicas;
     this.members = new GroupMembers(node.cluster(), node.self().id(), replicas);
@@ -50,10 +60,18 @@ public final class ReplicasFeature implements NodeFeature {
     tasks.every(DISK_CHECK_PAUSE, replicas.disk()::check, replicas::checkSafeguards);
     tasks.every(node.config().intervals().close(), replicas::closeTimestamps);
     if (node.controllers().hasControllers()) {
-      tasks.every(REPORT_PAUSE, () -> node.controllers().report(replicas.report()));
+      tasks.every(REPORT_PAUSE, this::report);
     }
     // Rows that move pause until the logs have frozen the new home version.
     node.controllers().onChange(() -> tasks.now(replicas::tick));
+  }
+
+  private void report() {
+    ControllerLink.Report own = replicas.report();
+    node.controllers()
+        .report(
+            new ControllerLink.Report(
+                own.logs(), Sets.union(own.answering(), answering.get()), own.logsMax()));
   }
 
   @Override

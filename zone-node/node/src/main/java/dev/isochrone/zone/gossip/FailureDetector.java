@@ -1,0 +1,182 @@
+package dev.isochrone.zone.gossip;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.google.common.hash.Hashing;
+import dev.isochrone.model.NodeId;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Deque;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+
+/**
+ * One node's part of SWIM (Das, Gupta and Motivala, 2002). It has no clock, thread or socket: a
+ * driver calls {@link #tick} twice a second, and delivers the probes and their answers. Not
+ * thread-safe.
+ *
+ * <pre>
+ * state of a peer   event                              effect
+ * alive             its turn                           probe it
+ * probed            an answer, also through a helper   alive
+ * probed            a tick                             probe it again, and ask three helpers to
+ * probed            the sixth tick                     suspected; spread that
+ * suspected         a rumour of a later incarnation    alive
+ * </pre>
+ *
+ * <p>Time is counted in ticks, so a node that was paused suspects no other. A node probes only its
+ * successor on each of six rings, as in Rapid (Suresh et al., 2018), so it keeps few connections,
+ * and each node has about six watchers.
+ */
+public final class FailureDetector {
+  public static final Duration TICK = Duration.ofMillis(500);
+
+  private static final int RINGS = 6;
+  private static final int HELPERS = 3;
+  private static final int TICKS_UNTIL_SUSPECTED = 6;
+
+  /** Asks {@code to} whether {@code target} is alive; they are equal in a direct probe. */
+  public record Probe(NodeId to, NodeId target, List<Rumour> rumours) {}
+
+  /** A probe without an answer so far. A refutation meanwhile makes its suspicion void. */
+  private record Unanswered(int ticks, Rumour suspicion) {}
+
+  private final NodeId self;
+  private final Rumours rumours;
+  private final Map<NodeId, Unanswered> unanswered = new TreeMap<>();
+  private final Deque<NodeId> round = new ArrayDeque<>();
+  private Set<NodeId> members = Set.of();
+
+  /** The other members, from this node's successor on, in the order of each ring. */
+  private List<List<NodeId>> rings = List.of();
+
+  private int rounds;
+  private int helped;
+
+  public FailureDetector(NodeId self) {
+    this.self = self;
+    this.rumours = new Rumours(self);
+  }
+
+  /** Takes the nodes of the directory. */
+  public void setMembers(Set<NodeId> all) {
+    if (!all.equals(members)) {
+      members = Set.copyOf(all);
+      rings = IntStream.range(0, RINGS).mapToObj(this::ring).toList();
+      rumours.setMembers(members);
+      unanswered.keySet().retainAll(members);
+      round.clear();
+    }
+  }
+
+  /** In the order of their names. */
+  public List<NodeId> suspected() {
+    return rumours.suspected();
+  }
+
+  /** Returns the probes to send. */
+  public List<Probe> tick() {
+    List<Probe> probes = new ArrayList<>();
+    unanswered.replaceAll((target, probe) -> new Unanswered(probe.ticks() + 1, probe.suspicion()));
+    for (Unanswered probe : List.copyOf(unanswered.values())) {
+      NodeId target = probe.suspicion().node();
+      if (probe.ticks() == TICKS_UNTIL_SUSPECTED || rumours.isSuspected(target)) {
+        unanswered.remove(target);
+        rumours.hear(probe.suspicion());
+      } else {
+        probes.add(probe(target, target));
+        helpersFor(target).forEach(helper -> probes.add(probe(helper, target)));
+      }
+    }
+    nextTarget()
+        .filter(target -> !unanswered.containsKey(target))
+        .ifPresent(
+            target -> {
+              probes.add(probe(target, target));
+              rumours
+                  .suspicionOf(target)
+                  .filter(any -> !rumours.isSuspected(target))
+                  .ifPresent(suspicion -> unanswered.put(target, new Unanswered(0, suspicion)));
+            });
+    return probes;
+  }
+
+  /**
+   * Returns the probe that must be answered before this one is; empty if this node is the target.
+   */
+  public Optional<Probe> onProbe(Probe received) {
+    received.rumours().forEach(rumours::hear);
+    return received.target().equals(self)
+        ? Optional.empty()
+        : Optional.of(probe(received.target(), received.target()));
+  }
+
+  /** Returns the rumours for the answer to a probe of this node. */
+  public List<Rumour> answerTo(NodeId prober) {
+    return rumours.forMessageTo(prober);
+  }
+
+  /** Takes the answer to a probe, however late. */
+  public void onAnswer(Probe sent, List<Rumour> heard) {
+    unanswered.remove(sent.target());
+    heard.forEach(rumours::hear);
+  }
+
+  private Probe probe(NodeId to, NodeId target) {
+    return new Probe(to, target, rumours.forMessageTo(to));
+  }
+
+  /** A round also has one suspected node, or the halves of a healed partition would never meet. */
+  private Optional<NodeId> nextTarget() {
+    if (round.isEmpty()) {
+      round.addAll(neighbours());
+      List<NodeId> suspected = suspected();
+      if (!suspected.isEmpty()) {
+        round.add(
+            suspected.get(Math.floorMod(self.name().hashCode() + rounds++, suspected.size())));
+      }
+    }
+    return Optional.ofNullable(round.poll());
+  }
+
+  private List<NodeId> helpersFor(NodeId target) {
+    List<NodeId> helpers = new ArrayList<>(neighbours());
+    helpers.remove(target);
+    helped += HELPERS;
+    Collections.rotate(helpers, helped);
+    return helpers.subList(0, Math.min(HELPERS, helpers.size()));
+  }
+
+  /** On each ring, the next node that is neither suspected nor the neighbour on an earlier ring. */
+  private Set<NodeId> neighbours() {
+    Set<NodeId> neighbours = new LinkedHashSet<>();
+    rings.forEach(
+        ring ->
+            ring.stream()
+                .filter(node -> !rumours.isSuspected(node) && !neighbours.contains(node))
+                .findFirst()
+                .ifPresent(neighbours::add));
+    return neighbours;
+  }
+
+  private List<NodeId> ring(int number) {
+    long start = position(number, self);
+    SortedMap<Long, NodeId> byDistance = new TreeMap<>(Long::compareUnsigned);
+    members.stream()
+        .filter(node -> !node.equals(self))
+        .forEach(node -> byDistance.put(position(number, node) - start, node));
+    return List.copyOf(byDistance.values());
+  }
+
+  private static long position(int ring, NodeId node) {
+    return Hashing.murmur3_128(ring).hashString(node.name(), UTF_8).asLong();
+  }
+}

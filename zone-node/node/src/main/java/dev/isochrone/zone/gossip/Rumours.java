@@ -1,0 +1,93 @@
+package dev.isochrone.zone.gossip;
+
+import dev.isochrone.model.NodeId;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/** The newest rumour of each node, and which of them the next message carries. Not thread-safe. */
+final class Rumours {
+  /** So a message has the same size in any cluster. */
+  private static final int PER_MESSAGE_MAX = 16;
+
+  /** A node passes a rumour on this often for each doubling of the cluster. */
+  private static final int SENDS_PER_DOUBLING = 2;
+
+  private final NodeId self;
+  private final SortedMap<NodeId, Rumour> newest = new TreeMap<>();
+  private final Map<NodeId, Integer> sendsLeft = new TreeMap<>();
+  private int sends = 1;
+  private int reminders;
+
+  Rumours(NodeId self) {
+    this.self = self;
+  }
+
+  void setMembers(Set<NodeId> members) {
+    newest.keySet().retainAll(members);
+    sendsLeft.keySet().retainAll(members);
+    members.forEach(
+        member -> newest.putIfAbsent(member, new Rumour(member, 0, /* isSuspected= */ false)));
+    sends = SENDS_PER_DOUBLING * (Integer.SIZE - Integer.numberOfLeadingZeros(members.size()));
+  }
+
+  boolean isSuspected(NodeId node) {
+    Rumour known = newest.get(node);
+    return known != null && known.isSuspected();
+  }
+
+  List<NodeId> suspected() {
+    return newest.values().stream().filter(Rumour::isSuspected).map(Rumour::node).toList();
+  }
+
+  /** Returns the suspicion that this node would raise now. */
+  Optional<Rumour> suspicionOf(NodeId node) {
+    return Optional.ofNullable(newest.get(node))
+        .map(known -> new Rumour(node, known.incarnation(), /* isSuspected= */ true));
+  }
+
+  /** Takes a rumour. One that is outdated makes this node spread what it knows again. */
+  void hear(Rumour heard) {
+    Rumour known = newest.get(heard.node());
+    if (known == null || heard.equals(known)) {
+      return;
+    }
+    if (heard.replaces(known)) {
+      boolean isRefuted = heard.node().equals(self) && heard.isSuspected();
+      newest.put(
+          heard.node(),
+          isRefuted ? new Rumour(self, heard.incarnation() + 1, /* isSuspected= */ false) : heard);
+    }
+    sendsLeft.put(heard.node(), sends);
+  }
+
+  /**
+   * The rumours for a message: a suspicion of the receiver, so that it can refute it; the freshest
+   * ones; and one standing suspicion, for a node that has missed it or its refutation.
+   */
+  List<Rumour> forMessageTo(NodeId receiver) {
+    Set<NodeId> subjects = new LinkedHashSet<>();
+    if (isSuspected(receiver)) {
+      subjects.add(receiver);
+    }
+    List<NodeId> fresh =
+        sendsLeft.entrySet().stream()
+            .sorted(Map.Entry.<NodeId, Integer>comparingByValue().reversed())
+            .limit(PER_MESSAGE_MAX - 2)
+            .map(Map.Entry::getKey)
+            .toList();
+    fresh.forEach(
+        node -> sendsLeft.computeIfPresent(node, (any, left) -> left == 1 ? null : left - 1));
+    subjects.addAll(fresh);
+    List<NodeId> suspected = suspected();
+    if (!suspected.isEmpty()) {
+      subjects.add(suspected.get(Math.floorMod(reminders++, suspected.size())));
+    }
+    return subjects.stream().map(node -> Objects.requireNonNull(newest.get(node))).toList();
+  }
+}
