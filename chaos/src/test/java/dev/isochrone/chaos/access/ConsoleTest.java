@@ -404,8 +404,7 @@ class ConsoleTest {
     for (String name : List.of("row", "history", "hot", "conflicts", "sql")) {
       assertThat(call(US, "local", name, row).toString())
           .as(name)
-          .contains("eu-west")
-          .containsAnyOf("NOT_RESIDENT", "failure\":{")
+          .contains("NOT_RESIDENT")
           .doesNotContain("planted");
     }
   }

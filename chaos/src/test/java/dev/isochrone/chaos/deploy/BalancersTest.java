@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.isochrone.api.v1.DataGrpc;
+import dev.isochrone.chaos.drill.InstalledServers;
 import dev.isochrone.cli.Main;
-import dev.isochrone.cli.demo.DemoConsoles;
 import dev.isochrone.local.FreePorts;
-import dev.isochrone.local.InProcessCluster;
-import dev.isochrone.local.InProcessClusterConfig;
-import dev.isochrone.model.NodeId;
+import dev.isochrone.local.deployment.FreeLoopbackRange;
+import dev.isochrone.local.deployment.LocalDeployment;
+import dev.isochrone.local.deployment.LocalDeploymentFile;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.Zone;
 import dev.isochrone.model.request.Consistency;
@@ -20,14 +20,15 @@ import dev.isochrone.model.table.TableName;
 import dev.isochrone.server.Threads;
 import dev.isochrone.wire.RequestWire;
 import dev.isochrone.wire.grpc.Address;
-import dev.isochrone.zone.boot.ZoneNode;
-import dev.isochrone.zone.health.stats.RequestKind;
 import io.grpc.Grpc;
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -37,13 +38,14 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Queue;
-import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -57,11 +59,16 @@ import org.junit.jupiter.params.provider.ValueSource;
  * read through them.
  */
 @Tag("full")
+@Tag("processes")
 @Timeout(600)
 class BalancersTest {
   private static final Duration DEADLINE = Duration.ofMinutes(2);
   private static final Region EU = new Region("eu-west");
   private static final int CHANNELS = 6;
+  private static final String LEAVING = "eu-west-c";
+  private static final String GETS =
+      "isochrone_requests_total{kind=\"get_eventual\",outcome=\"done\"}";
+  private static final String STATEMENTS = "isochrone_sql_statements_total{outcome=\"done\"}";
 
   private final Queue<Throwable> failures = new ConcurrentLinkedQueue<>();
   private final AtomicLong answers = new AtomicLong();
@@ -72,122 +79,102 @@ class BalancersTest {
   void drainAndStop_behindABalancer_failsNoRequest(String product, @TempDir Path dir)
       throws Exception {
     Path program = Tool.find(product, "chaos/install-balancers.sh").program();
-    SortedMap<Region, List<Zone>> zones =
-        new TreeMap<>(Map.of(EU, Stream.of("a", "b", "c", "d").map(Zone::new).toList()));
-    int ports = FreePorts.baseFor(InProcessCluster.serverCount(zones) + 1);
-    Address front = new Address("127.0.0.1", ports + 10 * InProcessCluster.serverCount(zones));
-    var config =
-        new InProcessClusterConfig(
-            "balanced",
+    List<Zone> zones = Stream.of("a", "b", "c").map(Zone::new).toList();
+    LocalDeployment cluster =
+        LocalDeployment.create(
             dir.resolve("cluster"),
-            ports,
-            zones,
-            List.of(),
-            InProcessClusterConfig.RegionSettings.PLAIN,
-            /* tls= */ false);
-    try (InProcessCluster cluster =
-        InProcessCluster.withControllers(
-            config,
-            InProcessCluster.NodeOverrides.NONE,
-            (node, failure) -> failures.add(failure))) {
-      DemoConsoles.serve(cluster, /* hasControllers= */ true);
-      cluster.start(zones.keySet());
-      await().atMost(DEADLINE).until(cluster::hasLeaders);
-      run(ports, "table create cities --key id --pinned eu-west");
-      run(ports, "put cities lyon {}");
-      NodeId leaving =
-          cluster.nodes().stream()
-              .filter(id -> cluster.node(id).orElseThrow().replica(0).isPresent())
-              .reduce((first, last) -> last)
-              .orElseThrow();
+            LocalDeploymentFile.plan(
+                "balanced",
+                new TreeMap<>(Map.of(EU, zones)),
+                /* partitions= */ 1,
+                FreeLoopbackRange.find(RandomGenerator.getDefault())),
+            InstalledServers.program());
+    try {
+      cluster.up(DEADLINE, waitedFor -> {});
+      cluster.start(List.of(cluster.addNode(EU, zones.get(2))));
+      Address entry = cluster.file().clientAddresses().get(0);
+      run(entry, "table create cities --key id --pinned eu-west");
+      run(entry, "put cities lyon {}");
+      await()
+          .atMost(DEADLINE)
+          .until(() -> run(entry, "balancer haproxy").split("  server ", -1).length == 2 * 4 + 1);
 
-      Process balancer = start(program, configure(product, ports, front, dir));
-      List<Thread> readers = new ArrayList<>();
-      try {
-        await().atMost(DEADLINE).ignoreExceptions().until(() -> readBySql(front));
-        IntStream.range(0, CHANNELS)
-            .forEach(i -> readers.add(Threads.daemon("grpc-reader", () -> readByGrpc(front))));
-        readers.add(Threads.daemon("sql-reader", () -> repeat(() -> readBySql(front))));
-        readers.forEach(Thread::start);
+      drainAndStop(
+          cluster,
+          program,
+          new Balancer(product, entry, new Address("127.0.0.1", FreePorts.baseFor(1)), dir));
+
+      assertThat(failures).isEmpty();
+    } finally {
+      cluster.remove();
+    }
+  }
+
+  private void drainAndStop(LocalDeployment cluster, Path program, Balancer balancer)
+      throws Exception {
+    Address pages = Objects.requireNonNull(cluster.file().part(EU).nodes().get(LEAVING)).http();
+    Process process = start(program, balancer.configure());
+    List<Thread> readers = new ArrayList<>();
+    try {
+      await().atMost(DEADLINE).ignoreExceptions().until(() -> readBySql(balancer.front()));
+      IntStream.range(0, CHANNELS)
+          .forEach(
+              i -> readers.add(Threads.daemon("grpc-reader", () -> readByGrpc(balancer.front()))));
+      readers.add(Threads.daemon("sql-reader", () -> repeat(() -> readBySql(balancer.front()))));
+      readers.forEach(Thread::start);
+      await()
+          .atMost(DEADLINE)
+          .until(() -> metric(pages, GETS) > 0 && metric(pages, STATEMENTS) > 0);
+
+      run(balancer.entry(), "node drain " + LEAVING);
+      if (balancer.product().equals("nginx")) {
         await()
             .atMost(DEADLINE)
-            .until(
-                () ->
-                    cluster
-                            .node(leaving)
-                            .orElseThrow()
-                            .stats()
-                            .clients()
-                            .count(RequestKind.GET_EVENTUAL)
-                        > 0);
-
-        run(ports, "node drain " + leaving);
-        if (product.equals("nginx")) {
-          assertThat(configure(product, ports, front, dir))
-              .content()
-              .contains("down; # " + leaving);
-          assertThat(new ProcessBuilder("kill", "-HUP", "" + balancer.pid()).start().waitFor())
-              .isZero();
-        }
-        awaitNoNewConnections(cluster.node(leaving).orElseThrow());
-        cluster.stop(leaving);
-        long before = answers.get();
-        await().atMost(DEADLINE).until(() -> answers.get() > before + 2_000);
-      } finally {
-        isEnded = true;
-        for (Thread reader : readers) {
-          reader.join();
-        }
-        balancer.destroy();
-        balancer.waitFor();
+            .untilAsserted(
+                () -> assertThat(balancer.configure()).content().contains("down; # " + LEAVING));
+        assertThat(new ProcessBuilder("kill", "-HUP", "" + process.pid()).start().waitFor())
+            .isZero();
       }
-      assertThat(failures).isEmpty();
+      AtomicLong last = new AtomicLong();
+      await("no further statements at the node")
+          .atMost(DEADLINE)
+          .during(Duration.ofSeconds(3))
+          .until(() -> last.getAndSet(metric(pages, STATEMENTS)) == last.get());
+      cluster.stop(List.of(LEAVING));
+      long before = answers.get();
+      await().atMost(DEADLINE).until(() -> answers.get() > before + 2_000);
+    } finally {
+      isEnded = true;
+      for (Thread reader : readers) {
+        reader.join();
+      }
+      process.destroy();
+      process.waitFor();
     }
   }
 
-  /** The node sees no statement while the others answer many. */
-  private void awaitNoNewConnections(ZoneNode node) {
-    StatementCount statements = new StatementCount(node);
-    await().atMost(DEADLINE).during(Duration.ofSeconds(3)).until(statements::isUnchanged);
-  }
-
-  private static final class StatementCount {
-    private final ZoneNode node;
-    private double last = -1;
-
-    StatementCount(ZoneNode node) {
-      this.node = node;
-    }
-
-    boolean isUnchanged() {
-      double before = last;
-      last =
-          node.metrics()
-              .registry()
-              .get("isochrone_sql_statements")
-              .tag("outcome", "done")
-              .functionCounter()
-              .count();
-      return last == before;
+  private static long metric(Address pages, String series) throws IOException {
+    try (InputStream page = URI.create("http://" + pages + "/metrics").toURL().openStream()) {
+      String line =
+          new String(page.readAllBytes(), StandardCharsets.UTF_8)
+              .lines()
+              .filter(each -> each.startsWith(series))
+              .findAny()
+              .orElseThrow();
+      return (long) Double.parseDouble(line.substring(line.lastIndexOf(' ')));
     }
   }
 
-  private static Path configure(String product, int ports, Address front, Path dir)
-      throws IOException {
-    String printed = run(ports, "balancer " + product + " --listen " + front);
-    String frame =
-        """
-        load_module %s;
-        daemon off;
-        pid %s/nginx.pid;
-        events {}
-        """;
-    return Files.writeString(
-        dir.resolve(product + ".conf"),
-        product.equals("nginx")
-            ? frame.formatted(Sources.root().resolve("chaos/.tools/ngx_stream_module.so"), dir)
-                + printed
-            : printed);
+  /** The entry is a node that stays; the front is the balancer's address. */
+  private record Balancer(String product, Address entry, Address front, Path dir) {
+    Path configure() throws IOException {
+      String printed = run(entry, "balancer " + product + " --listen " + front);
+      String frame =
+          "load_module %s;\ndaemon off;\npid %s/nginx.pid;\nevents {}\n"
+              .formatted(Sources.root().resolve("chaos/.tools/ngx_stream_module.so"), dir);
+      return Files.writeString(
+          dir.resolve(product + ".conf"), product.equals("nginx") ? frame + printed : printed);
+    }
   }
 
   private static Process start(Path program, Path config) throws IOException {
@@ -240,14 +227,14 @@ class BalancersTest {
     }
   }
 
-  private static String run(int ports, String command) {
+  private static String run(Address node, String command) {
     StringWriter out = new StringWriter();
     StringWriter err = new StringWriter();
     int exit =
         Main.run(
             new PrintWriter(out),
             new PrintWriter(err),
-            (command + " --timeout 90 --endpoints 127.0.0.1:" + ports).split(" ", -1));
+            (command + " --timeout 90 --endpoints " + node).split(" ", -1));
     assertThat(exit).as("%s: %s", command, err).isZero();
     return out.toString();
   }
