@@ -114,14 +114,7 @@ final class NodeFeatures {
     LinksFeature links = new LinksFeature(node, localNode, gateway, replicas);
     ConflictSettler conflicts = conflictSettler(localNode, gateway, replicas);
     this.view =
-        new ClusterView(
-            localNode,
-            node.self(),
-            gateway,
-            node.clock(),
-            replicas,
-            replicas.disk(),
-            monitors(replicas, watchdog, comparisons.rounds()));
+        view(localNode, gateway, replicas, monitors(replicas, watchdog, comparisons.rounds()));
     this.metrics =
         new NodeMetrics(view::status, node.directory(), node.stats(), counts(links, replicas));
     TransactionMeters.bind(metrics.registry(), transactions.transactions());
@@ -166,6 +159,15 @@ final class NodeFeatures {
             new TrafficFeature(gateway, replicas),
             new DiagnosticsFeature(node, view, metrics),
             sql);
+  }
+
+  private ClusterView view(
+      LocalNode local,
+      Gateway gateway,
+      ReplicaManager replicas,
+      ClusterView.MonitoringSources monitors) {
+    return new ClusterView(
+        local, node.self(), gateway, node.clock(), replicas, replicas.disk(), monitors);
   }
 
   private static LocalNode localNode(NodeParts node, SubjectKeys subjects) {
