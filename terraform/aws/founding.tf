@@ -45,9 +45,10 @@ resource "terraform_data" "region" {
       error_message = "${each.key} was created with other partitions, replicas, controllers, addresses, location, 'witness' or 'joined_later', which can't change: ${jsonencode(self.input.settings)}. The section 'Change regions' of terraform/aws/README.md says what you can do."
     }
 
+    # The advice knows which nodes are drained. The postcondition above covers the controllers.
     postcondition {
-      condition     = length(setsubtract(self.input.servers, keys(local.servers[each.key]))) == 0
-      error_message = "These servers can't be removed, because Terraform does not move their data to other servers: ${join(", ", setsubtract(self.input.servers, keys(local.servers[each.key])))}."
+      condition     = length(setsubtract(try(module.topology.kept[each.key], self.input.servers), keys(local.servers[each.key]))) == 0
+      error_message = "These servers can't be removed, because Terraform does not move their data to other servers: ${join(", ", setsubtract(try(module.topology.kept[each.key], self.input.servers), keys(local.servers[each.key])))}."
     }
   }
 }

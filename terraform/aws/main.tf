@@ -10,13 +10,15 @@ provider "aws" {
 data "aws_caller_identity" "operator" {}
 
 module "topology" {
-  source            = "../modules/topology"
-  cluster           = var.cluster
-  regions           = var.regions
-  allow_even_votes  = var.allow_even_votes
-  residency_domains = var.residency_domains
-  data_dir          = "/var/lib/isochrone"
-  node_settings     = var.node_settings
+  source              = "../modules/topology"
+  cluster             = var.cluster
+  regions             = var.regions
+  scale               = var.scale
+  controller_settings = var.controller_settings
+  allow_even_votes    = var.allow_even_votes
+  residency_domains   = var.residency_domains
+  data_dir            = "/var/lib/isochrone"
+  node_settings       = var.node_settings
   tls = {
     ca        = "tls/ca.crt"
     cert      = "tls/node.crt"

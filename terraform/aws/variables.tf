@@ -182,3 +182,17 @@ variable "node_settings" {
   type        = any
   default     = {}
 }
+
+variable "scale" {
+  description = "What `isochrone scale advice -o json` prints. It replaces a region's nodes_per_zone, but the nodes in keep stay."
+  type        = map(object({ nodes_per_zone = number, keep = optional(list(string), []) }))
+  default     = {}
+  nullable    = false
+}
+
+variable "controller_settings" {
+  description = "Additional settings for the file of every controller, see docs/configuration.md: { scale = { max-nodes = 4 } }."
+  type        = any
+  default     = {}
+  nullable    = false
+}

@@ -6,6 +6,10 @@ residency_domains: {}
 
 # Additional settings for the file of every storage server, see docs/configuration.md: {store: {memtable: 128MiB}}.
 node_settings: {}
+controller_settings: {} # the same for controllers: {scale: {max-nodes: 4}}
+
+# What `isochrone scale advice -o json` prints. It replaces a region's nodes_per_zone, but nodes stay until they are drained.
+scale: {}
 
 # The host name under which clients and the servers of all regions reach a server; {server}, {region} and {zone} are replaced. Null:
 # {server}.isochrone-{region}.NAMESPACE.svc.cluster.local, which works if each Kubernetes cluster resolves the names of the others.

@@ -1,12 +1,14 @@
 module "topology" {
   source = "../modules/topology"
 
-  cluster           = "local"
-  regions           = var.regions
-  allow_even_votes  = var.allow_even_votes
-  residency_domains = var.residency_domains
-  founding_file     = "../../../world.yaml"
-  node_settings     = merge(var.node_settings, { engine = merge(try(var.node_settings.engine, {}), { allow-ram-disk = true }) })
+  cluster             = "local"
+  regions             = var.regions
+  scale               = var.scale
+  controller_settings = var.controller_settings
+  allow_even_votes    = var.allow_even_votes
+  residency_domains   = var.residency_domains
+  founding_file       = "../../../world.yaml"
+  node_settings       = merge(var.node_settings, { engine = merge(try(var.node_settings.engine, {}), { allow-ram-disk = true }) })
 }
 
 locals {

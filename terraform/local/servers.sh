@@ -5,7 +5,7 @@
 #   servers.sh add DIRECTORY REGION     creates the directory of a region
 #   servers.sh run DIRECTORY REGION     writes the servers' files ($FILES), starts servers that don't run, and restarts those whose
 #                                       settings changed; before the cluster exists, also writes the founding file ($FOUNDING).
-#                                       If $JOINED_LATER is true, adds the region to the running cluster
+#                                       Drains and removes nodes without a file. If $JOINED_LATER is true, adds the region to the cluster
 #   servers.sh found DIRECTORY          creates the cluster, once, and waits until every server is ready
 #   servers.sh end DIRECTORY            marks the cluster as removed, so that no rows move when its regions are removed
 #   servers.sh remove DIRECTORY REGION  gives a region's rows to the others, if the cluster stays; stops its servers and deletes their data
@@ -78,6 +78,23 @@ add() {
   mkdir -p "$home"
 }
 
+# Prints the addresses for clients in these files of servers, separated by commas.
+endpoints_in() {
+  sed -n '/^"advertise":/{n;s/.*"client": "\(.*\)"/\1/p}' "$@" | paste -s -d ,
+}
+
+# Drains a node, and only then stops it and deletes its data.
+retire() {
+  [ "$(cat "$home/$1/kind")" = node ] || die "$1 is a controller, which can't be removed: restore the controllers of its region."
+  local endpoints
+  endpoints=$(endpoints_in "$home"/new/*)
+  env -u ISOCHRONE_REGION "$ISOCHRONE" node drain "$1" --endpoints "$endpoints" ||
+    die "$1 keeps running. Correct the cause above and apply again, or restore the zones and nodes of its region."
+  stop "$home/$1"
+  env -u ISOCHRONE_REGION "$ISOCHRONE" node remove "$1" --endpoints "$endpoints"
+  rm -rf "${home:?}/$1"
+}
+
 run() {
   "$ISOCHRONE" --version >/dev/null # Builds the checkout if necessary, before several servers start at once.
   if [ -f "$directory/founded" ] && [ -f "$home/shape" ] && [ "$SHAPE" != "$(cat "$home/shape")" ]; then
@@ -94,8 +111,7 @@ run() {
   local server name
   for server in "$home"/*/server.yaml; do
     name=$(basename "$(dirname "$server")")
-    [ ! -f "$server" ] || [ -f "$home/new/$name" ] || [ ! -f "$directory/founded" ] ||
-      die "$name can't be removed yet, because it has joined the cluster and may hold replicas: restore the zones, nodes and controllers of its region."
+    [ ! -f "$server" ] || [ -f "$home/new/$name" ] || [ ! -f "$directory/founded" ] || retire "$name"
   done
   for new in "$home"/new/*.kind; do
     name=$(basename "$new" .kind)
@@ -144,8 +160,8 @@ leave() {
   program=$(cat "$home/program" 2>/dev/null || echo "$(dirname "$0")/../../isochrone")
   endpoints=$(
     for file in "$directory"/regions/*/*/server.yaml; do
-      [[ $file = "$home"/* ]] || sed -n '/^"advertise":/{n;s/.*"client": "\(.*\)"/\1/p}' "$file"
-    done | paste -s -d ,
+      [[ $file = "$home"/* ]] || cat "$file"
+    done | endpoints_in -
   )
   env -u ISOCHRONE_REGION "$program" region remove "$region" --yes --endpoints "$endpoints" ||
     die "$region keeps its servers and data. Correct the cause above and apply again, or add it to 'regions' again."

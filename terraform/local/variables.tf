@@ -77,3 +77,17 @@ variable "backups" {
     error_message = "The name of a backup has lower-case letters, digits and dashes."
   }
 }
+
+variable "scale" {
+  description = "What `isochrone scale advice -o json` prints. It replaces a region's nodes_per_zone. Apply drains the nodes that it takes away."
+  type        = map(object({ nodes_per_zone = number }))
+  default     = {}
+  nullable    = false
+}
+
+variable "controller_settings" {
+  description = "Additional settings for the file of every controller, see docs/configuration.md: { scale = { max-nodes = 4 } }."
+  type        = any
+  default     = {}
+  nullable    = false
+}

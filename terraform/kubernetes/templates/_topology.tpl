@@ -17,11 +17,21 @@ Computes host names, the founding file and shared settings from `regions`, like 
 {{- end }}
 {{- end }}
 
+{{/* A region's nodes per zone. `scale` replaces its own number, but takes no node away before it is drained. Takes (dict "root" $ "region" NAME). */}}
+{{- define "isochrone.nodesPerZone" -}}
+{{- $it := index .root.Values.scale .region | default (index .root.Values.regions .region) -}}
+{{- $count := $it.nodes_per_zone | default 1 | int -}}
+{{- range $it.keep -}}
+{{- $count = max $count (regexReplaceAll "-disk[0-9]+$" . "" | regexFind "[0-9]+$" | atoi | add1) -}}
+{{- end -}}
+{{- $count -}}
+{{- end }}
+
 {{/* A region's nodes: {NAME: {zone, host}}; empty for a witness. Takes (dict "root" $ "region" NAME). */}}
 {{- define "isochrone.nodes" -}}
 {{- $it := index .root.Values.regions .region -}}
 {{- range $zone := ternary (list) $it.zones ($it.witness | default false) }}
-{{- range $number := until (int ($it.nodes_per_zone | default 1)) }}
+{{- range $number := until (include "isochrone.nodesPerZone" $ | atoi) }}
 {{- $name := printf "%s-%s-%d" $.region $zone $number }}
 {{ $name }}: { zone: {{ $zone | quote }}, host: {{ include "isochrone.host" (dict "root" $.root "server" $name "region" $.region "zone" $zone) }} }
 {{- end }}
@@ -39,7 +49,7 @@ regions:
     {{- else }}
     partitions: {{ $it.partitions | default 1 }}
     replicas: {{ $it.replicas | default 3 }}
-    nodes: {{ mul (len $it.zones) ($it.nodes_per_zone | default 1) }}
+    nodes: {{ mul (len $it.zones) (include "isochrone.nodesPerZone" (dict "root" $ "region" $region) | atoi) }}
     {{- end }}
     {{- with $it.location }}
     coordinates: {{ toJson . }}

@@ -30,6 +30,9 @@ data:
     cluster: world.yaml
     listen: { internal: "0.0.0.0:7401", raft: "0.0.0.0:7402" }
     {{- include "isochrone.shared" $ | nindent 4 }}
+    {{- with $.Values.controller_settings }}
+    {{- toYaml . | nindent 4 }}
+    {{- end }}
   {{- end }}
   {{- range $name, $node := include "isochrone.nodes" (dict "root" . "region" $region) | fromYaml }}
   {{ $name }}.yaml: |

@@ -4,7 +4,7 @@
 {{- $sets := list (dict "name" "ctl" "kind" "controller" "zones" $it.zones "replicas" ($it.controllers | default 1)) }}
 {{- if not $it.witness }}
 {{- range $it.zones }}
-{{- $sets = append $sets (dict "name" . "kind" "node" "zones" (list .) "replicas" ($it.nodes_per_zone | default 1)) }}
+{{- $sets = append $sets (dict "name" . "kind" "node" "zones" (list .) "replicas" (include "isochrone.nodesPerZone" (dict "root" $ "region" $region) | atoi)) }}
 {{- end }}
 {{- end }}
 {{- range $set := $sets }}

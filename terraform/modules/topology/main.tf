@@ -6,6 +6,13 @@ locals {
   controller_host = 5
   first_node_host = 8
 
+  # The advice replaces a region's own number, but takes no node away before it is drained. A later disk has the suffix -diskN.
+  kept = { for region, it in var.scale : region => [for node in it.keep : replace(node, "/-disk[0-9]+$/", "")] }
+  nodes_per_zone = merge(
+    { for region, it in var.regions : region => it.nodes_per_zone },
+    { for region, it in var.scale : region => max(it.nodes_per_zone, [for node in local.kept[region] : 1 + regex("[0-9]+$", node)]...) }
+  )
+
   places = merge([
     for region, it in var.regions : merge(
       {
@@ -15,7 +22,7 @@ locals {
       },
       it.witness ? {} : merge([
         for index, zone in it.zones : {
-          for number in range(it.nodes_per_zone) : "${region}-${zone}-${number}" => {
+          for number in range(local.nodes_per_zone[region]) : "${region}-${zone}-${number}" => {
             kind = "node", region = region, zone = zone, zone_index = index, number = local.first_node_host + number
           }
         }
@@ -76,7 +83,7 @@ locals {
   }
 
   controller_files = {
-    for name, server in local.servers : name => merge(local.shared[name], {
+    for name, server in local.servers : name => merge(var.controller_settings, local.shared[name], {
       controller = name
       cluster    = var.founding_file
       listen     = local.listen[name]
@@ -93,7 +100,7 @@ locals {
           witness      = it.witness ? true : null
           partitions   = it.witness ? null : it.partitions
           replicas     = it.witness ? null : it.replicas
-          nodes        = it.witness ? null : length(it.zones) * it.nodes_per_zone
+          nodes        = it.witness ? null : length(it.zones) * local.nodes_per_zone[region]
           coordinates  = it.location
           joined-later = it.joined_later ? true : null
           controllers = {

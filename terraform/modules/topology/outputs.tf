@@ -52,5 +52,10 @@ output "residency_domains" {
 
 output "short_of_partitions" {
   description = "Regions in which some nodes may get no rows, because they have fewer than two partitions for each node of a zone."
-  value       = [for region, it in var.regions : region if !it.witness && it.nodes_per_zone > max(1, it.partitions / 2)]
+  value       = [for region, it in var.regions : region if !it.witness && local.nodes_per_zone[region] > max(1, it.partitions / 2)]
+}
+
+output "kept" {
+  description = "For each region in `scale`, the nodes that are not drained."
+  value       = local.kept
 }

@@ -201,3 +201,22 @@ variable "allow_even_votes" {
   default     = false
   nullable    = false
 }
+
+variable "scale" {
+  description = "What `isochrone scale advice -o json` prints. It replaces a region's nodes_per_zone, but the nodes in keep stay."
+  type        = map(object({ nodes_per_zone = number, keep = optional(list(string), []) }))
+  default     = {}
+  nullable    = false
+
+  validation {
+    condition     = alltrue([for region in var.scale : contains(range(1, 21), region.nodes_per_zone)])
+    error_message = "scale: nodes_per_zone must be a whole number from 1 to 20. Lower scale.max-nodes of the controllers."
+  }
+}
+
+variable "controller_settings" {
+  description = "Additional settings for the file of every controller, see docs/configuration.md: { scale = { max-nodes = 4 } }."
+  type        = any
+  default     = {}
+  nullable    = false
+}

@@ -133,3 +133,26 @@ run "short_of_partitions" {
     error_message = "A region with several nodes per zone should need two partitions for each."
   }
 }
+
+run "scale" {
+  command = plan
+  variables {
+    regions = {
+      grows   = { cidr = "127.20.1.0/24", zones = ["a"], replicas = 1 }
+      drained = { cidr = "127.20.2.0/24", zones = ["a"], replicas = 1, nodes_per_zone = 3 }
+      stores  = { cidr = "127.20.3.0/24", zones = ["a"], replicas = 1, nodes_per_zone = 3 }
+    }
+    scale = {
+      grows   = { nodes_per_zone = 2, keep = ["grows-a-0"] }
+      drained = { nodes_per_zone = 1, keep = ["drained-a-0"] }
+      stores  = { nodes_per_zone = 1, keep = ["stores-a-0", "stores-a-1-disk7"] }
+    }
+  }
+
+  assert {
+    condition = [for name, server in output.servers : name if server.kind == "node"] == [
+      "drained-a-0", "grows-a-0", "grows-a-1", "stores-a-0", "stores-a-1"
+    ]
+    error_message = "The advice should set the number of nodes, but keep those that are not drained."
+  }
+}

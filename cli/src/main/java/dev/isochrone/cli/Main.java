@@ -30,6 +30,7 @@ import dev.isochrone.cli.feed.FeedCommand;
 import dev.isochrone.cli.feed.WatchCommand;
 import dev.isochrone.cli.home.HomeCommand;
 import dev.isochrone.cli.local.LocalCommand;
+import dev.isochrone.cli.node.ScaleCommand;
 import dev.isochrone.cli.output.EscapingWriter;
 import dev.isochrone.cli.output.OutputException;
 import dev.isochrone.cli.output.StandardOutput;
@@ -129,6 +130,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
       InitCommand.class,
       DirectoryCommand.class,
       NodeCommand.class,
+      ScaleCommand.class,
       BalancerCommand.class,
       UpgradeCommand.class,
       EncryptionCommand.class,

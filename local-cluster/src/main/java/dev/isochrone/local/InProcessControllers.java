@@ -15,6 +15,7 @@ import dev.isochrone.region.config.FoundingFile;
 import dev.isochrone.region.config.RegionControllerConfig;
 import dev.isochrone.region.grpc.ClusterInitializer;
 import dev.isochrone.region.load.BalanceConfig;
+import dev.isochrone.region.load.ScaleConfig;
 import dev.isochrone.server.directory.ControllerClient;
 import dev.isochrone.wire.grpc.Address;
 import dev.isochrone.wire.grpc.ChannelConfig;
@@ -105,6 +106,7 @@ final class InProcessControllers {
             RETRY_INTERVAL,
             RegionControllerConfig.REPLACE_AFTER,
             BalanceConfig.DEFAULT,
+            ScaleConfig.DEFAULT,
             RegionControllerConfig.ListenAddresses.of(id, founding.controllerEntries()),
             tls);
     running.put(

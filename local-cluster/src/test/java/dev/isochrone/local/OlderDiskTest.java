@@ -29,6 +29,7 @@ import dev.isochrone.region.config.FoundingFile;
 import dev.isochrone.region.config.RegionControllerConfig;
 import dev.isochrone.region.grpc.ClusterInitializer;
 import dev.isochrone.region.load.BalanceConfig;
+import dev.isochrone.region.load.ScaleConfig;
 import dev.isochrone.server.config.EnvironmentOverrides;
 import dev.isochrone.server.directory.ControllerClient;
 import dev.isochrone.wire.grpc.Address;
@@ -123,6 +124,7 @@ class OlderDiskTest {
                 Duration.ofMillis(50),
                 RegionControllerConfig.REPLACE_AFTER,
                 BalanceConfig.DEFAULT,
+                ScaleConfig.DEFAULT,
                 RegionControllerConfig.ListenAddresses.of(
                     new NodeId("ctl"), founding.controllerEntries()),
                 Optional.empty()),

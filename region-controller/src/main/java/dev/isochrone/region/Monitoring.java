@@ -8,6 +8,7 @@ import dev.isochrone.region.directory.RegionDirectoryCommand;
 import dev.isochrone.region.directory.RegionDirectoryState;
 import dev.isochrone.region.metrics.ControllerMetrics;
 import dev.isochrone.region.metrics.ControllerStatus;
+import dev.isochrone.region.nodes.RegionNodes;
 import dev.isochrone.region.store.ReplicatedDirectory;
 import dev.isochrone.server.diagnostics.DiagnosticText;
 import dev.isochrone.server.diagnostics.ProcessDiagnostics;
@@ -25,9 +26,10 @@ record Monitoring(ControllerMetrics metrics, ServersService servers) {
       ProcessDiagnostics process,
       ControlPlane controlPlane,
       GlobalDirectory globalDirectory,
-      ReplicatedDirectory<RegionDirectoryCommand, RegionDirectoryState> regionDirectory) {
+      ReplicatedDirectory<RegionDirectoryCommand, RegionDirectoryState> regionDirectory,
+      RegionNodes nodes) {
     Supplier<ControllerStatus> status =
-        () -> status(controlPlane, globalDirectory, regionDirectory);
+        () -> status(controlPlane, globalDirectory, regionDirectory, nodes);
     ControllerMetrics metrics = new ControllerMetrics(status);
     ServerDiagnostics diagnostics =
         new ServerDiagnostics(
@@ -52,7 +54,8 @@ record Monitoring(ControllerMetrics metrics, ServersService servers) {
   private static ControllerStatus status(
       ControlPlane controlPlane,
       GlobalDirectory globalDirectory,
-      ReplicatedDirectory<RegionDirectoryCommand, RegionDirectoryState> regionDirectory) {
+      ReplicatedDirectory<RegionDirectoryCommand, RegionDirectoryState> regionDirectory,
+      RegionNodes nodes) {
     List<ControllerStatus.Vote> votes = new ArrayList<>(List.of(vote("region", regionDirectory)));
     controlPlane.votedDirectory().ifPresent(voted -> votes.add(vote("global", voted)));
     GlobalDirectoryState global = globalDirectory.state();
@@ -66,7 +69,8 @@ record Monitoring(ControllerMetrics metrics, ServersService servers) {
             region.nodes().size(),
             global.regions().size(),
             global.tables().size(),
-            controlPlane.revertGuard().refusal().isPresent()));
+            controlPlane.revertGuard().refusal().isPresent()),
+        nodes.capacity().advice());
   }
 
   private static ControllerStatus.Vote vote(String directory, ReplicatedDirectory<?, ?> voted) {

@@ -30,6 +30,7 @@ import dev.isochrone.region.load.BalanceDriver;
 import dev.isochrone.region.load.FollowDriver;
 import dev.isochrone.region.load.FollowRequests;
 import dev.isochrone.region.load.LoadCalls;
+import dev.isochrone.region.load.ScaleDriver;
 import dev.isochrone.region.load.grpc.FollowDirectoryService;
 import dev.isochrone.region.load.grpc.GrpcLoadCalls;
 import dev.isochrone.region.membership.DirectoryGroups;
@@ -84,6 +85,7 @@ public final class RegionController implements AutoCloseable {
   private final RegionRemover remover;
   private final FollowDriver follow;
   private final BalanceDriver balance;
+  private final ScaleDriver scale;
   private final LoadDriver loads;
   private final RelocationDriver relocations;
   private final VoterReconciler voters;
@@ -139,12 +141,14 @@ public final class RegionController implements AutoCloseable {
         new BalanceDriver(
             controlPlane, nodes, regionDirectory, loadCalls, config.balance(), ticker);
 
+    scale = new ScaleDriver(nodes, regionDirectory, loadCalls, config.scale(), ticker);
     loads = new LoadDriver(controlPlane, GrpcFreezeSurvey.ofLoads(host.channels), ticker);
     relocations =
         new RelocationDriver(
             controlPlane, GrpcFreezeSurvey.ofRelocations(host.channels), PhysicalClock.system());
     monitoring =
-        Monitoring.of(config.self(), process, controlPlane, globalDirectory, regionDirectory);
+        Monitoring.of(
+            config.self(), process, controlPlane, globalDirectory, regionDirectory, nodes);
     cleanup.add(monitoring.servers());
     host.tls.ifPresent(tls -> CertificateMeter.bind(metrics().registry(), tls));
     host.connections.bindInternalPorts(metrics().registry());
@@ -260,6 +264,7 @@ public final class RegionController implements AutoCloseable {
           failovers.advance();
           follow.advance();
           balance.advance();
+          scale.advance();
           loads.advance(controlPlane.isGlobalLeader());
           relocations.advance();
           purgeDroppedTables();

@@ -30,6 +30,7 @@ import dev.isochrone.region.directory.RegisteredNode;
 import dev.isochrone.region.format.GlobalStateCodec;
 import dev.isochrone.region.grpc.DirectoriesWire;
 import dev.isochrone.region.load.BalanceConfig;
+import dev.isochrone.region.load.ScaleConfig;
 import dev.isochrone.server.diagnostics.ProcessDiagnostics;
 import dev.isochrone.testing.TestPorts;
 import dev.isochrone.wire.EndpointWire;
@@ -144,6 +145,7 @@ final class Controllers implements AutoCloseable {
             Duration.ofMillis(50),
             RegionControllerConfig.REPLACE_AFTER,
             BalanceConfig.DEFAULT,
+            ScaleConfig.DEFAULT,
             RegionControllerConfig.ListenAddresses.of(
                 new NodeId(id), List.copyOf(entries.values())),
             Optional.empty());

@@ -14,7 +14,19 @@ import java.util.TreeSet;
  * @param upkeep for people: what the controllers do to keep each partition on enough nodes, what
  *     they will do next, and why
  */
-public record NodeReport(List<Place> nodes, List<String> upkeep) {
+public record NodeReport(List<Place> nodes, List<String> upkeep, List<Advice> advice) {
+  /**
+   * How many nodes a zone needs.
+   *
+   * @param nodes those that it has, without drained ones
+   * @param reason for people: what the nodes use, and when the advice will change
+   */
+  public record Advice(Zone zone, List<NodeId> nodes, int advised, String reason) {
+    public Advice {
+      nodes = List.copyOf(nodes);
+    }
+  }
+
   /**
    * A node and its partitions.
    *
@@ -38,5 +50,11 @@ public record NodeReport(List<Place> nodes, List<String> upkeep) {
   public NodeReport {
     nodes = List.copyOf(nodes);
     upkeep = List.copyOf(upkeep);
+    advice = List.copyOf(advice);
+  }
+
+  /** A report without advice. */
+  public NodeReport(List<Place> nodes, List<String> upkeep) {
+    this(nodes, upkeep, List.of());
   }
 }

@@ -2,6 +2,7 @@ package dev.isochrone.wire.cluster;
 
 import dev.isochrone.api.v1.NodeState;
 import dev.isochrone.api.v1.NodesAnswer;
+import dev.isochrone.api.v1.ZoneAdvice;
 import dev.isochrone.model.NodeId;
 import dev.isochrone.model.Zone;
 import dev.isochrone.model.refusal.Outcome;
@@ -24,6 +25,14 @@ public final class NodeReportWire {
           .addAllTarget(place.target())
           .setSilentMillis(place.silent().toMillis());
     }
+    for (NodeReport.Advice advice : report.advice()) {
+      answer
+          .addAdviceBuilder()
+          .setZone(advice.zone().name())
+          .addAllNode(advice.nodes().stream().map(NodeId::name).toList())
+          .setAdvised(advice.advised())
+          .setReason(advice.reason());
+    }
     return answer.build();
   }
 
@@ -33,7 +42,9 @@ public final class NodeReportWire {
             new NodeReport(
                 FieldPath.of("node")
                     .list(answer.getNodeList(), (node, at) -> at.construct(() -> place(node))),
-                answer.getUpkeepList()));
+                answer.getUpkeepList(),
+                FieldPath.of("advice")
+                    .list(answer.getAdviceList(), (zone, at) -> at.construct(() -> advice(zone)))));
   }
 
   private static NodeReport.Place place(NodeState node) {
@@ -43,5 +54,13 @@ public final class NodeReportWire {
         new TreeSet<>(node.getPartitionList()),
         new TreeSet<>(node.getTargetList()),
         Duration.ofMillis(node.getSilentMillis()));
+  }
+
+  private static NodeReport.Advice advice(ZoneAdvice zone) {
+    return new NodeReport.Advice(
+        new Zone(zone.getZone()),
+        zone.getNodeList().stream().map(NodeId::new).toList(),
+        zone.getAdvised(),
+        zone.getReason());
   }
 }

@@ -2,6 +2,7 @@ package dev.isochrone.wire.traffic;
 
 import dev.isochrone.api.internal.v1.PartitionLoad;
 import dev.isochrone.api.internal.v1.PartitionLoadAnswer;
+import dev.isochrone.api.internal.v1.UsageAnswer;
 import dev.isochrone.api.internal.v1.WritersAnswer;
 import dev.isochrone.api.internal.v1.WrittenRows;
 import dev.isochrone.model.Region;
@@ -59,6 +60,24 @@ public final class LoadWire {
       answer.addRows(proto);
     }
     return answer.build();
+  }
+
+  public static UsageAnswer toProto(NodeUsage usage) {
+    return UsageAnswer.newBuilder()
+        .setProcessor(usage.processor())
+        .setQueued(usage.queued())
+        .setRoomBytes(usage.roomBytes())
+        .putAllStoredBytes(usage.storedBytes())
+        .build();
+  }
+
+  public static Outcome<NodeUsage> fromProto(UsageAnswer answer) {
+    return Outcome.done(
+        new NodeUsage(
+            answer.getProcessor(),
+            answer.getQueued(),
+            answer.getRoomBytes(),
+            answer.getStoredBytesMap()));
   }
 
   public static Outcome<NodeLoad> fromProto(PartitionLoadAnswer answer) {

@@ -49,7 +49,9 @@ class ChartTest {
           "brazil": {"zones": ["a"], "witness": true}
         },
         "residency_domains": {"eu": ["eu-west"]},
-        "node_settings": {"store": {"memtable": "16MiB"}}
+        "node_settings": {"store": {"memtable": "16MiB"}},
+        "controller_settings": {"scale": {"max-nodes": 4}},
+        "scale": {"eu-west": {"nodes_per_zone": 1, "keep": ["eu-west-a-0", "eu-west-b-1-disk2"], "zones": []}}
       }
       """;
 

@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -61,7 +62,9 @@ public record Tool(Path program, Map<String, String> environment) {
   }
 
   public Tool with(Map<String, String> more) {
-    return new Tool(program, more);
+    Map<String, String> both = new HashMap<>(environment);
+    both.putAll(more);
+    return new Tool(program, both);
   }
 
   /** Runs the program and returns its output. It must end with exit code 0. */

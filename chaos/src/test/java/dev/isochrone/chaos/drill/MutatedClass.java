@@ -51,16 +51,6 @@ public enum MutatedClass {
       "RowHandler",
       "rows.applyRemote(",
       "batch.interval().to() % 5 == 0 ? Optional.empty() : rows.applyRemote("),
-  /**
-   * Changes are acknowledged when they arrive, and logged 2 s later, so that every kill loses some.
-   */
-  ACKNOWLEDGED_ON_RECEIPT(
-      "RegionInbox",
-      "return begin(round -> new RegionReceiverEvent.BatchSubmitted(round, batch));",
-      "CompletableFuture.delayedExecutor(2, java.util.concurrent.TimeUnit.SECONDS, Runnable::run)"
-          + ".execute(() -> begin(round -> new RegionReceiverEvent.BatchSubmitted(round, batch))); return"
-          + " CompletableFuture.completedFuture(Outcome.done(new Applied(batch.interval().to(),"
-          + " batch.closed())));"),
   /** The controllers never learn that a log has moved. */
   MOVES_NEVER_END("LogMover", "members.equals(target)", "members.isEmpty()"),
   /** Partitions never get a log of their own, so none can move to a new node. */

@@ -61,7 +61,7 @@ class MutatedClassDrillsTest {
     "region-isolation, FIRST_ONE_WINS, documents: regions are identical",
     "region-isolation, LOSSES_UNRECORDED, documents: no write is lost silently",
     "bad-wan, STALENESS_DENIED, registers: reads are as fresh as reported",
-    "region-loss, ACKNOWLEDGED_ON_RECEIPT, cluster: settled",
+    "region-loss, CHANGES_SWALLOWED, inserts: regions are identical",
     "lossy-links, CHANGES_SWALLOWED, inserts: regions are identical",
     "flapping-links, LOSSES_UNRECORDED, documents: no write is lost silently",
     "link-torture, CHANGES_SWALLOWED, inserts: regions are identical"

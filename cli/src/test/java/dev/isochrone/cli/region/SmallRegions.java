@@ -11,6 +11,7 @@ import dev.isochrone.region.RegionController;
 import dev.isochrone.region.config.FoundingFile;
 import dev.isochrone.region.config.RegionControllerConfig;
 import dev.isochrone.region.load.BalanceConfig;
+import dev.isochrone.region.load.ScaleConfig;
 import dev.isochrone.server.config.EnvironmentOverrides;
 import dev.isochrone.zone.boot.ClusterMembership;
 import dev.isochrone.zone.boot.NodeContext;
@@ -130,6 +131,7 @@ final class SmallRegions implements AutoCloseable {
                       Duration.ofMillis(100),
                       RegionControllerConfig.REPLACE_AFTER,
                       balance,
+                      ScaleConfig.DEFAULT,
                       RegionControllerConfig.ListenAddresses.of(
                           new NodeId(region + "-ctl"), file.controllerEntries()),
                       Optional.empty()),

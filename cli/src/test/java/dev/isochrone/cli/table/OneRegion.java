@@ -11,6 +11,7 @@ import dev.isochrone.region.RegionController;
 import dev.isochrone.region.config.FoundingFile;
 import dev.isochrone.region.config.RegionControllerConfig;
 import dev.isochrone.region.load.BalanceConfig;
+import dev.isochrone.region.load.ScaleConfig;
 import dev.isochrone.server.config.EnvironmentOverrides;
 import dev.isochrone.zone.boot.ClusterMembership;
 import dev.isochrone.zone.boot.NodeContext;
@@ -106,6 +107,7 @@ final class OneRegion implements AutoCloseable {
                 Duration.ofMillis(50),
                 RegionControllerConfig.REPLACE_AFTER,
                 BalanceConfig.DEFAULT,
+                ScaleConfig.DEFAULT,
                 RegionControllerConfig.ListenAddresses.of(
                     new NodeId("ctl"), foundingFile.controllerEntries()),
                 Optional.empty()),

@@ -54,6 +54,7 @@ record ServerFiles(
         file.hasNames() ? new ControllerFile.Listen(at.internal(), at.raft()) : null,
         /* replaceAfter= */ null,
         /* balance= */ null,
+        /* scale= */ null,
         /* engine= */ null, // LocalDeployment sets its variable, also for files of older releases.
         at.http() == null ? null : new ControllerFile.Http(at.http()),
         LOG,

@@ -1,10 +1,12 @@
 package dev.isochrone.region.config;
 
 import static dev.isochrone.server.config.YamlFile.required;
+import static java.util.Objects.requireNonNullElse;
 
 import dev.isochrone.model.NodeId;
 import dev.isochrone.region.config.RegionControllerConfig.ListenAddresses;
 import dev.isochrone.region.load.BalanceConfig;
+import dev.isochrone.region.load.ScaleConfig;
 import dev.isochrone.server.config.ConfigException;
 import dev.isochrone.server.config.EnvironmentOverrides;
 import dev.isochrone.server.config.LogPart;
@@ -33,6 +35,7 @@ import org.jspecify.annotations.Nullable;
  * @param replaceAfter the silence after which another node takes over a node's partitions; 0s:
  *     never; absent: 30m. The controller that leads the region decides, so all should have the same
  * @param balance absent: the defaults
+ * @param scale absent: the defaults
  * @param engine absent: a data directory in memory is refused
  * @param http address of metrics and health pages; absent: none
  * @param log absent: text, warnings and errors
@@ -45,6 +48,7 @@ public record ControllerFile(
     @Nullable Listen listen,
     @Nullable Duration replaceAfter,
     @Nullable Balance balance,
+    @Nullable Scale scale,
     @Nullable Engine engine,
     @Nullable Http http,
     @Nullable LogPart log,
@@ -72,6 +76,29 @@ public record ControllerFile(
           after == null ? BalanceConfig.DEFAULT.after() : after,
           minRequests == null ? BalanceConfig.DEFAULT.requestsPerSecondMin() : minRequests,
           split == null ? BalanceConfig.DEFAULT.maySplit() : split);
+    }
+  }
+
+  /** The keys of {@link ScaleConfig}. */
+  public record Scale(
+      @Nullable Integer minNodes,
+      @Nullable Integer maxNodes,
+      @Nullable Duration outAfter,
+      @Nullable Duration inAfter) {
+    public Scale {
+      ScaleConfig unused = config(minNodes, maxNodes, outAfter, inAfter); // Checks them, as above.
+    }
+
+    private static ScaleConfig config(
+        @Nullable Integer minNodes,
+        @Nullable Integer maxNodes,
+        @Nullable Duration outAfter,
+        @Nullable Duration inAfter) {
+      return new ScaleConfig(
+          requireNonNullElse(minNodes, ScaleConfig.DEFAULT.nodesMin()),
+          requireNonNullElse(maxNodes, ScaleConfig.DEFAULT.nodesMax()),
+          requireNonNullElse(outAfter, ScaleConfig.DEFAULT.outAfter()),
+          requireNonNullElse(inAfter, ScaleConfig.DEFAULT.inAfter()));
     }
   }
 
@@ -134,6 +161,7 @@ public record ControllerFile(
       Optional<Address> http = Optional.ofNullable(controllerFile.http).map(Http::listen);
       http.ifPresent(at -> hosts.add(at.host()));
       Balance balance = controllerFile.balance;
+      Scale scale = controllerFile.scale;
       return new Settings(
           new RegionControllerConfig(
               id,
@@ -148,6 +176,10 @@ public record ControllerFile(
               balance == null
                   ? BalanceConfig.DEFAULT
                   : Balance.config(balance.after(), balance.minRequests(), balance.split()),
+              scale == null
+                  ? ScaleConfig.DEFAULT
+                  : Scale.config(
+                      scale.minNodes(), scale.maxNodes(), scale.outAfter(), scale.inAfter()),
               listenAt,
               TlsPart.of(file, controllerFile.tls, hosts)),
           http,

@@ -6,6 +6,7 @@ import dev.isochrone.model.NodeId;
 import dev.isochrone.model.Region;
 import dev.isochrone.region.directory.DepartureRecords;
 import dev.isochrone.region.load.BalanceConfig;
+import dev.isochrone.region.load.ScaleConfig;
 import dev.isochrone.wire.grpc.Address;
 import dev.isochrone.wire.tls.TlsConfig;
 import java.nio.file.Path;
@@ -31,6 +32,7 @@ import java.util.Set;
  * @param replaceAfter the silence after which another node takes over a node's partitions; zero:
  *     never
  * @param balance when uneven load is evened out
+ * @param scale how the number of nodes is advised
  * @param listenAddresses addresses to bind; other servers use those in {@code controllers}
  * @param tls TLS for ports and calls; empty for plaintext on loopback
  */
@@ -43,6 +45,7 @@ public record RegionControllerConfig(
     Duration reconcileInterval,
     Duration replaceAfter,
     BalanceConfig balance,
+    ScaleConfig scale,
     ListenAddresses listenAddresses,
     Optional<TlsConfig> tls) {
 
@@ -127,6 +130,7 @@ public record RegionControllerConfig(
             reconcileInterval,
             replaceAfter,
             balance,
+            scale,
             listenAddresses,
             tls);
   }

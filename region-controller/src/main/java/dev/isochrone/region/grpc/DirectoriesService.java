@@ -43,6 +43,7 @@ import dev.isochrone.region.tables.DroppedTables;
 import dev.isochrone.region.tables.TableCommand;
 import dev.isochrone.server.Services;
 import dev.isochrone.server.directory.Relays;
+import dev.isochrone.server.directory.SentDirectories;
 import dev.isochrone.wire.EndpointWire;
 import dev.isochrone.wire.FieldPath;
 import dev.isochrone.wire.ProtoBytes;
@@ -70,6 +71,7 @@ public final class DirectoriesService {
   private final NodeRequests nodes;
   private final UpgradeRequests upgrades;
   private final RegionRemover remover;
+  private final SentDirectories sent = new SentDirectories();
 
   /**
    * Creates the service.
@@ -202,7 +204,8 @@ public final class DirectoriesService {
             unused ->
                 controlPlane
                     .fetch(cluster, known)
-                    .map(view -> DirectoriesWire.toProto(view, controlPlane.region(), request)));
+                    .map(view -> DirectoriesWire.toProto(view, controlPlane.region(), request))
+                    .map(answer -> sent.shorten(answer, request.getKnownDigest())));
   }
 
   private CompletableFuture<Void> awaitNewer(FetchRequest request) {

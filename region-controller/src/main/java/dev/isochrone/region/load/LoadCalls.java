@@ -6,6 +6,7 @@ import dev.isochrone.placement.NodeEntry;
 import dev.isochrone.placement.RegionEntry;
 import dev.isochrone.wire.cluster.LeaderOrder;
 import dev.isochrone.wire.traffic.NodeLoad;
+import dev.isochrone.wire.traffic.NodeUsage;
 import dev.isochrone.wire.traffic.NodeWriters;
 import java.util.Collection;
 import java.util.List;
@@ -29,6 +30,9 @@ public interface LoadCalls {
    */
   CompletableFuture<Map<NodeId, NodeWriters>> writers(
       ClusterId cluster, Collection<NodeEntry> nodes, Map<NodeId, Long> since);
+
+  /** Asks how much of their machines the nodes have used since the last call. */
+  CompletableFuture<Map<NodeId, NodeUsage>> usage(ClusterId cluster, Collection<NodeEntry> nodes);
 
   /** Asks a leader to hand over, and returns whether it did. */
   CompletableFuture<Boolean> transfer(NodeEntry leader, LeaderOrder order);

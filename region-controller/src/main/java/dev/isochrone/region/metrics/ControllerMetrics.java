@@ -23,6 +23,10 @@ public final class ControllerMetrics {
   private final PrometheusMeterRegistry registry =
       new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
   private final Map<MultiGauge, ToDoubleFunction<Vote>> gauges = new LinkedHashMap<>();
+  private final MultiGauge advisedNodes =
+      MultiGauge.builder("isochrone_controller_advised_nodes")
+          .description("The nodes that a zone needs")
+          .register(registry);
 
   /**
    * Creates the metrics.
@@ -74,7 +78,13 @@ public final class ControllerMetrics {
 
   /** The page {@code /metrics}. */
   public synchronized HttpPage.Content metrics() {
-    List<Vote> votes = status.get().votes();
+    ControllerStatus now = status.get();
+    advisedNodes.register(
+        now.advice().stream()
+            .map(zone -> MultiGauge.Row.of(Tags.of("zone", zone.zone().name()), zone.advised()))
+            .toList(),
+        /* overwrite= */ true);
+    List<Vote> votes = now.votes();
     gauges.forEach(
         (gauge, value) ->
             gauge.register(

@@ -1,6 +1,7 @@
 package dev.isochrone.region.metrics;
 
 import dev.isochrone.model.Region;
+import dev.isochrone.wire.cluster.NodeReport;
 import java.util.List;
 
 /**
@@ -9,10 +10,13 @@ import java.util.List;
  * @param votes its Raft groups
  * @param directories its view of the region directory and of the global directory, replicated or
  *     copied
+ * @param advice empty unless it leads the region
  */
-public record ControllerStatus(Region region, List<Vote> votes, Known directories) {
+public record ControllerStatus(
+    Region region, List<Vote> votes, Known directories, List<NodeReport.Advice> advice) {
   public ControllerStatus {
     votes = List.copyOf(votes);
+    advice = List.copyOf(advice);
   }
 
   /**

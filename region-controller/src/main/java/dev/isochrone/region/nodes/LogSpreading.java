@@ -2,6 +2,7 @@ package dev.isochrone.region.nodes;
 
 import dev.isochrone.model.NodeId;
 import dev.isochrone.model.Zone;
+import dev.isochrone.placement.Layout;
 import dev.isochrone.placement.NodeEntry;
 import dev.isochrone.placement.PartitionEntry;
 import dev.isochrone.placement.RegionEntry;
@@ -24,7 +25,7 @@ import java.util.stream.Collectors;
  * below the other. So the moves come to an end, and none is undone by a later one. A log that is
  * too large to move is divided first. Pure.
  */
-final class LogSpreading {
+public final class LogSpreading {
   private final RegionEntry region;
   private final Set<NodeId> unavailable;
 
@@ -50,6 +51,14 @@ final class LogSpreading {
   static Optional<RegionDirectoryCommand> next(RegionEntry region, Set<NodeId> unavailable) {
     LogSpreading spreading = new LogSpreading(region, unavailable);
     return spreading.best(spreading::moves).or(() -> spreading.best(spreading::divisions));
+  }
+
+  /** How many nodes of a zone can get rows: one for each log, after all divisions. */
+  public static int usableNodes(Layout layout) {
+    return layout.partitions().stream()
+        .filter(partition -> partition.log() == partition.id())
+        .mapToInt(first -> Math.max(1, layout.sharing(first.log()).size() / LogMoves.SHARING_MIN))
+        .sum();
   }
 
   private Optional<RegionDirectoryCommand> best(

@@ -58,6 +58,7 @@ public final class RegionNodes {
   private final LogReports logReports = new LogReports();
   private final Map<NodeId, Long> logsMax = new ConcurrentHashMap<>();
   private volatile List<String> loadNotes = List.of();
+  private volatile Capacity capacity = Capacity.UNKNOWN;
 
   /**
    * A registered data directory.
@@ -256,7 +257,8 @@ public final class RegionNodes {
                           Stream.concat(
                                   Upkeep.of(state, heard, replaceAfter).notes().stream(),
                                   loadNotes.stream())
-                              .toList());
+                              .toList(),
+                          capacity.advice());
                     }));
   }
 
@@ -349,7 +351,8 @@ public final class RegionNodes {
     Optional<Refusal> refusal =
         controlPlane
             .checkCluster(cluster)
-            .or(() -> PartitionSplits.checkRoom(directory.state(), command, logsMax));
+            .or(() -> PartitionSplits.checkRoom(directory.state(), command, logsMax))
+            .or(() -> capacity.checkDisks(directory.state(), command));
     return unless(refusal, () -> change(cluster, command, isDryRun))
         .thenApply(
             outcome -> outcome.map(state -> PartitionSplits.find(state, command).orElseThrow()));
@@ -362,7 +365,11 @@ public final class RegionNodes {
    */
   public CompletableFuture<Outcome<PartitionMerge>> merge(
       ClusterId cluster, LayoutCommand.MergePartition command, boolean isDryRun) {
-    return change(cluster, command, isDryRun)
+    Optional<Refusal> refusal =
+        controlPlane
+            .checkCluster(cluster)
+            .or(() -> capacity.checkDisks(directory.state(), command));
+    return unless(refusal, () -> change(cluster, command, isDryRun))
         .thenApply(
             outcome -> outcome.map(state -> PartitionMerges.find(state, command).orElseThrow()));
   }
@@ -404,6 +411,16 @@ public final class RegionNodes {
   /** Replaces what {@link #list} says about uneven load. */
   public void noteLoad(List<String> notes) {
     loadNotes = List.copyOf(notes);
+  }
+
+  /** Replaces what splits, merges and {@link #list} know about the machines. */
+  public void noteCapacity(Capacity latest) {
+    capacity = latest;
+  }
+
+  /** What was last noted. */
+  public Capacity capacity() {
+    return capacity;
   }
 
   /** Forgets which nodes answered; called while this controller does not lead the region. */

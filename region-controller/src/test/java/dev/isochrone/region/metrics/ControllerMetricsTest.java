@@ -3,7 +3,9 @@ package dev.isochrone.region.metrics;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.isochrone.model.Region;
+import dev.isochrone.model.Zone;
 import dev.isochrone.server.metrics.JvmMeters;
+import dev.isochrone.wire.cluster.NodeReport;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -40,6 +42,7 @@ class ControllerMetricsTest {
         .contains("isochrone_controller_log_bytes{directory=\"region\"} 9000.0")
         .contains("isochrone_controller_global_version 12.0")
         .contains("isochrone_controller_registered_nodes 3.0")
+        .contains("isochrone_controller_advised_nodes{zone=\"a\"} 2.0")
         .contains("isochrone_controller_reverted 1.0");
 
     leaderKnown = false;
@@ -77,7 +80,8 @@ class ControllerMetricsTest {
         List.of(
             new ControllerStatus.Vote("region", true, true, 3, 40, 9_000),
             new ControllerStatus.Vote("global", false, leaderKnown, 2, 30, 8_000)),
-        new ControllerStatus.Known(12, 4, 3, 2, 1, /* isReverted= */ true));
+        new ControllerStatus.Known(12, 4, 3, 2, 1, /* isReverted= */ true),
+        List.of(new NodeReport.Advice(new Zone("a"), List.of(), 2, "")));
   }
 
   private static Map<String, String> named(Pattern line, String text) {

@@ -14,6 +14,7 @@ import dev.isochrone.region.format.RegionStateCodec;
 import dev.isochrone.region.nodes.LayoutCommand.EndMove;
 import dev.isochrone.region.nodes.LayoutCommand.SplitPartition;
 import dev.isochrone.wire.cluster.PartitionSplit;
+import dev.isochrone.wire.traffic.NodeUsage;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -82,6 +83,26 @@ public class PartitionSplitsTest {
     assertThat(PartitionSplits.checkRoom(state, second, Map.of(node, 3L))).isEmpty();
     assertThat(PartitionSplits.checkRoom(state, second, Map.of(node, 0L))).isEmpty();
     assertThat(PartitionSplits.checkRoom(state, FIRST, Map.of(node, 2L))).isEmpty();
+  }
+
+  @Test
+  void checkDisks_oneNodeLacksRoom_refusesOnlyANewSplitOrMerge() {
+    var node = partitions(placed).get(1).replicas().get(2);
+    Capacity tight =
+        new Capacity(
+            Map.of(
+                node,
+                new NodeUsage(0, 0, 40 << 20, Map.of(0, 70L << 20, 1, 100L << 20, 2, 30L << 20))),
+            List.of());
+    RegionDirectoryState split = ended(placed.apply(FIRST).state());
+    var merge = new LayoutCommand.MergePartition(2);
+
+    assertThat(tight.checkDisks(placed, FIRST).orElseThrow().message())
+        .contains("needs 51 MiB, but the disk of " + node + " has room for 40 MiB");
+    assertThat(tight.checkDisks(placed, new SplitPartition(0, 1))).isEmpty();
+    assertThat(tight.checkDisks(split, FIRST)).isEmpty();
+    assertThat(tight.checkDisks(split, merge).orElseThrow().message()).contains("needs 61 MiB");
+    assertThat(tight.checkDisks(split.apply(merge).state(), merge)).isEmpty();
   }
 
   @Test

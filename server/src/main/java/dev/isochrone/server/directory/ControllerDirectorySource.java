@@ -1,10 +1,13 @@
 package dev.isochrone.server.directory;
 
 import dev.isochrone.api.internal.v1.DirectoriesGrpc;
+import dev.isochrone.api.internal.v1.FetchAnswer;
 import dev.isochrone.api.internal.v1.FetchRequest;
 import dev.isochrone.model.ClusterId;
 import dev.isochrone.model.Endpoint;
 import dev.isochrone.model.refusal.Outcome;
+import dev.isochrone.model.refusal.Refusal;
+import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.wire.EndpointWire;
 import java.time.Duration;
 import java.util.Optional;
@@ -30,6 +33,7 @@ public final class ControllerDirectorySource implements DirectorySource {
   private final Optional<ClusterId> cluster;
   private final Endpoint node;
   private final AtomicInteger calls = new AtomicInteger();
+  private volatile ReceivedDirectory received = ReceivedDirectory.NONE;
 
   /**
    * Creates a source.
@@ -47,8 +51,11 @@ public final class ControllerDirectorySource implements DirectorySource {
   @Override
   public CompletableFuture<Outcome<Optional<FetchedDirectory>>> fetch(
       Optional<FetchedDirectory> current) {
+    ReceivedDirectory known = received;
     FetchRequest.Builder request =
-        FetchRequest.newBuilder().setWaitMillis(Math.toIntExact(WAIT.toMillis()));
+        FetchRequest.newBuilder()
+            .setKnownDigest(known.digest())
+            .setWaitMillis(Math.toIntExact(WAIT.toMillis()));
     cluster.ifPresent(id -> request.setClusterId(id.hex()));
     current.ifPresent(
         copy ->
@@ -63,6 +70,21 @@ public final class ControllerDirectorySource implements DirectorySource {
                         || calls.getAndIncrement() % CALLS_PER_STATE == 0));
     return controllers
         .callAny(DirectoriesGrpc.getFetchMethod(), request.build())
-        .thenApply(answer -> answer.fold(FetchedDirectoryWire::fromProto, Outcome::refused));
+        .thenApply(outcome -> outcome.flatMap(answer -> read(known, answer)));
+  }
+
+  private Outcome<Optional<FetchedDirectory>> read(ReceivedDirectory known, FetchAnswer answer) {
+    Optional<FetchAnswer> whole = known.complete(answer);
+    if (whole.isEmpty()) {
+      received = ReceivedDirectory.NONE;
+      return Outcome.refused(
+          Refusal.later(
+              RefusalCode.NOT_READY,
+              "the controller's difference does not fit; the next call fetches everything",
+              WAIT));
+    } else if (whole.get().hasDirectory()) {
+      received = ReceivedDirectory.of(whole.get());
+    }
+    return FetchedDirectoryWire.fromProto(whole.get());
   }
 }

@@ -16,6 +16,7 @@ import dev.isochrone.wire.grpc.Address;
 import dev.isochrone.wire.grpc.Channels;
 import dev.isochrone.wire.traffic.LoadWire;
 import dev.isochrone.wire.traffic.NodeLoad;
+import dev.isochrone.wire.traffic.NodeUsage;
 import dev.isochrone.wire.traffic.NodeWriters;
 import io.grpc.MethodDescriptor;
 import java.util.Collection;
@@ -47,6 +48,15 @@ public record GrpcLoadCalls(Channels channels) implements LoadCalls {
           Optional.ofNullable(since.get(node.id())).ifPresent(request::setSince);
           return call(node, LoadGrpc.getWritersMethod(), request.build(), LoadWire::fromProto);
         });
+  }
+
+  @Override
+  public CompletableFuture<Map<NodeId, NodeUsage>> usage(
+      ClusterId cluster, Collection<NodeEntry> nodes) {
+    PartitionLoadRequest request =
+        PartitionLoadRequest.newBuilder().setClusterId(cluster.hex()).build();
+    return askEach(
+        nodes, node -> call(node, LoadGrpc.getUsageMethod(), request, LoadWire::fromProto));
   }
 
   @Override

@@ -47,6 +47,7 @@ import dev.isochrone.zone.grpc.Permissions;
 import dev.isochrone.zone.health.clocks.grpc.ClocksFeature;
 import dev.isochrone.zone.health.metrics.NodeMetrics;
 import dev.isochrone.zone.health.stats.RequestIdGenerator;
+import dev.isochrone.zone.health.traffic.UsageMeter;
 import dev.isochrone.zone.health.traffic.grpc.TrafficFeature;
 import dev.isochrone.zone.health.watchdog.Watchdog;
 import dev.isochrone.zone.history.grpc.HistoryFeature;
@@ -156,7 +157,7 @@ final class NodeFeatures {
             new LeadersFeature(new LeaderTransferHandler(localNode, replicas, node.disks())),
             new FailoverFeature(node, gateway, replicas, view, comparisons.threads()),
             new EncryptionFeature(node, localNode::region, security.subjects()::subjects),
-            new TrafficFeature(gateway, replicas),
+            new TrafficFeature(gateway, replicas, usageMeter(replicas)),
             new DiagnosticsFeature(node, view, metrics),
             sql);
   }
@@ -197,6 +198,10 @@ final class NodeFeatures {
   private ScanManager scans(LocalNode local, Gateway gateway, ReplicaManager replicas) {
     var context = new ScanManager.Context(local, gateway, replicas, node.ticker());
     return new ScanManager(context, ScanLimits.DEFAULT);
+  }
+
+  private UsageMeter usageMeter(ReplicaManager replicas) {
+    return new UsageMeter(replicas::stats, replicas.disk(), node.config().dataDir(), node.ticker());
   }
 
   private ErasureFeature erasure(Gateway gateway, ReplicaManager replicas, Executor historyReads) {

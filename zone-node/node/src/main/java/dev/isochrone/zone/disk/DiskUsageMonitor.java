@@ -96,6 +96,11 @@ public final class DiskUsageMonitor {
     return usedFraction;
   }
 
+  /** The fraction of the disk that can be filled before writes are at risk. */
+  public double roomFraction() {
+    return Math.max(0, watermarks.resume() - usedFraction);
+  }
+
   private static String percent(double fraction) {
     return String.format(Locale.ROOT, "%.1f %%", 100 * fraction);
   }

@@ -30,6 +30,7 @@ import dev.isochrone.zone.gateway.Gateway;
 import dev.isochrone.zone.grpc.Permissions;
 import dev.isochrone.zone.grpc.RowDemands;
 import dev.isochrone.zone.health.traffic.RecentRequests;
+import dev.isochrone.zone.health.traffic.UsageMeter;
 import dev.isochrone.zone.partition.replica.PartitionReplica;
 import dev.isochrone.zone.routing.LocalReplicas;
 import java.time.Duration;
@@ -46,7 +47,8 @@ import java.util.stream.Collectors;
 /**
  * Shows the requests that this node has sampled: hot keys to operators, load to the controllers.
  */
-public record TrafficFeature(Gateway gateway, LocalReplicas replicas) implements NodeFeature {
+public record TrafficFeature(Gateway gateway, LocalReplicas replicas, UsageMeter usage)
+    implements NodeFeature {
   private static final int WAITING_MAX = 8;
 
   /** Well above the longest interval at which an idle region closes time. */
@@ -69,6 +71,10 @@ public record TrafficFeature(Gateway gateway, LocalReplicas replicas) implements
     servers.add(
         LoadGrpc.getPartitionsMethod(),
         request -> report(request.getClusterId(), load, () -> new NodeLoad(loads(), ledLogs())),
+        LoadWire::toProto);
+    servers.add(
+        LoadGrpc.getUsageMethod(),
+        request -> report(request.getClusterId(), load, usage::take),
         LoadWire::toProto);
     servers.add(
         LoadGrpc.getWritersMethod(),

@@ -1,0 +1,29 @@
+package dev.isochrone.region.load;
+
+import java.time.Duration;
+
+/**
+ * How the controllers of a region advise on its number of nodes.
+ *
+ * @param nodesMin the least number that is advised for a zone
+ * @param nodesMax the greatest
+ * @param outAfter for how long the nodes must have been too few
+ * @param inAfter for how long one must have been spare
+ */
+public record ScaleConfig(int nodesMin, int nodesMax, Duration outAfter, Duration inAfter) {
+  public static final ScaleConfig DEFAULT =
+      new ScaleConfig(1, 20, Duration.ofMinutes(5), Duration.ofMinutes(30));
+
+  public ScaleConfig {
+    if (nodesMin < 1 || nodesMax < nodesMin) {
+      throw new IllegalArgumentException(
+          "scale.min-nodes must be at least 1, and at most scale.max-nodes");
+    } else if (!isInRange(outAfter) || !isInRange(inAfter)) {
+      throw new IllegalArgumentException("scale.out-after and scale.in-after must be 1s to a year");
+    }
+  }
+
+  private static boolean isInRange(Duration after) {
+    return after.toSeconds() >= 1 && after.toDays() <= 365;
+  }
+}

@@ -1,0 +1,62 @@
+package dev.isochrone.zone.health.traffic;
+
+import com.google.common.collect.Maps;
+import dev.isochrone.hlc.Ticker;
+import dev.isochrone.wire.traffic.NodeUsage;
+import dev.isochrone.zone.disk.DiskUsageMonitor;
+import dev.isochrone.zone.health.stats.ReplicaStats;
+import java.io.File;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.SortedMap;
+import java.util.function.Supplier;
+
+/** Measures how much of its machine this node uses. Used by one thread. */
+public final class UsageMeter {
+  private final Supplier<SortedMap<Integer, ReplicaStats>> replicas;
+  private final DiskUsageMonitor disk;
+  private final File directory;
+  private final Ticker ticker;
+
+  private long lastNanos;
+  private long lastProcessorNanos;
+
+  public UsageMeter(
+      Supplier<SortedMap<Integer, ReplicaStats>> replicas,
+      DiskUsageMonitor disk,
+      Path directory,
+      Ticker ticker) {
+    this.replicas = replicas;
+    this.disk = disk;
+    this.directory = directory.toFile();
+    this.ticker = ticker;
+    this.lastNanos = ticker.nanos();
+    this.lastProcessorNanos = processorNanos();
+  }
+
+  /** The usage now; for the processors, since the last call. */
+  public NodeUsage take() {
+    SortedMap<Integer, ReplicaStats> stats = replicas.get();
+    return new NodeUsage(
+        takeProcessor(),
+        stats.values().stream().mapToLong(replica -> replica.queue().commands()).sum(),
+        (long) (disk.roomFraction() * directory.getTotalSpace()),
+        Maps.transformValues(stats, replica -> replica.content().storedBytes()));
+  }
+
+  /** The number of processors respects the limits of a container. */
+  private double takeProcessor() {
+    long now = ticker.nanos();
+    long used = processorNanos();
+    double available =
+        (double) Math.max(1, now - lastNanos) * Runtime.getRuntime().availableProcessors();
+    double fraction = Math.min(1, (used - lastProcessorNanos) / available);
+    lastNanos = now;
+    lastProcessorNanos = used;
+    return fraction;
+  }
+
+  private static long processorNanos() {
+    return ProcessHandle.current().info().totalCpuDuration().orElse(Duration.ZERO).toNanos();
+  }
+}
