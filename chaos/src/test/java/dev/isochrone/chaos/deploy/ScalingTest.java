@@ -22,6 +22,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -37,7 +38,7 @@ class ScalingTest {
   private static final Region EU_WEST = new Region("eu-west");
   private static final Document NOTE = Document.EMPTY;
 
-  /** With one processor for each server, one client keeps a node busy on any machine. */
+  /** With one processor for each server, the clients keep a node busy on any machine. */
   private final Tool terraform =
       Terraform.find().with(Map.of("JAVA_TOOL_OPTIONS", "-XX:ActiveProcessorCount=1"));
 
@@ -74,16 +75,16 @@ class ScalingTest {
   @Test
   void apply_adviceForARisingAndFallingLoad_addsAndRemovesANode_withoutAFailedWrite()
       throws Exception {
-    try (IsochroneClient client =
-        IsochroneClient.connect(ClientConfig.forEndpoints(FIRST_NODE).withRegion(EU_WEST))) {
+    try (IsochroneClient client = connect()) {
       Table notes = client.table("notes");
       AtomicBoolean isWriting = new AtomicBoolean(true);
       Future<Long> written = threads.submit(() -> write(notes, isWriting));
-      Future<?> load = threads.submit(() -> overload(notes));
+      List<Future<Void>> loads =
+          Stream.generate(() -> threads.submit(ScalingTest::overload)).limit(8).toList();
 
       followAdvice(client, 2);
       await().atMost(TIMEOUT).until(() -> partitionsByNode(client), List.of(2, 2)::equals);
-      load.cancel(/* mayInterruptIfRunning= */ true);
+      loads.forEach(load -> load.cancel(/* mayInterruptIfRunning= */ true));
       followAdvice(client, 1);
 
       isWriting.set(false);
@@ -127,14 +128,22 @@ class ScalingTest {
   }
 
   /** Writes other rows as fast as possible, until it is interrupted. */
-  private static Void overload(Table notes) throws InterruptedException {
-    Semaphore outstanding = new Semaphore(4_096);
-    for (long count = 0; ; count++) {
-      outstanding.acquire();
-      var unused =
-          notes
-              .putAsync(KeyForm.of(-1 - count % 50_000), NOTE, Condition.None.NONE)
-              .whenComplete((answer, failure) -> outstanding.release());
+  private static Void overload() throws Exception {
+    try (IsochroneClient client = connect()) {
+      Table notes = client.table("notes");
+      Semaphore outstanding = new Semaphore(512);
+      for (long count = 0; ; count++) {
+        outstanding.acquire();
+        var unused =
+            notes
+                .putAsync(KeyForm.of(-1 - count % 50_000), NOTE, Condition.None.NONE)
+                .whenComplete((answer, failure) -> outstanding.release());
+      }
     }
+  }
+
+  private static IsochroneClient connect() throws RefusedException {
+    return IsochroneClient.connect(
+        ClientConfig.forEndpoints(FIRST_NODE).withRegion(EU_WEST).withTimeout(TIMEOUT));
   }
 }
