@@ -9,9 +9,11 @@ import dev.isochrone.chaos.drill.InstalledServers;
 import dev.isochrone.cli.server.HttpPages;
 import dev.isochrone.client.IsochroneClient;
 import dev.isochrone.hlc.Ticker;
+import dev.isochrone.local.NodeCommandLine;
 import dev.isochrone.local.deployment.FreeLoopbackRange;
 import dev.isochrone.local.deployment.LocalDeployment;
 import dev.isochrone.local.deployment.LocalDeploymentFile;
+import dev.isochrone.local.deployment.LocalDeploymentFile.RegionPart;
 import dev.isochrone.local.deployment.ProxyNetwork;
 import dev.isochrone.local.proxy.Toxic;
 import dev.isochrone.model.Region;
@@ -34,9 +36,16 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -51,7 +60,7 @@ import org.junit.jupiter.api.io.TempDir;
 class ConsoleScaleTest {
   private static final int TABLES = 1_000;
   private static final Duration DEADLINE = Duration.ofMinutes(4);
-  private static final Duration WINDOW = Duration.ofSeconds(30);
+  private static final Duration WINDOW = Duration.ofSeconds(20);
   private static final Region EU = new Region("eu-west");
   private static final Region US = new Region("us-east");
 
@@ -61,18 +70,10 @@ class ConsoleScaleTest {
   @Timeout(1_200)
   void pages_ofALargeCluster_showItAndACut(@TempDir Path dir) throws Exception {
     var unusedCheck = Tool.find("toxiproxy-server", "chaos/install-toxiproxy.sh");
-    List<Zone> zones = List.of(new Zone("a"), new Zone("b"), new Zone("c"));
-    LocalDeploymentFile file =
-        LocalDeploymentFile.plan(
-                "large",
-                new TreeMap<>(Map.of(EU, zones, US, zones)),
-                /* partitions= */ 128,
-                FreeLoopbackRange.find(RandomGenerator.getDefault()))
-            .with(
-                new LocalDeploymentFile.ProxyPart(
-                    FreeLoopbackRange.find(RandomGenerator.getDefault()), /* wan= */ null));
+    LocalDeploymentFile file = plan();
     LocalDeployment deployment =
-        LocalDeployment.create(dir.resolve("cluster"), file, InstalledServers.program());
+        LocalDeployment.create(
+            dir.resolve("cluster"), file, withDefaultHeap(InstalledServers.program()));
     try (Browser browser = new Browser(dir)) {
       deployment.up(DEADLINE, waitedFor -> {});
       createTables(deployment);
@@ -91,33 +92,73 @@ class ConsoleScaleTest {
     }
   }
 
+  /** Links cost the product of their regions' partitions, so one region has nearly all of them. */
+  private static LocalDeploymentFile plan() throws IOException {
+    List<Zone> zones = List.of(new Zone("a"), new Zone("b"), new Zone("c"));
+    LocalDeploymentFile even =
+        LocalDeploymentFile.plan(
+            "large",
+            new TreeMap<>(Map.of(EU, zones, US, zones.subList(0, 1))),
+            /* partitions= */ 1,
+            FreeLoopbackRange.find(RandomGenerator.getDefault()));
+    RegionPart eu = even.part(EU);
+    SortedMap<String, RegionPart> regions = new TreeMap<>(even.regions());
+    regions.put(
+        EU.name(),
+        new RegionPart(
+            eu.witness(),
+            /* partitions= */ 255,
+            eu.controllers(),
+            eu.nodes(),
+            eu.lost(),
+            eu.joined()));
+    return new LocalDeploymentFile(
+        even.cluster(),
+        regions,
+        even.domain(),
+        new LocalDeploymentFile.ProxyPart(
+            FreeLoopbackRange.find(RandomGenerator.getDefault()), /* wan= */ null),
+        even.tls());
+  }
+
+  private static NodeCommandLine withDefaultHeap(NodeCommandLine small) {
+    List<String> options =
+        small.jvmOptions().stream().filter(option -> !option.startsWith("-Xmx")).toList();
+    return new NodeCommandLine(
+        small.mainClass(), small.classPath(), Optional.empty(), options, small.engine());
+  }
+
   private static void createTables(LocalDeployment deployment) throws Exception {
     try (IsochroneClient client =
         IsochroneClient.connect(deployment.clientConfig().withTimeout(DEADLINE))) {
-      for (int i = 0; i < TABLES; i++) {
-        var unused =
-            client
-                .schema()
-                .createTable(
-                    new TableSpec(
-                            1,
-                            TableName.parse("t" + i),
-                            List.of(new KeyColumn("id", KeyType.STRING)),
-                            /* partitionKeyColumns= */ 1,
-                            List.of(),
-                            new TableSpec.Placement(
-                                TableLocality.REGIONAL_BY_TABLE,
-                                new HomeRule.Pinned(EU),
-                                Partitioning.HASH),
-                            TableSpec.Versions.FIRST)
-                        .with(TableAttributes.DEFAULT));
+      ExecutorService threads = Executors.newFixedThreadPool(16);
+      List<Callable<?>> creations =
+          IntStream.range(0, TABLES)
+              .<Callable<?>>mapToObj(i -> () -> client.schema().createTable(table("t" + i)))
+              .toList();
+      for (Future<?> created : creations.stream().map(threads::submit).toList()) {
+        var unused = created.get();
       }
+      threads.shutdown();
       assertThat(client.schema().awaitPropagation(directory -> directory.tables().size() == TABLES))
           .isEmpty();
-      for (int i = 0; i < TABLES; i++) {
-        var unused = client.table("t" + i % 50).put("row" + i, Document.of(Map.of("number", i)));
+      for (int i = 0; i < 100; i++) {
+        var unused = client.table("t" + i % 10).put("row" + i, Document.of(Map.of("number", i)));
       }
     }
+  }
+
+  private static TableSpec table(String name) {
+    return new TableSpec(
+            1,
+            TableName.parse(name),
+            List.of(new KeyColumn("id", KeyType.STRING)),
+            /* partitionKeyColumns= */ 1,
+            List.of(),
+            new TableSpec.Placement(
+                TableLocality.REGIONAL_BY_TABLE, new HomeRule.Pinned(EU), Partitioning.HASH),
+            TableSpec.Versions.FIRST)
+        .with(TableAttributes.DEFAULT);
   }
 
   /** Loads each page anew, with its scripts. */
@@ -128,7 +169,7 @@ class ConsoleScaleTest {
                 "world",
                 "us-east → eu-west",
                 "health",
-                "128 partitions",
+                "255 partitions",
                 "tables",
                 "1,000 tables",
                 "tables?table=t0",

@@ -126,12 +126,19 @@ class BalancersTest {
           .atMost(DEADLINE)
           .until(() -> metric(pages, GETS) > 0 && metric(pages, STATEMENTS) > 0);
 
-      run(balancer.entry(), "node drain " + LEAVING);
+      // A drain is refused until all nodes have reported their logs.
+      await()
+          .atMost(DEADLINE)
+          .pollInterval(Duration.ofSeconds(2))
+          .untilAsserted(() -> run(balancer.entry(), "node drain " + LEAVING));
       if (balancer.product().equals("nginx")) {
         await()
             .atMost(DEADLINE)
             .untilAsserted(
-                () -> assertThat(balancer.configure()).content().contains("down; # " + LEAVING));
+                () ->
+                    assertThat(balancer.configure())
+                        .content()
+                        .contains("down; # " + LEAVING + "\n"));
         assertThat(new ProcessBuilder("kill", "-HUP", "" + process.pid()).start().waitFor())
             .isZero();
       }

@@ -2,6 +2,7 @@ package dev.isochrone.zone.replicas;
 
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.table.HomeVersions;
+import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.Directory;
 import dev.isochrone.server.Services;
 import dev.isochrone.server.Threads;
@@ -25,9 +26,11 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -101,8 +104,7 @@ public final class HistoryUpkeep implements NodeFeature {
       do {
         Collection<HistoryLog> logs = replicas.histories().values();
         HlcTimestamp now = HlcTimestamp.of(node.clockProber().clock().millis(), 0);
-        logs.forEach(
-            log -> log.expire(table -> windowEnd(directory.get(), table, log.applied(), now)));
+        expire(logs, directory.get(), now);
         limitDisk(logs);
       } while (fetch.run(replicas.histories()) && !thread.isShutdown());
     } catch (IOException | RuntimeException e) { // An exception would end the schedule.
@@ -110,14 +112,22 @@ public final class HistoryUpkeep implements NodeFeature {
     }
   }
 
-  /** A failover may come long after its region has stopped, and needs the history since then. */
-  static HlcTimestamp windowEnd(
-      Directory directory, int tableId, PartitionMetadata applied, HlcTimestamp now) {
-    if (applied.identity().isEmpty()
-        || directory
-            .table(tableId)
+  private static void expire(Collection<HistoryLog> logs, Directory directory, HlcTimestamp now) {
+    Set<Integer> transactional =
+        directory.tables().values().stream()
             .filter(table -> table.attributes().isTransactional())
-            .isEmpty()) {
+            .map(TableSpec::id)
+            .collect(Collectors.toSet());
+    for (HistoryLog log : logs) {
+      HlcTimestamp end = transactionalWindowEnd(directory, log.applied(), now);
+      log.expire(table -> transactional.contains(table) ? end : now);
+    }
+  }
+
+  /** A failover may come long after its region has stopped, and needs the history since then. */
+  private static HlcTimestamp transactionalWindowEnd(
+      Directory directory, PartitionMetadata applied, HlcTimestamp now) {
+    if (applied.identity().isEmpty()) {
       return now;
     }
     HomeVersions versions = directory.overrides().versions();

@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 
 /**
  * The commands that a partition's log must contain before its first write: identity, peers and
@@ -68,8 +69,13 @@ public record LogPreamble(
           .filter(peer -> !metadata.parts().departures().isSealed(peer))
           .forEach(peer -> commands.add(new OutboxCommand.PeerBehind(peer)));
     }
+    Set<Integer> existing = rules.stream().map(ActiveRule::tableId).collect(Collectors.toSet());
     metadata.parts().rules().values().stream()
-        .filter(rule -> !rule.isDropped() && wasDropped(rule.tableId()))
+        .filter(
+            rule ->
+                !rule.isDropped()
+                    && rule.tableId() <= lastTableId
+                    && !existing.contains(rule.tableId()))
         .forEach(rule -> commands.add(new PreambleCommand.Rule(rule.dropped())));
     departures.stream()
         .filter(departure -> !metadata.parts().departures().hasReached(departure))
@@ -83,10 +89,6 @@ public record LogPreamble(
               homeVersions.current(), !homeVersions.failovers().isEmpty(), failedOverAt, failed));
     }
     return commands;
-  }
-
-  private boolean wasDropped(int tableId) {
-    return tableId <= lastTableId && rules.stream().noneMatch(rule -> rule.tableId() == tableId);
   }
 
   /** Whether the log has its identity and the rules of all tables. */

@@ -1,5 +1,6 @@
 package dev.isochrone.zone.partition.preamble;
 
+import com.google.common.collect.ImmutableSortedMap;
 import dev.isochrone.zone.partition.ApplyResult;
 import dev.isochrone.zone.partition.outbox.OutboxHandler;
 import dev.isochrone.zone.store.record.ActiveRule;
@@ -8,6 +9,7 @@ import dev.isochrone.zone.store.record.PartitionMetadata;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Owns a partition's identity and the routing rules of its tables. Only the apply thread may use
@@ -17,6 +19,10 @@ public final class PreambleHandler {
 
   private final OutboxHandler outbox;
   private final SortedMap<Integer, ActiveRule> rules = new TreeMap<>();
+
+  /** An immutable copy, which all metadata share until a rule changes; null if that is outdated. */
+  private @Nullable SortedMap<Integer, ActiveRule> shared;
+
   private Optional<PartitionIdentity> identity = Optional.empty();
 
   public PreambleHandler(OutboxHandler outbox) {
@@ -28,6 +34,7 @@ public final class PreambleHandler {
     this.identity = identity;
     rules.clear();
     rules.putAll(parts.rules());
+    shared = null;
   }
 
   public Optional<PartitionIdentity> identity() {
@@ -35,7 +42,10 @@ public final class PreambleHandler {
   }
 
   public SortedMap<Integer, ActiveRule> rules() {
-    return rules;
+    if (shared == null) {
+      shared = ImmutableSortedMap.copyOfSorted(rules);
+    }
+    return shared;
   }
 
   ApplyResult init(PreambleCommand.Init init) {
@@ -54,6 +64,7 @@ public final class PreambleHandler {
     ActiveRule current = rules.get(next.tableId());
     if (current == null || next.canReplace(current)) {
       rules.put(next.tableId(), next);
+      shared = null;
     }
     return ApplyResult.Acknowledged.NOTED;
   }

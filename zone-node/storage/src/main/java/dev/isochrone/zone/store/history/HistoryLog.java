@@ -337,9 +337,7 @@ public final class HistoryLog {
   /** The same with the time at which each table's window ends. */
   public void expire(IntFunction<HlcTimestamp> windowEnds) {
     synchronized (this) {
-      if (!keepsAnyHistory()) {
-        gap.ifPresent(this::abandonGap);
-      }
+      gap.filter(any -> !keepsAnyHistory()).ifPresent(this::abandonGap);
       for (int id : tableIds()) {
         long windowMillis = config.windows().apply(id).toMillis();
         HlcTimestamp begin =
@@ -481,6 +479,6 @@ public final class HistoryLog {
   }
 
   private synchronized List<Integer> tableIds() {
-    return List.copyOf(Sets.union(applied.parts().rules().keySet(), tables.keySet()));
+    return List.copyOf(Sets.union(tables.keySet(), applied.parts().rules().keySet()));
   }
 }

@@ -1,5 +1,6 @@
 package dev.isochrone.zone.store.record;
 
+import com.google.common.collect.ImmutableSortedMap;
 import dev.isochrone.conflict.ForgottenDeletions;
 import dev.isochrone.consensus.LogPosition;
 import dev.isochrone.hlc.HlcTimestamp;
@@ -125,7 +126,7 @@ public record PartitionMetadata(
     public Parts {
       cursors = Collections.unmodifiableSortedMap(new TreeMap<>(cursors));
       peers = Collections.unmodifiableSortedMap(new TreeMap<>(peers));
-      rules = Collections.unmodifiableSortedMap(new TreeMap<>(rules));
+      rules = ImmutableSortedMap.copyOfSorted(rules); // Free if they have not changed.
       rowCounts = Collections.unmodifiableSortedMap(new TreeMap<>(rowCounts));
     }
 
