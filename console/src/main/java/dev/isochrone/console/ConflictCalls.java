@@ -16,6 +16,7 @@ import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.ResidencyDomain;
 import dev.isochrone.wire.conflict.Conflict;
 import dev.isochrone.wire.conflict.ConflictPage;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
@@ -70,13 +71,20 @@ final class ConflictCalls {
             .domain(spec, visit.node().region())
             .filter(any -> spec.placement().isResidentByHome())
             .map(ResidencyDomain::name);
-    ConflictPage page =
-        domain.isPresent()
-            ? table.conflicts(domain.get(), visit.bytes("from"), PAGE_MAX)
-            : table.conflicts(visit.bytes("from"), PAGE_MAX);
+    List<Conflict> conflicts = new ArrayList<>();
+    Bytes next = visit.bytes("from");
+    do { // A node's page ends with its partition, and may be empty.
+      int max = PAGE_MAX - conflicts.size();
+      ConflictPage page =
+          domain.isPresent()
+              ? table.conflicts(domain.get(), next, max)
+              : table.conflicts(next, max);
+      conflicts.addAll(page.conflicts());
+      next = page.next();
+    } while (!next.isEmpty() && conflicts.size() < PAGE_MAX);
     List<CompletableFuture<Pair>> pairs =
-        page.conflicts().stream().map(conflict -> pair(table, conflict)).toList();
-    return new Page(pairs.stream().map(CompletableFuture::join).toList(), domain, page.next());
+        conflicts.stream().map(conflict -> pair(table, conflict)).toList();
+    return new Page(pairs.stream().map(CompletableFuture::join).toList(), domain, next);
   }
 
   /** Returns whether the record still existed. */

@@ -6,7 +6,7 @@ import java.time.Duration;
  * How the controllers of a region advise on its number of nodes.
  *
  * @param nodesMin the least number that is advised for a zone
- * @param nodesMax the greatest
+ * @param nodesMax the advice does not grow beyond this
  * @param outAfter for how long the nodes must have been too few
  * @param inAfter for how long one must have been spare
  */

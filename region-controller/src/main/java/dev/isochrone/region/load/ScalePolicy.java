@@ -79,8 +79,9 @@ final class ScalePolicy {
 
   private Trend follow(Trend trend, ZoneDemand demand, int usable, long nanos) {
     int wanted = demand.wanted(trend.advised());
-    int useful = Math.min(wanted, Math.max(usable, trend.advised()));
-    int next = Math.max(config.nodesMin(), Math.min(config.nodesMax(), useful));
+    // The upper limits end growth, but take no node away that is needed.
+    int ceiling = Math.max(trend.advised(), Math.min(usable, config.nodesMax()));
+    int next = Math.max(config.nodesMin(), Math.min(wanted, ceiling));
     int direction = Integer.compare(next, trend.advised());
     long since = direction == trend.direction() ? trend.sinceNanos() : nanos;
     Duration left =
@@ -91,7 +92,7 @@ final class ScalePolicy {
     if (isPending) {
       reason += "; %s in %s s if that lasts".formatted(next, left.toSeconds() + 1);
     }
-    if (next < useful) {
+    if (next < wanted && next >= config.nodesMax()) {
       reason += "; scale.max-nodes allows no more";
     } else if (next < wanted) {
       reason += "; more nodes would get no rows, so first run 'isochrone partition split'";

@@ -113,8 +113,8 @@ class ScalePolicyTest {
                 assertThat(advice.reason()).endsWith("first run 'isochrone partition split'"));
 
     region = region(3, 16);
-    policy = new ScalePolicy(new ScaleConfig(1, 3, Duration.ofMinutes(5), Duration.ofMinutes(30)));
-    assertThat(play(2 * ROUNDS_OUT, processor(1)))
+    policy = new ScalePolicy(new ScaleConfig(1, 2, Duration.ofMinutes(5), Duration.ofMinutes(30)));
+    assertThat(play(2 * ROUNDS_IN, processor(1)))
         .satisfies(
             advice -> assertThat(advice.advised()).isEqualTo(3),
             advice -> assertThat(advice.reason()).endsWith("scale.max-nodes allows no more"));

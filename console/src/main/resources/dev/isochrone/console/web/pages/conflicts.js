@@ -66,7 +66,7 @@ function Conflicts({ table, from }) {
   const query = useQuery('conflicts', { table, from }, 10_000);
   return loaded(query, ({ conflicts, domain, next }) => [
     domain && note(`These are the conflicts of the domain ${domain}. A console in another domain shows that domain's.`),
-    conflicts.length === 0 && empty(next || from ? 'No conflicts on this page.' : `No write to ${table} was lost.`),
+    conflicts.length === 0 && empty(from ? 'There are no further conflicts.' : `No write to ${table} was lost.`),
     conflicts.map((pair) => conflictCard(table, pair, query.reload)),
     next && h('a', { href: href('conflicts', { table, from: next }) }, 'Next page'),
   ]);

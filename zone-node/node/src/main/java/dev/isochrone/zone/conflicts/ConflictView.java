@@ -121,7 +121,8 @@ public final class ConflictView {
       TableSpec spec = table(query.table());
       requireOwnDomain(spec, query.domain());
       int table = spec.id();
-      ConflictPageToken from = ConflictPageToken.decode(query.from(), table, layout());
+      ConflictPageToken from =
+          skipEmpty(ConflictPageToken.decode(query.from(), table, layout()), table);
       int max = query.max() == 0 ? PAGE_MAX : Math.min(query.max(), PAGE_MAX);
       RecordPage page = readPage(records(from.partition()), table, from.after(), max);
       List<Conflict> conflicts = new ArrayList<>(page.records().size());
@@ -143,6 +144,21 @@ public final class ConflictView {
     } catch (RefusedException e) {
       return Outcome.refused(e.refusal());
     }
+  }
+
+  /** Passes over partitions without further records, as long as this node has the next one. */
+  private ConflictPageToken skipEmpty(ConflictPageToken first, int table) throws RefusedException {
+    ConflictPageToken from = first;
+    while (records(from.partition()).list(table, from.after(), 1).orThrow().isEmpty()) {
+      Optional<ConflictPageToken> next =
+          from.nextPartition(layout())
+              .filter(token -> replicas.apply(token.partition()).isPresent());
+      if (next.isEmpty()) {
+        break;
+      }
+      from = next.get();
+    }
+    return from;
   }
 
   /** The records of a page, and whether the partition has more. */
