@@ -95,10 +95,4 @@ public record RegionEntry(
     Move move = moves.get(log);
     return move == null ? layout.partition(log).replicas() : move.to();
   }
-
-  /** Whether the node stores a partition once all moves have ended. */
-  public boolean keepsPartitionsOn(NodeId node) {
-    return layout.partitions().stream()
-        .anyMatch(partition -> target(partition.log()).contains(node));
-  }
 }

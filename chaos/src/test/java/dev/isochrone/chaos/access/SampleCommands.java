@@ -77,6 +77,7 @@ final class SampleCommands {
       replication resume: --from us-east --to eu-west
       replication accept-loss: --from eu-west
       verify: --regions --from eu-west
+      scale advice:
       node list:
       node replace: eu-west-a --dry-run
       node drain: eu-west-a --dry-run

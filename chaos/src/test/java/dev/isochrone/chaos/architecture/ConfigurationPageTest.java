@@ -137,7 +137,9 @@ class ConfigurationPageTest {
                 "join.controllers",
                 "127.0.0.1:1",
                 "join.zone",
-                "z"));
+                "z",
+                "http.listen",
+                "127.0.0.1:7403"));
     NodeFile.Settings defaults = settings(required);
 
     defaults(NodeFile.class)

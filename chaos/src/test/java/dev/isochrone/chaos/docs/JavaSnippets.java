@@ -24,7 +24,12 @@ import javax.tools.ToolProvider;
 public final class JavaSnippets {
   private static final String IMPORTS =
       Stream.concat(
-              Stream.of("java.math", "java.time", "java.util", "dev.isochrone.client"),
+              Stream.of(
+                  "java.math",
+                  "java.time",
+                  "java.util",
+                  "dev.isochrone.client",
+                  "dev.isochrone.client.routing"),
               Stream.of(
                       "",
                       ".document",

@@ -3,6 +3,7 @@ package dev.isochrone.cli.balancer;
 import dev.isochrone.cli.server.HttpPages;
 import dev.isochrone.placement.NodeEntry;
 import dev.isochrone.placement.RegionEntry;
+import dev.isochrone.wire.cluster.BalancerTargets;
 import dev.isochrone.wire.grpc.Address;
 import dev.isochrone.zone.config.NodeFile;
 import java.util.function.Function;
@@ -107,7 +108,7 @@ record BalancerFiles(RegionEntry region, Address listen, boolean hasTls) {
                         .formatted(
                             above(Address.of(node.client()), offset),
                             node.weight(),
-                            region.keepsPartitionsOn(node.id()) ? "" : " down",
+                            BalancerTargets.contains(region, node.id()) ? "" : " down",
                             node.id())),
             above(listen, offset),
             name);

@@ -7,6 +7,7 @@ import dev.isochrone.model.row.ConflictRecord;
 import dev.isochrone.placement.Directory;
 import dev.isochrone.server.http.HttpPage;
 import dev.isochrone.server.metrics.PrometheusPage;
+import dev.isochrone.wire.cluster.BalancerTargets;
 import dev.isochrone.wire.cluster.NodeStatus;
 import dev.isochrone.wire.cluster.ReplicaStatus;
 import dev.isochrone.wire.cluster.ReplicaStatus.LinkState;
@@ -332,7 +333,7 @@ public final class NodeMetrics {
   public HttpPage.Content balancer(NodeId self) {
     boolean staysInUse =
         directory.get().regions().values().stream()
-            .anyMatch(region -> region.keepsPartitionsOn(self));
+            .anyMatch(region -> BalancerTargets.contains(region, self));
     return staysInUse
         ? ready()
         : HttpPage.Content.unavailable("drained: no partition stays on this node");
