@@ -81,9 +81,7 @@ public final class Balancer {
     Hedge best = null;
     for (NodeEntry other : routes.inRegionOfFirst(candidates)) {
       NodeHealth health = healthOf(other.id());
-      // With a zone or a hash, the others may never have been asked.
-      long usual =
-          health.usualNanosMax() > 0 ? health.usualNanosMax() : healthOf(first).usualNanosMax();
+      long usual = health.usualNanosMax() > 0 ? health.usualNanosMax() : guessUsualNanos(first);
       if (!other.id().equals(first)
           && !health.isOpen()
           && usual > 0
@@ -92,6 +90,19 @@ public final class Balancer {
       }
     }
     return Optional.ofNullable(best);
+  }
+
+  /**
+   * For a replica that has never answered. With a zone or a hash only a hedge would ask it, so the
+   * guess is hopeful: the first one may have been slow from the start.
+   */
+  private long guessUsualNanos(NodeId first) {
+    long ofFirst = healthOf(first).usualNanosMax();
+    boolean isPinned =
+        balancing.zone().isPresent()
+            || balancing.policy() == Balancing.Policy.CLIENT_HASH
+            || balancing.policy() == Balancing.Policy.KEY_HASH;
+    return isPinned ? Math.min(ofFirst, HEDGE_NANOS_MIN) : ofFirst;
   }
 
   /** Returns whether a hedge that is due may be sent, and counts it. */
