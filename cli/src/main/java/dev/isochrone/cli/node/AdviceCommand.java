@@ -28,7 +28,7 @@ import picocli.CommandLine.Command;
       "Shows how many nodes each zone needs, and why. It changes nothing.",
       "Terraform and the chart take the JSON as it is."
     },
-    footer = "  isochrone scale advice -o json > terraform/local/scale.auto.tfvars.json")
+    footer = "  isochrone scale advice -o json")
 public final class AdviceCommand extends ClientCommand {
   private record Row(Region region, NodeReport.Advice advice) {}
 
