@@ -20,7 +20,7 @@ record Mailer(IsochroneClient client) {
 
   record Mail(String region, UUID id, String text) {}
 
-  /** Handles the orders up to now. A real mailer would go on for ever. */
+  /** Confirms the orders that exist now, and returns. A real mailer keeps polling. */
   String confirmOrders() throws RefusedException, InterruptedException {
     long now = Instant.now().toEpochMilli();
     List<String> written = new ArrayList<>();

@@ -157,7 +157,7 @@ public final class RegionFailovers {
       return Outcome.refused(Refusal.of(RefusalCode.REGION_BUSY, region + " gets no lease now"));
     }
     round.ledger().onObeyed(node, obeyed);
-    return Outcome.done(lineage(state, region));
+    return Outcome.done(lastFailover(state, region));
   }
 
   /**
@@ -240,7 +240,8 @@ public final class RegionFailovers {
   }
 
   private static boolean isLate(GlobalDirectoryState state, FailoverRequest request) {
-    return lineage(state, request.order().region()) > request.plannedAt().orElse(Integer.MAX_VALUE);
+    return lastFailover(state, request.order().region())
+        > request.plannedAt().orElse(Integer.MAX_VALUE);
   }
 
   private static boolean hasOpenCut(GlobalDirectoryState state, FailoverOrder order) {
@@ -366,7 +367,7 @@ public final class RegionFailovers {
   }
 
   /** After its end, the history remembers a failover long enough for a paused request. */
-  private static int lineage(GlobalDirectoryState state, Region region) {
+  private static int lastFailover(GlobalDirectoryState state, Region region) {
     return state.homes().history().stream()
         .filter(change -> change.reason() == MoveReason.FAILOVER && change.from().contains(region))
         .mapToInt(HomeChange::version)

@@ -33,9 +33,9 @@ class LeaseProtocolTest {
       List.of(new Region("ap-south"), new Region("eu-west"), new Region("us-east"));
 
   /** The global directory. */
-  private record State(LeasePolicy policy, int homeVersion, Map<Region, Integer> lineages) {
-    int lineage(Region region) {
-      return lineages.getOrDefault(region, 0);
+  private record State(LeasePolicy policy, int homeVersion, Map<Region, Integer> lastFailovers) {
+    int lastFailover(Region region) {
+      return lastFailovers.getOrDefault(region, 0);
     }
   }
 
@@ -69,7 +69,7 @@ class LeaseProtocolTest {
       leader.beginRound();
       for (Node node : nodes) {
         boolean serves = node.lease.check(node.saved.homeVersion()).isEmpty();
-        if (serves && node.saved.homeVersion() < committed.lineage(node.region)) {
+        if (serves && node.saved.homeVersion() < committed.lastFailover(node.region)) {
           throw new AssertionError(node.id + " serves after its failover, at step " + step);
         }
         served += serves ? 1 : 0;
@@ -185,14 +185,15 @@ class LeaseProtocolTest {
     void grant(Node node, int obeyed, RegionLease asking, long asked) {
       if (ledger().grant(node.region, state.policy(), now)) {
         ledger().onObeyed(node.id, obeyed);
-        int lineage = state.lineage(node.region);
-        later(() -> asking.onGrant(asked, lineage));
+        int lastFailover = state.lastFailover(node.region);
+        later(() -> asking.onGrant(asked, lastFailover));
       }
     }
 
     void set(LeasePolicy.Settings settings) {
       if (!ledger().isRevoking()) {
-        propose(new State(state.policy().with(settings), state.homeVersion(), state.lineages()));
+        propose(
+            new State(state.policy().with(settings), state.homeVersion(), state.lastFailovers()));
       }
     }
 
@@ -206,12 +207,13 @@ class LeaseProtocolTest {
       LeasePolicy policy = state.policy();
       Optional<FailoverOrder> fenced = ledger().findFenced(policy, now);
       if (fenced.isPresent()) {
-        Map<Region, Integer> failovers = new HashMap<>(state.lineages());
+        Map<Region, Integer> failovers = new HashMap<>(state.lastFailovers());
         failovers.put(fenced.get().region(), state.homeVersion() + 1);
         propose(new State(policy, state.homeVersion() + 1, failovers));
         ledger().release(fenced.get().region());
       } else if (ledger().unaware(policy, nodes.stream().map(node -> node.id).toList()).isEmpty()) {
-        propose(new State(policy.obeyed(policy.version()), state.homeVersion(), state.lineages()));
+        propose(
+            new State(policy.obeyed(policy.version()), state.homeVersion(), state.lastFailovers()));
       }
     }
 

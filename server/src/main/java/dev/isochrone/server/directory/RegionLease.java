@@ -33,10 +33,10 @@ public final class RegionLease {
    * @param obeyed a newer policy takes over with the next grant, so that turning leases on stops no
    *     request
    * @param askedNanos when the node asked for its newest grant
-   * @param lineage the home version of the region's last failover that a grant has named
+   * @param lastFailover the home version of the region's last failover that a grant has named
    */
   private record State(
-      boolean isStarting, LeasePolicy obeyed, OptionalLong askedNanos, int lineage) {}
+      boolean isStarting, LeasePolicy obeyed, OptionalLong askedNanos, int lastFailover) {}
 
   private final Ticker ticker;
   private volatile State state;
@@ -51,7 +51,7 @@ public final class RegionLease {
   public RegionLease(LeasePolicy policy, boolean mayBeFailedOver, Ticker ticker) {
     this.ticker = ticker;
     this.newest = policy;
-    this.state = new State(mayBeFailedOver, policy, OptionalLong.empty(), /* lineage= */ 0);
+    this.state = new State(mayBeFailedOver, policy, OptionalLong.empty(), /* lastFailover= */ 0);
   }
 
   /**
@@ -62,7 +62,7 @@ public final class RegionLease {
    */
   public Optional<Refusal> check(int homeVersion) {
     State current = state;
-    if (homeVersion < current.lineage()) {
+    if (homeVersion < current.lastFailover()) {
       return FAILED_OVER;
     } else if (current.obeyed().isOn()) {
       return isYoungerThan(current, length(current)) ? Optional.empty() : EXPIRED;
@@ -94,7 +94,7 @@ public final class RegionLease {
   public synchronized void onPolicy(LeasePolicy policy) {
     newest = policy;
     if (!policy.isOn()) {
-      state = new State(state.isStarting(), policy, state.askedNanos(), state.lineage());
+      state = new State(state.isStarting(), policy, state.askedNanos(), state.lastFailover());
     }
   }
 
@@ -103,21 +103,23 @@ public final class RegionLease {
    * arrive in any order.
    *
    * @param askedNanos the ticker's time before the request was sent
-   * @param lineage a home version; 0 if there was none
+   * @param lastFailover a home version; 0 if there was none
    */
-  public synchronized void onGrant(long askedNanos, int lineage) {
+  public synchronized void onGrant(long askedNanos, int lastFailover) {
     long before = state.askedNanos().orElse(askedNanos);
     state =
         new State(
             /* isStarting= */ false,
             newest,
             OptionalLong.of(askedNanos - before > 0 ? askedNanos : before),
-            Math.max(lineage, state.lineage()));
+            Math.max(lastFailover, state.lastFailover()));
   }
 
   /** Lets a node without leases serve although its directory was not confirmed. */
   public synchronized void endStartWait() {
-    state = new State(/* isStarting= */ false, state.obeyed(), state.askedNanos(), state.lineage());
+    state =
+        new State(
+            /* isStarting= */ false, state.obeyed(), state.askedNanos(), state.lastFailover());
   }
 
   private boolean isYoungerThan(State current, long nanos) {

@@ -9,11 +9,11 @@ import java.time.Duration;
 import java.util.function.ToIntFunction;
 
 /**
- * The directories that a controller has lately sent, so that nodes get only what has changed since:
- * docs/adr/0099. Thread-safe.
+ * Keeps the directories that a controller has sent recently, and turns a new one into a difference
+ * from one of them: docs/adr/0099. Thread-safe.
  */
 public final class SentDirectories {
-  /** For each of the two caches; several of the largest directories. */
+  /** The limit of each cache. It holds several of the largest directories. */
   private static final long BYTES_MAX = 16 << 20;
 
   /** Every node fetches the directory once a minute. */

@@ -28,7 +28,7 @@ class RegionLeaseTest {
   void check_grantNamesAFailover_refusesOlderDirectories_alsoAfterTheWait() {
     RegionLease lease = start(LeasePolicy.NONE);
 
-    lease.onGrant(now, /* lineage= */ 4);
+    lease.onGrant(now, /* lastFailover= */ 4);
     lease.endStartWait();
 
     assertThat(lease.check(3)).isPresent();
@@ -44,7 +44,7 @@ class RegionLeaseTest {
     assertThat(lease.obeyedVersion()).isZero();
 
     now = LENGTH.toNanos() - 1;
-    lease.onGrant(/* askedNanos= */ 0, /* lineage= */ 0);
+    lease.onGrant(/* askedNanos= */ 0, /* lastFailover= */ 0);
     assertThat(lease.check(0)).isEmpty();
     assertThat(lease.obeyedVersion()).isEqualTo(ON.version());
     now++;
